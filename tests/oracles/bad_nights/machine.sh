@@ -50,10 +50,13 @@ there_is() { [[ $(containers) == "$1" ]] || fail "$night: there is now \`$(conta
 says() { grep -qF -- "$1" /tmp/out || fail "$night: it does not say \"$1\": $(cat /tmp/out)"; }
 
 # edited SERVICE NAME SED: the script of a service as another source would have it, as NAME.sh.
+# The other machine has the same trees, and may be running a script of that name: it must not find it empty.
 edited() {
-  local scripts=$trees/old/generated/nights/core
-  sed "$3" "$scripts/$1.sh" >"$scripts/$2.sh"
-  chmod +x "$scripts/$2.sh"
+  local scripts=$trees/old/generated/nights/core draft
+  draft=$(mktemp "$scripts/.edited.XXXXXX")
+  sed "$3" "$scripts/$1.sh" >"$draft"
+  chmod 0755 "$draft"
+  mv "$draft" "$scripts/$2.sh"
 }
 
 # For `tonight`: what a run script sees of a container, changed by SED.
