@@ -17,7 +17,7 @@ build_set=(
 )
 
 test_set=(
-  git clang-format shellcheck
+  git clang-format shellcheck ccache
   docker.io apparmor                    # client and dockerd; apparmor_parser where the kernel has AppArmor
   skopeo docker-registry                # `herdc lock` asks a real registry, on loopback
   debootstrap                           # the base image of the engine test

@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# With the settings of cmake/ccache.cmake, a precompiled header is never one of before an edit, nor is what includes it.
+set -euo pipefail
+command -v ccache >/dev/null || { echo "SKIP: ccache is not installed" && exit 77; }
+settings=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/cmake/ccache.cmake
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+export CCACHE_DIR=$work/cache
+
+cat >CMakeLists.txt <<LISTS
+cmake_minimum_required(VERSION 3.25)
+project(small CXX)
+include("$settings")
+add_executable(small main.cpp)
+target_precompile_headers(small PRIVATE number.h)
+LISTS
+printf '#include "number.h"\nint main() { return number(); }\n' >main.cpp
+cmake -G Ninja -B build >/dev/null
+
+builds() { # COMMENT NUMBER
+  local code=0
+  printf '#pragma once\n// %s\ninline int number() { return %s; }\n' "$@" >number.h
+  cmake --build build --target clean # as in a fresh clone
+  sleep 1.1 # ccache keeps nothing that is made of a file of this second
+  cmake --build build --target CMakeFiles/small.dir/cmake_pch.hxx.gch
+  sleep 1.1
+  cmake --build build
+  build/small || code=$?
+  ((code == $2)) || { echo "FAIL: the program says $code, its header $2" && exit 1; }
+}
+
+builds "a comment" 1
+echo 'int more;' >>main.cpp
+builds "another comment" 1
+builds "another comment" 2
