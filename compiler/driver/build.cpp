@@ -135,14 +135,13 @@ bool show_forsaken(const Project& project, const Compilation& c, const std::stri
 
 using Reports = std::vector<std::pair<std::string, output::Report>>;  // by the name of the tree
 
-/// A build that had nothing to say and left herd.lock as it was would do the same again.
+/// A build that had no diagnostic and left herd.lock as it was would do the same again.
 void remember(const Run& run, Reports reports, const AskedFiles& files, const Options& options,
               const Environment& environment) {
-  const bool silent = run.sink.sorted().empty() && run.sink.allowed() == 0;
-  if (!silent || !(run.compilation.lock == run.compilation.lowered.lock)) return;
+  if (!run.sink.sorted().empty() || !(run.compilation.lock == run.compilation.lowered.lock)) return;
   std::vector<LastBuild::Tree> trees;
   for (auto& [tree, report] : reports) trees.push_back({tree, std::move(report.fingerprint)});
-  remember_build(files, std::move(trees), options, environment);
+  remember_build(files, std::move(trees), run.sink.allowed(), options, environment);
 }
 
 int write_trees(const Project& project, Run& run, const std::string& directory, const output::SeenTrees& seen,
@@ -247,6 +246,7 @@ int build(const Options& options, Environment& environment) {
   const auto directory = options.output.empty() ? path_in(*project, "generated") : options.output;
   if (!options.print && !options.timings && !options.compare)
     if (const auto last = find_last_build(*project->files, directory, options, environment)) {
+      if (!options.quiet) environment.err << diagnostics::render_closing({}, last->allowed);
       for (const auto& tree : last->trees)
         show_current(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
                      environment);

@@ -35,7 +35,7 @@ std::string place_of(const std::string& circumstances) {
 }
 
 std::string digest_of(std::string text, const std::map<Question, std::string>& answers,
-                      const std::vector<LastBuild::Tree>& trees) {
+                      const LastBuild& build) {
   const auto add = [&](std::string_view word) { text.append(nul).append(word); };
   for (const auto& [question, answer] : answers) {
     add(std::string(1, static_cast<char>(question.about)));
@@ -43,7 +43,8 @@ std::string digest_of(std::string text, const std::map<Question, std::string>& a
     add(question.path);
     add(answer);
   }
-  for (const auto& tree : trees) add(tree.name), add(tree.files.digest);
+  add(std::to_string(build.allowed));
+  for (const auto& tree : build.trees) add(tree.name), add(tree.files.digest);
   return sha256(text);
 }
 
@@ -51,6 +52,7 @@ std::string digest_of(std::string text, const std::map<Question, std::string>& a
 std::string write(const LastBuild& build) {
   std::string text = "=" + build.digest;
   const auto add = [&](char kind, std::string_view word) { text.append(nul).append(1, kind).append(word); };
+  add('a', std::to_string(build.allowed));
   for (const auto& question : build.questions) {
     add('m', std::to_string(question.max_bytes));
     add(static_cast<char>(question.about), question.path);
@@ -72,6 +74,7 @@ LastBuild parse(std::string_view text) {
     std::string word(text.substr(begin + 1, end - begin - 1));
     begin = end + 1;
     if (kind == '=') build.digest = std::move(word);
+    if (kind == 'a') std::from_chars(word.data(), word.data() + word.size(), build.allowed);
     if (kind == 'm') std::from_chars(word.data(), word.data() + word.size(), max_bytes);
     if (kind == 's' || kind == 'c' || kind == 'n')
       build.questions.push_back({static_cast<Question::About>(kind), std::move(word), max_bytes});
@@ -97,22 +100,23 @@ std::optional<LastBuild> find_last_build(const ReadFiles& files, const std::stri
   auto build = parse(*text);
   std::map<Question, std::string> answers;
   for (const auto& question : build.questions) answers.emplace(question, answer(files, question));
-  if (digest_of(asked_for, answers, build.trees) != build.digest) return std::nullopt;
+  if (digest_of(asked_for, answers, build) != build.digest) return std::nullopt;
   const bool all_stand = std::all_of(build.trees.begin(), build.trees.end(), [&](const auto& tree) {
     return output::stands(tree.files, output_directory, tree.name);
   });
   return all_stand ? std::optional(std::move(build)) : std::nullopt;
 }
 
-void remember_build(const AskedFiles& files, std::vector<LastBuild::Tree> trees, const Options& options,
-                    const Environment& environment) {
+void remember_build(const AskedFiles& files, std::vector<LastBuild::Tree> trees, std::size_t allowed,
+                    const Options& options, const Environment& environment) {
   const auto directory = cache_directory(environment);
   if (environment.surroundings.empty() || directory.empty() || !make_directories(directory)) return;
   const auto asked_for = circumstances(options, environment);
   LastBuild build;
   for (const auto& [question, answer] : files.answers()) build.questions.push_back(question);
-  build.digest = digest_of(asked_for, files.answers(), trees);
   build.trees = std::move(trees);
+  build.allowed = allowed;
+  build.digest = digest_of(asked_for, files.answers(), build);
   (void)replace_note(directory + "/" + place_of(asked_for),
                      write(build));  // without it the next build is longer
 }

@@ -16,6 +16,7 @@ struct LastBuild {
   };
   std::vector<Question> questions;
   std::vector<Tree> trees;
+  std::size_t allowed = 0;  ///< warnings that the source allows
   std::string digest;  ///< of the command line, the surroundings, the questions with their answers, the trees
 };
 
@@ -23,8 +24,8 @@ struct LastBuild {
 std::optional<LastBuild> find_last_build(const ReadFiles& files, const std::string& output_directory,
                                          const Options& options, const Environment& environment);
 
-/// Only of a build that had nothing to say; the next one would not say it again.
-void remember_build(const AskedFiles& files, std::vector<LastBuild::Tree> trees, const Options& options,
-                    const Environment& environment);
+/// Only of a build that had no diagnostic; the next one would not show it again.
+void remember_build(const AskedFiles& files, std::vector<LastBuild::Tree> trees, std::size_t allowed,
+                    const Options& options, const Environment& environment);
 
 }  // namespace herdc::driver

@@ -131,6 +131,14 @@ class Unchanged(Case):
         self.assertIn("warning[", first.err)
         self.assertEqual(self.build().err, first.err)
 
+    def test_what_is_allowed_is_counted_without_compiling(self):
+        allowed = '  allow HERD4110 because "a try" until "2030-01-01"\n  network = "host"\n  env {'
+        self.write("cluster.herd", CLUSTER.replace("  env {", allowed))
+        self.assertEqual(self.compiled().err, "1 allowed\n")
+        self.recognised()
+        self.assertEqual(self.build().err, "1 allowed\n")
+        self.assertIn("[HERD", self.build("--today", "2031-01-01").err)
+
     def test_a_torn_note(self):
         for note in (self.cache / "herdc").iterdir():
             text = note.read_bytes()
