@@ -94,8 +94,8 @@ class Difference {
   void compare(const Property* before, const Property* after) {
     if (after == nullptr && before->stays) return leave_behind(*before);
     const auto& either = after != nullptr ? *after : *before;
+    if (before != nullptr && after != nullptr && value_of(*before) == value_of(*after)) return;
     auto old = before == nullptr ? "" : value_of(*before), now = after == nullptr ? "" : value_of(*after);
-    if (before != nullptr && after != nullptr && old == now) return;
     if (either.may_be_unknown && (old.empty() || now.empty())) return;
     if (either.effect == Effect::move && reasons_.is_renamed(old, now)) return;
     if (old == now && either.lines == nullptr)  // a variable without text, and none
@@ -129,7 +129,7 @@ class Difference {
     return {ended ? end : "", ends ? end : ""};
   }
 
-  static std::string value_of(const Property& property) {
+  static const std::string& value_of(const Property& property) {
     return property.lines == nullptr ? property.value : *property.lines;
   }
 

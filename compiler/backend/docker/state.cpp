@@ -42,24 +42,47 @@ Span origin_of(std::span<const Span> origins) {
   return origins.empty() ? Span{} : origins.front();
 }
 
-void add_flags(const Container& container, const Row& row, std::vector<Property>& properties) {
-  std::map<std::string, backend::Lines> lists;
-  for (const auto* name : {"add-host", "publish"}) lists[name];  // also where the network leaves none of them
-  if (std::none_of(container.flags.begin(), container.flags.end(),
-                   [](const Word& word) { return word.text.text().starts_with("--network="); }))
-    properties.push_back({"network", "bridge", Effect::replace, container.place});
-  for (const auto& word : container.flags) {
-    auto property = property_of_flag(text_at(word, row), word.origins);
-    if (std::find(repeated.begin(), repeated.end(), property.name) == repeated.end())
-      properties.push_back(std::move(property));
-    else
-      lists[property.name].add(property.value, word.origins);
+/// The flags of a container. A list that is the same on all hosts is made once: `add-host` has a line for
+/// each of them.
+class Flags {
+ public:
+  explicit Flags(const Container& container) : container_(container) {
+    for (const auto* name : {"add-host", "publish"})
+      lists_[name];  // also where the network leaves none of them
+    for (const auto& word : container.flags) {
+      const auto name = property_of_flag(word.text.text(), {}).name;
+      has_network_ |= name == "network";
+      (std::ranges::find(repeated, name) == repeated.end() ? single_ : lists_[name]).push_back(&word);
+    }
+    for (const auto& [name, words] : lists_)
+      if (std::ranges::none_of(words, may_vary)) common_.emplace(name, list_at(name, {}));
   }
-  for (auto& [name, list] : lists) {
-    const auto first = list.text.empty() ? container.network_place : origin_of(list.origins[0]);
-    properties.push_back(backend::property(name, std::move(list), Effect::replace, first));
+
+  void add_at(const Row& row, std::vector<Property>& properties) const {
+    if (!has_network_) properties.push_back({"network", "bridge", Effect::replace, container_.place});
+    for (const auto* word : single_)
+      properties.push_back(property_of_flag(text_at(*word, row), word->origins));
+    for (const auto& [name, words] : lists_)
+      properties.push_back(common_.contains(name) ? common_.at(name) : list_at(name, row));
   }
-}
+
+ private:
+  static bool may_vary(const Word* word) { return word->text.text().find('$') != std::string::npos; }
+
+  Property list_at(const std::string& name, const Row& row) const {
+    backend::Lines list;
+    for (const auto* word : lists_.at(name))
+      list.add(property_of_flag(text_at(*word, row), {}).value, word->origins);
+    const auto first = list.text.empty() ? container_.network_place : origin_of(list.origins[0]);
+    return backend::property(name, std::move(list), Effect::replace, first);
+  }
+
+  const Container& container_;
+  bool has_network_ = false;
+  std::vector<const Word*> single_;
+  std::map<std::string, std::vector<const Word*>> lists_;
+  std::map<std::string, Property> common_;
+};
 
 void add_image(const Container& container, std::vector<Property>& properties) {
   properties.push_back({"image", container.image, Effect::replace, container.image_place});
@@ -124,10 +147,11 @@ void add_ways(const Container& container, std::vector<Property>& properties) {
   }
 }
 
-std::vector<Property> properties_at(const Container& container, const Row& row, const artifact::Tree& tree) {
+std::vector<Property> properties_at(const Container& container, const Flags& flags, const Row& row,
+                                    const artifact::Tree& tree) {
   std::vector<Property> properties;
   add_image(container, properties);
-  add_flags(container, row, properties);
+  flags.add_at(row, properties);
   for (std::size_t i = 0; i < container.args.size(); ++i) {
     const auto name = "argument " + std::to_string(i + 1);
     properties.push_back(
@@ -151,10 +175,11 @@ bool differs(const Container& container, const backend::Compared& compared) {
 
 void add_service(const Container& container, const backend::Compared& compared, backend::State& state) {
   const bool changed = differs(container, compared);
+  const Flags flags(container);
   for (const auto& row : container.rows) {
     Resource resource{"service",       container.service,          row.host,
                       container.place, container.gate.has_value(), {}};
-    if (changed) resource.properties = properties_at(container, row, compared.tree);
+    if (changed) resource.properties = properties_at(container, flags, row, compared.tree);
     state.push_back(std::move(resource));
   }
 }
