@@ -32,6 +32,7 @@ class Walker {
       : raw_(raw), text_(text), mode_(mode), max_nesting_(max_nesting), at_(begin) {}
 
   Walk run() {
+    result_.tokens.reserve(128);  // of most declarations all
     while (!done_) step();
     result_.tokens.push_back({K::end, false, false, end_offset(), end_offset()});
     result_.end = at_;
@@ -55,7 +56,7 @@ class Walker {
     return result_.tokens.empty() ? here().begin : result_.tokens.back().end;
   }
 
-  void emit(Token token) {
+  void emit(const Token& token) {
     nesting_.pass(token.kind, previous());
     if (nesting_.depth() > max_nesting_ && !result_.too_deep) {
       result_.too_deep = true;
@@ -71,8 +72,10 @@ class Walker {
     const Token token = here_as_taken();
     if (token.kind == K::end) return finish();
     if (token.kind == K::newline) return step_newline();
-    if (const auto closer = closer_of_unopened_list(at_)) return open_list(*closer, at_);
-    if (const auto closer = closer_of_unopened_map(at_)) return open_map(*closer, at_);
+    if (mode_ == Brackets::repair) {
+      if (const auto closer = closer_of_unopened_list(at_)) return open_list(*closer, at_);
+      if (const auto closer = closer_of_unopened_map(at_)) return open_map(*closer, at_);
+    }
     if (token.kind == K::colon) close_before_colon();
     ++at_;
     if (closes(token.kind) && !step_closer(token)) return;

@@ -8,7 +8,7 @@ namespace {
 
 using K = TokenKind;
 
-std::optional<ast::Item> build_item(const Node& node, BuildContext& context);
+bool add_item(const Node& node, BuildContext& context, std::vector<ast::Item>& items);
 
 /// `args = "a", b`: a word without a value belongs to the field in front of the comma.
 bool is_lonely_word(const Node& node, const BuildContext& context) {
@@ -22,11 +22,7 @@ bool build_items(const Node& sequence, BuildContext& context, std::vector<ast::I
   bool broken = sequence.broken;
   if (items.empty()) items.reserve(sequence.children.size());
   for (const auto& child : sequence.children) {
-    auto item = build_item(child, context);
-    if (item) {
-      items.push_back(std::move(*item));
-      continue;
-    }
+    if (add_item(child, context, items)) continue;
     broken = true;
     const bool part = is_lonely_word(child, context) && !items.empty();
     if (part && std::holds_alternative<ast::Field>(items.back().node)) items.pop_back();
@@ -169,12 +165,13 @@ ItemNode build_node(const Node& node, BuildContext& context) {
 }
 
 /// What is lost inside an item costs that item, not the block around it.
-std::optional<ast::Item> build_item(const Node& node, BuildContext& context) {
-  if (node.broken) return std::nullopt;
+bool add_item(const Node& node, BuildContext& context, std::vector<ast::Item>& items) {
+  if (node.broken) return false;
   const bool lost_around = std::exchange(context.lost, false);
   ast::Item item{context.span(node), build_node(node.children.front(), context)};
-  if (std::exchange(context.lost, lost_around)) return std::nullopt;
-  return item;
+  if (std::exchange(context.lost, lost_around)) return false;
+  items.push_back(std::move(item));
+  return true;
 }
 
 }  // namespace

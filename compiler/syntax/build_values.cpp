@@ -61,6 +61,7 @@ ast::Step build_step(const Node& node, BuildContext& context) {
 
 ast::Access build_access(const Node& node, BuildContext& context) {
   ast::Access access{build_boxed(node.children.front(), context), {}};
+  access.steps.reserve(node.children.size() - 1);
   for (std::size_t i = 1; i < node.children.size(); ++i)
     access.steps.push_back(build_step(node.children[i], context));
   return access;
@@ -70,6 +71,7 @@ ast::Access build_access(const Node& node, BuildContext& context) {
 std::vector<ast::Expr> build_elements(const Node& node, BuildContext& context) {
   std::vector<ast::Expr> items;
   if (node.children.empty()) return items;
+  items.reserve(node.children.front().children.size());
   for (const auto& child : node.children.front().children) items.push_back(build_expr(child, context));
   return items;
 }
@@ -112,6 +114,12 @@ ast::Expr build_literal(const Node& node, BuildContext& context) {
 
 ast::Expr build_call(const Node& node, BuildContext& context) {
   return {context.span(node), ast::Call{context.name(node.begin), build_elements(node, context)}};
+}
+
+ast::Text as_written(std::string_view literal, Span span) {
+  ast::Text text;
+  if (!literal.empty()) text.parts.push_back({span, std::string(literal), {}});
+  return text;
 }
 
 /// The parentheses are gone, but count for the place.
@@ -161,7 +169,11 @@ ast::Expr build_expr(const Node& node, BuildContext& context) {
 ast::Text build_text(const Node& node, BuildContext& context) {
   const auto source = context.reporter.text();
   const auto quoting = quoting_of(context.token(node.begin), source);
-  std::vector<TextPiece> pieces{piece_of(context.token(node.begin), quoting, source)};
+  const auto first = piece_of(context.token(node.begin), quoting, source);
+  const auto written = source.substr(first.begin, first.end - first.begin);
+  if (node.children.empty() && !quoting.block && written.find('\\') == std::string_view::npos)
+    return as_written(written, context.reporter.span(first.begin, first.end));
+  std::vector<TextPiece> pieces{first};
   for (const auto& hole : node.children) pieces.push_back(piece_of(context.token(hole.end), quoting, source));
   auto literals = read_text(pieces, quoting, context.reporter);
 

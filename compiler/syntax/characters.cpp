@@ -64,7 +64,7 @@ void check_characters(Reporter& reporter) {
   std::size_t at = text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0;
   while (at < text.size() && !reporter.flooded()) {
     const auto byte = static_cast<unsigned char>(text[at]);
-    if (byte >= 0x20 && byte < 0x7F) {
+    if ((byte >= 0x20 && byte < 0x7F) || byte == '\n') {
       ++at;
       continue;
     }

@@ -6,11 +6,11 @@
 #include <new>
 
 #include "compiler/base/both.h"
+#include "compiler/base/text.h"
 #include "compiler/syntax/build.h"
 #include "compiler/syntax/characters.h"
 #include "compiler/syntax/declarations.h"
 #include "compiler/syntax/explain.h"
-#include "compiler/syntax/lines.h"
 #include "compiler/syntax/other_language.h"
 #include "compiler/syntax/own_stack.h"
 #include "compiler/syntax/scanner.h"
@@ -57,52 +57,56 @@ std::size_t stack_for(const Limits& limits) {
   return limits.nesting * stack_per_level + (1u << 20);
 }
 
-/// Where the second half of a long list can begin: at a line that begins at the margin.
-std::optional<std::size_t> find_middle(const std::vector<Token>& tokens, const Reporter& reporter) {
-  constexpr std::size_t long_list = 50'000;  // a millisecond or two
-  if (tokens.size() < long_list) return std::nullopt;
-  for (auto at = tokens.size() / 2; at < tokens.size(); ++at)
-    if (tokens[at].kind == TokenKind::identifier && tokens[at - 1].kind == TokenKind::newline &&
-        indentation(reporter.text(), tokens[at].begin) == 0)
-      return at;
+/// Where the second half of a long text can begin: at a line that begins with a word.
+std::optional<std::size_t> find_middle(std::string_view text) {
+  constexpr std::size_t long_text = 128u << 10;  // a millisecond or two
+  if (text.size() < long_text) return std::nullopt;
+  for (auto at = text.size() / 2; at < text.size(); ++at)
+    if (text[at - 1] == '\n' && is_letter(text[at])) return at;
   return std::nullopt;
 }
 
-/// One of two halves, parsed by itself.
+/// One of two halves, scanned and parsed by itself.
 struct Half {
-  std::span<const Token> tokens;
+  std::size_t begin, end;
   ast::File file;
-  Sink sink = {};
+  std::size_t tokens = 0;
+  bool fine = false;
 
-  bool parse(const SourceMap& sources, const Limits& limits, Shapes& shapes) {
-    Reporter reporter(sources, file.id, sink, limits);
-    parse_list(tokens, shapes, reporter, file);
-    return reporter.count() == 0 && !file.broken;
+  void parse(const SourceMap& sources, const Limits& limits, Shapes& shapes) {
+    Sink unread;
+    Reporter reporter(sources, file.id, unread, limits);
+    auto list = scan_lines(reporter, begin, end);
+    if (!list || reporter.count() > 0) return;
+    tokens = list->tokens.size();
+    file.comments = std::move(list->comments);
+    parse_list(list->tokens, shapes, reporter, file);
+    fine = reporter.count() == 0 && !file.broken;
   }
 };
 
-/// Two halves without a mistake are the whole without one: each declaration ends where its brackets do. False
-/// when there is no other half or anything is wrong; then nothing has been said.
-bool parse_in_two(std::vector<Token>& tokens, const SourceMap& sources, const Reporter& reporter,
-                  Shapes& shapes, ast::File& file) {
-  const auto middle = find_middle(tokens, reporter);
-  if (!middle) return false;
-  auto& newline = tokens[*middle - 1];
-  newline.kind = TokenKind::end;  // of the first half
-  const std::span all(tokens);
-  Half first{all.first(*middle), {file.id, {}, {}}}, second{all.subspan(*middle), {file.id, {}, {}}};
-  bool fine[2] = {false, false};
-  both([&] { fine[0] = first.parse(sources, reporter.limits(), shapes); },
+template <class T>
+std::vector<T> together(std::vector<T>&& first, std::vector<T>&& second) {
+  first.insert(first.end(), std::move_iterator(second.begin()), std::move_iterator(second.end()));
+  return std::move(first);
+}
+
+/// Two halves without a mistake are the whole without one: each text ends with its quotes, and each
+/// declaration where its brackets do. False when there is no other half or anything is wrong; then nothing
+/// has been said.
+bool parse_in_two(const SourceMap& sources, const Reporter& reporter, Shapes& shapes, ast::File& file) {
+  const auto middle = find_middle(reporter.text());
+  if (!middle || reporter.count() > 0) return false;
+  const auto& limits = reporter.limits();
+  Half first{0, *middle, {file.id, {}, {}}}, second{*middle, reporter.text().size(), {file.id, {}, {}}};
+  both([&] { first.parse(sources, limits, shapes); },
        [&] {
          Shapes of_second;
-         run_on_own_stack(stack_for(reporter.limits()),
-                          [&] { fine[1] = second.parse(sources, reporter.limits(), of_second); });
+         run_on_own_stack(stack_for(limits), [&] { second.parse(sources, limits, of_second); });
        });
-  newline.kind = TokenKind::newline;
-  if (!fine[0] || !fine[1]) return false;
-  file.items = std::move(first.file.items);
-  file.items.insert(file.items.end(), std::move_iterator(second.file.items.begin()),
-                    std::move_iterator(second.file.items.end()));
+  if (!first.fine || !second.fine || first.tokens + second.tokens > max_tokens) return false;
+  file.items = together(std::move(first.file.items), std::move(second.file.items));
+  file.comments = together(std::move(first.file.comments), std::move(second.file.comments));
   return true;
 }
 
@@ -112,6 +116,7 @@ void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, as
     return;
   }
   check_characters(reporter);
+  if (parse_in_two(sources, reporter, shapes, file)) return;
   auto list = scan(reporter);
   if (!list) {
     file.broken = true;
@@ -119,8 +124,7 @@ void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, as
   }
   file.comments = std::move(list->comments);
   file.broken = list->incomplete;
-  if (!parse_in_two(list->tokens, sources, reporter, shapes, file))
-    parse_list(list->tokens, shapes, reporter, file);
+  parse_list(list->tokens, shapes, reporter, file);
 }
 
 }  // namespace

@@ -39,12 +39,14 @@ struct Signs {
 
 }  // namespace
 
-Scanner::Scanner(Reporter& reporter) : reporter_(reporter), text_(reporter.text()) {
-  if (text_.starts_with(byte_order_mark)) at_ = byte_order_mark.size();
+Scanner::Scanner(Reporter& reporter, std::size_t begin, std::size_t end)
+    : reporter_(reporter), text_(reporter.text().substr(0, end)) {
+  at_ = begin == 0 && text_.starts_with(byte_order_mark) ? byte_order_mark.size() : begin;
 }
 
 std::optional<TokenList> Scanner::run() {
-  list_.tokens.reserve(text_.size() / 4 + 1);  // of most texts all, and nothing beyond that is touched
+  list_.tokens.reserve((text_.size() - at_) / 3 +
+                       1);  // of most texts all, and nothing beyond that is touched
   while (at_ < text_.size() && !reporter_.flooded()) {
     scan_one();
     if (list_.tokens.size() > max_tokens) return std::nullopt;
@@ -57,7 +59,7 @@ std::optional<TokenList> Scanner::run() {
 void Scanner::scan_one() {
   const char c = peek();
   if (c == ' ' || c == '\t')
-    ++at_;
+    at_ = std::min(text_.find_first_not_of(c, at_), text_.size());
   else if (c == '\n' || c == '\r')
     scan_newline();
   else if (c == '#')
@@ -181,8 +183,12 @@ K Scanner::sign_kind(std::string_view sign) {
   return K::bad;
 }
 
+std::optional<TokenList> scan_lines(Reporter& reporter, std::size_t begin, std::size_t end) {
+  return Scanner(reporter, begin, end).run();
+}
+
 std::optional<TokenList> scan(Reporter& reporter) {
-  auto list = Scanner(reporter).run();
+  auto list = scan_lines(reporter, 0, reporter.text().size());
   if (!list) {
     const auto size = static_cast<std::uint32_t>(reporter.text().size());
     reporter.report(catalog::too_many_tokens, size, size, max_tokens)

@@ -12,4 +12,8 @@ namespace herdc::syntax {
 /// stumbles in silence. Nothing when the file has more than `max_tokens`.
 std::optional<TokenList> scan(Reporter& reporter);
 
+/// The same of whole lines, from byte `begin` to `end`, as if there were no others. Too many tokens are not
+/// reported.
+std::optional<TokenList> scan_lines(Reporter& reporter, std::size_t begin, std::size_t end);
+
 }  // namespace herdc::syntax

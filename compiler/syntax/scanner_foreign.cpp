@@ -113,6 +113,7 @@ void Scanner::scan_foreign_comment() {
 
 bool Scanner::scan_foreign_operator() {
   for (const auto& foreign : foreign_operators()) {
+    if (foreign.spelling.front() != peek()) continue;
     if (!starts_with(foreign.spelling) || starts_with("!=") != foreign.spelling.starts_with("!=")) continue;
     auto& diagnostic = reporter_
                            .report(catalog::foreign_operator, offset(at_),

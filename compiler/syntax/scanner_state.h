@@ -11,7 +11,8 @@ namespace herdc::syntax {
 /// lines of it.
 class Scanner {
  public:
-  explicit Scanner(Reporter& reporter);
+  /// Of the bytes from `begin`, where a line begins, to `end`.
+  Scanner(Reporter& reporter, std::size_t begin, std::size_t end);
   std::optional<TokenList> run();
 
  private:
@@ -29,7 +30,7 @@ class Scanner {
   static std::uint32_t offset(std::size_t at) { return static_cast<std::uint32_t>(at); }
   /// The token from `begin` to where the scanner stands.
   void push(TokenKind kind, std::size_t begin) {
-    list_.tokens.push_back({kind, line_start_, false, offset(begin), offset(at_)});
+    list_.tokens.emplace_back(kind, line_start_, false, offset(begin), offset(at_));
     line_start_ = false;
   }
   void push_next(TokenKind kind, std::size_t size) {

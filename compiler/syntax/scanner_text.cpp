@@ -18,7 +18,7 @@ void Scanner::scan_text(Hole text, std::size_t begin, bool first) {
   const std::string_view quotes = text.block ? "\"\"\"" : "\"";
   for (; at_ < text_.size(); ++at_) {
     if (!text.block && (peek() == '\n' || peek() == '\r')) break;
-    if (starts_with(quotes)) {
+    if (peek() == '"' && starts_with(quotes)) {
       at_ += quotes.size();
       return push(first ? K::text : K::text_tail, begin);
     }

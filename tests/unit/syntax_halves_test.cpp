@@ -39,3 +39,16 @@ TEST_CASE("a mistake in either half of a long file is told once") {
     CHECK(source.file.items.size() >= 2999);
   }
 }
+
+TEST_CASE("the middle of a long file may lie in a text, a block or a sum") {
+  const auto around = [](std::string text, const std::string& line, const std::string& end) {
+    for (int i = 0; i < 3000; ++i) text += line + "  # " + std::string(60, '.') + "\n";
+    return text + end;
+  };
+  for (const auto& text : {around("let a = \"\"\"\n", "let b = 1", "\"\"\"\n"),
+                           around("app a {\n", "let b = 1", "}\n"), around("let a = 1 +\n", "b +", "c\n")}) {
+    const ParsedSource source(text);
+    CHECK(source.codes().empty());
+    CHECK(source.file.items.size() == 1);
+  }
+}
