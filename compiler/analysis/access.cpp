@@ -150,7 +150,7 @@ Maybe Evaluator::standard_name(const ast::Access& access, const Frame& frame) {
     for (const auto& [known, unused] : outline_.standard) modules.push_back(known);
     return unknown_attribute("the standard library", module->text, modules, module->span, frame);
   }
-  const auto title = fmt::format("`std.{}`", module->text);
+  const auto title = "`std." + module->text + '`';
   if (name != nullptr) return library_name(*home->second, title, *name, frame);
   report(frame, catalog::not_a_value, module->span, fmt::format("{} alone", title))
       .with_hint(fmt::format("it has {}", enumerate(offered(*home->second))));

@@ -109,6 +109,7 @@ Maybe Conversion::convert_list(const Value& value, const Type& type) {
     return std::nullopt;
   }
   model::List result;
+  result.reserve(list->size());
   bool failed = false;
   for (const auto& item : *list) {
     const auto item_place = item.span.known() ? item.span : place_;

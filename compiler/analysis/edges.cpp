@@ -20,20 +20,20 @@ class EdgeFinder {
   EdgeFinder(const Evaluator& evaluator, Model& model) : evaluator_(evaluator), model_(model) {}
 
   void run() {
-    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i)
-      for (const auto field : schema::info(model_[DeclId{i}].kind).fields) add_reads(DeclId{i}, field);
+    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) add_reads(DeclId{i});
     add_dockerfile_edges();
     add_starts_through();
   }
 
  private:
   void add(DeclId from, DeclId to, EdgeKind kind, Span place, DeclId through = {}, bool in_after = false) {
-    if (known_.emplace(from, to, kind).second)
-      model_.edges.push_back({from, to, kind, place, through, in_after});
+    const auto before = known_.size();
+    known_.emplace_hint(known_.end(), from, to, kind);  // most come in order
+    if (known_.size() > before) model_.edges.push_back({from, to, kind, place, through, in_after});
   }
 
-  void add_reads(DeclId from, schema::FieldId field) {
-    for (const auto& read : evaluator_.reads_of(from, field)) {
+  void add_reads(DeclId from) {
+    for (const auto& [field, read] : evaluator_.reads_of(from)) {
       const auto kind = edge_kind(from, read, field);
       const bool in_after = field == schema::field::service::after || field == schema::field::app::after;
       const bool names_itself = in_after || kind == EdgeKind::builds;
@@ -90,7 +90,8 @@ class EdgeFinder {
   void add_starts_through() {
     std::multimap<DeclId, DeclId> uses;
     for (const auto& edge : model_.edges)
-      if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts) uses.emplace(edge.from, edge.to);
+      if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts)
+        uses.emplace_hint(uses.end(), edge.from, edge.to);
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i)
       if (model_[DeclId{i}].kind == Shape::service)
         for (const auto& [path, id] : used_by(DeclId{i}, uses)) add_starts(DeclId{i}, id);
@@ -129,8 +130,8 @@ void sort_edges(Model& model) {
     return std::tuple(std::string_view(model[edge.from].path), std::string_view(model[edge.to].path),
                       edge.kind, edge.span);
   };
-  std::sort(model.edges.begin(), model.edges.end(),
-            [&](const Edge& a, const Edge& b) { return key(a) < key(b); });
+  std::stable_sort(model.edges.begin(), model.edges.end(),
+                   [&](const Edge& a, const Edge& b) { return key(a) < key(b); });
 }
 
 void add_edges(const Evaluator& evaluator, Model& model) {

@@ -60,7 +60,8 @@ class Evaluator {
   /// `is_read`: for a value that is made of them, so what they were made from is read, too.
   std::vector<HostId> hosts_of(DeclId id, bool is_read = false);
   Maybe host_address(HostId host);
-  std::vector<Read> reads_of(DeclId id, schema::FieldId field) const;
+  /// What its fields have read of other declarations, in the order of the schema.
+  std::vector<std::pair<schema::FieldId, Read>> reads_of(DeclId id) const;
   /// Why it is there, and what it is called.
   Span origin_of(DeclId id);
   /// Without the sub-blocks whose `if` does not hold; nothing after a diagnostic.
@@ -202,6 +203,8 @@ class Evaluator {
 
   // fields.cpp
   Maybe compute_field(DeclId id, const schema::Field& row, const std::vector<Write>& written);
+  Maybe stack_writes(DeclId id, const schema::Field& row, const std::vector<Write>& written,
+                     const std::vector<Write>& writes);
   void forget_reads(std::size_t count);
   Maybe apply(const schema::Type& type, std::string_view what, Value current, const Write& write);
   Maybe merge_body(const schema::Type& type, std::string_view what, Value current, const Write& write);

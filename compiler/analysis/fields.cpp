@@ -1,5 +1,6 @@
 #include "compiler/analysis/conversion.h"
 #include "compiler/analysis/host_names.h"
+#include "compiler/analysis/plain_keys.h"
 #include "compiler/analysis/record_fields.h"
 #include "compiler/analysis/unordered_references.h"
 #include "compiler/analysis/writes.h"
@@ -36,8 +37,7 @@ bool makes_hosts(const schema::Field& row) {
 Maybe Evaluator::field(DeclId id, schema::FieldId field_id, Span place) {
   const auto here = place.known() ? place : entity(id).blueprint->name.span;
   const auto& row = schema::info(field_id);
-  if (!schema::defines_hosts(entity(id).blueprint->kind) && writes_.is_unwritten(id, row.name))
-    return Value{};
+  if (writes_.is_unwritten(id, row)) return Value{};
   const auto written = writes_.of(id, row.name);
   const auto compute = [&] { return compute_field(id, row, written); };
   const SlotName name{entity(id).path, row.name};
@@ -50,9 +50,18 @@ Maybe Evaluator::compute_field(DeclId id, const schema::Field& row, const std::v
   context_.resolve_hosts = true;
   if (schema::hosts_field(entity(id).blueprint->kind) == row.id)
     context_.host_domain = {};  // `host` is one of them
+  if (row.type.form == Form::map)
+    if (const auto keys = plain_keys(written))
+      return compute_entries(id, row, written, *keys, place_of(written.back()));
+  if (std::all_of(written.begin(), written.end(), [](const Write& write) { return write.expr != nullptr; }))
+    return stack_writes(id, row, written, written);  // only blocks have conditions and keys
   const auto there = holding(written);
-  if (!there || !refuse_repeated(*there)) return std::nullopt;
-  const auto& writes = *there;
+  return there && refuse_repeated(*there) ? stack_writes(id, row, written, *there) : std::nullopt;
+}
+
+/// `writes` are those of the `written` ones whose conditions hold.
+Maybe Evaluator::stack_writes(DeclId id, const schema::Field& row, const std::vector<Write>& written,
+                              const std::vector<Write>& writes) {
   if (makes_hosts(row) && is_trial(id)) return std::nullopt;  // its machines do not exist
   if (makes_hosts(row) && !writes.empty()) {
     if (writes.back().expr == nullptr) return std::nullopt;  // `hosts { }`, reported by resolve
@@ -212,7 +221,7 @@ Maybe Evaluator::field_on_all_hosts(DeclId id, schema::FieldId field_id) {
   Slot watch;
   const Leave leave{context_};
   context_.slot = &watch;
-  const auto constant = field(id, field_id);
+  auto constant = field(id, field_id);
   if (!watch.varies) return constant;
   if (auto entries = entries_on_all_hosts(id, schema::info(field_id))) return entries;
   context_.slot = &watch;

@@ -14,11 +14,12 @@ std::string_view emitted_part(std::string_view name) {
   return name.starts_with('_') ? name.substr(1) : name;
 }
 
-void declare(const Blueprint& blueprint, DeclId owner, std::map<std::string, Member>& members) {
+Member& declare(const Blueprint& blueprint, DeclId owner, std::map<std::string, Member>& members) {
   auto& member = members[blueprint.name.text];
-  if (member.blueprint != nullptr) return;  // declared twice: reported by name
+  if (member.blueprint != nullptr) return member;  // declared twice: reported by name
   member.blueprint = &blueprint;
   member.owner = owner;
+  return member;
 }
 
 }  // namespace
@@ -38,10 +39,10 @@ void Evaluator::instantiate() {
   for (const auto& [module, home] : outline_.standard) homes.push_back(home.get());
   for (const auto& [root, home] : outline_.packages) homes.push_back(home.get());
   homes.push_back(outline_.project.get());
+  std::vector<Member*> members;
   for (const auto* home : homes)
-    for (const auto* blueprint : home->declarations) declare(*blueprint, {}, top_[home]);
-  for (const auto* home : homes)
-    for (const auto* blueprint : home->declarations) create(top_[home].at(blueprint->name.text));
+    for (const auto* blueprint : home->declarations) members.push_back(&declare(*blueprint, {}, top_[home]));
+  for (auto* member : members) create(*member);
   check_targets();
 }
 
@@ -159,10 +160,12 @@ DeclId Evaluator::add_entity(const Blueprint& blueprint, DeclId owner, std::stri
                            : owner.valid() ? emitted_name(owner) + "-"
                            : library       ? blueprint.home->module + "-"
                                            : "";
-  entity.path =
-      fmt::format("{}{}{}", prefix, blueprint.name.text, key.empty() ? "" : fmt::format("[\"{}\"]", key));
-  entity.default_name =
-      fmt::format("{}{}{}{}", name_prefix, emitted_part(blueprint.name.text), key.empty() ? "" : "-", key);
+  entity.path = prefix + blueprint.name.text;
+  entity.default_name = name_prefix + std::string(emitted_part(blueprint.name.text));
+  if (!key.empty()) {
+    entity.path += "[\"" + key + "\"]";
+    entity.default_name += "-" + key;
+  }
   entities_.push_back(std::move(entity));
   if (blueprint.kind == schema::Shape::cluster && !is_trial(id)) clusters_.push_back(id);
   add_changes(id);

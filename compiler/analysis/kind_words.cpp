@@ -101,6 +101,11 @@ bool is_whole(schema::Shape kind, const std::vector<ast::Name>& names) {
 /// The one other kind that has all that is written in `body`, when that is much more of it than `written`
 /// has. One field alone has to be all that such a block needs.
 std::optional<MeantKind> meant_kind(const ast::Body& body, schema::Shape written) {
+  const auto fits = [&](const ast::Item& item) {
+    const auto* name = field_name(item);
+    return name == nullptr || schema::find_field(written, name->text);
+  };
+  if (std::all_of(body.items.begin(), body.items.end(), fits)) return std::nullopt;
   std::vector<ast::Name> names, misplaced;
   for (const auto& item : body.items)
     if (const auto* name = field_name(item)) names.push_back(*name);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <unordered_map>
 
 #include "compiler/analysis/declared_names.h"
 #include "compiler/analysis/edges.h"
@@ -111,7 +112,7 @@ class Lowering {
   /// Libraries are there for all; what nobody of the project reads is not part of this cluster.
   void mark_use() {
     std::multimap<DeclId, DeclId> needs;
-    for (const auto& edge : model_.edges) needs.emplace(edge.from, edge.to);
+    for (const auto& edge : model_.edges) needs.emplace_hint(needs.end(), edge.from, edge.to);
     std::vector<DeclId> open;
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) {
       auto& declaration = model_.declarations[DeclId{i}];
@@ -166,14 +167,14 @@ class Lowering {
   }
 
   void refuse_name_collisions() {
-    std::map<std::tuple<DeclId, Shape, std::string>, DeclId> known;  // each cluster has a tree of its own
+    // Each cluster has a tree of its own.
+    std::map<std::pair<DeclId, Shape>, std::unordered_map<std::string_view, DeclId>> known;
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) {
       const auto& declaration = model_[DeclId{i}];
       if (!declaration.in_use) continue;
       refuse_bad_name(DeclId{i});
-      const auto [other, fresh] = known.emplace(
-          std::tuple{evaluator_.cluster_around(DeclId{i}), name_space(declaration.kind), declaration.name},
-          DeclId{i});
+      auto& names = known[{evaluator_.cluster_around(DeclId{i}), name_space(declaration.kind)}];
+      const auto [other, fresh] = names.emplace(declaration.name, DeclId{i});
       if (!fresh) refuse_name(declaration, model_[other->second]);
     }
   }

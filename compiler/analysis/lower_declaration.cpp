@@ -61,11 +61,12 @@ void DeclarationLowering::add_fields(DeclId id, Declaration& declaration) {
 
 /// False when it is wrong or missing.
 bool DeclarationLowering::add_field(DeclId id, schema::FieldId field, Declaration& declaration) {
+  const auto& row = schema::info(field);
+  if (!row.is(schema::required) && evaluator_.writes().is_unwritten(id, row)) return true;
   auto value = evaluator_.field_on_all_hosts(id, field);
   for (const auto& [key, number] : evaluator_.host_readings(id, field))
     declaration.host_readings.push_back({field, key, number});
   if (!value) return false;
-  const auto& row = schema::info(field);
   if (value->is_none()) return !row.is(schema::required) || !is_missing(id, row, declaration);
   if (!refuse_varying(*value, row, sink_) || !complete(id, *value, row)) return false;
   evaluator_.readings().know_keys(*value);

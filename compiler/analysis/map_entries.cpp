@@ -4,7 +4,7 @@
 #include <set>
 
 #include "compiler/analysis/conversion.h"
-#include "compiler/analysis/writes.h"
+#include "compiler/analysis/plain_keys.h"
 
 /// Fields that are maps: each entry is a value of its own, so entries may read each other.
 namespace herdc::analysis {
@@ -12,59 +12,6 @@ namespace herdc::analysis {
 using Form = schema::Type::Form;
 
 namespace {
-
-const std::string* listed_key(const ast::Item& item) {
-  if (const auto* field = std::get_if<ast::Field>(&item.node)) return constant_key(field->key);
-  const auto* block = std::get_if<ast::Block>(&item.node);
-  return block != nullptr && !block->condition ? &block->kind.text : nullptr;
-}
-
-const std::string* listed_key(const ast::MapEntry& entry) {
-  return constant_key(entry.key);
-}
-
-/// What a constant key stands for among a few; nothing when a key has to be computed.
-template <class Listed>
-std::optional<const Listed*> find_among_few(const std::vector<Listed>& list, const std::string& key) {
-  const Listed* found = nullptr;
-  for (const auto& entry : list) {
-    const auto* name = listed_key(entry);
-    if (name == nullptr) return std::nullopt;
-    if (found == nullptr && *name == key) found = &entry;
-  }
-  return found;
-}
-
-/// The keys of a few entries, if each is constant and stands there once.
-template <class Listed>
-std::optional<model::Map> plain_keys(const std::vector<Listed>& list) {
-  model::Map keys;
-  if (list.size() > few) return std::nullopt;
-  for (const auto& entry : list) {
-    const auto* key = listed_key(entry);
-    if (key == nullptr || !keys.emplace(*key, Value{}).second) return std::nullopt;
-  }
-  return keys;
-}
-
-/// Of one block or literal that says all.
-std::optional<model::Map> plain_keys(const std::vector<Write>& writes) {
-  if (writes.size() != 1) return std::nullopt;
-  const auto& write = writes.front();
-  if (const auto* literal = map_literal(write)) return plain_keys(literal->entries);
-  return is_unconditional_block(write) ? plain_keys(write.body->items) : std::nullopt;
-}
-
-/// What one block or literal says without a name in it.
-bool is_constant_entry(const std::vector<Write>& writes, const std::string& key) {
-  const auto among = [&](const auto& list) {
-    const auto found = list.size() <= few ? find_among_few(list, key) : std::nullopt;
-    return found && *found != nullptr && is_constant(**found);
-  };
-  if (writes.size() != 1) return false;
-  if (const auto* literal = map_literal(writes.front())) return among(literal->entries);
-  return is_unconditional_block(writes.front()) && among(writes.front().body->items);
-}
 
 /// Where each key stands in the list; nothing when that depends on values.
 template <class Listed>
@@ -104,7 +51,7 @@ Maybe Evaluator::compute_entries(DeclId id, const schema::Field& row, const std:
   for (const auto& [key, unused] : keys) {
     auto value = entry(id, row, writes, key, entity(id).blueprint->name.span);
     failed |= !value;
-    if (value && !value->is_none()) entries[key] = std::move(*value);
+    if (value && !value->is_none()) entries.emplace_hint(entries.end(), key, std::move(*value));
   }
   if (failed) return std::nullopt;
   return model::make_shared_value(std::move(entries), place);
@@ -185,7 +132,9 @@ Maybe Evaluator::entry(DeclId id, const schema::Field& row, const std::vector<Wr
   };
   if (key.empty()) return compute();  // refused as a key, and the slot without a key is the whole field's
   const SlotName name{entity(id).path, row.name, key};
-  if (is_constant_entry(writes, key)) return constant(id, {&row, key, {}}, name, place, std::cref(compute));
+  const auto as_written = [&] { return apply_to_entry(row, {}, writes.front(), key); };
+  if (is_constant_entry(writes, key))
+    return constant(id, {&row, key, {}}, name, place, std::cref(as_written));
   return slot(id, {&row, key, {}}, name, place, std::cref(compute));
 }
 

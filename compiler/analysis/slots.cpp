@@ -240,13 +240,17 @@ std::string Evaluator::title_of(DeclId id) const {
   return fmt::format("{} `{}`", schema::info(entity(id).blueprint->kind).name, entity(id).path);
 }
 
-std::vector<Read> Evaluator::reads_of(DeclId id, schema::FieldId field) const {
-  std::vector<Read> reads;
-  const SlotKey first{&schema::info(field), "", HostId{0}};
-  const auto& slots = entity(id).slots;
-  for (auto slot = slots.lower_bound(first); slot != slots.end() && slot->first.what == first.what; ++slot)
-    std::copy_if(slot->second.reads.begin(), slot->second.reads.end(), std::back_inserter(reads),
-                 [](const Read& read) { return read.target.valid(); });
+std::vector<std::pair<schema::FieldId, Read>> Evaluator::reads_of(DeclId id) const {
+  std::vector<std::pair<schema::FieldId, Read>> reads;
+  const auto rows = schema::all_fields();
+  for (const auto& [key, slot] : entity(id).slots) {
+    if (slot.reads.empty()) continue;
+    const auto row =
+        std::ranges::lower_bound(rows, key.what, {}, [](const auto& one) -> const void* { return &one; });
+    if (row == rows.end() || &*row != key.what || row->owner != entity(id).blueprint->kind) continue;
+    for (const auto& read : slot.reads)
+      if (read.target.valid()) reads.emplace_back(row->id, read);
+  }
   return reads;
 }
 

@@ -5,6 +5,7 @@
 #include "compiler/analysis/sub_blocks.h"
 #include "compiler/analysis/writes.h"
 #include "compiler/base/text.h"
+#include "compiler/base/words.h"
 
 namespace herdc::analysis {
 namespace {
@@ -22,12 +23,12 @@ const ast::Field* as_field(const ast::Item& item, std::string_view name) {
   const auto* field = std::get_if<ast::Field>(&item.node);
   if (field == nullptr) return nullptr;
   const auto* key = std::get_if<ast::Name>(&field->key.value);
-  return key != nullptr && key->text == name ? field : nullptr;
+  return key != nullptr && same_word(key->text, name) ? field : nullptr;
 }
 
 const ast::Block* as_sub_block(const ast::Item& item, std::string_view name) {
   const auto* block = std::get_if<ast::Block>(&item.node);
-  return block != nullptr && !block->label && block->kind.text == name ? block : nullptr;
+  return block != nullptr && !block->label && same_word(block->kind.text, name) ? block : nullptr;
 }
 
 /// `keyed`: blocks of that name with a label are entries of the field.
@@ -70,9 +71,10 @@ WrittenFields::WrittenFields(const Outline& outline, const SourceMap& sources,
     defaults_.push_back(find_defaults(*outline.program, shape.name));
 }
 
-bool WrittenFields::is_unwritten(DeclId id, std::string_view name) const {
+bool WrittenFields::is_unwritten(DeclId id, const schema::Field& row) const {
   const auto& declaration = entities_[id.index];
-  return !names_.of(id, declaration, defaults_of(declaration.blueprint->kind)).contains(name);
+  if (row.owner != declaration.blueprint->kind || schema::defines_hosts(row.owner)) return false;
+  return !names_.of(id, declaration, defaults_of(row.owner)).contains(row.id);
 }
 
 std::vector<Write> WrittenFields::of(DeclId id, std::string_view name, std::size_t layers) const {

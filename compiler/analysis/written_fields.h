@@ -29,7 +29,7 @@ class WrittenFields {
   Write default_of(const schema::Field& field) const;
 
   /// Most fields of most declarations. Somebody may write those for which it says no.
-  bool is_unwritten(DeclId id, std::string_view name) const;
+  bool is_unwritten(DeclId id, const schema::Field& row) const;
   /// Whether nobody but the schema's table wrote it.
   bool is_default(DeclId id, schema::FieldId field) const;
   /// `memory = heap` at `place` in a component: where the block made from it says `heap = 2GiB`. Else

@@ -14,8 +14,10 @@ std::size_t line_count(std::string_view bytes) {
 }  // namespace
 
 Lines& Lines::add(std::string_view text, std::span<const Span> origins) {
-  bytes_.append(text).append(1, '\n');
-  for (auto left = std::count(text.begin(), text.end(), '\n') + 1; left > 0; --left)
+  bytes_ += text;
+  bytes_ += '\n';
+  origins_.add(origins, fallback_);
+  for (auto feed = text.find('\n'); feed != std::string_view::npos; feed = text.find('\n', feed + 1))
     origins_.add(origins, fallback_);
   return *this;
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <unordered_map>
 
 #include "compiler/base/text.h"
 
@@ -19,7 +20,9 @@ bool is_path_character(char c) {
 
 bool is_device_name(std::string_view component) {
   constexpr std::array<std::string_view, 6> names = {"con", "prn", "aux", "nul", "com", "lpt"};
-  const auto stem = to_lower(component.substr(0, component.find('.')));
+  const auto written = component.substr(0, component.find('.'));
+  if (written.size() > 4) return false;
+  const auto stem = to_lower(written);
   const bool numbered = stem.size() == 4 && is_digit(stem[3]);
   const auto word = numbered ? stem.substr(0, 3) : stem;
   const auto found = std::find(names.begin(), names.end(), word);
@@ -33,11 +36,11 @@ std::string component_problem(std::string_view component) {
     return fmt::format("a component is longer than {} bytes", max_component);
   // The one that begins a flag without a value: `?no-strict` in a directory that mesos-init-wrapper reads.
   const auto name = component.substr(component.starts_with('?') ? 1 : 0);
-  if (name.empty() || !std::all_of(name.begin(), name.end(), is_path_character))
+  if (name.empty() || !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c); }))
     return fmt::format("`{}` has characters other than letters, digits and `. _ + -`", component);
   if (component.front() == '-') return fmt::format("`{}` begins with a dash", component);
   if (component.back() == '.') return fmt::format("`{}` ends in a dot", component);
-  if (to_lower(component).starts_with(".git") && component != ".gitkeep")
+  if (component.front() == '.' && to_lower(component).starts_with(".git") && component != ".gitkeep")
     return fmt::format("`{}` belongs to git", component);
   if (is_device_name(component)) return fmt::format("`{}` is a device name on Windows", component);
   return "";
@@ -56,13 +59,15 @@ std::string place_list(std::span<const Span> origins, const SourceMap& sources) 
 
 std::string path_problem(std::string_view path) {
   if (path.size() > max_path) return fmt::format("it is longer than {} bytes", max_path);
-  for (const auto& component : split(path, "/"))
-    if (auto problem = component_problem(component); !problem.empty()) return problem;
-  return "";
+  for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/')) {
+    if (auto problem = component_problem(path.substr(0, slash)); !problem.empty()) return problem;
+    path.remove_prefix(slash + 1);
+  }
+  return component_problem(path);
 }
 
 std::vector<std::string> collisions(const std::vector<std::string_view>& paths) {
-  std::map<std::string, std::string_view> by_lower_case;  // files and their directories
+  std::unordered_map<std::string, std::string_view> by_lower_case(paths.size());
   std::vector<std::string> problems;
   for (const auto path : paths) {
     const auto [known, fresh] = by_lower_case.emplace(to_lower(path), path);

@@ -1,6 +1,5 @@
 #include "compiler/backend/registry.h"
 
-#include <algorithm>
 #include <array>
 
 #include "compiler/backend/docker/backend.h"
@@ -16,14 +15,14 @@ constexpr std::array backends = {
     docker::backend, mesos::backend, marathon::backend, haproxy::backend, runbook::backend,
 };
 
-template <class T>
-bool has(std::span<const T> list, T item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
-}
-
 bool is_honoured(schema::FieldId field) {
-  return std::any_of(backends.begin(), backends.end(),
-                     [&](const Backend& backend) { return has(backend.honours, field); });
+  static const auto by_id = [] {
+    std::vector<bool> honoured(schema::all_fields().size());
+    for (const auto& backend : backends)
+      for (const auto id : backend.honours) honoured[static_cast<std::size_t>(id)] = true;
+    return honoured;
+  }();
+  return by_id[static_cast<std::size_t>(field)];
 }
 
 /// Nothing is dropped in silence.

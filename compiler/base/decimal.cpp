@@ -44,6 +44,7 @@ std::optional<Decimal> Decimal::parse(std::string_view text) {
 }
 
 std::string Decimal::to_text() const {
+  if (is_integer()) return std::to_string(floor());
   const bool negative = millionths_ < 0;
   const auto magnitude =
       negative ? 0 - static_cast<std::uint64_t>(millionths_) : static_cast<std::uint64_t>(millionths_);

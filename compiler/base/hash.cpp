@@ -1,6 +1,6 @@
 #include "compiler/base/hash.h"
 
-#include <fmt/format.h>
+#include <nettle/base16.h>
 #include <nettle/sha2.h>
 
 namespace herdc {
@@ -11,7 +11,9 @@ std::string sha256(std::string_view bytes) {
   nettle_sha256_init(&context);
   nettle_sha256_update(&context, bytes.size(), reinterpret_cast<const std::uint8_t*>(bytes.data()));
   nettle_sha256_digest(&context, sizeof digest, digest);
-  return fmt::format("{:02x}", fmt::join(digest, ""));
+  std::string digits(BASE16_ENCODE_LENGTH(sizeof digest), '0');
+  nettle_base16_encode_update(digits.data(), sizeof digest, digest);
+  return digits;
 }
 
 }  // namespace herdc

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -31,7 +32,7 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   bool number_float(number_float_t, const string_t& text) override {
     return refuse(fmt::format("`{}` is not an integer", text));
   }
-  bool string(string_t& value) override { return put(Value{std::move(value)}); }
+  bool string(string_t& value) override { return put(Value{value}); }  // the reader keeps its buffer
   bool binary(binary_t&) override { return refuse("binary data"); }
   bool start_object(std::size_t) override { return open(Value{Value::Object{}}); }
   bool start_array(std::size_t) override { return open(Value{Value::Array{}}); }
@@ -39,9 +40,9 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   bool end_array() override { return close(); }
   bool key(string_t& value) override {
     auto& object = std::get<Value::Object>(open_.back()->data);
-    if (object.contains(value)) return refuse(fmt::format("the key `{}` stands twice", value));
-    key_ = std::move(value);
-    return true;
+    const auto before = object.size();
+    member_ = &object.try_emplace(object.end(), value)->second;  // what we wrote is sorted
+    return object.size() > before || refuse(fmt::format("the key `{}` stands twice", value));
   }
   bool parse_error(std::size_t place, const std::string&, const nlohmann::detail::exception&) override {
     return refuse(fmt::format("not valid JSON near byte {}", place));
@@ -58,7 +59,7 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
       array->push_back(std::move(value));
       return &array->back();
     }
-    return &(std::get<Value::Object>(open_.back()->data)[key_] = std::move(value));
+    return &(*member_ = std::move(value));
   }
   bool put(Value value) {
     place(std::move(value));
@@ -75,23 +76,24 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   }
 
   std::vector<Value*> open_;
-  std::string key_;
+  Value* member_ = nullptr;  ///< whose key was the last
 };
 
 /// Most texts: those that stand between the quotes as they are.
 bool is_plain(std::string_view text) {
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return c >= ' ' && c < '\x7f' && c != '"' && c != '\\'; });
+  static constexpr auto plain = [] {
+    std::array<bool, 256> table{};
+    for (unsigned char c = ' '; c < 0x7f; ++c) table[c] = c != '"' && c != '\\';
+    return table;
+  }();
+  return std::all_of(text.begin(), text.end(), [](unsigned char c) { return plain[c]; });
 }
 
-/// What is no list and no object, as text.
+/// What is no text, no list and no object.
 struct Scalar {
   std::string operator()(std::nullptr_t) const { return "null"; }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(std::int64_t value) const { return std::to_string(value); }
-  std::string operator()(const std::string& value) const {
-    return quoted(utf8::first_invalid(value) ? printable(value) : value);
-  }
   /// The nearest double, whose shortest text is the decimal again.
   std::string operator()(Decimal value) const {
     if (value.is_integer()) return std::to_string(value.floor());
@@ -100,7 +102,7 @@ struct Scalar {
   }
   template <class Container>
   std::string operator()(const Container&) const {
-    return "";  // which Writer opens itself
+    return "";  // which Writer writes itself
   }
 };
 
@@ -142,13 +144,21 @@ void Writer::end(char bracket) {
   first_ = false;
 }
 
-void Writer::name(const std::string& member) {
+void Writer::name(std::string_view member) {
   begin_line();
-  text_.append(quoted(member)).append(": ");
+  append_quoted(text_, member);
+  text_ += ':';
+  text_ += ' ';
   named_ = true;
 }
 
+void Writer::text(std::string_view value) {
+  begin_line();
+  append_quoted(text_, utf8::first_invalid(value) ? std::string_view(printable(value)) : value);
+}
+
 void Writer::value(const Value& value) {
+  if (const auto* words = value.text()) return text(*words);
   if (const auto* array = value.array()) {
     begin('[');
     for (const auto& item : *array) this->value(item);
@@ -186,6 +196,13 @@ std::string quoted(const std::string& text) {
     at += size;
   }
   return result;
+}
+
+void append_quoted(std::string& line, std::string_view text) {
+  if (!is_plain(text)) return void(line += json::quoted(std::string(text)));
+  line += '"';
+  line += text;
+  line += '"';
 }
 
 }  // namespace herdc::json

@@ -50,8 +50,9 @@ std::string write(const Value& value);
 class Writer {
  public:
   void begin(char bracket);
-  void name(const std::string& member);  ///< of the value that comes next
+  void name(std::string_view member);  ///< of the value that comes next
   void value(const Value& value);
+  void text(std::string_view value);
   void end(char bracket);
   std::string finish() &&;
 
@@ -67,5 +68,7 @@ class Writer {
 /// One string with its quotes, for who lays out a document line by line. What a terminal would not show as
 /// it is (controls, bidirectional overrides) is escaped, so that what one reads is what the string holds.
 std::string quoted(const std::string& text);
+/// The same, at the end of `line`.
+void append_quoted(std::string& line, std::string_view text);
 
 }  // namespace herdc::json

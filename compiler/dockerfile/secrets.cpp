@@ -64,7 +64,10 @@ bool looks_like_secret(std::string_view name, std::string_view value) {
     return false;
   if (std::any_of(beginnings.begin(), beginnings.end(), [&](auto known) { return value.starts_with(known); }))
     return true;
-  const auto plain = replace_all(replace_all(to_lower(name), "-", "_"), ".", "_");
+  if (name.empty()) return false;
+  auto plain = to_lower(name);
+  std::replace_if(
+      plain.begin(), plain.end(), [](char c) { return c == '-' || c == '.'; }, '_');
   const auto words = split(plain, "_");
   if (is_login(words, value)) return true;
   if (words.back().empty() || is_one_of(about_it, words.back()) || name == "PWD" || name == "OLDPWD")

@@ -31,7 +31,7 @@ struct Part {
 
   Part(std::vector<DeclId> sorted, const std::vector<Edge>& edges, EdgeKind kind)
       : vertices(std::move(sorted)), graph(vertices.size()) {
-    for (std::size_t i = 0; i < vertices.size(); ++i) index[vertices[i]] = i;
+    for (std::size_t i = 0; i < vertices.size(); ++i) index.emplace_hint(index.end(), vertices[i], i);
     for (const auto& edge : edges)
       if (edge.kind == kind) add(edge);
   }
@@ -45,8 +45,8 @@ struct Part {
 };
 
 std::vector<DeclId> by_path(const Model& model, std::vector<DeclId> ids) {
-  std::sort(ids.begin(), ids.end(),
-            [&](DeclId a, DeclId b) { return natural_less(model[a].path, model[b].path); });
+  const auto less = [&](DeclId a, DeclId b) { return natural_less(model[a].path, model[b].path); };
+  if (!std::is_sorted(ids.begin(), ids.end(), less)) std::sort(ids.begin(), ids.end(), less);
   return ids;
 }
 
@@ -123,6 +123,7 @@ bool report_cycles(const Model& model, const Part& part, Sink& sink) {
 
 std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind, Sink& sink) {
   const Part part(by_path(model, std::move(vertices)), model.edges, kind);
+  if (part.arcs.empty()) return part.vertices;
   if (report_cycles(model, part, sink)) return {};
   std::vector<std::size_t> sorted;
   boost::topological_sort(part.graph, std::back_inserter(sorted));  // needed ones come first

@@ -17,6 +17,7 @@ Span origin_of(const artifact::Artifact& artifact) {
 /// What herdc keeps for itself in every directory, beside the general rules.
 std::string problem_of(const std::string& path) {
   if (auto problem = artifact::path_problem(path); !problem.empty()) return problem;
+  if (path.find(".herdc-") == std::string::npos) return "";
   for (const auto& component : split(path, "/"))
     if (component.starts_with(".herdc-")) return fmt::format("names such as `{}` are herdc's own", component);
   return "";
@@ -53,16 +54,16 @@ void validate(const artifact::Tree& tree, Sink& sink) {
 
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts) {
   Manifest manifest{facts, {}};
-  const auto halves = in_halves(tree.artifacts.begin(), tree.artifacts.end(),
-                                [](File begin, File end) { return facts_of(begin, end); });
+  auto halves = in_halves(tree.artifacts.begin(), tree.artifacts.end(),
+                          [](File begin, File end) { return facts_of(begin, end); });
   auto file = tree.artifacts.begin();
-  for (const auto* half : {&halves.first, &halves.second})
-    for (const auto& facts : *half) {
+  for (auto* half : {&halves.first, &halves.second})
+    for (auto& facts : *half) {
       const auto& [path, artifact] = *file++;
       content.files.emplace_hint(
           content.files.end(), path,
           NewFile{artifact.bytes, artifact.executable, facts.sha256, origin_of(artifact)});
-      manifest.files.emplace_hint(manifest.files.end(), path, facts);
+      manifest.files.emplace_hint(manifest.files.end(), path, std::move(facts));
     }
   content.manifest_text = render(manifest);
   content.files[std::string(manifest_name)] = {
@@ -70,9 +71,8 @@ void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& fac
 }
 
 std::set<std::string> own_directories(const Manifest& manifest, const Content& content) {
-  std::set<std::string> directories;
-  for (const auto& [path, facts] : manifest.files) directories.merge(directories_above(path));
-  for (const auto& [path, file] : content.files) directories.merge(directories_above(path));
+  auto directories = directories_of(manifest.files);
+  directories.merge(directories_of(content.files));
   // Its files are linked into a new tree like others: bundles must not be what keeps one from being
   // exchanged.
   if (directories.contains(parent_of(bundle_directory))) directories.emplace(bundle_directory);

@@ -68,7 +68,7 @@ class StagedTree {
   }
 
   enum class Way { write, link };
-  using Files = std::map<std::string, Way>;  // by path
+  using Files = std::vector<std::pair<const std::string&, Way>>;  // paths
 
   const Changes& changes() const { return work_.comparison.changes; }
 
@@ -76,7 +76,7 @@ class StagedTree {
     std::map<std::string, Files> result;
     const auto add = [&](const std::vector<std::string>& paths, Way way) {
       for (const auto& path : paths)
-        if (!path.ends_with('/')) result[parent_of(path)][path] = way;
+        if (!path.ends_with('/')) result[parent_of(path)].emplace_back(path, way);
     };
     for (const auto* paths : {&changes().added, &changes().changed, &changes().modes})
       add(*paths, Way::write);
@@ -89,7 +89,7 @@ class StagedTree {
     const auto add_above = [&](const std::string& path) {
       for (const auto& directory : directories_above(path)) modes.emplace(directory, 0755);
     };
-    for (const auto& [path, file] : work_.content.files) add_above(path);
+    for (const auto& directory : directories_of(work_.content.files)) modes.emplace(directory, 0755);
     for (const auto& path : changes().foreign) add_above(path.substr(0, path.size() - path.ends_with('/')));
     for (const auto& path : work_.comparison.snapshot->foreign_directories)
       modes[path] = work_.comparison.snapshot->entries.at(path).mode;  // an empty one: retire() moves it here

@@ -16,17 +16,22 @@ constexpr std::uint64_t max_bytes = 32u << 20;  // some 100,000 files
 
 using Object = json::Value::Object;
 
-void add(json::Writer& document, const std::string& name, const json::Value& value) {
+void add(json::Writer& document, std::string_view name, const json::Value& value) {
   document.name(name);
   document.value(value);
+}
+
+void add_text(json::Writer& document, std::string_view name, std::string_view text) {
+  document.name(name);
+  document.text(text);
 }
 
 void add_file(json::Writer& document, const std::string& path, const FileFacts& file) {
   document.name(path);
   document.begin('{');
-  add(document, "mode", file.executable ? "0755" : "0644");
-  add(document, "owner", file.owner);
-  add(document, "sha256", file.sha256);
+  add_text(document, "mode", file.executable ? "0755" : "0644");
+  add_text(document, "owner", file.owner);
+  add_text(document, "sha256", file.sha256);
   add(document, "size", static_cast<std::int64_t>(file.size));
   document.end('}');
 }
@@ -45,14 +50,16 @@ Object render_ordinals(const ManifestFacts& facts) {
 }
 
 bool is_digest(const std::string& text) {
-  return text.size() == 64 &&
-         std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); });
+  return text.size() == 64 && std::count_if(text.begin(), text.end(), [](char c) {
+                                return is_digit(c) != (c >= 'a' && c <= 'f');
+                              }) == 64;
 }
 
 /// Reads the members of one document; the first thing that is wrong is kept, the rest no longer matters.
 class Reader {
  public:
   std::string problem;
+  std::string_view file;  ///< whose entry is being read; "" before the first
 
   const Object& object(const json::Value* value, std::string_view what) {
     static const Object none;
@@ -88,8 +95,9 @@ class Reader {
   }
 
  private:
-  void wrong(fmt::format_string<std::string_view&> sentence, std::string_view what) {
-    keep(fmt::format(sentence, what));
+  void wrong(fmt::format_string<std::string> sentence, std::string_view what) {
+    const auto whose = file.empty() ? "" : fmt::format(" of `{}`", printable(file));
+    keep(fmt::format(sentence, std::string(what) + whose));
   }
   void keep(std::string text) {
     if (problem.empty()) problem = std::move(text);
@@ -98,15 +106,15 @@ class Reader {
 
 FileFacts read_file(Reader& reader, const std::string& path, const json::Value& value) {
   reader.path(path);
-  const auto& members = reader.object(&value, fmt::format("the entry of `{}`", printable(path)));
+  reader.file = path;
+  const auto& members = reader.object(&value, "the entry");
   if (!reader.problem.empty()) return {};
-  const auto what = [&](std::string_view member) { return fmt::format("the {} of `{}`", member, path); };
   if (members.size() != 4)
     reader.problem = fmt::format("the entry of `{}` has other members than four known", path);
-  return {reader.executable(value.member("mode"), what("mode")),
-          static_cast<std::uint64_t>(reader.count(value.member("size"), what("size"))),
-          reader.digest(value.member("sha256"), what("digest")),
-          reader.text(value.member("owner"), what("owner"))};
+  return {reader.executable(value.member("mode"), "the mode"),
+          static_cast<std::uint64_t>(reader.count(value.member("size"), "the size")),
+          reader.digest(value.member("sha256"), "the digest"),
+          reader.text(value.member("owner"), "the owner")};
 }
 
 ManifestFacts read_facts(Reader& reader, const json::Value& root) {
@@ -166,7 +174,7 @@ std::optional<Manifest> parse_manifest(std::string_view text, const std::string&
   Manifest manifest;
   manifest.facts = read_facts(reader, *root);
   for (const auto& [path, value] : reader.object(root->member("files"), "`files`")) {
-    manifest.files[path] = read_file(reader, path, value);
+    manifest.files.emplace_hint(manifest.files.end(), path, read_file(reader, path, value));
     if (!reader.problem.empty()) break;
   }
   if (!reader.problem.empty()) return unreadable(shown, reader.problem, sink);

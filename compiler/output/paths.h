@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 /// Words about paths below a tree: components with `/` between them, "" for the tree itself.
 namespace herdc::output {
@@ -22,6 +23,18 @@ std::string joined(std::string_view directory, std::string_view name);
 
 /// Every directory above `path` but the tree itself, outermost first.
 std::set<std::string> directories_above(std::string_view path);
+
+/// Those above any file of a map by path.
+template <class Files>
+std::set<std::string> directories_of(const Files& files) {
+  std::set<std::string> directories;
+  std::string_view last;  // neighbours lie in the same one
+  for (const auto& [path, file] : files) {
+    const auto parent = std::string_view(path).substr(0, path.rfind('/') + 1);
+    if (std::exchange(last, parent) != parent) directories.merge(directories_above(path));
+  }
+  return directories;
+}
 
 /// `.herdc-` and six letters or digits: a directory in which a build prepares its files. A dot file, because
 /// what reads a generated directory (/etc/mesos-slave) may take any other name in it for a setting.

@@ -16,9 +16,8 @@ namespace {
 
 class Retirement {
  public:
-  Retirement(const Manifest& old, const Directory* tree) : old_(old), tree_(tree) {
-    for (const auto& [path, facts] : old.files) own_directories_.merge(directories_above(path));
-  }
+  Retirement(const Manifest& old, const Directory* tree)
+      : old_(old), tree_(tree), own_directories_(directories_of(old.files)) {}
 
   Status directory(const Directory& old, const std::string& path) const {
     const auto files = old.list();

@@ -96,6 +96,7 @@ Declaration as_run(const Model& model, const Declaration& container) {
   const auto args = app ? field::app::args : field::service::args;
   auto images = with_bases(model, container.find(app ? field::app::image : field::service::image));
   std::erase_if(images, [](const auto* image) { return image->library; });
+  if (images.empty()) return container;
   auto variables = model::map(container, env);
   for (const auto* image : images) {
     const auto& more = model::map(*image, field::image::env);

@@ -30,9 +30,9 @@ bool names_masters(std::string_view variable) {
 }
 
 std::optional<ServerList> address_in(const std::string& text) {
+  if (!text.starts_with("zk://")) return std::nullopt;
   auto servers = servers_in(text);
-  return text.starts_with("zk://") && !servers.list.empty() ? std::optional(std::move(servers))
-                                                            : std::nullopt;
+  return servers.list.empty() ? std::nullopt : std::optional(std::move(servers));
 }
 
 class Paths {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <unordered_map>
 
 #include "compiler/base/text.h"
 
@@ -223,15 +222,19 @@ std::optional<Shape> find_kind(std::string_view name) {
 }
 
 std::optional<FieldId> find_field(Shape owner, std::string_view name) {
-  static const auto by_name = [] {
-    std::vector<std::unordered_map<std::string_view, FieldId>> shapes(all_shapes().size());
-    for (const auto& field : all_fields())
-      shapes[static_cast<std::size_t>(field.owner)].emplace(field.name, field.id);
-    return shapes;
+  constexpr std::size_t initials = 32;  // the low bits of a letter
+  const auto place = [](Shape shape, std::string_view word) {
+    return static_cast<std::size_t>(shape) * initials + static_cast<unsigned char>(word.front()) % initials;
+  };
+  static const auto by_initial = [&] {
+    std::vector<std::vector<const FieldRow*>> rows(shape_rows.size() * initials);
+    for (const auto& row : field_rows) rows[place(row.owner, row.name)].push_back(&row);
+    return rows;
   }();
-  const auto& fields = by_name[static_cast<std::size_t>(owner)];
-  const auto found = fields.find(name);
-  return found == fields.end() ? std::nullopt : std::optional(found->second);
+  if (name.empty()) return std::nullopt;
+  for (const auto* row : by_initial[place(owner, name)])
+    if (row->name == name) return row->id;
+  return std::nullopt;
 }
 
 bool defines_hosts(Shape kind) {

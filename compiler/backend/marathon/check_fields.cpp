@@ -31,7 +31,7 @@ bool is_executor(std::string_view text) {
   return std::none_of(parts.begin(), parts.end(), [](const auto& part) { return part.empty(); });
 }
 
-bool matches(std::string_view text, const std::string& grammar) {
+bool matches(std::string_view text, std::string_view grammar) {
   if (grammar == "name") return is_label(text, "-");
   if (grammar == "network_name") return is_label(text, "-_");
   return grammar != "executor" || is_executor(text);
@@ -57,12 +57,24 @@ bool holds_twice(const Json::Items& items) {
   return false;
 }
 
+/// The names that lead to a value: "container.docker.image". Put together only for a message.
+struct Path {
+  const Path* outer = nullptr;
+  std::string_view name;
+
+  std::string text() const {
+    const auto before = outer == nullptr ? "" : outer->text();
+    return before + (before.empty() ? "" : ".") + std::string(name);
+  }
+  std::string or_app() const { return outer == nullptr ? "app" : text(); }
+};
+
 class Checker {
  public:
   explicit Checker(const Draft& draft) : draft_(draft) {}
 
-  void check(const Json& json, const Field& any_form, const std::string& path) {
-    if (any_form.type == "union") return check_union(json, any_form, path);
+  void check(const Json& json, const Field& any_form, const Path& path) {
+    if (!any_form.forms.empty()) return check_union(json, any_form, path);
     if (const auto* text = json.string()) return check_text(*text, any_form, path, json.span);
     if (const auto* number = json.numeric()) return check_number(*number, any_form, path, json.span);
     if (const auto* items = json.items()) return check_list(*items, any_form, path, json.span);
@@ -70,22 +82,18 @@ class Checker {
   }
 
  private:
-  void limit(Span span, const std::string& path, std::string_view is, std::string_view takes) {
-    const auto own = own_field(path);
+  void limit(Span span, const Path& path, std::string_view is, std::string_view takes) {
+    const auto own = own_field(path.text());
     draft_.sink()
-        .report(catalog::marathon_limit, span,
-                own            ? *own
-                : path.empty() ? std::string_view("app")
-                               : std::string_view(path),
-                is, "Marathon", takes)
+        .report(catalog::marathon_limit, span, own ? std::string(*own) : path.or_app(), is, "Marathon", takes)
         .with_fix(diagnostics::leaving_out(span));
   }
 
-  void check_text(const std::string& text, const Field& field, const std::string& path, Span span) {
-    const auto length = utf8::length(text);
+  void check_text(const std::string& text, const Field& field, const Path& path, Span span) {
+    const auto length = field.least || field.most ? utf8::length(text) : 0;
     if (text.find('\0') != std::string::npos)
       draft_.sink()
-          .report(catalog::nul_in_app, span, path)
+          .report(catalog::nul_in_app, span, path.text())
           .with_fix({"leave it out", false, {{span, "", "\\u{0}"}}});
     else if (!field.choices.empty() &&
              std::find(field.choices.begin(), field.choices.end(), text) == field.choices.end())
@@ -98,10 +106,10 @@ class Checker {
       limit(span, path, shown(text), grammar_words(field.grammar));
   }
 
-  void check_number(const Number& number, const Field& field, const std::string& path, Span span) {
+  void check_number(const Number& number, const Field& field, const Path& path, Span span) {
     const auto value = number.approximately();
     const auto bound = [](double limit) { return fmt::format("{:.15g}", limit); };
-    if (field.type == "integer" && !number.is_integer())
+    if (!number.is_integer() && field.type == "integer")
       limit(span, path, number.digits, "whole numbers");
     else if (field.minimum && value < *field.minimum)
       limit(span, path, number.digits, bound(*field.minimum) + " at least");
@@ -111,7 +119,7 @@ class Checker {
       limit(span, path, number.digits, "what a double holds exactly");
   }
 
-  void check_list(const Json::Items& items, const Field& field, const std::string& path, Span span) {
+  void check_list(const Json::Items& items, const Field& field, const Path& path, Span span) {
     if (field.least && items.size() < *field.least)
       limit(span, path, fmt::format("a list of {}", items.size()), fmt::format("{} at least", *field.least));
     else if (field.most && items.size() > *field.most)
@@ -121,9 +129,9 @@ class Checker {
     for (const auto& item : items) check(item, field.element.front(), path);
   }
 
-  void check_object(const Json::Members& members, const Field& field, const std::string& path, Span span) {
+  void check_object(const Json::Members& members, const Field& field, const Path& path, Span span) {
     for (const auto& [name, member] : members) {
-      const auto inner = path.empty() ? name : path + "." + name;
+      const Path inner{&path, name};
       if (field.is_map()) {
         check_key(name, inner, member.span);
         check(member, field.element.front(), inner);
@@ -132,18 +140,17 @@ class Checker {
           check(member, found->second, inner);
       }
     }
-    for (const auto& [name, member] : field.members)
-      if (member.required && !members.contains(name) && is_known(member))
-        draft_.sink().report(catalog::lacks_marathon_field, span, path.empty() ? "app" : path,
-                             snake_case(name));
+    for (const auto& name : field.needed)
+      if (!members.contains(name) && is_known(field.members.at(name)))
+        draft_.sink().report(catalog::lacks_marathon_field, span, path.or_app(), snake_case(name));
   }
 
-  void check_key(const std::string& key, const std::string& path, Span span) {
-    if (key.find('\0') != std::string::npos) draft_.sink().report(catalog::nul_in_app, span, path);
+  void check_key(const std::string& key, const Path& path, Span span) {
+    if (key.find('\0') != std::string::npos) draft_.sink().report(catalog::nul_in_app, span, path.text());
     if (key.empty()) limit(span, path, "without a name", "names of one character at least");
   }
 
-  void check_union(const Json& json, const Field& field, const std::string& path) {
+  void check_union(const Json& json, const Field& field, const Path& path) {
     const auto fitting =
         std::max_element(field.forms.begin(), field.forms.end(),
                          [&](const Field& a, const Field& b) { return fitness(json, a) < fitness(json, b); });
@@ -161,15 +168,14 @@ class Checker {
 
   bool is_known(const Field& field) const {
     const auto version = draft_.version();
-    return parse_version(field.since) <= version &&
-           (field.until.empty() || version <= parse_version(field.until));
+    return field.first <= version && (field.until.empty() || version <= field.last);
   }
 
-  bool check_version(const Field& field, const std::string& path, Span span) {
+  bool check_version(const Field& field, const Path& path, Span span) {
     if (is_known(field)) return true;
-    const bool later = draft_.version() < parse_version(field.since);
+    const bool later = draft_.version() < field.first;
     auto& diagnostic = draft_.sink().report(
-        catalog::other_marathon_version, span, path,
+        catalog::other_marathon_version, span, path.text(),
         later ? fmt::format("from {} on", field.since) : fmt::format("until {}", field.until),
         draft_.surroundings().version_text);
     if (later)
@@ -183,7 +189,7 @@ class Checker {
 }  // namespace
 
 void check_fields(const Draft& draft) {
-  Checker(draft).check(draft.document, app_fields(), "");
+  Checker(draft).check(draft.document, app_fields(), {});
 }
 
 }  // namespace herdc::marathon

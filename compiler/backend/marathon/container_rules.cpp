@@ -111,13 +111,15 @@ void check_parameters(const Draft& draft) {
 void check_own_containerizer(const Draft& draft) {
   const auto& document = draft.document;
   const bool own = document.text_at("container.type") == "MESOS";
+  const auto* docker = document.find("container.docker");
+  const auto option = [&](std::string_view name) { return docker == nullptr ? nullptr : docker->find(name); };
   for (const auto* name : {"network", "parameters", "portMappings"})
-    if (const auto* found = document.find(std::string("container.docker.") + name); own && found != nullptr)
+    if (const auto* found = option(name); own && found != nullptr)
       refuse(draft, found->span, fmt::format("a container of type MESOS takes no docker.{}", name));
   if (const auto* gpus = document.find("gpus"); gpus != nullptr && !own && integer_of(*gpus) > 0)
     refuse(draft, gpus->span, "`gpus` takes a container of type MESOS");
   for (const auto* name : {"credential", "pullConfig"})
-    if (const auto* found = document.find(std::string("container.docker.") + name); !own && found != nullptr)
+    if (const auto* found = option(name); !own && found != nullptr)
       refuse(draft, found->span,
              "credentials of a registry take a container of type MESOS; others use `fetch`");
 }

@@ -1,5 +1,8 @@
 #include <fmt/format.h>
 
+#include <array>
+#include <cstdlib>
+
 #include "compiler/backend/marathon/draft.h"
 
 namespace herdc::marathon {
@@ -23,8 +26,9 @@ void put_mebibytes(Draft& draft, schema::FieldId id, const std::string& name) {
                 fmt::format("{} bytes", count), "Mesos", "whole multiples of 128KiB")
         .with_hint(
             "Mesos rounds to a thousandth of a MiB, and a task would get another amount than is written");
-  const auto digits = fmt::format("{}.{:03}", count / mebibyte, count % mebibyte / smallest_piece * 125);
-  draft.document.put(name, {Number{Decimal::parse(digits).value_or(Decimal()).to_text()}, draft.place(id)});
+  constexpr std::array eighths = {"", ".125", ".25", ".375", ".5", ".625", ".75", ".875"};
+  const auto* fraction = eighths[static_cast<std::size_t>(std::abs(count % mebibyte) / smallest_piece)];
+  draft.document.put(name, {Number{std::to_string(count / mebibyte) + fraction}, draft.place(id)});
 }
 
 void put_cpus(Draft& draft) {

@@ -1,18 +1,20 @@
 #include "compiler/backend/marathon/document.h"
 
 #include <charconv>
-#include <cstdlib>
+#include <cmath>
 
 #include "compiler/base/text.h"
 
 namespace herdc::marathon {
 
 double Number::approximately() const {
-  return std::strtod(digits.c_str(), nullptr);
+  double value = HUGE_VAL;  // stays when there are too many digits
+  std::from_chars(digits.data(), digits.data() + digits.size(), value);
+  return value;
 }
 
 Json& Json::put(const std::string& name, Json value) {
-  return (*members())[name] = std::move(value);
+  return members()->insert_or_assign(name, std::move(value)).first->second;
 }
 
 Json& Json::object_at(const std::string& name, Span span) {

@@ -62,6 +62,8 @@ Field read(const std::vector<std::string>& row) {
   field.grammar = word(row[grammar]);
   field.since = row[since];
   field.until = word(row[until]);
+  field.first = parse_version(field.since);
+  field.last = parse_version(field.until);
   return field;
 }
 
@@ -97,6 +99,8 @@ class Table {
       parent.forms.push_back(std::move(field));
     } else {
       field.name = last.substr(last.starts_with('.') ? 1 : 0);
+      if (field.required)
+        parent.needed.insert(std::ranges::upper_bound(parent.needed, field.name), field.name);
       parent.members[field.name] = field;
     }
   }

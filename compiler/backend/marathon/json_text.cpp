@@ -9,49 +9,69 @@ class Layout {
  public:
   explicit Layout(artifact::Lines& lines) : lines_(lines) {}
 
-  void value(const Json& json, const std::string& before, const std::string& after) {
+  /// Goes on with the line that is begun. A comma follows, unless it is the `last` in its brackets.
+  void value(const Json& json, bool last) {
     const auto before_it = origins_.size();
     origins_.insert(origins_.end(), json.also.begin(), json.also.end());
     if (const auto* items = json.items(); items != nullptr && !items->empty())
-      list(*items, json.span, before, after);
+      list(*items, json.span);
     else if (const auto* members = json.members(); members != nullptr && !members->empty())
-      object(*members, json.span, before, after);
+      object(*members, json.span);
     else
-      add(before + scalar(json) + after, json.span);
+      scalar(json);
+    if (!last) line_ += ',';
+    end_line(json.span);
     origins_.resize(before_it);
   }
 
  private:
-  void add(const std::string& text, Span span) {
+  /// The next line keeps the indentation.
+  void end_line(Span span) {
     origins_.front() = span;
-    lines_.add(std::string(2 * depth_, ' ') + text, origins_);
+    lines_.add(line_, origins_);
+    line_.erase(2 * depth_);
   }
 
-  static std::string scalar(const Json& json) {
-    if (const auto* truth = std::get_if<bool>(&json.data)) return *truth ? "true" : "false";
-    if (const auto* number = json.numeric()) return number->digits;
-    if (const auto* text = json.string()) return json::quoted(*text);
-    return json.items() != nullptr ? "[]" : "{}";
+  void open(char bracket, Span span) {
+    line_ += bracket;
+    end_line(span);
+    line_.resize(2 * ++depth_, ' ');
   }
 
-  void list(const Json::Items& items, Span span, const std::string& before, const std::string& after) {
-    add(before + "[", span);
-    ++depth_;
-    for (std::size_t i = 0; i < items.size(); ++i) value(items[i], "", i + 1 < items.size() ? "," : "");
-    --depth_;
-    add("]" + after, span);
+  void close(char bracket) {
+    line_.erase(2 * --depth_);
+    line_ += bracket;
   }
 
-  void object(const Json::Members& members, Span span, const std::string& before, const std::string& after) {
-    add(before + "{", span);
-    ++depth_;
+  void scalar(const Json& json) {
+    if (const auto* text = json.string())
+      json::append_quoted(line_, *text);
+    else if (const auto* number = json.numeric())
+      line_ += number->digits;
+    else if (const auto* truth = std::get_if<bool>(&json.data))
+      line_ += *truth ? "true" : "false";
+    else
+      line_ += json.items() != nullptr ? "[]" : "{}";
+  }
+
+  void list(const Json::Items& items, Span span) {
+    open('[', span);
+    for (const auto& item : items) value(item, &item == &items.back());
+    close(']');
+  }
+
+  void object(const Json::Members& members, Span span) {
+    open('{', span);
     std::size_t left = members.size();
-    for (const auto& [name, member] : members)
-      value(member, json::quoted(name) + ": ", --left == 0 ? "" : ",");
-    --depth_;
-    add("}" + after, span);
+    for (const auto& [name, member] : members) {
+      json::append_quoted(line_, name);
+      line_ += ": ";
+      value(member, --left == 0);
+    }
+    close('}');
   }
 
+  std::string line_;
   artifact::Lines& lines_;
   std::size_t depth_ = 0;
   std::vector<Span> origins_{Span{}};  ///< of a line; then `also` of the value and those that it is in
@@ -61,7 +81,7 @@ class Layout {
 
 void json_text(const Json& document, artifact::Lines& lines) {
   lines.start_over(document.span);
-  Layout(lines).value(document, "", "");
+  Layout(lines).value(document, true);
 }
 
 artifact::Lines json_text(const Json& document) {

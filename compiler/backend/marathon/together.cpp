@@ -59,6 +59,7 @@ void Together::check_groups() const {
     for (auto slash = id.rfind('/'); slash > 0; slash = id.rfind('/'))
       groups.emplace(id = id.substr(0, slash), app);
   }
+  if (groups.empty()) return;
   for (const auto* app : apps_)
     if (const auto group = groups.find(app_id(*app)); group != groups.end())
       sink_.report(catalog::app_is_group, app->span, group->first)
