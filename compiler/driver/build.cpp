@@ -255,7 +255,9 @@ int build(const Options& options, Environment& environment) {
   auto asked = std::make_unique<AskedFiles>(std::move(project->files));
   const auto& files = *asked;
   project->files = std::move(asked);
-  output::SeenTrees seen;
+  const auto kept = std::make_shared<output::SeenTrees>();
+  environment.left_over.push_back(kept);
+  auto& seen = *kept;
   const auto run = compile_beside(*project, directory, seen, options, environment);
   environment.left_over.push_back(run);
   if (run->sink.has_errors() || options.print) {

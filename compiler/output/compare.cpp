@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <unordered_set>
 #include <vector>
 
 #include "compiler/base/hash.h"
@@ -35,6 +36,23 @@ std::string and_more(std::string_view path, std::size_t more, std::string_view v
   return verb.empty() ? text : fmt::format("{} {}", text, verb);
 }
 
+/// Looks up paths that mostly come in the order of the map, each behind the one before.
+template <class Row>
+class InOrder {
+ public:
+  explicit InOrder(const std::map<std::string, Row>& rows) : rows_(rows), next_(rows.begin()) {}
+
+  /// Null when there is none.
+  const Row* find(const std::string& path) {
+    if (next_ == rows_.end() || next_->first != path) next_ = rows_.find(path);
+    return next_ == rows_.end() ? nullptr : &(next_++)->second;
+  }
+
+ private:
+  const std::map<std::string, Row>& rows_;
+  typename std::map<std::string, Row>::const_iterator next_;
+};
+
 class Comparer {
  public:
   Comparer(const Directory& tree, const Content& content, const Seen& seen, Comparison& comparison,
@@ -43,12 +61,16 @@ class Comparer {
 
   Status run() {
     find_same();
+    InOrder entries(found_.snapshot->entries);
     for (const auto& [path, file] : content_.files)
-      if (const auto status = wanted(path, file); !status) return status;
+      if (const auto status = wanted(path, file, entries.find(path)); !status) return status;
     report_foreign();
+    InOrder files(content_.files);
     for (const auto& [path, facts] : found_.manifest.files)
-      if (const auto status = listed(path); !status) return status;
-    for (const auto& [path, entry] : found_.snapshot->entries) others(path, entry);
+      if (files.find(path) == nullptr)
+        if (const auto status = listed(path); !status) return status;
+    for (const auto& [path, entry] : found_.snapshot->entries)
+      if (entry.kind == FileKind::directory || files.find(path) == nullptr) others(path, entry);
     return success();
   }
 
@@ -74,8 +96,9 @@ class Comparer {
   std::vector<const NewFile*> same_among(File begin, File end) const {
     std::vector<const NewFile*> same;
     FileReader reader(tree_);
+    InOrder entries(found_.snapshot->entries);
     for (auto file = begin; file != end; ++file) {
-      const auto* entry = standing(file->first);
+      const auto* entry = entries.find(file->first);
       if (entry != nullptr && entry->kind == FileKind::regular && entry->size == file->second.bytes.size() &&
           holds(file->first, *entry, file->second, reader))
         same.push_back(&file->second);
@@ -88,9 +111,8 @@ class Comparer {
     return bytes && *bytes == file.bytes;
   }
 
-  /// One file of the new tree.
-  Status wanted(const std::string& path, const NewFile& file) {
-    const auto* entry = standing(path);
+  /// One file of the new tree, and what stands in its place, if anything.
+  Status wanted(const std::string& path, const NewFile& file, const Entry* entry) {
     if (entry == nullptr) return absent(path, file);
     if (entry->kind == FileKind::directory) return directory_in_the_way(path, file);
     if (entry->kind != FileKind::regular) return occupied(path, file, *entry), success();
@@ -140,11 +162,10 @@ class Comparer {
     return executable == file.executable ? found_.changes.modes : found_.changes.changed;
   }
 
-  /// One file of the old manifest; those of the new tree are done already.
+  /// One file of the old manifest that the new tree does not have.
   Status listed(const std::string& path) {
     const auto* entry = standing(path);
-    if (content_.files.contains(path) || entry == nullptr || entry->kind == FileKind::directory)
-      return success();
+    if (entry == nullptr || entry->kind == FileKind::directory) return success();
     if (entry->kind != FileKind::regular) return edited(path, *entry, {}), success();
     const auto bytes = reader_.read(path);
     if (!bytes) return bytes.failure();
@@ -158,7 +179,7 @@ class Comparer {
   void others(const std::string& path, const Entry& entry) {
     const bool directory = entry.kind == FileKind::directory;
     if (directory && found_.snapshot->own.contains(path)) return;
-    if (!directory && (content_.files.contains(path) || facts_of(path) != nullptr)) return;
+    if (!directory && facts_of(path) != nullptr) return;
     found_.changes.foreign.push_back(directory ? path + "/" : path);
   }
 
@@ -207,7 +228,7 @@ class Comparer {
   const Seen& seen_;
   Comparison& found_;
   Sink& sink_;
-  std::set<const NewFile*> same_;  ///< stand there byte for byte
+  std::unordered_set<const NewFile*> same_;  ///< stand there byte for byte
   struct Blocked {
     std::string path;
     const NewFile* file;

@@ -5,11 +5,11 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <atomic>
+#include <chrono>
+#include <future>
 
 #include "compiler/artifact/tree.h"
 #include "compiler/base/both.h"
-#include "compiler/base/in_halves.h"
 #include "compiler/output/paths.h"
 #include "compiler/output/retire.h"
 #include "compiler/output/stage.h"
@@ -46,15 +46,18 @@ class StagedTree {
   Result<Attempt> fill() {
     constexpr std::size_t many = 1000;
     if (changes().added.size() + changes().changed.size() < many) return fill_all();
+    constexpr auto pause = std::chrono::milliseconds(20);  // without one, the writer waits for the disk, too
     Result<Attempt> attempt = Attempt{};
-    std::atomic<bool> done = false;
+    std::promise<void> at_work;
+    const auto done = at_work.get_future();
     both(
         [&] {
-          const AtEnd end{done};
+          const auto until_the_end = std::move(at_work);  // also when memory runs out
           attempt = fill_all();
         },
         [&] {
-          while (!done) (void)staged_.sync_file_system();  // what fails now fails at the end, too
+          while (done.wait_for(pause) == std::future_status::timeout)
+            (void)staged_.sync_file_system();  // what fails now fails at the end, too
         });
     return attempt;
   }
@@ -106,28 +109,14 @@ class StagedTree {
     if (!to) return to.failure();
     std::optional<Directory>
         from;  // the same directory of the old tree, when files are to be linked from there
-    const auto links =
-        std::count_if(files.begin(), files.end(), [](const auto& f) { return f.second == Way::link; });
-    if (links > 0) {
+    if (std::any_of(files.begin(), files.end(), [](const auto& f) { return f.second == Way::link; })) {
       auto opened = work_.tree->open_below(path);
       if (!opened) return opened.failure();
       from.emplace(std::move(*opened));
     }
-    const auto fill_part = [&](auto begin, auto end) {
-      return fill_with(begin, end, from ? &*from : nullptr, *to);
-    };
-    // A directory takes one name at a time: two threads that only link would wait for each other.
-    const bool mostly_links = 2 * links > static_cast<std::ptrdiff_t>(files.size());
-    if (mostly_links) return fill_part(files.begin(), files.end());
-    auto [first, second] = in_halves(files.begin(), files.end(), fill_part);
-    return !first || first->obstacle ? first : second;
-  }
-
-  Result<Attempt> fill_with(Files::const_iterator begin, Files::const_iterator end, const Directory* from,
-                            const Directory& to) const {
-    for (auto file = begin; file != end; ++file) {
-      auto attempt =
-          file->second == Way::write ? write(file->first, to) : link(leaf_of(file->first), *from, to);
+    // A directory takes one name at a time: two threads would wait for each other.
+    for (const auto& [file, way] : files) {
+      auto attempt = way == Way::write ? write(file, *to) : link(leaf_of(file), *from, *to);
       if (!attempt || attempt->obstacle) return attempt;
     }
     return Attempt{};

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "compiler/base/hash.h"
-#include "compiler/base/in_halves.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
@@ -24,10 +23,7 @@ class Retirement {
     if (!files) return files.failure();
     const auto beside = twin(path);
     if (!beside) return beside.failure();
-    const auto [first, second] = in_halves(files->begin(), files->end(), [&](auto begin, auto end) {
-      return some(old, begin, end, path, *beside ? &**beside : nullptr);
-    });
-    return first ? second : first;
+    return all(old, *files, path, *beside ? &**beside : nullptr);
   }
 
  private:
@@ -62,13 +58,13 @@ class Retirement {
     return found.failure();
   }
 
-  using File = std::vector<Listed>::const_iterator;
-  Status some(const Directory& old, File begin, File end, const std::string& path, const Twin* beside) const {
-    for (auto file = begin; file != end; ++file) {
-      const auto whole = joined(path, file->name);
-      if (whole == manifest_name) continue;
-      const bool linked = beside != nullptr && beside->lists(*file);
-      const auto status = linked ? old.remove_file(file->name) : one(old, file->name, whole, beside);
+  Status all(const Directory& old, const std::vector<Listed>& files, const std::string& path,
+             const Twin* beside) const {
+    for (const auto& file : files) {
+      if (path.empty() && file.name == manifest_name) continue;
+      const bool linked = beside != nullptr && beside->lists(file);
+      const auto status =
+          linked ? old.remove_file(file.name) : one(old, file.name, joined(path, file.name), beside);
       if (!status) return status;
     }
     return success();
