@@ -47,7 +47,7 @@ def median(values):
 
 class Bench:
     def __init__(self, work, asked):
-        self.work, self.asked, self.number = work, asked, 0
+        self.work, self.asked, self.number, self.absent = work, asked, 0, []
         self.limits = [f"--limit={name}=1000000000" for name in ("instances", "steps", "bytes", "edges", "output")
                        ] if asked.apps > 20_000 else []
 
@@ -106,7 +106,10 @@ class Bench:
             note("one-line edit", self.herdc("build", project))
             note("herdc --version", run([HERDC, "--version"]))
             note("the post's cluster", self.post())
-        self.tree = copy / "bench/marathon"
+            self.tree = copy / "bench/marathon"
+            for name, words in self.peers():  # in each round: a machine is faster in one minute than in the next
+                if sum(result[0] for result in rows.get(name, [])) < 60:  # jsonnet takes minutes
+                    note(name, self.peer(name, words))
         self.phases = phases(self.herdc("build", self.project(), "--timings")[3])
         return rows
 
@@ -119,6 +122,8 @@ class Bench:
     # The same apps by others. `image` names bits, so it is told to them.
 
     def peers(self):
+        if self.asked.no_peers or self.asked.hosts:
+            return []
         image = json.loads((self.tree / "web-1.json").read_text())["container"]["docker"]["image"]
         count = str(self.asked.apps)
         files = HERE / "peers"
@@ -130,17 +135,15 @@ class Bench:
             "nix-instantiate": lambda to: ["nix-instantiate", "--eval", "--strict", "--json", "--arg", "apps", count,
                                            "--argstr", "image", image, str(files / "apps.nix")],
         }
-        for name, words in commands.items():
-            if not shutil.which(name):
-                print(f"{name}: not installed here")
-                continue
-            results = []
-            while len(results) < self.asked.runs and sum(r[0] for r in results) < 60:  # jsonnet takes minutes
-                to = self.fresh(name)
-                to.mkdir()
-                results.append(run(words(to)))
-            self.compare(name, to, results[-1][2])
-            yield name, results
+        self.absent = [name for name in commands if not shutil.which(name)]
+        return [(name, words) for name, words in commands.items() if name not in self.absent]
+
+    def peer(self, name, words):
+        to = self.fresh(name)
+        to.mkdir()
+        seconds, memory, output, _ = run(words(to))
+        self.compare(name, to, output)
+        return seconds, memory
 
     def compare(self, name, directory, output):
         """All of them have to say the same."""
@@ -160,10 +163,11 @@ def phases(errors):
     return ", ".join(f"{name} {100 * ms / total:.0f} %" for ms, name in found)
 
 
-def show(rows, copy):
-    for name, results in rows:
+def show(rows):
+    copy, build = (median([r[0] for r in rows[name]]) for name in ("cp -r of the output", "full build"))
+    for name, results in rows.items():
         seconds, memory = median([r[0] for r in results]), max(r[1] for r in results)
-        print(f"{name:<26}{seconds:>9.3f} s {seconds / copy:>8.2f} x cp {memory:>8.0f} MiB")
+        print(f"{name:<26}{seconds:>9.3f} s {seconds / copy:>8.2f} x cp {seconds / build:>8.2f} x build {memory:>8.0f} MiB")
 
 
 def main():
@@ -179,14 +183,13 @@ def main():
     try:
         bench = Bench(work, asked)
         rows = bench.measure()
-        copy = median([r[0] for r in rows["cp -r of the output"]])
         shape = "one comprehension" if asked.comprehension else "blocks"
         busy = os.getloadavg()[0] / os.cpu_count()
         print(f"{asked.apps} apps as {shape}, {asked.hosts} slaves; median of {asked.runs}; {busy:.1f} processes a core")
-        show(rows.items(), copy)
+        show(rows)
         print(f"full build: {bench.phases}")
-        if not asked.no_peers and not asked.hosts:
-            show(bench.peers(), copy)
+        for name in bench.absent:
+            print(f"{name}: not installed here")
     except Failed as failure:
         sys.exit(f"FAIL: {failure}")
     finally:
