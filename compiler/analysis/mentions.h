@@ -21,6 +21,12 @@ class Mentions {
     std::string_view written;
   };
   void add_literal(Literal literal) { literals_.push_back(literal); }
+  /// Of expressions that stand behind these.
+  void add(const Mentions& later) {
+    declared_.insert(later.declared_.begin(), later.declared_.end());
+    members_.insert(later.members_.begin(), later.members_.end());
+    literals_.insert(literals_.end(), later.literals_.begin(), later.literals_.end());
+  }
   const std::vector<Literal>& literals() const { return literals_; }
   bool has(std::string_view name, Span declared) const {
     return declared_.contains(key(declared)) || members_.contains(name);

@@ -15,6 +15,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/schema/other_words.h"
+#include "compiler/syntax/own_stack.h"
 
 namespace herdc::analysis {
 namespace {
@@ -53,6 +54,8 @@ bool may_be(const ast::Expr& value, const schema::Type& type) {
   return !blocks || !std::holds_alternative<ast::List>(value.node);
 }
 
+using Block = std::deque<Blueprint>::iterator;
+
 class Resolver {
  public:
   Resolver(const Outline& outline, Sink& sink)
@@ -61,14 +64,19 @@ class Resolver {
         expressions_(outline, sink),
         sub_blocks_(outline, expressions_, sink) {}
 
-  void home(Home& home) {
+  /// What stands outside of blocks.
+  void top_level(Home& home) {
     const Scope top{&home, nullptr, nullptr};
     for (const auto& [name, entry] : home.names) names_entry(entry, top);
     for (const auto* require : home.requirements) requirement(*require, top);
-    for (auto& blueprint : home.blueprints) check(blueprint);
     for (const auto& test : home.tests)
       for (const auto& [name, text] : test.params)
         if (!is_project_param(home, name.text)) unknown_param(home, name.text, name.span);
+  }
+
+  /// Changes only these, and only what no resolver reads: whether they are broken.
+  void blocks(Block begin, Block end) {
+    for (auto blueprint = begin; blueprint != end; ++blueprint) check(*blueprint);
   }
 
   Mentions take_mentions() { return expressions_.take_mentions(); }
@@ -347,14 +355,32 @@ class Resolver {
   SubBlockResolver sub_blocks_;
 };
 
+/// Of thousands of blocks, another thread has the second half.
+Mentions resolve(const Outline& outline, Home& home, Sink& sink) {
+  constexpr std::ptrdiff_t many = 2000;
+  const auto begin = home.blueprints.begin(), end = home.blueprints.end(), middle = begin + (end - begin) / 2;
+  Sink later;
+  Resolver first(outline, sink), second(outline, later);
+  const auto first_half = [&] { first.top_level(home), first.blocks(begin, middle); };
+  const auto second_half = [&] { second.blocks(middle, end); };
+  if (end - begin < many)
+    first_half(), second_half();
+  else
+    syntax::both_with_stack(syntax::evaluation_stack, first_half, second_half);
+  for (auto& found : later.take_since(0)) sink.add(std::move(found));
+  auto mentions = first.take_mentions();
+  mentions.add(second.take_mentions());
+  return mentions;
+}
+
 }  // namespace
 
 Mentions resolve(const Outline& outline, Sink& sink) {
-  Resolver resolver(outline, sink);
-  for (const auto& [module, home] : outline.standard) resolver.home(*home);
-  for (const auto& [root, home] : outline.packages) resolver.home(*home);
-  resolver.home(*outline.project);
-  return resolver.take_mentions();
+  Mentions mentions;
+  for (const auto& [module, home] : outline.standard) mentions.add(resolve(outline, *home, sink));
+  for (const auto& [root, home] : outline.packages) mentions.add(resolve(outline, *home, sink));
+  mentions.add(resolve(outline, *outline.project, sink));
+  return mentions;
 }
 
 }  // namespace herdc::analysis

@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "compiler/base/both.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/driver/commands.h"
@@ -317,15 +316,13 @@ void show_found(const Run& run, const Options& options, Environment& environment
                     << fmt::format("`herdc explain {}` says more\n\n", code_text(one.code));
 }
 
-/// The two know nothing of each other. Where there is no second stack to be had, one comes after the other.
+/// The two know nothing of each other.
 std::pair<Traced, Traced> trace_both(const Project& project, const Project& earlier, const Options& options,
                                      Environment& environment) {
   Traced now, before;
-  bool had_stack = false;
-  const auto trace_earlier = [&] { before = trace(earlier, options, environment); };
-  both([&] { now = trace(project, options, environment); },
-       [&] { had_stack = syntax::run_on_own_stack(syntax::evaluation_stack, trace_earlier); });
-  if (!had_stack) trace_earlier();
+  syntax::both_with_stack(
+      syntax::evaluation_stack, [&] { now = trace(project, options, environment); },
+      [&] { before = trace(earlier, options, environment); });
   return {std::move(now), std::move(before)};
 }
 

@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include <exception>
+#include "compiler/base/both.h"
 
 namespace herdc::syntax {
 namespace {
@@ -48,6 +49,13 @@ bool run_on_own_stack(std::size_t bytes, const std::function<void()>& work) {
   const bool ran = started && pthread_join(thread, nullptr) == 0;
   if (call.thrown) std::rethrow_exception(call.thrown);
   return ran;
+}
+
+void both_with_stack(std::size_t bytes, const std::function<void()>& here,
+                     const std::function<void()>& beside) {
+  bool had_stack = false;
+  both(here, [&] { had_stack = run_on_own_stack(bytes, beside); });
+  if (!had_stack) beside();
 }
 
 }  // namespace herdc::syntax

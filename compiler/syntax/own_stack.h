@@ -13,4 +13,9 @@ constexpr std::size_t evaluation_stack = 512u << 20;
 /// is thrown here.
 bool run_on_own_stack(std::size_t bytes, const std::function<void()>& work);
 
+/// As `both`, and `beside` has a stack of `bytes`. Where there is none to be had, it runs afterwards, on this
+/// one.
+void both_with_stack(std::size_t bytes, const std::function<void()>& here,
+                     const std::function<void()>& beside);
+
 }  // namespace herdc::syntax

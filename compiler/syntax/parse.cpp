@@ -5,7 +5,6 @@
 #include <iterator>
 #include <new>
 
-#include "compiler/base/both.h"
 #include "compiler/base/text.h"
 #include "compiler/syntax/build.h"
 #include "compiler/syntax/characters.h"
@@ -99,11 +98,10 @@ bool parse_in_two(const SourceMap& sources, const Reporter& reporter, Shapes& sh
   if (!middle || reporter.count() > 0) return false;
   const auto& limits = reporter.limits();
   Half first{0, *middle, {file.id, {}, {}}}, second{*middle, reporter.text().size(), {file.id, {}, {}}};
-  both([&] { first.parse(sources, limits, shapes); },
-       [&] {
-         Shapes of_second;
-         run_on_own_stack(stack_for(limits), [&] { second.parse(sources, limits, of_second); });
-       });
+  Shapes of_second;
+  both_with_stack(
+      stack_for(limits), [&] { first.parse(sources, limits, shapes); },
+      [&] { second.parse(sources, limits, of_second); });
   if (!first.fine || !second.fine || first.tokens + second.tokens > max_tokens) return false;
   file.items = together(std::move(first.file.items), std::move(second.file.items));
   file.comments = together(std::move(first.file.comments), std::move(second.file.comments));
