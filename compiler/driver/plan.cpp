@@ -345,7 +345,7 @@ int plan(const Options& options, Environment& environment) {
       environment.out << show({{}, notes, in_words(errors_of(*now.run), *now.run)}, options.format);
     return show_diagnostics(*now.run, options, environment);
   }
-  const auto before = compile_earlier(std::move(as_it_was), *earlier, options, *now.run, notes, environment);
+  auto before = compile_earlier(std::move(as_it_was), *earlier, options, *now.run, notes, environment);
   note_ignored(*project, *earlier, *now.run, notes, environment);
   for (const auto& note : notes) environment.err << fmt::format("note: {}\n", printable(note));
   if (before.run->sink.has_errors()) {
@@ -357,6 +357,8 @@ int plan(const Options& options, Environment& environment) {
   environment.out << show({chapters, notes, all_findings(*before.run, *now.run)}, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_found(*run, options, environment);
   const int code = exit_code_of(*now.run);
+  for (auto* side : {&before, &now})
+    environment.left_over.push_back(std::make_shared<Traced>(std::move(*side)));
   return code == exit_fine && options.exit_code && changes_something(chapters) ? exit_findings : code;
 }
 

@@ -1,10 +1,9 @@
 #include "compiler/plan/causes.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <tuple>
 
+#include "compiler/base/both.h"
 #include "compiler/base/text.h"
 
 namespace herdc::plan {
@@ -88,7 +87,7 @@ std::string_view head_of(std::string_view line) {
 }
 
 std::string inside(const std::string& block, std::string_view line) {
-  return fmt::format("{}{}\n", block, head_of(line));
+  return std::string(block).append(head_of(line)) + '\n';
 }
 
 /// What each line is in, as its indentation shows: "service web", then "env".
@@ -162,8 +161,11 @@ Causes::Text Causes::read(const SourceMap& sources, std::string_view path) {
 const std::pair<Causes::Text, Causes::Text>& Causes::texts(FileId file) const {
   const auto [known, is_first] = texts_.try_emplace(file);
   const auto& path = side_.sources[file].path;
-  if (is_first) known->second = {read(side_.sources, path), read(other_.sources, path)};
-  return known->second;
+  auto& texts = known->second;
+  if (is_first)
+    both([&] { texts.first = read(side_.sources, path); },
+         [&] { texts.second = read(other_.sources, path); });
+  return texts;
 }
 
 bool Causes::is_new(Span derived) const {
