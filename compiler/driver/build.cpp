@@ -264,8 +264,11 @@ int build(const Options& options, Environment& environment) {
     if (options.print) environment.out << print(run->compilation, *options.print);
     return show_diagnostics(*run, options, environment);
   }
-  if (options.compare) return compare_with_output(*run, directory, seen, options, environment);
-  return write(*project, *run, directory, seen, files, options, environment);
+  const auto ended = stopwatch(options, environment);
+  const int code = options.compare ? compare_with_output(*run, directory, seen, options, environment)
+                                   : write(*project, *run, directory, seen, files, options, environment);
+  if (ended) ended(options.compare ? "compare" : "write");
+  return code;
 }
 
 }  // namespace herdc::driver

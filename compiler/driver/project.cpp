@@ -12,17 +12,6 @@
 namespace herdc::driver {
 namespace {
 
-/// Says how long each phase took, as it ends.
-Watch stopwatch(const Options& options, Environment& environment) {
-  if (!options.timings) return {};
-  auto last = std::make_shared<double>(environment.seconds());
-  return [last, &environment](std::string_view phase) {
-    const double now = environment.seconds();
-    environment.err << fmt::format("{:>9.3f} ms  {}\n", (now - *last) * 1000, phase);
-    *last = now;
-  };
-}
-
 /// `../../cluster.herd`, in a directory of a project; "" when there is none above.
 std::string find_above(Environment& environment) {
   constexpr int most_levels = 20;
@@ -36,6 +25,16 @@ std::string find_above(Environment& environment) {
 }
 
 }  // namespace
+
+Watch stopwatch(const Options& options, Environment& environment) {
+  if (!options.timings) return {};
+  auto last = std::make_shared<double>(environment.seconds());
+  return [last, &environment](std::string_view phase) {
+    const double now = environment.seconds();
+    environment.err << fmt::format("{:>9.3f} ms  {}\n", (now - *last) * 1000, phase);
+    *last = now;
+  };
+}
 
 bool use_color(const Options& options, const Environment& environment) {
   if (options.color != Color::automatic) return options.color == Color::always;

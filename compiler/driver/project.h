@@ -52,4 +52,7 @@ bool use_color(const Options& options, const Environment& environment);
 /// "herdc: …" on `err`.
 int could_not_run(const std::string& message, Environment& environment);
 
+/// Says how long each phase took, as it ends; the first one begins now. Empty without `--timings`.
+Watch stopwatch(const Options& options, Environment& environment);
+
 }  // namespace herdc::driver

@@ -139,6 +139,9 @@ class Unchanged(Case):
         self.assertEqual(self.build().err, "1 allowed\n")
         self.assertIn("[HERD", self.build("--today", "2031-01-01").err)
 
+    def test_timings_are_of_all_phases(self):
+        self.assertRegex(self.build("--timings").err, r"ms  emit\n +[0-9.]+ ms  write\n$")
+
     def test_a_torn_note(self):
         for note in (self.cache / "herdc").iterdir():
             text = note.read_bytes()
