@@ -37,7 +37,8 @@ void add_section(Page& page, const Section& section) {
 
 void add_cluster(Page& page, const Picture& picture) {
   page.y += 16;
-  page.text += line({margin, page.y}, "heading", fitted(title(picture), Font::heading, content / 2));
+  page.text += line({margin, page.y}, "heading", fitted(title(picture), Font::heading, content));
+  page.y += 24;  // all six kinds would not fit beside it
   page.text += legend(picture, {margin + content, page.y});
   page.y += 28;
   page.add(needs(picture, {margin, page.y}, content));
