@@ -38,6 +38,15 @@ std::map<std::string, Span> names_of(const analysis::Program& program) {
   return names;
 }
 
+void add_removals(const std::vector<ast::Item>& items, std::vector<Span>& removals) {
+  for (const auto& item : items) {
+    if (const auto* remove = std::get_if<ast::Remove>(&item.node)) removals.push_back(remove->target.span);
+    if (const auto* block = std::get_if<ast::Block>(&item.node)) add_removals(block->body.items, removals);
+    if (const auto* change = std::get_if<ast::Change>(&item.node)) add_removals(change->body.items, removals);
+    if (const auto* part = std::get_if<ast::Component>(&item.node)) add_removals(part->body.items, removals);
+  }
+}
+
 /// A compilation whose places remember what they come from.
 struct Traced {
   Origins origins;
@@ -126,7 +135,9 @@ class Comparison {
                   const std::map<std::string, Span>& names) const {
     const auto& [model, graph, images, tree] =
         output ? *output : Output{nothing_.model, nothing_.graph, nothing_.images, nothing_.tree};
-    return {model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
+    plan::Side side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
+    for (const auto& file : traced.run->compilation.program.files) add_removals(file.items, side.removals);
+    return side;
   }
 
   std::vector<plan::Step> steps(const std::optional<Output>& before, const std::optional<Output>& after) {

@@ -7,6 +7,7 @@
 #include "compiler/base/text.h"
 #include "compiler/image/dockerfile_words.h"
 #include "compiler/plan/by_name.h"
+#include "compiler/plan/check_zookeeper.h"
 
 namespace herdc::plan {
 namespace {
@@ -77,6 +78,7 @@ void add_unheard(const Side& before, const Side& after, Step& step) {
   const auto* old = find(before.model, schema::Shape::service, step.name);
   const auto* now = find(after.model, schema::Shape::service, step.name);
   if (!step.gated || step.action != Action::replace || old == nullptr || now == nullptr) return;
+  if (changes_stored_port(before, after, step)) return;  // no order would do (HERD7043)
   const auto known = ports_of(*old);
   for (const auto port : ports_of(*now))
     if (!known.contains(port) && asks_at(after.model, *now, port))

@@ -147,13 +147,14 @@ Causes::Text Causes::read(const SourceMap& sources, std::string_view path) {
   std::vector<std::string_view> lines;
   for (std::uint32_t number = 1; number <= sources[*file].line_starts.size(); ++number)
     lines.push_back(sources.line(*file, number));
-  Text text{{}, blocks_of(lines), {}, {}};
+  Text text{{}, blocks_of(lines), {}, {}, {}};
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const auto line = compared(path, lines[i]);
     text.lines.emplace(text.blocks[i], line);
     text.all.append(line).append("\n");
-    for (const auto& block : {text.blocks[i], inside(text.blocks[i], lines[i])})
-      text.inside[block].append(line).append("\n");
+    const auto& head = text.heads.emplace(inside(text.blocks[i], lines[i]), i)->first;
+    text.inside[text.blocks[i]].append(line).append("\n");
+    text.inside[head].append(line).append("\n");
   }
   return text;
 }
@@ -185,6 +186,18 @@ bool Causes::is_new(Span derived) const {
   const bool is_inside = line.substr(0, piece.begin).find('{') != std::string::npos;
   const auto around = other.inside.find(is_inside ? inside(block, written) : block);
   return !has(around == other.inside.end() ? other.all : around->second, piece);
+}
+
+Span Causes::counterpart(Span derived) const {
+  const auto place = side_.origins.plain(derived);
+  const auto file = place.known() ? other_.sources.find(side_.sources[place.file].path) : std::nullopt;
+  if (!file) return {};
+  const auto& [own, other] = texts(place.file);
+  const auto number = side_.sources.start(place).line;
+  const auto key = inside(own.blocks[number - 1], side_.sources.line(place.file, number));
+  if (own.heads.count(key) != 1 || other.heads.count(key) != 1) return {};
+  const auto begin = other_.sources[*file].line_starts[other.heads.find(key)->second];
+  return {*file, begin, begin};
 }
 
 }  // namespace herdc::plan

@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,9 @@ class Causes {
   std::vector<Span> find(std::span<const Span> places) const;
   /// Whether the line there is another one, and not because of what else is on it.
   bool is_new(Span place) const;
+  /// The line of the other side that has the same key in the same block; unknown unless each side has just
+  /// one.
+  Span counterpart(Span place) const;
 
  private:
   /// Whether the other side does not read the file that it is in, other than of herd. That may be the same
@@ -31,7 +35,8 @@ class Causes {
     std::string all;
     std::vector<std::string> blocks;  ///< that each line is in
     std::set<std::pair<std::string, std::string>> lines;
-    std::map<std::string, std::string> inside;  ///< all lines of a block
+    std::map<std::string, std::string> inside;                ///< all lines of a block
+    std::unordered_multimap<std::string, std::size_t> heads;  ///< lines from 0, by their block and key
   };
   static Text read(const SourceMap& sources, std::string_view path);
   /// Of this side and of the other one.

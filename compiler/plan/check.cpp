@@ -11,6 +11,7 @@
 #include "compiler/plan/check_machines.h"
 #include "compiler/plan/check_ports.h"
 #include "compiler/plan/check_quorum.h"
+#include "compiler/plan/check_zookeeper.h"
 #include "compiler/plan/plan.h"
 #include "compiler/plan/service_names.h"
 #include "compiler/plan/turnover.h"
@@ -146,6 +147,7 @@ class Check {
 
 void check(const Side& before, const Side& after, const std::vector<Step>& steps, Sink& sink, Sink& earlier) {
   Check(before, after, steps, sink, earlier).run();
+  check_zookeeper(before, after, steps, sink);
   check_data(before, after, sink);
   check_ports(before, after, sink);
   check_machines(before, after, sink);

@@ -58,6 +58,8 @@ std::string head(std::string_view value, std::size_t begin) {
 
 std::string excerpt(std::string_view value, std::size_t begin, std::size_t end) {
   if (value.empty()) return "none";
+  const bool misleads = value == "none" || value.front() == ' ' || value.back() == ' ';
+  if (misleads && value.size() <= longest) return "'" + in_one_line(value) + "'";
   return head(value, begin) + in_one_line(value.substr(begin, end - begin)) + (end < value.size() ? "…" : "");
 }
 

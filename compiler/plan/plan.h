@@ -57,6 +57,7 @@ struct Side {
   const Origins& origins;  ///< of its places
   /// What has a name and is no declaration of the model: "heap" of a `let`, "environment production".
   const std::map<std::string, Span>& names;
+  std::vector<Span> removals = {};  ///< what stands behind each `remove`
 };
 
 /// One step for each resource of either side, sorted: the most disruptive first.

@@ -9,6 +9,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
+#include "compiler/plan/by_name.h"
 
 namespace herdc::plan {
 namespace {
@@ -56,15 +57,10 @@ const model::Declaration* placed(const model::Model& model, const backend::Resou
   return nullptr;
 }
 
-/// What says the name; of what a `for` made that is its row.
-std::vector<Span> origins_of_name(const model::Model& model, const backend::Resource& resource) {
-  for (const auto& [kind, name] : {std::pair(schema::Shape::service, schema::field::service::name),
-                                   std::pair(schema::Shape::app, schema::field::app::name)})
-    for (const auto id : model.of_kind(kind))
-      if (const auto* value = model[id].find(name);
-          value != nullptr && model[id].name == resource.name && schema::info(kind).name == resource.kind)
-        return {value->span};
-  return {};
+/// The service or app that a resource is; null for any other.
+const model::Declaration* declaration_of(const model::Model& model, const backend::Resource& resource) {
+  if (resource.kind != "service" && resource.kind != "app") return nullptr;
+  return find(model, *schema::find_kind(resource.kind), resource.name);
 }
 
 /// All that a line of a property comes from; empty when nobody knows.
@@ -182,6 +178,10 @@ std::string Reasons::why(const std::string& host, const backend::Property* befor
   const auto at = written(before, after, lines);
   if (lines.empty() && &at.side == &after_ && new_.is_new(at.span)) return "";
   auto found = changes_behind(origins_of(before, lines, false), origins_of(after, lines, true));
+  if (found.empty() && (before == nullptr || after == nullptr)) {
+    const auto entry = replace_all((after != nullptr ? after : before)->name, " ", ".");  // "env LEVEL"
+    if (auto removal = by_removal(entry, after != nullptr); !removal.empty()) return removal;
+  }
   for (const auto& fields : {addresses, hosts}) {
     if (!found.empty() || after == nullptr) break;
     auto now = origins_of_machine(after_, host, fields);
@@ -228,8 +228,26 @@ std::string Reasons::why_here(const backend::Resource& resource, bool is_new) co
   if (!resource.host.empty() && old != nullptr && now != nullptr)
     return in_words(changes_behind({place_of_hosts(*old)}, {place_of_hosts(*now)}));
   if ((is_new ? new_ : gone_).is_new(resource.place)) return "";
-  return in_words(is_new ? changes_behind({}, origins_of_name(after_.model, resource))
-                         : changes_behind(origins_of_name(before_.model, resource), {}));
+  const auto* declaration = declaration_of((is_new ? after_ : before_).model, resource);
+  if (declaration == nullptr) return "";
+  if (auto removal = by_removal(declaration->path, is_new); !removal.empty()) return removal;
+  // What says the name, such as a row of a `for`; then what its `if` reads.
+  const auto name = model::place(*declaration, *schema::find_field(declaration->kind, "name"));
+  for (const auto place : {name, declaration->span})
+    if (const auto found = is_new ? changes_behind({}, {place}) : changes_behind({place}, {}); !found.empty())
+      return in_words(found);
+  return "";
+}
+
+std::string Reasons::by_removal(std::string_view path, bool is_new) const {
+  const auto& side = is_new ? before_ : after_;
+  for (const auto place : side.removals) {
+    const std::string target(side.sources.text(place));
+    const bool names_it = path == target || path.ends_with("." + target) || path.starts_with(target + "[");
+    if (names_it && (is_new ? gone_ : new_).is_new(place))
+      return fmt::format("remove {} is {}, {}", target, is_new ? "gone" : "new", place_in(side, place));
+  }
+  return "";
 }
 
 bool Reasons::is_renamed(const std::string& old, const std::string& now) const {
@@ -247,6 +265,8 @@ std::vector<Reasons::Reason> Reasons::changes_behind(const std::vector<Span>& ol
     if (is_first) known->second = describe(side, cause);
     reasons.push_back(known->second);
   }
+  const auto is_respelt = [](const Reason& reason) { return reason.respelt; };
+  if (!std::all_of(reasons.begin(), reasons.end(), is_respelt)) std::erase_if(reasons, is_respelt);
   return reasons;
 }
 
@@ -255,7 +275,7 @@ std::string Reasons::in_words(const std::vector<Reason>& reasons) {
   constexpr std::size_t most = 3;
   std::set<std::string> said;
   std::vector<std::string> texts;
-  for (const auto& [place, what, text] : reasons)
+  for (const auto& [place, what, text, respelt] : reasons)
     if (said.insert(what.empty() ? text : what).second)
       texts.push_back(what.empty() ? text : fmt::format("{}, {}", what, text));
   const auto more = texts.size() > most ? texts.size() - most : 0;
@@ -271,6 +291,7 @@ Reasons::Reason Reasons::describe(const Side& side, Span cause) const {
   const auto& elsewhere = is_gone ? now_ : old_;
   auto smallest = std::numeric_limits<std::uint32_t>::max();
   std::string name, hosts;
+  bool respelt = false;
   const model::Declaration* only_here = nullptr;
   const auto look_at = [&](const std::string& other, Span around) {
     const auto size = around.end - around.begin;
@@ -281,7 +302,8 @@ Reasons::Reason Reasons::describe(const Side& side, Span cause) const {
   };
   for (const auto& [other, place] : side.names) look_at(other, place);
   const auto if_only_here = [&](const model::Declaration& declaration) {
-    const bool is_there = declaration.kind == schema::Shape::cluster || elsewhere.contains(declaration.path);
+    const bool is_there = declaration.kind == schema::Shape::cluster || !declaration.in_use ||
+                          elsewhere.contains(declaration.path);
     return is_there ? nullptr : &declaration;
   };
   for (const auto& declaration : side.model.declarations) {
@@ -292,15 +314,33 @@ Reasons::Reason Reasons::describe(const Side& side, Span cause) const {
       if (!is_inside(cause, around)) continue;  // nearly all of them, which need no name
       if (look_at(fmt::format("{}.{}", path, schema::info(field.field).name), around)) {
         hosts = field.value.span == place_of_hosts(declaration) ? change_of_hosts(path) : "";
+        respelt = field.field == schema::hosts_field(declaration.kind) && has_same_hosts(path);
         only_here = if_only_here(declaration);
       }
     }
   }
   const auto place = place_in(side, cause);
-  if (name.empty()) return {place, "", is_gone ? "a line is gone, " + place : place + " changed"};
+  if (name.empty()) return describe_line(side, cause);
   if (only_here != nullptr)
     return {place, only_here->path + (is_gone ? " is gone" : " is new"), place_in(side, only_here->span)};
-  return {place, hosts.empty() ? name + " changed" : hosts, place};
+  return {place, hosts.empty() ? name + " changed" : hosts, place, respelt};
+}
+
+/// Of a line that nothing with a name is around, such as a row of a data file.
+Reasons::Reason Reasons::describe_line(const Side& side, Span cause) const {
+  const auto now = &side == &after_ ? cause : gone_.counterpart(cause);
+  const auto place = place_in(side, cause);
+  return {place, "", now.known() ? place_in(after_, now) + " changed" : "a line is gone, " + place};
+}
+
+bool Reasons::has_same_hosts(const std::string& path) const {
+  if (!old_.contains(path) || !now_.contains(path)) return false;
+  const auto same = [&](model::HostId old, model::HostId now) {
+    const auto &a = before_.model.hosts[old], &b = after_.model.hosts[now];
+    return a.name == b.name && a.address == b.address && a.rack == b.rack && a.mac == b.mac;
+  };
+  return std::ranges::equal(before_.model.hosts_of(old_.at(path)), after_.model.hosts_of(now_.at(path)),
+                            same);
 }
 
 /// "ops130 and ops140", "200 machines from cow00201 to cow00400"

@@ -37,9 +37,10 @@ class Reasons {
   using Declarations = std::map<std::string, model::DeclId, std::less<>>;
 
   struct Reason {
-    std::string place;  ///< "cluster.herd:12"
-    std::string what;   ///< "web.config changed", be it in several places; "" when `text` says all
-    std::string text;   ///< "cluster.herd:12"
+    std::string place;     ///< "cluster.herd:12"
+    std::string what;      ///< "web.config changed", be it in several places; "" when `text` says all
+    std::string text;      ///< "cluster.herd:12"
+    bool respelt = false;  ///< the same machines, written in another way
   };
 
   /// What is shown as the place of a difference.
@@ -60,6 +61,10 @@ class Reasons {
   /// Of "zookeeper, marathon": who starts after whom since, or does not any more.
   std::string why_in_order(const std::string& before, const std::string& after) const;
   static std::string in_words(const std::vector<Reason>& reasons);
+  /// The `remove` of `path` that is new; or that is gone, when what it names `is_new`. "" when there is none.
+  std::string by_removal(std::string_view path, bool is_new) const;
+  Reason describe_line(const Side& side, Span cause) const;
+  bool has_same_hosts(const std::string& path) const;
   Reason describe(const Side& side, Span cause) const;
   std::string change_of_hosts(const std::string& path) const;
 

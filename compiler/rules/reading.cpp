@@ -66,18 +66,6 @@ bool is_master(const Declaration& service) {
   return provides != nullptr && *provides == "mesos-master";
 }
 
-std::vector<const Declaration*> with_bases(const Model& model, const Value* image) {
-  std::vector<const Declaration*> images;
-  while (image != nullptr) {
-    const auto& next = model[*image->get<DeclId>()];
-    const bool known = std::find(images.begin(), images.end(), &next) != images.end();
-    if (next.kind != schema::Shape::image || known) break;
-    images.push_back(&next);
-    image = next.find(field::image::base);
-  }
-  return images;
-}
-
 bool is_known(const Model& model, const Value& image) {
   const auto images = with_bases(model, &image);
   const auto* last = images.empty() ? &image : images.back()->find(field::image::base);
@@ -122,12 +110,6 @@ bool is_of_image(const Model& model, const Declaration& container, const Value& 
     return std::any_of(image->fields.begin(), image->fields.end(),
                        [&](const auto& entry) { return is_inside(value.span, entry.value.span); });
   });
-}
-
-bool is_zookeeper(const Model& model, const Declaration& service) {
-  const auto images = with_bases(model, service.find(field::service::image));
-  return std::any_of(images.begin(), images.end(),
-                     [](const auto* image) { return image->path == "std.zookeeper.image"; });
 }
 
 bool is_ensemble(const Model& model, const Declaration& service) {

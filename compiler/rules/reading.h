@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/model/images.h"
 #include "compiler/model/model.h"
 #include "compiler/model/mounts.h"
 
@@ -28,8 +29,6 @@ void each_container(const model::Model& model,
                     const std::function<void(const model::Declaration&, const ContainerFields&)>& see);
 
 bool is_master(const model::Declaration& service);
-/// The image and those that it is built on, each once: a circle is reported elsewhere. `image` may be null.
-std::vector<const model::Declaration*> with_bases(const model::Model& model, const model::Value* image);
 /// Whether all that is in an image is known: it is a bare Debian or Ubuntu, or steps upon one.
 bool is_known(const model::Model& model, const model::Value& image);
 /// The container as it runs: with the variables, program and arguments of its image where it has none itself.
@@ -37,8 +36,6 @@ bool is_known(const model::Model& model, const model::Value& image);
 model::Declaration as_run(const model::Model& model, const model::Declaration& container);
 /// Whether a value of it is its image's, which others run, too.
 bool is_of_image(const model::Model& model, const model::Declaration& container, const model::Value& value);
-/// Whether it runs the standard library's ZooKeeper, or an image that is built on it.
-bool is_zookeeper(const model::Model& model, const model::Declaration& service);
 /// Whether its members decide by majority.
 bool is_ensemble(const model::Model& model, const model::Declaration& service);
 /// All of them; those that stand on the same machines together.

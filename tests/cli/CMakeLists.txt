@@ -26,6 +26,7 @@ set(subjects
     plan_apps
     plan_by_hand
     plan_checkout
+    plan_examples
     plan_literals
     plan_names
     plan_reasons

@@ -36,12 +36,21 @@ class ByHand(Shop):
 
     def test_a_port_at_which_members_are_asked(self):
         """Those that run listen at the old one until they are replaced, and each is to be asked before."""
-        self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client = 2182 }\n"))
+        self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { machine = 2182 } }\n"))
         todo, = self.by_hand("zookeeper")
         self.assertTrue(todo.startswith("core/zookeeper.sh --ungated on one host after the other"), todo)
         self.assertIn("port 2182", todo)
         self.assertIn("\n    by hand: core/zookeeper.sh --ungated", self.herdc("plan").out)
         self.assertIn("<br>**by hand**: `core/zookeeper.sh --ungated", self.herdc("plan", "--format=markdown").out)
+
+    def test_ports_that_lie_beside_the_data(self):
+        for port in "client", "peer", "election":
+            self.git("checkout", "cluster.herd")
+            self.edit(("  cpus   = 1\n", f"  cpus   = 1\n  ports {{ {port} = 4000 }}\n"))
+            self.assert_one(self.herdc("plan"), "HERD7043")
+            self.assertEqual(self.by_hand("zookeeper"), [])
+        self.edit(('"/srv/data"', '"/srv/empty"'))
+        self.assertNotIn("HERD7043", self.herdc("plan").err)
 
     def test_a_port_at_which_nobody_is_asked(self):
         self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { admin = 8080 }\n"))

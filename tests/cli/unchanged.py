@@ -140,7 +140,7 @@ class Unchanged(Case):
         self.assertIn("[HERD", self.build("--today", "2031-01-01").err)
 
     def test_timings_are_of_all_phases(self):
-        self.assertRegex(self.build("--timings").err, r"ms  emit\n +[0-9.]+ ms  write\n$")
+        self.assertRegex(self.build("--timings").err, r"ms  emit\s+[0-9.]+ ms  write\n$")
 
     def test_a_torn_note(self):
         for note in (self.cache / "herdc").iterdir():

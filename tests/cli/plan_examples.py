@@ -1,0 +1,59 @@
+"""herdc plan: edits of the examples whose cause stands on another line than what they change."""
+import shutil
+
+from herdc import ROOT, Case, main
+
+
+class Examples(Case):
+    def plan(self, example, *pairs, file="cluster.herd", env=None):
+        for side in "before", "now":
+            shutil.copytree(ROOT / "examples" / example, self.directory / side, dirs_exist_ok=True,
+                            ignore=shutil.ignore_patterns("generated"))
+        text = (self.directory / "now" / file).read_text()
+        for old, new in pairs:
+            self.assertIn(old, text)
+            text = text.replace(old, new)
+        self.write(f"now/{file}", text)
+        return self.herdc("plan", "--from=./before", *(["--env", env] if env else []), "now/cluster.herd")
+
+    def test_numbers_that_are_computed_in_another_way(self):
+        self.assert_one(self.plan("factual", ("host.ordinal", "host.number")), "HERD7030")
+
+    def test_a_row_that_a_filter_leaves_out(self):
+        plan = self.plan("apps", ("blog: { shape: web", "blog: { shape: wbe"), file="apps.yml", env="production")
+        self.assertRegex(plan.out, r"remove +app blog .*\s+because apps.yml:3 changed")
+
+    def test_a_row_that_loses_a_key_is_not_gone(self):
+        plan = self.plan("apps", ("search, cpus: 1, memory: 1GiB", "search, cpus: 1"), file="apps.yml", env="production")
+        self.assertIn("because apps.yml:5 changed", plan.out)
+
+    def test_a_removal_that_is_new(self):
+        plan = self.plan("environments", ("  racks   = 3\n", "  racks   = 3\n  remove watch\n"), env="production")
+        self.assertIn("because remove watch is new", plan.out)
+
+    def test_removals_that_are_gone(self):
+        for target in "watch", "env.ZK_AUTOPURGE_INTERVAL":
+            plan = self.plan("environments", (f"remove {target}\n", "\n"), env="staging")
+            self.assertIn(f"because remove {target} is gone", plan.out)
+
+    def test_what_another_cluster_has_is_not_new(self):
+        head = next(line for line in (ROOT / "examples/two-datacentres/cluster.herd").read_text().splitlines()
+                    if line.startswith("cluster west"))
+        plan = self.plan("two-datacentres", (head, head + "\n  change zookeeper { ports { client = 2182 } }"))
+        self.assertIn("because west.zookeeper.ports changed", plan.out)
+        self.assertNotIn("zookeeper is new", plan.out)
+
+    def test_the_same_machines_in_other_words_are_no_cause(self):
+        plan = self.plan("factual", ("client = 2181", "client = 2182"),
+                         ('"ops[100..120 step 10]"', '["ops100", "ops110", "ops120"]'))
+        self.assertIn("because zookeeper.ports changed", plan.out)
+        self.assertNotIn("ops.hosts changed", plan.out)
+
+    def test_values_that_look_like_others(self):
+        plan = self.plan("apps", ("blog: { shape: web, team: press", "blog: { shape: web, team: none"), file="apps.yml",
+                         env="production")
+        self.assertIn("press -> 'none'", plan.out)
+
+
+if __name__ == "__main__":
+    main()
