@@ -241,13 +241,16 @@ std::string Reasons::why_here(const backend::Resource& resource, bool is_new) co
 
 std::string Reasons::by_removal(std::string_view path, bool is_new) const {
   const auto& side = is_new ? before_ : after_;
+  std::vector<Span> found;
   for (const auto place : side.removals) {
     const std::string target(side.sources.text(place));
     const bool names_it = path == target || path.ends_with("." + target) || path.starts_with(target + "[");
-    if (names_it && (is_new ? gone_ : new_).is_new(place))
-      return fmt::format("remove {} is {}, {}", target, is_new ? "gone" : "new", place_in(side, place));
+    if (names_it && (is_new ? gone_ : new_).is_new(place)) found.push_back(place);
   }
-  return "";
+  if (found.empty()) return "";
+  const auto where = found.size() == 1 ? place_in(side, found.front())  // its words do not tell whose it is
+                                       : fmt::format("in {} places", found.size());
+  return fmt::format("remove {} is {}, {}", side.sources.text(found.front()), is_new ? "gone" : "new", where);
 }
 
 bool Reasons::is_renamed(const std::string& old, const std::string& now) const {

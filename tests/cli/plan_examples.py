@@ -27,9 +27,13 @@ class Examples(Case):
         plan = self.plan("apps", ("search, cpus: 1, memory: 1GiB", "search, cpus: 1"), file="apps.yml", env="production")
         self.assertIn("because apps.yml:5 changed", plan.out)
 
-    def test_a_removal_that_is_new(self):
+    def test_removals_that_are_new(self):
         plan = self.plan("environments", ("  racks   = 3\n", "  racks   = 3\n  remove watch\n"), env="production")
-        self.assertIn("because remove watch is new", plan.out)
+        self.assertIn("because remove watch is new, cluster.herd:", plan.out)
+        source = self.directory / "before/cluster.herd"
+        source.write_text(source.read_text().replace("  remove watch\n", ""))  # that of staging is new, too
+        plan = self.herdc("plan", "--from=./before", "--env=production", "now/cluster.herd")
+        self.assertIn("because remove watch is new, in 2 places", plan.out)
 
     def test_removals_that_are_gone(self):
         for target in "watch", "env.ZK_AUTOPURGE_INTERVAL":
