@@ -5,8 +5,9 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
-#include <future>
+#include <thread>
 
 #include "compiler/artifact/tree.h"
 #include "compiler/base/both.h"
@@ -36,6 +37,12 @@ bool is_obstacle(int error) {
   }
 }
 
+/// For 20 ms, or until it is `done`, which it gives back. Without one the writer waits for the disk, too.
+bool pause(const std::atomic<bool>& done) {
+  for (int i = 0; i < 20 && !done; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  return done;
+}
+
 /// The staged tree and how far it has come.
 class StagedTree {
  public:
@@ -46,18 +53,15 @@ class StagedTree {
   Result<Attempt> fill() {
     constexpr std::size_t many = 1000;
     if (changes().added.size() + changes().changed.size() < many) return fill_all();
-    constexpr auto pause = std::chrono::milliseconds(20);  // without one, the writer waits for the disk, too
     Result<Attempt> attempt = Attempt{};
-    std::promise<void> at_work;
-    const auto done = at_work.get_future();
+    std::atomic<bool> done = false;
     both(
         [&] {
-          const auto until_the_end = std::move(at_work);  // also when memory runs out
+          const AtEnd end{done};
           attempt = fill_all();
         },
         [&] {
-          while (done.wait_for(pause) == std::future_status::timeout)
-            (void)staged_.sync_file_system();  // what fails now fails at the end, too
+          while (!pause(done)) (void)staged_.sync_file_system();  // what fails now fails at the end, too
         });
     return attempt;
   }

@@ -50,9 +50,8 @@ Object render_ordinals(const ManifestFacts& facts) {
 }
 
 bool is_digest(const std::string& text) {
-  return text.size() == 64 && std::count_if(text.begin(), text.end(), [](char c) {
-                                return is_digit(c) != (c >= 'a' && c <= 'f');
-                              }) == 64;
+  return text.size() == 64 &&
+         std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); });
 }
 
 /// Reads the members of one document; the first thing that is wrong is kept, the rest no longer matters.
