@@ -18,4 +18,10 @@ void both(const std::function<void()>& here, const std::function<void()>& beside
     beside();
 }
 
+void both_if(bool worthwhile, const std::function<void()>& here, const std::function<void()>& beside) {
+  if (worthwhile) return both(here, beside);
+  here();
+  beside();
+}
+
 }  // namespace herdc

@@ -49,6 +49,7 @@ std::string write(const Value& value);
 /// values. Whoever writes sorts the members.
 class Writer {
  public:
+  void reserve(std::size_t bytes) { text_.reserve(bytes); }
   void begin(char bracket);
   void name(std::string_view member);  ///< of the value that comes next
   void value(const Value& value);

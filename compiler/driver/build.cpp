@@ -222,7 +222,7 @@ int compare_with_output(Run& run, const std::string& directory, const output::Se
   return current ? exit_fine : exit_findings;
 }
 
-/// While one thread compiles, the other one reads what the last build wrote: most of it stays as it is.
+/// While one thread compiles, the other one reads the manifests of the last build.
 std::shared_ptr<Run> compile_beside(const Project& project, const std::string& directory,
                                     output::SeenTrees& seen, const Options& options,
                                     Environment& environment) {

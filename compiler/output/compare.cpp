@@ -11,6 +11,7 @@
 #include "compiler/base/hash.h"
 #include "compiler/base/in_halves.h"
 #include "compiler/output/file_reader.h"
+#include "compiler/output/in_order.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
@@ -36,52 +37,34 @@ std::string and_more(std::string_view path, std::size_t more, std::string_view v
   return verb.empty() ? text : fmt::format("{} {}", text, verb);
 }
 
-/// Looks up paths that mostly come in the order of the map, each behind the one before.
-template <class Row>
-class InOrder {
- public:
-  explicit InOrder(const std::map<std::string, Row>& rows) : rows_(rows), next_(rows.begin()) {}
-
-  /// Null when there is none.
-  const Row* find(const std::string& path) {
-    if (next_ == rows_.end() || next_->first != path) next_ = rows_.find(path);
-    return next_ == rows_.end() ? nullptr : &(next_++)->second;
-  }
-
- private:
-  const std::map<std::string, Row>& rows_;
-  typename std::map<std::string, Row>::const_iterator next_;
-};
-
 class Comparer {
  public:
-  Comparer(const Directory& tree, const Content& content, const Seen& seen, Comparison& comparison,
-           Sink& sink)
-      : tree_(tree), reader_(tree), content_(content), seen_(seen), found_(comparison), sink_(sink) {}
+  Comparer(const Directory& tree, const Content& content, Comparison& comparison, Sink& sink)
+      : tree_(tree), reader_(tree), content_(content), found_(comparison), sink_(sink) {}
 
   Status run() {
     find_same();
-    InOrder entries(found_.snapshot->entries);
+    InOrder entries(found_.snapshot.entries);
     for (const auto& [path, file] : content_.files)
       if (const auto status = wanted(path, file, entries.find(path)); !status) return status;
     report_foreign();
     InOrder files(content_.files);
-    for (const auto& [path, facts] : found_.manifest.files)
+    for (const auto& [path, facts] : found_.manifest->files)
       if (files.find(path) == nullptr)
         if (const auto status = listed(path); !status) return status;
-    for (const auto& [path, entry] : found_.snapshot->entries)
+    for (const auto& [path, entry] : found_.snapshot.entries)
       if (entry.kind == FileKind::directory || files.find(path) == nullptr) others(path, entry);
     return success();
   }
 
  private:
   const Entry* standing(const std::string& path) const {
-    const auto found = found_.snapshot->entries.find(path);
-    return found == found_.snapshot->entries.end() ? nullptr : &found->second;
+    const auto found = found_.snapshot.entries.find(path);
+    return found == found_.snapshot.entries.end() ? nullptr : &found->second;
   }
   const FileFacts* facts_of(const std::string& path) const {
-    const auto found = found_.manifest.files.find(path);
-    return found == found_.manifest.files.end() ? nullptr : &found->second;
+    const auto found = found_.manifest->files.find(path);
+    return found == found_.manifest->files.end() ? nullptr : &found->second;
   }
 
   /// Most files of most builds, and most of what a comparison waits for.
@@ -96,17 +79,16 @@ class Comparer {
   std::vector<const NewFile*> same_among(File begin, File end) const {
     std::vector<const NewFile*> same;
     FileReader reader(tree_);
-    InOrder entries(found_.snapshot->entries);
+    InOrder entries(found_.snapshot.entries);
     for (auto file = begin; file != end; ++file) {
       const auto* entry = entries.find(file->first);
       if (entry != nullptr && entry->kind == FileKind::regular && entry->size == file->second.bytes.size() &&
-          holds(file->first, *entry, file->second, reader))
+          holds(file->first, file->second, reader))
         same.push_back(&file->second);
     }
     return same;
   }
-  bool holds(const std::string& path, const Entry& entry, const NewFile& file, FileReader& reader) const {
-    if (const auto* digest = seen_.digest(path, entry)) return *digest == file.sha256;
+  static bool holds(const std::string& path, const NewFile& file, FileReader& reader) {
     const auto bytes = reader.read(path);
     return bytes && *bytes == file.bytes;
   }
@@ -130,11 +112,11 @@ class Comparer {
   }
 
   Status directory_in_the_way(const std::string& path, const NewFile& file) {
-    if (found_.snapshot->foreign_directories.contains(path)) return in_the_way(path, path, file), success();
+    if (found_.snapshot.foreign_directories.contains(path)) return in_the_way(path, path, file), success();
     std::vector<std::string> theirs;
-    for (auto below = found_.snapshot->entries.upper_bound(path + "/");
-         below != found_.snapshot->entries.end() && below->first.starts_with(path + "/"); ++below) {
-      const bool ours = facts_of(below->first) != nullptr || found_.snapshot->own.contains(below->first);
+    for (auto below = found_.snapshot.entries.upper_bound(path + "/");
+         below != found_.snapshot.entries.end() && below->first.starts_with(path + "/"); ++below) {
+      const bool ours = facts_of(below->first) != nullptr || found_.snapshot.own.contains(below->first);
       if (!ours) theirs.push_back(below->first);
     }
     if (theirs.empty())
@@ -178,7 +160,7 @@ class Comparer {
 
   void others(const std::string& path, const Entry& entry) {
     const bool directory = entry.kind == FileKind::directory;
-    if (directory && found_.snapshot->own.contains(path)) return;
+    if (directory && found_.snapshot.own.contains(path)) return;
     if (!directory && facts_of(path) != nullptr) return;
     found_.changes.foreign.push_back(directory ? path + "/" : path);
   }
@@ -225,7 +207,6 @@ class Comparer {
   const Directory& tree_;
   FileReader reader_;
   const Content& content_;
-  const Seen& seen_;
   Comparison& found_;
   Sink& sink_;
   std::unordered_set<const NewFile*> same_;  ///< stand there byte for byte
@@ -236,18 +217,12 @@ class Comparer {
   std::map<std::string, std::vector<Blocked>> blocked_;
 };
 
-Result<std::optional<Manifest>> manifest_of(const Directory& tree, const Seen& seen, Sink& sink) {
-  const auto entry = tree.entry(std::string(manifest_name));
-  if (entry && seen.manifest && *entry == seen.manifest_entry) return seen.manifest;
-  return read_manifest(tree, sink);
-}
-
-Result<std::shared_ptr<const Snapshot>> snapshot_of(const Directory& tree, const std::set<std::string>& own,
-                                                    const Seen& seen) {
-  if (seen.snapshot && seen.snapshot->own == own && still_holds(*seen.snapshot, tree)) return seen.snapshot;
-  auto snapshot = take_snapshot(tree, own);
-  if (!snapshot) return snapshot.failure();
-  return std::make_shared<const Snapshot>(std::move(*snapshot));
+/// Null after a diagnostic.
+Result<std::shared_ptr<const Manifest>> manifest_of(const Directory& tree, const Seen& seen, Sink& sink) {
+  if (auto known = seen.manifest_of(tree)) return known;
+  auto manifest = read_manifest(tree, sink);
+  if (!manifest) return manifest.failure();
+  return *manifest ? std::make_shared<const Manifest>(std::move(**manifest)) : nullptr;
 }
 
 }  // namespace
@@ -257,12 +232,11 @@ Result<Comparison> compare(const Directory& tree, const Content& content, const 
   auto manifest = manifest_of(tree, seen, sink);
   if (!manifest) return manifest.failure();
   if (!*manifest) return comparison;
-  comparison.manifest = std::move(**manifest);
-  auto snapshot = snapshot_of(tree, own_directories(comparison.manifest, content), seen);
+  comparison.manifest = std::move(*manifest);
+  auto snapshot = take_snapshot(tree, own_directories(*comparison.manifest, content));
   if (!snapshot) return snapshot.failure();
   comparison.snapshot = std::move(*snapshot);
-  if (const auto status = Comparer(tree, content, seen, comparison, sink).run(); !status)
-    return status.failure();
+  if (const auto status = Comparer(tree, content, comparison, sink).run(); !status) return status.failure();
   return comparison;
 }
 

@@ -29,9 +29,10 @@ struct Changes {
 /// A tree as it is, against what it shall be.
 struct Comparison {
   Changes changes;
-  Manifest manifest;  ///< the one that stands in the tree; without files when there is none
+  /// The one that stands in the tree; without files when there is none.
+  std::shared_ptr<const Manifest> manifest = std::make_shared<Manifest>();
   /// Of all directories above any file of both manifests.
-  std::shared_ptr<const Snapshot> snapshot = std::make_shared<Snapshot>();
+  Snapshot snapshot;
 };
 
 /// What stops the build is reported: a file of herdc's that was edited, another one where a generated file

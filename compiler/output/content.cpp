@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+
 #include "compiler/base/hash.h"
 #include "compiler/base/in_halves.h"
 #include "compiler/output/paths.h"
@@ -33,6 +36,25 @@ std::vector<FileFacts> facts_of(File begin, File end) {
   return facts;
 }
 
+// `all` is in the order of the tree.
+
+std::string manifest_text(const artifact::Tree& tree, const ManifestFacts& facts,
+                          const std::vector<FileFacts>& all) {
+  Manifest manifest{facts, {}};
+  for (const auto& [path, artifact] : tree.artifacts)
+    manifest.files.emplace_hint(manifest.files.end(), path, all[manifest.files.size()]);
+  return render(manifest);
+}
+
+std::map<std::string, NewFile> files_of(const artifact::Tree& tree, const std::vector<FileFacts>& all) {
+  std::map<std::string, NewFile> files;
+  for (const auto& [path, artifact] : tree.artifacts)
+    files.emplace_hint(
+        files.end(), path,
+        NewFile{artifact.bytes, artifact.executable, all[files.size()].sha256, origin_of(artifact)});
+  return files;
+}
+
 }  // namespace
 
 void validate(const artifact::Tree& tree, Sink& sink) {
@@ -53,19 +75,14 @@ void validate(const artifact::Tree& tree, Sink& sink) {
 }
 
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts) {
-  Manifest manifest{facts, {}};
   auto halves = in_halves(tree.artifacts.begin(), tree.artifacts.end(),
                           [](File begin, File end) { return facts_of(begin, end); });
-  auto file = tree.artifacts.begin();
-  for (auto* half : {&halves.first, &halves.second})
-    for (auto& facts : *half) {
-      const auto& [path, artifact] = *file++;
-      content.files.emplace_hint(
-          content.files.end(), path,
-          NewFile{artifact.bytes, artifact.executable, facts.sha256, origin_of(artifact)});
-      manifest.files.emplace_hint(manifest.files.end(), path, std::move(facts));
-    }
-  content.manifest_text = render(manifest);
+  auto& all = halves.first;
+  std::ranges::move(halves.second, std::back_inserter(all));
+  both_if(
+      all.size() >= many_files, [&] { content.manifest_text = manifest_text(tree, facts, all); },
+      [&] { content.files = files_of(tree, all); });
+  content.inputs = facts.inputs;
   content.files[std::string(manifest_name)] = {
       content.manifest_text, false, sha256(content.manifest_text), {}};
 }

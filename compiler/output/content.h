@@ -26,6 +26,7 @@ struct Content {
   Content(const Content&) = delete;
   Content& operator=(const Content&) = delete;
 
+  std::map<std::string, std::string> inputs;  ///< as the manifest lists them
   std::string manifest_text;
   std::map<std::string, NewFile> files;
 };

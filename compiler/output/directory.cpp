@@ -112,6 +112,15 @@ Result<Directory> Directory::open_below(const std::string& path) const {
   return Directory(std::move(fd), shown(path));
 }
 
+Result<Directory> Directory::make_below(const std::string& path) const {
+  auto found = open_below(path);
+  if (found || found.failure().error_number != ENOENT || path.empty()) return found;
+  const auto parent = make_below(parent_of(path));
+  if (!parent) return parent.failure();
+  if (const auto status = parent->create_directory(leaf_of(path), 0755); !status) return status.failure();
+  return open_below(path);
+}
+
 Directory Directory::shown_as(std::string shown) && {
   shown_ = std::move(shown);
   return std::move(*this);

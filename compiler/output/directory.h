@@ -62,6 +62,8 @@ class Directory {
   /// Links above the last component are the user's business, the directory itself must be none.
   static Result<Directory> open(const std::string& path);
   Result<Directory> open_below(const std::string& path) const;
+  /// The same, after making those on the way that are not there, of mode 0755.
+  Result<Directory> make_below(const std::string& path) const;
   /// The same directory under another name in messages: a stage speaks of the tree that it will become.
   Directory shown_as(std::string shown) &&;
 

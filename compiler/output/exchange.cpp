@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <iterator>
 #include <thread>
 
 #include "compiler/artifact/tree.h"
@@ -46,13 +47,16 @@ bool pause(const std::atomic<bool>& done) {
 /// The staged tree and how far it has come.
 class StagedTree {
  public:
-  StagedTree(const Work& work, const Directory& staged) : work_(work), staged_(staged) {}
+  /// Some unchanged files are `linked` already.
+  StagedTree(const Work& work, const Directory& staged, const std::vector<std::string>& linked)
+      : work_(work), staged_(staged) {
+    std::ranges::set_difference(changes().unchanged, linked, std::back_inserter(unchanged_));
+  }
 
   /// An obstacle, or nothing when all is there. The disk takes the first of many files while others are still
   /// being written, so that little is left to wait for.
   Result<Attempt> fill() {
-    constexpr std::size_t many = 1000;
-    if (changes().added.size() + changes().changed.size() < many) return fill_all();
+    if (changes().added.size() + changes().changed.size() < many_files) return fill_all();
     Result<Attempt> attempt = Attempt{};
     std::atomic<bool> done = false;
     both(
@@ -87,7 +91,7 @@ class StagedTree {
     };
     for (const auto* paths : {&changes().added, &changes().changed, &changes().modes})
       add(*paths, Way::write);
-    for (const auto* paths : {&changes().unchanged, &changes().foreign}) add(*paths, Way::link);
+    for (const auto* paths : {&unchanged_, &changes().foreign}) add(*paths, Way::link);
     return result;
   }
 
@@ -98,12 +102,13 @@ class StagedTree {
     };
     for (const auto& directory : directories_of(work_.content.files)) modes.emplace(directory, 0755);
     for (const auto& path : changes().foreign) add_above(path.substr(0, path.size() - path.ends_with('/')));
-    for (const auto& path : work_.comparison.snapshot->foreign_directories)
-      modes[path] = work_.comparison.snapshot->entries.at(path).mode;  // an empty one: retire() moves it here
+    for (const auto& path : work_.comparison.snapshot.foreign_directories)
+      modes[path] = work_.comparison.snapshot.entries.at(path).mode;  // an empty one: retire() moves it here
     for (const auto& [path, mode] : modes) {
       const auto parent = staged_.open_below(parent_of(path));
       if (!parent) return parent.failure();
-      if (const auto status = parent->create_directory(leaf_of(path), mode); !status) return status;
+      const auto status = parent->create_directory(leaf_of(path), mode);
+      if (!status && status.failure().error_number != EEXIST) return status;  // a head start made it
     }
     return success();
   }
@@ -142,6 +147,7 @@ class StagedTree {
 
   const Work& work_;
   const Directory& staged_;
+  std::vector<std::string> unchanged_;  ///< still to be linked
 };
 
 bool swap(const Directory& stage, const Work& work) {
@@ -201,24 +207,31 @@ Status recover_complete(const Directory& output, const std::string& stage_name, 
   return output.remove_directory(stage_name);
 }
 
-}  // namespace
-
-Result<Attempt> exchange(const Work& work) {
-  auto stage = Stage::create(work.output);
-  if (!stage) return stage.failure();
-  if (const auto status = stage->directory().create_directory(work.name, 0755); !status)
-    return status.failure();
-  auto staged = stage->directory().open_below(work.name);
+Result<Attempt> exchange_from(HeadStart start, const Work& work) {
+  auto& stage = start.stage;
+  auto staged = stage.directory().make_below(work.name);
   if (!staged) return staged.failure();
   const auto named = std::move(*staged).shown_as(work.output.shown(work.name));
-  if (auto attempt = StagedTree(work, named).fill(); !attempt || attempt->obstacle) return attempt;
-  if (const auto status = seal(*stage); !status) return status.failure();
-  if (auto attempt = put_in_place(*stage, work); !attempt || attempt->obstacle) return attempt;
-  stage->keep();
-  const auto cleared = clear_away(work.output, stage->name(), stage->directory(), work.name,
-                                  work.comparison.manifest, work.tree != nullptr ? &named : nullptr);
+  if (auto attempt = StagedTree(work, named, start.linked).fill(); !attempt || attempt->obstacle)
+    return attempt;
+  if (const auto status = seal(stage); !status) return status.failure();
+  if (auto attempt = put_in_place(stage, work); !attempt || attempt->obstacle) return attempt;
+  stage.keep();
+  const auto cleared = clear_away(work.output, stage.name(), stage.directory(), work.name,
+                                  *work.comparison.manifest, work.tree != nullptr ? &named : nullptr);
   if (!cleared) return cleared.failure();
   return Attempt{};
+}
+
+}  // namespace
+
+Result<Attempt> exchange(const Work& work, std::optional<HeadStart> start) {
+  if (start && start->is_good(*work.tree, work.comparison.changes.unchanged))
+    return exchange_from(std::move(*start), work);
+  start.reset();
+  auto stage = Stage::create(work.output);
+  if (!stage) return stage.failure();
+  return exchange_from({std::move(*stage), {}}, work);
 }
 
 Status recover_exchanges(const Directory& output, Sink& sink) {

@@ -5,6 +5,7 @@
 
 #include "compiler/output/compare.h"
 #include "compiler/output/directory.h"
+#include "compiler/output/head_start.h"
 
 namespace herdc::output {
 
@@ -23,8 +24,9 @@ struct Attempt {
 };
 
 /// Stages the whole tree beside the old one and swaps the two in one step: whoever looks sees the old or the
-/// new. Files that stay are linked into it and keep their inode.
-Result<Attempt> exchange(const Work& work);
+/// new. Files that stay are linked into it and keep their inode. A head start is used if all that it has
+/// linked is unchanged, and removed otherwise.
+Result<Attempt> exchange(const Work& work, std::optional<HeadStart> start);
 
 /// Finishes or undoes what a killed exchange has left in `output`.
 Status recover_exchanges(const Directory& output, Sink& sink);

@@ -19,9 +19,4 @@ Result<std::string> FileReader::read(const std::string& path, Entry* read) {
   return directory_->read(leaf_of(path), max_file_bytes, read);
 }
 
-Result<Entry> FileReader::entry(const std::string& path) {
-  if (const auto status = open_parent(path); !status) return status.failure();
-  return directory_->entry(leaf_of(path));
-}
-
 }  // namespace herdc::output

@@ -7,7 +7,7 @@
 
 namespace herdc::output {
 
-/// Reads and examines files of a tree by their paths. When they come sorted, their directory is mostly the
+/// Reads files of a tree by their paths. When they come sorted, their directory is mostly the
 /// one that is open already.
 class FileReader {
  public:
@@ -15,8 +15,6 @@ class FileReader {
 
   /// As Directory::read does, files of at most `max_file_bytes`.
   Result<std::string> read(const std::string& path, Entry* read = nullptr);
-  /// As Directory::entry does.
-  Result<Entry> entry(const std::string& path);
 
  private:
   Status open_parent(const std::string& path);

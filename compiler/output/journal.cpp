@@ -142,7 +142,7 @@ class Draft {
       for (const auto& path : *paths)
         if (const auto status = stage_file(path); !status) return status.failure();
     for (const auto& path : changes.removed)
-      journal_.removals[path] = work_.comparison.manifest.files.at(path).sha256;
+      journal_.removals[path] = work_.comparison.manifest->files.at(path).sha256;
     return std::move(journal_);
   }
 
@@ -150,7 +150,7 @@ class Draft {
   std::string next_name() { return std::to_string(count_++); }
 
   Status stage_directories() {
-    const auto& standing = work_.comparison.snapshot->entries;
+    const auto& standing = work_.comparison.snapshot.entries;
     for (const auto& [file, content] : work_.content.files)
       for (const auto& path : directories_above(file)) {
         const auto found = standing.find(path);
@@ -189,9 +189,9 @@ Status commit(const Directory& stage, const Journal& journal) {
 
 /// A mount point within the tree would let the renames fail half way.
 Status check_mount_points(const Work& work) {
-  for (const auto& path : work.comparison.snapshot->own) {
-    const auto found = work.comparison.snapshot->entries.find(path);
-    if (found == work.comparison.snapshot->entries.end() || !found->second.mount_point) continue;
+  for (const auto& path : work.comparison.snapshot.own) {
+    const auto found = work.comparison.snapshot.entries.find(path);
+    if (found == work.comparison.snapshot.entries.end() || !found->second.mount_point) continue;
     return Failure{
         fmt::format(
             "cannot write `{}`: it is a mount point within a generated tree; mount the whole tree, or "

@@ -149,6 +149,7 @@ std::nullopt_t later_format(const json::Value& root, std::int64_t found, const s
 
 std::string render(const Manifest& manifest) {
   json::Writer document;
+  document.reserve(256 * manifest.files.size());  // more than most rows need
   document.begin('{');
   document.name("files");
   document.begin('{');

@@ -13,6 +13,9 @@ inline constexpr std::string_view manifest_name = "herd.manifest.json";
 
 inline constexpr std::uint64_t max_file_bytes = 1u << 30;
 
+/// For so many, another thread is worth its while.
+inline constexpr std::size_t many_files = 1000;
+
 /// What scripts of a tree write into it. The manifest does not list it, and every build keeps it.
 inline constexpr std::string_view builds_name = "images/built.json";
 inline constexpr std::string_view bundle_directory = "images/bundle";

@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include "compiler/base/both.h"
 #include "compiler/base/hash.h"
 #include "compiler/output/paths.h"
 
@@ -19,9 +20,12 @@ class Retirement {
       : old_(old), tree_(tree), own_directories_(directories_of(old.files)) {}
 
   Status directory(const Directory& old, const std::string& path) const {
-    const auto files = old.list();
+    Result<std::vector<Listed>> files = Failure{};
+    Result<std::optional<Twin>> beside = Failure{};
+    constexpr std::uint64_t long_list = 20 * many_files;  // bytes
+    both_if(
+        old.self().size > long_list, [&] { files = old.list(); }, [&] { beside = twin(path); });
     if (!files) return files.failure();
-    const auto beside = twin(path);
     if (!beside) return beside.failure();
     return all(old, *files, path, *beside ? &**beside : nullptr);
   }
@@ -111,13 +115,7 @@ class Retirement {
       return Failure{
           fmt::format("`{}` is not herdc's, and there is no tree to move it to: put it where you want it",
                       old.shown(name))};
-    auto parent = tree_->open_below("");
-    for (const auto& directory : directories_above(path)) {
-      if (!parent) return parent.failure();
-      const auto status = parent->create_directory(leaf_of(directory), 0755);
-      if (!status && status.failure().error_number != EEXIST) return status;
-      parent = tree_->open_below(directory);
-    }
+    const auto parent = tree_->make_below(parent_of(path));
     if (!parent) return parent.failure();
     return old.rename_to(name, *parent, name);
   }

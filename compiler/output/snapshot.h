@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -12,7 +11,6 @@ namespace herdc::output {
 /// What stands in a tree's directory, by path. Only herdc's own directories are looked into: of any other one
 /// (`.git`, notes) it is enough to know whether it is empty.
 struct Snapshot {
-  Entry self;                 ///< the tree's directory
   std::set<std::string> own;  ///< directories that were looked into
   std::map<std::string, Entry> entries;
   std::set<std::string> foreign_directories;  ///< all that are not herdc's own
@@ -20,14 +18,7 @@ struct Snapshot {
       full_foreign_directories;  ///< those with something in them, or that cannot be looked into
 };
 
-/// What stood under a path a moment ago; null when nobody looked.
-using Known = std::function<const Entry*(const std::string& path)>;
-
-/// `own` names the directories that herdc's files need or needed. What is `known` is not asked for again.
-Result<Snapshot> take_snapshot(const Directory& tree, const std::set<std::string>& own,
-                               const Known& known = {});
-
-/// Whether another one would be the same: a directory in which anything came or went has changed itself.
-bool still_holds(const Snapshot& snapshot, const Directory& tree);
+/// `own` names the directories that herdc's files need or needed.
+Result<Snapshot> take_snapshot(const Directory& tree, const std::set<std::string>& own);
 
 }  // namespace herdc::output

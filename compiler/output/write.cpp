@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "compiler/base/both.h"
 #include "compiler/output/exchange.h"
 #include "compiler/output/journal.h"
 #include "compiler/output/paths.h"
@@ -42,19 +43,38 @@ Result<Comparison> compare_with(const std::optional<Directory>& tree, const Cont
   if (tree) return compare(*tree, content, seen, sink);
   Comparison fresh;
   for (const auto& [path, file] : content.files) fresh.changes.added.push_back(path);
-  Snapshot snapshot;
-  snapshot.own = own_directories({}, content);
-  fresh.snapshot = std::make_shared<const Snapshot>(std::move(snapshot));
+  fresh.snapshot.own = own_directories({}, content);
   return fresh;
 }
 
-Status carry_out(const Work& work, Report& report) {
-  report.reason = work.tree == nullptr ? "" : obstacle(*work.tree, *work.comparison.snapshot);
+struct Begun {
+  Result<Comparison> comparison = Comparison{};
+  std::optional<HeadStart> start;
+};
+
+Begun compare_and_begin(const Directory& output, const std::string& name,
+                        const std::optional<Directory>& tree, const Content& content, const Seen& seen,
+                        Sink& sink) {
+  const auto old = tree ? seen.manifest_of(*tree) : nullptr;
+  auto paths = old != nullptr ? worth_linking(*old, content) : std::vector<std::string>{};
+  if (paths.empty()) return {compare_with(tree, content, seen, sink), std::nullopt};
+  Begun begun;
+  const auto link = [&] {
+    if (auto start = link_ahead(output, name, *tree, std::move(paths)))
+      begun.start.emplace(std::move(*start));
+  };
+  both([&] { begun.comparison = compare(*tree, content, seen, sink); }, link);
+  return begun;
+}
+
+Status carry_out(const Work& work, std::optional<HeadStart> start, Report& report) {
+  report.reason = work.tree == nullptr ? "" : obstacle(*work.tree, work.comparison.snapshot);
   if (report.reason.empty()) {
-    const auto attempt = exchange(work);
+    const auto attempt = exchange(work, std::move(start));
     if (!attempt) return attempt.failure();
     report.reason = attempt->obstacle.value_or("");
   }
+  start.reset();
   report.method = report.reason.empty() ? "exchange" : "journal";
   return report.reason.empty() ? success() : write_by_journal(work);
 }
@@ -69,14 +89,15 @@ Result<Report> write_locked(const Directory& output, const std::string& name, co
   if (*tree)
     if (const auto status = recover_journals(**tree, sink); !status) return status.failure();
   if (refused()) return Report{};
-  auto comparison = compare_with(*tree, content, seen, sink);
+  auto [comparison, start] = compare_and_begin(output, name, *tree, content, seen, sink);
   if (!comparison) return comparison.failure();
-  Report report{comparison->changes, false, "nothing to do", "", false};
-  if (refused()) return Report{std::move(report.changes), false, "", "", false};
-  if (comparison->changes.nothing()) return report;
+  Report report{{}, false, "nothing to do", "", false};
+  if (refused()) return Report{std::move(comparison->changes), false, "", "", false};
+  report.wrote = !comparison->changes.nothing();
   const Work work{output, name, *tree ? &**tree : nullptr, *comparison, content};
-  if (const auto status = carry_out(work, report); !status) return status.failure();
-  report.wrote = true;
+  if (report.wrote)
+    if (const auto status = carry_out(work, std::move(start), report); !status) return status.failure();
+  report.changes = std::move(comparison->changes);
   return report;
 }
 
@@ -102,7 +123,7 @@ Result<Report> plan_locked(const Directory& output, const std::string& name, con
   if (!comparison) return comparison.failure();
   Report report{std::move(comparison->changes), false, "", "", false};
   if (sink.errors() > errors) return report;
-  report.reason = *tree ? obstacle(**tree, *comparison->snapshot) : "";
+  report.reason = *tree ? obstacle(**tree, comparison->snapshot) : "";
   report.method = report.changes.nothing() ? "nothing to do" : report.reason.empty() ? "exchange" : "journal";
   return report;
 }
@@ -116,8 +137,13 @@ Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts
   const NoUmask modes_as_asked;
   const auto output = LockedOutput::for_writing(output_directory, wait);
   if (!output) return output.failure();
-  auto report = write_locked(output->directory(), tree.name, content, seen, sink);
-  if (report) report->fingerprint = fingerprint(content);
+  Result<Report> report = Report{};
+  Fingerprint written;
+  both_if(
+      content.files.size() >= many_files,
+      [&] { report = write_locked(output->directory(), tree.name, content, seen, sink); },
+      [&] { written = fingerprint(content); });
+  if (report) report->fingerprint = std::move(written);
   return report;
 }
 

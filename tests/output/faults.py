@@ -185,6 +185,21 @@ def obstacles(checks, scenario):
             checks.that(scenario.tree() == scenario.new and not strays(scenario.output), f"{what}: whole")
 
 
+def head_start(checks, program, output, fault):
+    """Of a large tree, another thread links files while they are compared. Calls are counted for each thread."""
+    def build(version, *before):
+        result = run(program, output, version, "1050", "--seen", before=before)
+        return result, state(os.path.join(output, "factual"))
+
+    new = build("two")[1]
+    for call, k in ("mkdirat", 1), ("mkdirat", 50), ("linkat", 1), ("linkat", 900), ("syncfs", 1), ("unlinkat", 500):
+        what, old = f"head start: {fault} at {call} {k}", build("one")[1]
+        result, now = build("two", "strace", "-fo/dev/null", f"-etrace={call}", f"-einject={call}:{fault}:when={k}")
+        checks.that(result.returncode != 0, f"{what}: it fails", result.stdout)
+        checks.that(now == (new if call == "unlinkat" else old), f"{what}: the tree is whole", result.stderr)
+        checks.that(build("two")[1] == new and not strays(output), f"{what}: the next build leaves nothing else")
+
+
 def main():
     program, kind = sys.argv[1:]
     if shutil.which("strace") is None:
@@ -198,6 +213,7 @@ def main():
                 failing_close(checks, scenario)
             if kind == "error" and scenario.atomic:
                 obstacles(checks, scenario)
+        head_start(checks, program, os.path.join(scratch, "large"), "signal=KILL" if kind == "kill" else "error=ENOSPC")
     checks.end()
 
 

@@ -10,6 +10,7 @@
 
 #include "compiler/base/hash.h"
 #include "compiler/output/exchange.h"
+#include "compiler/output/head_start.h"
 #include "compiler/output/write.h"
 
 using namespace herdc;
@@ -132,9 +133,11 @@ TEST_CASE("what was seen of a tree is not read again") {
   Writing w;
   w.build();
   auto seen = w.seen();
-  CHECK(seen.files.size() == 3);
-  seen.files.at("top").sha256 = sha256("another text");  // which only shows that nobody looks
-  CHECK(w.build(seen).changes.changed == Paths{"top"});
+  CHECK(seen.manifest->files.size() == 3);
+  seen.manifest = std::make_shared<output::Manifest>();  // which only shows that nobody looks
+  w.put("top", "other\n");
+  CHECK(w.refusals(seen).size() == 1);
+  CHECK(w.build(w.seen()).wrote);
   CHECK(w.build(w.seen()).method == "nothing to do");
 }
 
@@ -149,6 +152,22 @@ TEST_CASE("what has changed since it was seen is read again") {
   w.put("top", "other\n");
   w.build();
   CHECK(w.build(before).method == "nothing to do");
+}
+
+TEST_CASE("a head start is of no use once a name is another file's") {
+  Writing w;
+  w.build();
+  const auto output = output::Directory::open(w.output().string());
+  const auto tree = output->open_below("factual");
+  const auto start = link_ahead(*output, "factual", *tree, {"top"});
+  REQUIRE(start);
+  CHECK(start->is_good(*tree, {"core/b.conf", "top"}));
+  CHECK_FALSE(start->is_good(*tree, {"core/b.conf"}));
+  for (const auto before = tree->self(); tree->self() == before;) {  // until the disk's clock has ticked
+    w.write("saved", "top\n");
+    fs::rename(w.at("saved"), w.at("top"));
+  }
+  CHECK_FALSE(start->is_good(*tree, {"top"}));
 }
 
 TEST_CASE("a plan touches nothing and says what a build does") {
@@ -452,7 +471,7 @@ TEST_CASE("what is thrown while many files are written gets out, and leaves noth
   for (int i = 0; i < 2000; ++i) comparison.changes.added.push_back(std::to_string(i));
   const output::Content without_them;
   const auto directory = output::Directory::open(root);
-  CHECK_THROWS_AS(output::exchange({*directory, "factual", nullptr, comparison, without_them}),
+  CHECK_THROWS_AS(output::exchange({*directory, "factual", nullptr, comparison, without_them}, {}),
                   std::out_of_range);
   CHECK(fs::is_empty(root));
   fs::remove_all(root);

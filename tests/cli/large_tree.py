@@ -1,0 +1,66 @@
+"""After an edit, files of a large tree are linked into the next one before it is known that they stay."""
+import shutil
+
+from herdc import Case, main
+
+APPS = 'app job for n in 1..1050 {{ cmd = "sleep \\(if n == 1 then {} else 0)", cpus = 1, memory = 64MiB }}\n'
+
+
+class LargeTree(Case):
+    def setUp(self):
+        super().setUp()
+        self.cluster(more=APPS.format(1))
+        self.assert_code(self.herdc("build"), 0)
+        self.output = self.directory / "generated"
+        self.file = self.output / "demo/marathon/job-7.json"
+        self.edits = 1
+
+    def edit_and_build(self):
+        self.edits += 1
+        source = self.directory / "cluster.herd"
+        source.write_text(source.read_text().replace(APPS.format(self.edits - 1), APPS.format(self.edits)))
+        result = self.herdc("build")
+        self.assertEqual([path.name for path in self.output.iterdir()], ["demo"])
+        self.assertEqual(self.file.lstat().st_nlink, 1)
+        return result
+
+    def assert_built(self):
+        result = self.edit_and_build()
+        self.assert_code(result, 0)
+        self.assertIn(f"sleep {self.edits}", self.file.with_name("job-1.json").read_text())
+        self.assertEqual(self.file.stat().st_mode & 0o777, 0o644)
+        self.assert_code(self.herdc("build", "--check"), 0)
+        return result
+
+    def test_files_stay(self):
+        notes = self.file.with_name("notes.txt")
+        notes.write_text("mine")
+        before = self.file.stat()
+        self.assert_built()
+        self.assertEqual((self.file.stat().st_ino, self.file.stat().st_mtime_ns), (before.st_ino, before.st_mtime_ns))
+        self.assertEqual(notes.read_text(), "mine")
+
+    def test_a_tree_that_is_not_as_its_manifest_says(self):
+        for spoil in self.file.unlink, lambda: self.file.chmod(0o600), lambda: shutil.rmtree(self.file.parent):
+            spoil()
+            self.assert_built()
+
+    def test_an_edited_file_stops_it(self):
+        mine = self.file.read_text().replace("sleep 0", "sleep 9")
+        self.file.write_text(mine)
+        self.assertIn("was changed by hand", self.edit_and_build().err)
+        self.assertEqual(self.file.read_text(), mine)
+        self.assertIn("sleep 1", self.file.with_name("job-1.json").read_text())
+
+    def test_by_journal(self):
+        self.write("generated/demo/.git/HEAD", "mine")
+        self.assertIn("written file by file", self.assert_built().out)
+
+    def test_nothing_to_do_touches_nothing(self):
+        before = self.output.stat().st_ctime_ns, self.file.stat().st_ctime_ns
+        self.assertIn("is current", self.herdc("build", "--timings").out)  # which always compiles
+        self.assertEqual((self.output.stat().st_ctime_ns, self.file.stat().st_ctime_ns), before)
+
+
+if __name__ == "__main__":
+    main()
