@@ -48,7 +48,7 @@ bool choose_environment(Outline& outline, const std::string& name, Sink& sink) {
     std::vector<std::string> ways;
     for (const auto& known : names) ways.push_back(fmt::format("`--env {}`", known));
     sink.report(catalog::environment_needed, home.environments.front()->name.span)
-        .with_hint(fmt::format("choose one: {}", enumerate(ways)));
+        .with_hint(fmt::format("choose one: {}", enumerate(ways, "or")));
     return false;
   }
   outline.environment = find_environment(home, name);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/base/text.h"
 #include "compiler/image/users.h"
 
 namespace herdc::driver {
@@ -25,6 +26,13 @@ std::string tag_of(const std::string& reference) {
 bool is_there(const model::Model& model, const std::string& name) {
   return std::any_of(model.hosts.begin(), model.hosts.end(),
                      [&](const auto& host) { return host.name == name; });
+}
+
+/// "zookeeper 2181" does not name "zookeeper 2", nor "ops10" "ops1".
+bool names(std::string_view text, std::string_view words) {
+  for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1))
+    if (const auto end = at + words.size(); end == text.size() || !is_digit(text[end])) return true;
+  return false;
 }
 
 /// What the files of a declaration are written for.
@@ -140,7 +148,7 @@ void Attribution::add_images_below(model::DeclId id, std::set<model::DeclId>& do
   const auto& dockerfile = context.files.front().bytes;
   auto& whole = wholes_[tag_of(context.reference)];
   for (const auto& [digest, places] : recorded_)
-    if (dockerfile.find(digest) != std::string::npos) append(whole.origins, places);
+    if (names(dockerfile, digest)) append(whole.origins, places);
   for (const auto& [other, below] : contexts) {
     if (other == id || dockerfile.find(tag_of(below.reference)) == std::string::npos) continue;
     add_images_below(other, done);
@@ -152,7 +160,7 @@ std::vector<Span> Attribution::origins_of(const Line& line) const {
   std::vector<Span> origins;
   append(origins, line.file.origins[line.number]);
   for (const auto& [digest, places] : recorded_)
-    if (line.text.find(digest) != std::string_view::npos) append(origins, places);
+    if (names(line.text, digest)) append(origins, places);
   const auto owner = owners_.find(line.file.owner);
   if (owner == owners_.end()) return origins;
   append(origins, owner->second.places);

@@ -10,6 +10,7 @@
 #include "compiler/base/text.h"
 #include "compiler/driver/blame_chain.h"
 #include "compiler/driver/commands.h"
+#include "compiler/driver/environments.h"
 #include "compiler/driver/manifest_lines.h"
 #include "compiler/driver/project.h"
 
@@ -34,7 +35,7 @@ bool is_below(std::string_view path, std::string_view end) {
 }
 
 /// A generated file that was asked for.
-struct Found {
+struct Asked {
   Output output;
   const artifact::Artifact& file;
   std::string name;  ///< of the file, with its tree where there are several
@@ -87,8 +88,8 @@ class Blame {
   }
 
   /// As people have it: in the tree, below `generated`, or absolute.
-  std::vector<Found> find(const std::string& path) const {
-    std::vector<Found> exact, ending;
+  std::vector<Asked> find(const std::string& path) const {
+    std::vector<Asked> exact, ending;
     for (const auto& found : files_) {
       const auto full = found.output.tree.name + "/" + found.file.path;
       if (path == found.file.path || is_below(path, full))
@@ -99,7 +100,7 @@ class Blame {
     return exact.empty() ? ending : exact;
   }
 
-  int refuse(const std::string& path, const std::vector<Found>& found) {
+  int refuse(const std::string& path, const std::vector<Asked>& found) {
     std::vector<std::string> names;
     for (const auto& one : found) names.push_back(one.name);
     if (!names.empty())
@@ -138,7 +139,7 @@ class Blame {
     return run_.compilation.sources.place(origins_.plain(line.file.origins[line.number].front()));
   }
 
-  json::Value overview_json(const Found& found, const std::vector<Line>& lines) const {
+  json::Value overview_json(const Asked& found, const std::vector<Line>& lines) const {
     json::Value::Array rows;
     for (const auto& line : lines)
       rows.emplace_back(json::Value::Object{{"line", static_cast<std::int64_t>(line.number + 1)},
@@ -159,7 +160,7 @@ class Blame {
     return out;
   }
 
-  void show(const Attribution& attribution, const Found& found, const Line& line) {
+  void show(const Attribution& attribution, const Asked& found, const Line& line) {
     const auto chain = reasons(run_.compilation, origins_, attribution.origins_of(line));
     const auto wholes = attribution.wholes_in(line);
     auto users = reasons(run_.compilation, origins_, attribution.users_of(line.file));
@@ -190,7 +191,7 @@ class Blame {
            (are_shown ? layout(lines) : "");
   }
 
-  json::Value to_json(const Found& found, const Line& line, const std::vector<Reason>& chain,
+  json::Value to_json(const Asked& found, const Line& line, const std::vector<Reason>& chain,
                       const std::vector<const Whole*>& wholes, const std::vector<Reason>& users) const {
     json::Value::Array through;
     for (const auto* whole : wholes)
@@ -302,7 +303,7 @@ class Blame {
   Run& run_;
   const Origins& origins_;
   std::deque<artifact::Artifact> manifests_;
-  std::vector<Found> files_;
+  std::vector<Asked> files_;
 };
 
 /// The project of a source: `cluster.herd` beside it, or in the nearest directory above that has one.
@@ -335,6 +336,11 @@ int blame(const Options& options, Environment& environment) {
   if (!project) return exit_could_not_run;
   Origins origins;
   const auto run = compile_project(*project, options, environment, &origins);
+  if (auto name = environment_of_tree(*run, options.of_output); !name.empty()) {
+    auto chosen = options;
+    chosen.choices.environment = std::move(name);
+    return blame(chosen, environment);
+  }
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
   return Blame(*project, options, environment, *run, origins).run();
 }

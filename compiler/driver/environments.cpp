@@ -94,4 +94,14 @@ Examination examine(const Project& project, const Options& options, Environment&
   return result;
 }
 
+std::string environment_of_tree(const Run& run, const std::string& path) {
+  constexpr std::string_view generated = "generated/";
+  const auto at = path.rfind(generated);
+  if (at == std::string::npos || !needs_environment(run)) return "";
+  const auto tree = split(path.substr(at + generated.size()), "/").front();
+  auto names = environments_of(run.compilation.program);
+  std::erase_if(names, [&](const std::string& name) { return !tree.ends_with("-" + name); });
+  return names.size() == 1 ? names.front() : "";
+}
+
 }  // namespace herdc::driver

@@ -17,4 +17,8 @@ struct Examination {
 };
 Examination examine(const Project& project, const Options& options, Environment& environment);
 
+/// When `run` stopped for want of an environment: the one that the tree of a generated file is named after,
+/// "staging" for `generated/estate-staging/x`. Else "".
+std::string environment_of_tree(const Run& run, const std::string& path);
+
 }  // namespace herdc::driver

@@ -34,6 +34,13 @@ const Format& format_of(const Options& options) {
   return formats.front();
 }
 
+/// Nobody wants text in such a file.
+bool asks_for_other_picture(const Options& options) {
+  constexpr std::array endings = {".png", ".pdf", ".jpg", ".jpeg", ".gif", ".webp"};
+  return options.picture_format.empty() &&
+         std::ranges::any_of(endings, [&](const char* ending) { return options.output.ends_with(ending); });
+}
+
 picture::Pictures draw(const Compilation& c, const Options& options, bool everything) {
   picture::Pictures all;
   for (const auto& output : outputs(c)) {
@@ -85,6 +92,11 @@ std::vector<std::string> graph_formats() {
 }
 
 int graph(const Options& options, Environment& environment) {
+  if (asks_for_other_picture(options))
+    return could_not_run(
+        fmt::format("cannot draw `{}`: a picture ends in `.svg`; graphviz makes others of `--format dot`",
+                    options.output),
+        environment);
   const auto project = open_project(options.file, environment);
   if (!project) return exit_could_not_run;
   auto compiled = options;

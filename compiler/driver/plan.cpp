@@ -38,12 +38,18 @@ std::map<std::string, Span> names_of(const analysis::Program& program) {
   return names;
 }
 
-void add_removals(const std::vector<ast::Item>& items, std::vector<Span>& removals) {
+/// Each `remove` and `change`.
+void add_layers(const std::vector<ast::Item>& items, plan::Side& side) {
   for (const auto& item : items) {
-    if (const auto* remove = std::get_if<ast::Remove>(&item.node)) removals.push_back(remove->target.span);
-    if (const auto* block = std::get_if<ast::Block>(&item.node)) add_removals(block->body.items, removals);
-    if (const auto* change = std::get_if<ast::Change>(&item.node)) add_removals(change->body.items, removals);
-    if (const auto* part = std::get_if<ast::Component>(&item.node)) add_removals(part->body.items, removals);
+    if (const auto* remove = std::get_if<ast::Remove>(&item.node))
+      side.removals.push_back(remove->target.span);
+    if (const auto* block = std::get_if<ast::Block>(&item.node)) add_layers(block->body.items, side);
+    if (const auto* part = std::get_if<ast::Component>(&item.node)) add_layers(part->body.items, side);
+    if (const auto* change = std::get_if<ast::Change>(&item.node)) {
+      const auto target = change->every ? change->every->span : change->target->span;
+      side.changes.push_back({cover(item.span, target), change->body.span});
+      add_layers(change->body.items, side);
+    }
   }
 }
 
@@ -136,7 +142,7 @@ class Comparison {
     const auto& [model, graph, images, tree] =
         output ? *output : Output{nothing_.model, nothing_.graph, nothing_.images, nothing_.tree};
     plan::Side side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
-    for (const auto& file : traced.run->compilation.program.files) add_removals(file.items, side.removals);
+    for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
     return side;
   }
 

@@ -69,7 +69,9 @@ class Options {
     if (const auto* size = declaration_.find(fields_.shm_size))
       add("shm-size", docker_size(*size->get<model::Bytes>()), model::place(declaration_, fields_.shm_size));
     add_capabilities();
-    add_truth("read-only", fields_.read_only);
+    // No engine has another default, as it may for `init`: writing out `false` replaces no container.
+    if (const auto* value = declaration_.find(fields_.read_only); value != nullptr && *value->get<bool>())
+      add_truth("read-only", fields_.read_only);
     for (const auto& [path, value] : model::map(declaration_, fields_.tmpfs)) add_tmpfs(path, value);
     add_truth("init", fields_.init);
     for (const auto& [name, value] : model::map(declaration_, fields_.sysctls)) add_sysctl(name, value);

@@ -1,11 +1,14 @@
 #include "compiler/plan/by_name.h"
 
+#include <algorithm>
+
 namespace herdc::plan {
 
 model::DeclId find_id(const model::Model& model, schema::Shape kind, std::string_view name) {
-  for (const auto id : model.of_kind(kind))
-    if (model[id].name == name) return id;
-  return {};
+  const auto ids = model.of_kind(kind);
+  const auto name_of = [&](model::DeclId id) { return std::string_view(model[id].name); };
+  const auto found = std::ranges::lower_bound(ids, name, NaturalLess{}, name_of);
+  return found != ids.end() && name_of(*found) == name ? *found : model::DeclId{};
 }
 
 const model::Declaration* find(const model::Model& model, schema::Shape kind, std::string_view name) {

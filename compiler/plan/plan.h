@@ -58,6 +58,11 @@ struct Side {
   /// What has a name and is no declaration of the model: "heap" of a `let`, "environment production".
   const std::map<std::string, Span>& names;
   std::vector<Span> removals = {};  ///< what stands behind each `remove`
+  struct Layer {
+    Span head;  ///< `change web["shop"]`
+    Span body;
+  };
+  std::vector<Layer> changes = {};
 };
 
 /// One step for each resource of either side, sorted: the most disruptive first.

@@ -76,11 +76,25 @@ std::shared_ptr<const Property> in_one(Element element) {
       backend::property(element.front()->element, join(texts, ", "), effect, origins));
 }
 
+/// The shortest diff of `-a 1 -b 2` and `-a 2 -b 1` takes `-b` away and puts it back: it is place by place
+/// when that has less to say.
+std::vector<LineChange> fewest_changes(const std::string& before, const std::string& after) {
+  const auto shortest = line_changes(before, after);
+  const auto old = split(before, "\n"), now = split(after, "\n");
+  if (old.size() != now.size()) return shortest;
+  std::vector<LineChange> in_place;
+  for (std::size_t i = 0; i < old.size(); ++i)
+    if (old[i] != now[i]) in_place.push_back({i, i + 1, i, i + 1});
+  std::size_t rows = 0;
+  for (const auto& [i, old_end, j, end] : shortest) rows += std::max(old_end - i, end - j);
+  return in_place.size() < rows ? in_place : shortest;
+}
+
 /// Those that are not alike, one in the place of the other.
 void pair_lists(const List& before, const List& after, PropertyPairs& pairs) {
   Numbers numbers;
   const auto old = in_numbers(before, numbers), now = in_numbers(after, numbers);
-  for (auto [i, old_end, j, end] : line_changes(old, now))
+  for (auto [i, old_end, j, end] : fewest_changes(old, now))
     for (; i < old_end || j < end; ++i, ++j)
       if (i >= old_end)
         pairs.emplace_back(nullptr, in_one(after[j]));

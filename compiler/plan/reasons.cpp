@@ -95,6 +95,17 @@ std::vector<Span> origins_of_machine(const Side& side, const std::string& host, 
   return places;
 }
 
+/// The head of each `change` that these places come from, by the text of its body.
+std::map<std::string_view, Span> changes_around(const Side& side, const std::vector<Span>& places) {
+  if (side.changes.empty()) return {};
+  const auto behind = side.origins.all_behind(places);
+  std::map<std::string_view, Span> heads;
+  for (const auto& change : side.changes)
+    if (std::ranges::any_of(behind, [&](Span place) { return is_inside(place, change.body); }))
+      heads.emplace(side.sources.text(change.body), change.head);
+  return heads;
+}
+
 /// What the source has to say about an image that it does not declare; not known for that of proxies.
 Span place_of_user(const model::Model& model, const std::string& image) {
   for (const auto& edge : model.edges)
@@ -177,18 +188,15 @@ std::string Reasons::why(const std::string& host, const backend::Property* befor
     return why_in_order(before->value, after->value);
   const auto at = written(before, after, lines);
   if (lines.empty() && &at.side == &after_ && new_.is_new(at.span)) return "";
-  auto found = changes_behind(origins_of(before, lines, false), origins_of(after, lines, true));
+  const auto old = origins_of(before, lines, false), now = origins_of(after, lines, true);
+  auto found = changes_behind(old, now);
   if (found.empty() && (before == nullptr || after == nullptr)) {
     const auto entry = replace_all((after != nullptr ? after : before)->name, " ", ".");  // "env LEVEL"
     if (auto removal = by_removal(entry, after != nullptr); !removal.empty()) return removal;
   }
-  for (const auto& fields : {addresses, hosts}) {
-    if (!found.empty() || after == nullptr) break;
-    auto now = origins_of_machine(after_, host, fields);
-    for (auto& place : now)
-      if (new_.is_new(place)) place = after_.origins.plain(place);  // which says all
-    found = changes_behind(origins_of_machine(before_, host, fields), now);
-  }
+  if (found.empty())
+    if (auto change = by_change(old, now); !change.empty()) return change;
+  if (found.empty() && after != nullptr) found = by_machine(host);
   if (found.empty() && after != nullptr) return new_images_.in_words(text_of(*after, lines, true));
   std::erase_if(found, [&](const Reason& reason) { return reason.place == place(before, after, lines); });
   return in_words(found);
@@ -237,6 +245,31 @@ std::string Reasons::why_here(const backend::Resource& resource, bool is_new) co
     if (const auto found = is_new ? changes_behind({}, {place}) : changes_behind({place}, {}); !found.empty())
       return in_words(found);
   return "";
+}
+
+std::string Reasons::by_change(const std::vector<Span>& old, const std::vector<Span>& now) const {
+  const auto before = changes_around(before_, old), after = changes_around(after_, now);
+  for (const bool is_new : {true, false}) {
+    const auto& side = is_new ? after_ : before_;
+    for (const auto& [body, head] : is_new ? after : before)
+      if (!(is_new ? before : after).contains(body) && (is_new ? new_ : gone_).is_new(head))
+        return fmt::format("{} is {}, {}", printable(side.sources.text(head)), is_new ? "new" : "gone",
+                           place_in(side, head));
+  }
+  return "";
+}
+
+std::vector<Reasons::Reason> Reasons::by_machine(const std::string& host) const {
+  const auto machine = std::ranges::find(after_.model.hosts, host, &model::Host::name);
+  if (machine == after_.model.hosts.end() || has_same_hosts(after_.model[machine->machines].path)) return {};
+  for (const auto& fields : {addresses, hosts}) {
+    auto now = origins_of_machine(after_, host, fields);
+    for (auto& place : now)
+      if (new_.is_new(place)) place = after_.origins.plain(place);  // which says all
+    if (auto found = changes_behind(origins_of_machine(before_, host, fields), now); !found.empty())
+      return found;
+  }
+  return {};
 }
 
 std::string Reasons::by_removal(std::string_view path, bool is_new) const {

@@ -61,6 +61,10 @@ class Reasons {
   /// Of "zookeeper, marathon": who starts after whom since, or does not any more.
   std::string why_in_order(const std::string& before, const std::string& after) const;
   static std::string in_words(const std::vector<Reason>& reasons);
+  /// A `change` that has a say in these places on one side only, and is new or gone. "" when there is none.
+  std::string by_change(const std::vector<Span>& old, const std::vector<Span>& now) const;
+  /// What became of the machine's address, or of the hosts of its group.
+  std::vector<Reason> by_machine(const std::string& host) const;
   /// The `remove` of `path` that is new; or that is gone, when what it names `is_new`. "" when there is none.
   std::string by_removal(std::string_view path, bool is_new) const;
   Reason describe_line(const Side& side, Span cause) const;

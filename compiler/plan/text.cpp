@@ -32,10 +32,18 @@ void add_group(const Group& group, std::string& text) {
   if (group.varies) text += fmt::format("    ({})\n", about_values(group));
 }
 
-std::string chapter_text(const Chapter& chapter) {
+/// One line, unless so much happens that nobody could read it.
+std::string summary_text(const std::vector<std::string>& sentences) {
+  constexpr std::size_t longest = 200;
+  if (const auto line = join(sentences, "; "); line.size() <= longest) return line + "\n";
   constexpr Wrapping terminal{80, 4};
-  std::string text, details;
-  for (const auto& sentence : summary(chapter.steps)) text += wrapped(sentence, terminal) + "\n";
+  std::string text;
+  for (const auto& sentence : sentences) text += wrapped(sentence, terminal) + "\n";
+  return text;
+}
+
+std::string chapter_text(const Chapter& chapter) {
+  std::string text = summary_text(summary(chapter.steps)), details;
   for (const auto& group : group_steps(chapter.steps)) add_group(group, details);
   if (details.empty()) return text;
   text += "\n" + details + "\n";

@@ -1,7 +1,7 @@
 """`herdc blame`: why a generated line is there, what a line of the sources reaches, and paths as people have them."""
 import json
 
-from herdc import Case, main
+from herdc import ROOT, Case, main
 
 COMPONENT = """
 let size = 32MiB
@@ -302,6 +302,21 @@ service parts {
         path = self.directory / "cluster.herd"
         path.write_text(path.read_text().replace("64MiB", "nothing"))
         self.assert_one(self.herdc("blame", "core/web.sh:12"), "HERD2002")
+
+
+class Examples(Case):
+    def test_a_tree_says_its_environment(self):
+        path = str(ROOT / "examples/apps/generated/estate-staging/marathon/shop.json")
+        result = self.herdc("blame", path)
+        self.assert_code(result, 0)
+        self.assertEqual(result.out, self.herdc("blame", path, "--env=staging").out)
+
+    def test_a_number_of_the_lock_is_not_the_beginning_of_another(self):
+        path = ROOT / "examples/factual/generated/factual-mesosphere/core/zookeeper.sh"
+        line = next(n for n, text in enumerate(path.read_text().splitlines(), 1) if "zookeeper 2181:2181" in text)
+        result = self.herdc("blame", f"{path}:{line}")
+        self.assert_code(result, 0)
+        self.assertNotIn("herd.lock", result.out)
 
 
 if __name__ == "__main__":

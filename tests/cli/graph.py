@@ -244,6 +244,8 @@ proxy edge {
             self.assertTrue((self.directory / name).read_text().startswith(first), name)
         self.graph("-o", "a.svg", "--format=dot")
         self.assertTrue((self.directory / "a.svg").read_text().startswith("digraph"))
+        self.assert_code(self.herdc("graph", "-o", "a.png"), 2)
+        self.assertFalse((self.directory / "a.png").exists())
         self.assert_code(self.herdc("graph", "-q", "-o", "missing/a.svg"), 2)
         self.assertIn("did you mean `svg`?", self.herdc("graph", "--format=svgg").err)
 

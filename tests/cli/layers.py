@@ -33,7 +33,7 @@ class Environments(Case):
         for command in "build", "lock":
             result = self.herdc(command)
             self.assert_one(result, "HERD2044")
-            self.assertIn("`--env production` and `--env staging`", result.err)
+            self.assertIn("`--env production` or `--env staging`", result.err)
 
     def test_an_unknown_one(self):
         result = self.herdc("check", "--env", "stagin")

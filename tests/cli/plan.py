@@ -160,15 +160,15 @@ class Changes(Plan):
                          [("argument 3", "-v", ""), ("argument 4", "all", "some"), ("argument 5", "", "more")])
 
     def test_the_summary_comes_first(self):
-        """In lines that fit a terminal, and a list in markdown."""
-        names = [f"a-service-with-a-long-name-{number}" for number in (1, 2, 3)]
+        """Too long for one line: in lines that fit a terminal, and a list in markdown."""
+        names = [f"a-service-with-a-much-longer-name-{number}" for number in (1, 2, 3)]
         self.write("cluster.herd", self.source().replace("cpus   = 1", "cpus   = 2") + "".join(
             f"service {name} {{ image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1 }}\n" for name in names))
         summary = self.herdc("plan").out.split("\n\n")[0]
         self.assertEqual(summary, """\
 3 of 3 ops machines replace zookeeper, one at a time
-3 of 3 ops machines add a-service-with-a-long-name-1,
-    a-service-with-a-long-name-2 and a-service-with-a-long-name-3
+3 of 3 ops machines add a-service-with-a-much-longer-name-1,
+    a-service-with-a-much-longer-name-2 and a-service-with-a-much-longer-name-3
 1 image is added""")
         self.assertTrue(self.herdc("plan", "--format=markdown").out.startswith(
             "**demo**:\n\n- 3 of 3 ops machines replace zookeeper, one at a time\n- 3 of 3 ops machines add a-"))
@@ -182,7 +182,7 @@ class Changes(Plan):
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
         self.assertIn("roll.members", [change["name"] for change in steps[-1]["changes"]])
-        self.assertIn("only RUNBOOK.md and the scripts of service zookeeper change\n", self.herdc("plan").out)
+        self.assertIn("only RUNBOOK.md and the scripts of service zookeeper change; ", self.herdc("plan").out)
 
     def test_only_the_runbook(self):
         """No machine is told its rack."""
@@ -191,7 +191,7 @@ class Changes(Plan):
         self.edit(('rack = "a"', 'rack = "b"'))
         result = self.herdc("plan", "--exit-code")
         self.assert_code(result, 1)
-        self.assertTrue(result.out.startswith("only RUNBOOK.md changes\nunchanged: 6 containers, "), str(result))
+        self.assertTrue(result.out.startswith("only RUNBOOK.md changes; unchanged: 6 containers, "), str(result))
         self.assertIn("keep (text)      file RUNBOOK.md\n    RUNBOOK.md: 3 more, 3 less  (cluster.herd:2)\n", result.out)
 
     def test_markdown_has_the_lines(self):
@@ -299,7 +299,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertIn(("keep", "ops", "start order"), self.change(", after = [web]", ""))
         self.edit(("5s", "6s"))
         result = self.herdc("plan")
-        self.assertIn("only the scripts of service web change\nunchanged: ", result.out, str(result))
+        self.assertIn("only the scripts of service web change; unchanged: ", result.out, str(result))
 
     def test_why_services_start_in_another_order(self):
         line = f"cluster.herd:{self.line_of('service late')}"

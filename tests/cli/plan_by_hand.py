@@ -99,7 +99,7 @@ class Members(Plan):
         self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041", "HERD7042"])  # the masters', too
         self.assertIn("no member of `zookeeper` stays, so it would begin empty", result.err)
         self.assertIn("add ops4, ops5 and ops6 with one change, and take ops1, ops2 and ops3 out with the next", result.err)
-        self.assertIn("\n1 ensemble is replaced\n", result.out)
+        self.assertIn("; 1 ensemble is replaced\n", result.out)
         self.assertNotIn("by hand: core/zookeeper", result.out)
 
     def test_fewer_than_half_stay(self):

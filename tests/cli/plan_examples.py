@@ -58,6 +58,23 @@ class Examples(Case):
                          env="production")
         self.assertIn("press -> 'none'", plan.out)
 
+    def test_a_change_with_another_target(self):
+        plan = self.plan("apps", ('change site["shop"] { instances = 2,', 'change site["cart"] { instances = 2,'), env="staging")
+        self.assertIn('because change site["cart"] is new, cluster.herd:', plan.out)
+        self.assertIn('because change site["shop"] is gone, cluster.herd:', plan.out)
+
+    def test_a_default_that_is_written_out(self):
+        plan = self.plan("factual", ("service zookeeper {", "service zookeeper {\n  read_only = false"))
+        self.assertTrue(plan.out.startswith("nothing changes"), str(plan))
+
+    def test_arguments_that_trade_places(self):
+        service = 'service zookeeper {{\n  args = ["-a", "{}", "-b", "{}"]'
+        self.plan("factual", ("service zookeeper {", service.format(2, 1)))
+        now = (self.directory / "now/cluster.herd").read_text()
+        self.write("before/cluster.herd", now.replace(service.format(2, 1), service.format(1, 2)))
+        plan = self.herdc("plan", "--from=./before", "now/cluster.herd")
+        self.assertEqual(plan.out.count(" -> "), 2, str(plan))
+
 
 if __name__ == "__main__":
     main()

@@ -150,7 +150,7 @@ class Names(Plan):
     def test_a_machine_that_moves_is_counted_where_it_was(self):
         self.edit(("web[1..4]", "web[1..3]"),
                   ("volume data", 'machines spare { hosts = "web[4..5]", address = "10.0.0.\\(host.number)" }\nvolume data'))
-        self.assertTrue(self.plan().out.startswith("1 of 4 web machines removes shop\n"))
+        self.assertTrue(self.plan().out.startswith("1 of 4 web machines removes shop; "))
 
     def test_one_service_for_several_reasons(self):
         self.edit(('"info"', '"debug"'), ('== 1 then "first"', '<= 2 then "main"'))
