@@ -165,6 +165,7 @@ Maybe Conversion::in_range(const Value& value, Scalar scalar) {
 
 /// What an environment variable, a label or an argument may be. It keeps its type; of a host it is the name.
 Maybe Conversion::convert_any_scalar(const Value& value) {
+  if (value.get<std::string>() != nullptr) return value;
   if (auto text = evaluator_.text_form(value))
     return value.get<HostId>() == nullptr ? value : Value{std::move(*text), value.span};
   const auto* id = value.get<DeclId>();

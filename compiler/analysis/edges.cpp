@@ -68,8 +68,9 @@ class EdgeFinder {
       if (!declaration.library) known.emplace(declaration.name, DeclId{i});
     }
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i)
-      if (const auto* value = model_[DeclId{i}].find(schema::field::image::dockerfile))
-        add_references(DeclId{i}, *value->get<model::Files>(), known);
+      if (model_[DeclId{i}].kind == Shape::image)
+        if (const auto* value = model_[DeclId{i}].find(schema::field::image::dockerfile))
+          add_references(DeclId{i}, *value->get<model::Files>(), known);
   }
 
   void add_references(DeclId image, const model::Files& context, const std::map<std::string, DeclId>& known) {
@@ -88,6 +89,7 @@ class EdgeFinder {
 
   /// A volume or image that reads a service's value: whoever uses it starts after that service.
   void add_starts_through() {
+    if (services_read_.empty()) return;
     std::multimap<DeclId, DeclId> uses;
     for (const auto& edge : model_.edges)
       if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts)

@@ -179,7 +179,8 @@ namespace {
 std::vector<const Blueprint*> unused_components(const Home& home, const std::deque<Entity>& entities) {
   std::set<const Blueprint*> used;
   for (const auto& entity : entities)
-    for (const auto& layer : entity.layers) used.insert(layer.blueprint);
+    for (const auto& layer : entity.layers)
+      if (layer.blueprint->is_component()) used.insert(layer.blueprint);
   std::vector<const Blueprint*> unused;
   for (const auto& blueprint : home.blueprints)
     if (blueprint.is_component() && !used.contains(&blueprint)) unused.push_back(&blueprint);

@@ -56,6 +56,7 @@ class Lowering {
  private:
   /// Of the second half, apps may have been made meanwhile.
   void add_declarations() {
+    model_.declarations.reserve(count_);
     lower_until(second_half_ == nullptr ? count_ : SecondHalf::first_of(count_));
     auto apps = second_half_ == nullptr ? SecondHalf::Apps{} : second_half_->take(evaluator_);
     for (auto& [id, app] : apps) {

@@ -63,6 +63,25 @@ void DeclarationLowering::add_fields(DeclId id, Declaration& declaration) {
 bool DeclarationLowering::add_field(DeclId id, schema::FieldId field, Declaration& declaration) {
   const auto& row = schema::info(field);
   if (!row.is(schema::required) && evaluator_.writes().is_unwritten(id, row)) return true;
+  const bool may_repeat =
+      declaration.kind == Shape::app && !evaluator_.readings().on() && !outline_.program->broken;
+  const auto* item = may_repeat ? evaluator_.writes().only_item(id, row) : nullptr;
+  return item != nullptr ? add_repeated(id, row, *item, declaration) : add_evaluated(id, row, declaration);
+}
+
+bool DeclarationLowering::add_repeated(DeclId id, const schema::Field& row, const ast::Item& item,
+                                       Declaration& declaration) {
+  auto& fields = declaration.fields;
+  if (auto known = repeated_.recall(item, id)) return fields.push_back(std::move(*known)), true;
+  const auto spent = evaluator_.budget().spent();
+  const auto said = sink_.mark(), before = fields.size();
+  const bool fine = add_evaluated(id, row, declaration);
+  if (fields.size() > before && sink_.mark() == said) repeated_.remember(item, fields.back(), spent);
+  return fine;
+}
+
+bool DeclarationLowering::add_evaluated(DeclId id, const schema::Field& row, Declaration& declaration) {
+  const auto field = row.id;
   auto value = evaluator_.field_on_all_hosts(id, field);
   for (const auto& [key, number] : evaluator_.host_readings(id, field))
     declaration.host_readings.push_back({field, key, number});

@@ -4,6 +4,7 @@
 
 #include "compiler/analysis/evaluator.h"
 #include "compiler/analysis/missing_fields.h"
+#include "compiler/analysis/repeated_fields.h"
 
 namespace herdc::analysis {
 
@@ -11,7 +12,10 @@ namespace herdc::analysis {
 class DeclarationLowering {
  public:
   DeclarationLowering(Evaluator& evaluator, const Outline& outline, Sink& sink)
-      : evaluator_(evaluator), outline_(outline), sink_(sink) {}
+      : evaluator_(evaluator),
+        outline_(outline),
+        sink_(sink),
+        repeated_(evaluator.sources(), evaluator.budget()) {}
 
   /// With all of its fields and outputs. It is not sound when something in it is wrong or missing.
   model::Declaration lower(DeclId id);
@@ -22,6 +26,9 @@ class DeclarationLowering {
   model::Declaration without_fields(DeclId id);
   void add_fields(DeclId id, model::Declaration& declaration);
   bool add_field(DeclId id, schema::FieldId field, model::Declaration& declaration);
+  bool add_repeated(DeclId id, const schema::Field& row, const ast::Item& item,
+                    model::Declaration& declaration);
+  bool add_evaluated(DeclId id, const schema::Field& row, model::Declaration& declaration);
   bool is_missing(DeclId id, const schema::Field& row, const model::Declaration& declaration);
   void note_missing(DeclId id);
   bool every_host_has_address(DeclId machines);
@@ -33,6 +40,7 @@ class DeclarationLowering {
   Evaluator& evaluator_;
   const Outline& outline_;
   Sink& sink_;
+  RepeatedFields repeated_;
   FieldRows missing_;              ///< required ones, of the declaration at hand
   std::size_t fields_before_ = 0;  ///< of the one before: neighbours are alike
   std::vector<Lacking> lacking_;

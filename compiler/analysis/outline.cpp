@@ -258,12 +258,14 @@ class Outliner {
                 "policies and tests say what must hold, and declare nothing: `require CONDITION : \"why\"`");
       return nullptr;
     }
-    const bool fits = check_name(*name, with_article(block.kind.text), declared_name_problem(name->text));
+    const auto problem = declared_name_problem(name->text);
+    const bool fits = problem.empty() || check_name(*name, with_article(block.kind.text), problem);
     auto& blueprint = add_blueprint(*kind, *name, &block, block.body, parent);
     add_name(names, *name, {NameEntry::Kind::declaration, name->span, nullptr, nullptr, &blueprint});
     body(blueprint);
-    if (!fits) blueprint.broken = true;  // what it lacks is said once it has a name
-    if (const auto good = good_declared_name(name->text); !fits && !good.empty())
+    if (fits) return &blueprint;
+    blueprint.broken = true;  // what it lacks is said once it has a name
+    if (const auto good = good_declared_name(name->text); !good.empty())
       names.emplace(good, broken_name(name->span));  // others call it so already
     return &blueprint;
   }

@@ -155,8 +155,8 @@ void SubBlockResolver::sub_block(const ast::Body& body, const schema::Type& type
 
 void SubBlockResolver::nested_block(const ast::Block& block, const schema::Type& type, const Scope& scope,
                                     std::map<std::string, Span>& written) {
-  const auto inner = entry_type(type, block.kind);
-  if (!inner || !sub_block_header(block, *inner, scope)) return;
+  const auto* inner = entry_type(type, block.kind);
+  if (inner == nullptr || !sub_block_header(block, *inner, scope)) return;
   if (!has_entries(*inner)) return refuse_block(block, *inner, sink_);
   refuse_twice(block.kind, written, sink_);
   std::map<std::string, Span> inner_written;
@@ -180,15 +180,15 @@ void SubBlockResolver::entry_key(const ast::Key& key, const schema::Type& type,
 }
 
 /// Type of the entry `name` of a map or record; reports a field that a record does not have.
-std::optional<schema::Type> SubBlockResolver::entry_type(const schema::Type& type, const ast::Name& name) {
-  if (type.form == schema::Type::Form::map) return type.element.front();
-  if (is_open(type)) return type;
+const schema::Type* SubBlockResolver::entry_type(const schema::Type& type, const ast::Name& name) {
+  if (type.form == schema::Type::Form::map) return &type.element.front();
+  if (is_open(type)) return &type;
   const auto shape = type.shapes.front();
-  if (const auto id = schema::find_field(shape, name.text)) return schema::info(*id).type;
+  if (const auto id = schema::find_field(shape, name.text)) return &schema::info(*id).type;
   sink_.report(catalog::unknown_field, name.span, with_article(schema::info(shape).name), name.text)
       .with_hint(record_field_hint(shape, name.text));
   unknown_entry_ = true;
-  return std::nullopt;
+  return nullptr;
 }
 
 }  // namespace herdc::analysis

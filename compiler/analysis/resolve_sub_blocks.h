@@ -33,7 +33,7 @@ class SubBlockResolver {
                  Written& written);
   void nested_block(const ast::Block& block, const schema::Type& type, const Scope& scope, Written& written);
   void entry_key(const ast::Key& key, const schema::Type& type, Written& written);
-  std::optional<schema::Type> entry_type(const schema::Type& type, const ast::Name& name);
+  const schema::Type* entry_type(const schema::Type& type, const ast::Name& name);
 
   const Outline& outline_;
   ExpressionResolver& expressions_;

@@ -44,6 +44,7 @@ void SecondHalf::run() {
     return sink_.mark() == 0 && !sink_.unexplained() && lowering.lacking().empty();
   };
   begin_ = DeclId{static_cast<std::uint32_t>(first_of(count))};
+  apps_.reserve(count - begin_.index);
   for (auto id = begin_; id.index < count && is_silent(); ++id.index)
     if (evaluator_.entity(id).blueprint->kind == schema::Shape::app)  // others define hosts and read files
       apps_.emplace_back(id, lowering.lower(id));

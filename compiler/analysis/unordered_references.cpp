@@ -45,8 +45,8 @@ struct Finder {
 
 std::vector<Span> unordered_in(const ast::Expr& value, const Type& type) {
   Finder finder;
-  if (holds_references(type)) finder.look(value);
-  return finder.found;
+  finder.look(value);
+  return !finder.found.empty() && holds_references(type) ? finder.found : std::vector<Span>{};
 }
 
 }  // namespace

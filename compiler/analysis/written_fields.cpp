@@ -77,6 +77,10 @@ bool WrittenFields::is_unwritten(DeclId id, const schema::Field& row) const {
   return !names_.of(id, declaration, defaults_of(row.owner)).contains(row.id);
 }
 
+const ast::Item* WrittenFields::only_item(DeclId id, const schema::Field& row) const {
+  return names_.of(id, entities_[id.index], defaults_of(row.owner)).only_item(row.id);
+}
+
 std::vector<Write> WrittenFields::of(DeclId id, std::string_view name, std::size_t layers) const {
   std::vector<Write> writes;
   const auto& declaration = entities_[id.index];

@@ -30,6 +30,8 @@ class WrittenFields {
 
   /// Most fields of most declarations. Somebody may write those for which it says no.
   bool is_unwritten(DeclId id, const schema::Field& row) const;
+  /// The one item that says what a field of the declaration is; null when none does, or several do.
+  const ast::Item* only_item(DeclId id, const schema::Field& row) const;
   /// Whether nobody but the schema's table wrote it.
   bool is_default(DeclId id, schema::FieldId field) const;
   /// `memory = heap` at `place` in a component: where the block made from it says `heap = 2GiB`. Else

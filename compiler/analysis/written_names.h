@@ -13,15 +13,23 @@ class WrittenNames {
  public:
   /// `defaults` are the lowest layer, or null.
   const WrittenNames& of(DeclId id, const Entity& declaration, const ast::Body* defaults);
-  bool contains(schema::FieldId field) const { return fields_[static_cast<std::size_t>(field)]; }
+  bool contains(schema::FieldId field) const { return fields_[static_cast<std::size_t>(field)].written; }
+  /// The one item above the default that writes it, or the default's when there is none. Else null.
+  const ast::Item* only_item(schema::FieldId field) const;
 
  private:
-  void add(schema::Shape kind, std::string_view name);
-  void add(schema::Shape kind, const ast::Body& body);
+  struct Field {
+    const ast::Item* last = nullptr;  ///< null for a removal
+    unsigned times = 0;               ///< without the default
+    bool written = false;
+  };
+  void add(schema::Shape kind, std::string_view name, const ast::Item* item, bool is_default);
+  void add(schema::Shape kind, const ast::Body& body, bool is_default);
 
   DeclId id_;
   std::size_t layers_ = 0;
-  std::vector<bool> fields_;  ///< by id
+  std::vector<Field> fields_ =
+      std::vector<Field>(schema::all_fields().size());  ///< by id; right for those of its kind
 };
 
 }  // namespace herdc::analysis

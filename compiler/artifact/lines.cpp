@@ -15,8 +15,7 @@ std::size_t line_count(std::string_view bytes) {
 
 Lines& Lines::add(std::string_view text, std::span<const Span> origins) {
   bytes_ += text;
-  bytes_ += '\n';
-  origins_.add(origins, fallback_);
+  end_line(origins);
   for (auto feed = text.find('\n'); feed != std::string_view::npos; feed = text.find('\n', feed + 1))
     origins_.add(origins, fallback_);
   return *this;

@@ -22,6 +22,13 @@ class Lines {
   Lines& add(std::string_view text, std::initializer_list<Span> origins) {
     return add(text, std::span<const Span>{origins.begin(), origins.size()});
   }
+  /// The same without a copy, for hundreds of thousands of lines: a text without a line feed is appended to
+  /// what `open_line` gives, and `end_line` ends it.
+  std::string& open_line() { return bytes_; }
+  void end_line(std::span<const Span> origins) {
+    bytes_ += '\n';
+    origins_.add(origins, fallback_);
+  }
   /// For the next text, in the same memory: one of thousands does not grow piece by piece.
   void start_over(Span fallback);
   /// Its lines come from `also`, too.

@@ -1,7 +1,5 @@
 #include "compiler/base/decimal.h"
 
-#include <fmt/format.h>
-
 #include <charconv>
 
 #include "compiler/base/text.h"
@@ -48,9 +46,10 @@ std::string Decimal::to_text() const {
   const bool negative = millionths_ < 0;
   const auto magnitude =
       negative ? 0 - static_cast<std::uint64_t>(millionths_) : static_cast<std::uint64_t>(millionths_);
-  std::string text = fmt::format("{}{}.{:06}", negative ? "-" : "", magnitude / scale, magnitude % scale);
+  auto fraction = std::to_string(scale + magnitude % scale);  // a 1 in front keeps its zeros
+  fraction.front() = '.';
+  auto text = (negative ? "-" : "") + std::to_string(magnitude / scale) + fraction;
   text.erase(text.find_last_not_of('0') + 1);
-  if (text.ends_with('.')) text.pop_back();
   return text;
 }
 

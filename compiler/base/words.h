@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <string_view>
 
-/// Comparisons of short words, most of which differ in their first byte: that is seen sooner than memcmp is
-/// called.
+/// Comparisons of short words: they are over sooner than memcmp is called.
 namespace herdc {
 
 constexpr bool same_word(std::string_view left, std::string_view right) {
-  return left.size() == right.size() && (left.empty() || (left[0] == right[0] && left == right));
+  return left.size() == right.size() &&
+         std::mismatch(left.begin(), left.end(), right.begin()).first == left.end();
 }
 
 /// By their bytes, as `<` of strings.

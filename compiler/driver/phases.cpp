@@ -73,6 +73,7 @@ struct Emission {
 
 void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inputs& inputs, Sink& sink,
                     const Watch& ended) {
+  model::index_kinds(e.model);
   for (const auto id : analysis::check(e.model, sink)) e.model.declarations[id].sound = false;
   if (!sink.has_errors()) rules::check(e.model, inputs.selected, sink);
   refuse_unexplained(sink);

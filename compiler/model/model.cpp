@@ -48,6 +48,7 @@ bool Declaration::is_set(schema::FieldId field) const {
 }
 
 std::vector<DeclId> Model::of_kind(schema::Shape kind) const {
+  if (!by_kind.empty()) return by_kind[static_cast<std::size_t>(kind)];
   std::vector<DeclId> found;
   for (std::uint32_t i = 0; i < declarations.size(); ++i)
     if (const auto& d = declarations[DeclId{i}]; d.kind == kind && d.in_use) found.push_back(DeclId{i});
@@ -57,6 +58,14 @@ std::vector<DeclId> Model::of_kind(schema::Shape kind) const {
   // Long lists come from a `for` or a generator, mostly in order.
   if (!std::is_sorted(found.begin(), found.end(), by_name)) std::sort(found.begin(), found.end(), by_name);
   return found;
+}
+
+void index_kinds(Model& model) {
+  model.by_kind.clear();
+  std::vector<std::vector<DeclId>> by_kind;
+  for (const auto& shape : schema::all_shapes())
+    by_kind.push_back(shape.declares ? model.of_kind(shape.shape) : std::vector<DeclId>{});
+  model.by_kind = std::move(by_kind);
 }
 
 std::vector<HostId> Model::hosts_of(DeclId id) const {
@@ -106,6 +115,7 @@ Span place(const Declaration& d, schema::FieldId field) {
 }
 
 std::vector<DeclId> sound_of_kind(const Model& model, schema::Shape kind) {
+  if (std::ranges::all_of(model.declarations, &Declaration::sound)) return model.of_kind(kind);
   std::multimap<DeclId, DeclId> users;
   for (const auto& edge : model.edges)
     if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts ||

@@ -116,6 +116,7 @@ struct Model {
   std::map<std::string, std::int64_t> rebuilds;      ///< by image name: how often it was to be built again
   std::map<DeclId, DeclId> proxies;                  ///< the service that runs a proxy → the proxy
   std::map<DeclId, Configuration> configurations;    ///< of services that have one
+  std::vector<std::vector<DeclId>> by_kind;          ///< empty until `index_kinds`
 
   const Declaration& operator[](DeclId id) const { return declarations[id]; }
   /// Those in use, sorted by name.
@@ -123,6 +124,9 @@ struct Model {
   /// The hosts of a service (`on`) or of machines (`hosts`), in order. None for an app: it runs anywhere.
   std::vector<HostId> hosts_of(DeclId id) const;
 };
+
+/// Once no declaration comes, goes or gets another name: rules and backends ask `of_kind` a hundred times.
+void index_kinds(Model& model);
 
 // Reading fields that the schema says are there and of that type.
 const std::string& text(const Declaration& declaration, schema::FieldId field);

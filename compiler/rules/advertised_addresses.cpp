@@ -63,7 +63,8 @@ std::string_view advertised_in(std::string_view name, const std::string& text, s
 void advertised_addresses(const model::Model& model, Sink& sink) {
   for (const auto id : model.of_kind(schema::Shape::service)) {
     if (model.hosts_of(id).size() < 2) continue;
-    const auto service = as_run(model, model[id]);
+    const auto with_image = as_run(model, model[id]);
+    const auto& service = with_image ? *with_image : model[id];
     std::string option;
     each_text(service, [&](std::string_view name, const std::string& text, const model::Value& value) {
       const std::string found(advertised_in(name, text, option));

@@ -131,6 +131,7 @@ void dead_servers(const Model& model, Sink& sink) {
       if (const auto* servers = route.find(field::route::servers))
         for (const auto& server : *servers->get<model::List>()) check_server(open, domain, server, sink);
     }
+  if (open.empty()) return;
   each_container(model, [&](const model::Declaration& reader, const ContainerFields&) {
     check_texts(open, reader, sink);
   });

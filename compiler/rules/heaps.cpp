@@ -65,7 +65,8 @@ void heaps(const model::Model& model, Sink& sink) {
           .with_note(memory->span, "all that the container may use")
           .with_hint("a process needs memory beside its heap: leave it a quarter at least");
     };
-    const auto run = as_run(model, declaration);
+    const auto with_image = as_run(model, declaration);
+    const auto& run = with_image ? *with_image : declaration;
     each_text(run, see);
     for (const auto& [name, value] : model::map(run, fields.env))
       if (const auto* number = value.get<std::int64_t>()) see(name, std::to_string(*number), value);

@@ -78,13 +78,13 @@ bool is_known(const Model& model, const Value& image) {
   return name == "debian" || name == "ubuntu";
 }
 
-Declaration as_run(const Model& model, const Declaration& container) {
+std::optional<Declaration> as_run(const Model& model, const Declaration& container) {
   const bool app = container.kind == schema::Shape::app;
   const auto env = app ? field::app::env : field::service::env;
   const auto args = app ? field::app::args : field::service::args;
   auto images = with_bases(model, container.find(app ? field::app::image : field::service::image));
   std::erase_if(images, [](const auto* image) { return image->library; });
-  if (images.empty()) return container;
+  if (images.empty()) return std::nullopt;
   auto variables = model::map(container, env);
   for (const auto* image : images) {
     const auto& more = model::map(*image, field::image::env);

@@ -32,8 +32,9 @@ bool is_master(const model::Declaration& service);
 /// Whether all that is in an image is known: it is a bare Debian or Ubuntu, or steps upon one.
 bool is_known(const model::Model& model, const model::Value& image);
 /// The container as it runs: with the variables, program and arguments of its image where it has none itself.
-/// Images of the library are left out: they say what is right for them.
-model::Declaration as_run(const model::Model& model, const model::Declaration& container);
+/// Images of the library are left out: they say what is right for them. Nothing when that is how it is
+/// written.
+std::optional<model::Declaration> as_run(const model::Model& model, const model::Declaration& container);
 /// Whether a value of it is its image's, which others run, too.
 bool is_of_image(const model::Model& model, const model::Declaration& container, const model::Value& value);
 /// Whether its members decide by majority.

@@ -41,10 +41,7 @@ void check(const model::Model& model, const Selected& selected, Sink& sink) {
   const auto here = [&] {
     for (const auto rule : rules) rule(model, sink);
   };
-  if (model.declarations.size() < many)
-    here(), beside();
-  else
-    both(here, beside);
+  both_if(model.declarations.size() >= many, here, beside);
   for (auto& found : apart.take_since(0)) sink.add(std::move(found));
   for (const auto& [number, rule] : optional_rules)
     if (selected.contains(number)) rule(model, sink);

@@ -111,7 +111,7 @@ void check_numbers(const Model& model, const std::set<std::string>& machines, Si
 void service_names(const Model& model, Sink& sink) {
   std::set<std::string> machines;
   for (const auto& host : model.hosts) machines.insert(host.name);
-  check_numbers(model, machines, sink);
+  if (!machines.empty()) check_numbers(model, machines, sink);
   std::vector<model::DeclId> named;
   for (const auto kind : {schema::Shape::service, schema::Shape::app})
     for (const auto id : model.of_kind(kind))

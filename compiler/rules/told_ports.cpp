@@ -33,9 +33,7 @@ std::vector<const Value*> told_by(const Declaration& container, std::string_view
                                   std::initializer_list<std::string_view> options) {
   std::vector<const Value*> given;
   if (const auto* value = rules::variable(container, variable)) given.push_back(value);
-  for (const auto id : container.kind == schema::Shape::app
-                           ? std::vector{field::app::args}
-                           : std::vector{field::service::command, field::service::args})
+  for (const auto id : {field::app::args, field::service::command, field::service::args})
     for (const auto name : options) add_given(model::list(container, id), name, given);
   return given;
 }
@@ -73,10 +71,11 @@ std::vector<std::int64_t> listened(const Value& ports) {
 /// The machine's port leads into the container, to one where nobody listens.
 void told_ports(const model::Model& model, Sink& sink) {
   each_container(model, [&](const Declaration& declaration, const ContainerFields&) {
-    const auto container = as_run(model, declaration);
+    const auto with_image = as_run(model, declaration);
+    const auto& container = with_image ? *with_image : declaration;
     const bool app = container.kind == schema::Shape::app;
     const auto* ports = container.find(app ? field::app::ports : field::service::ports);
-    if (ports == nullptr || is_client(container)) return;
+    if (ports == nullptr) return;
     const auto numbers = listened(*ports);
     for (const auto* told : told_by(container, "PORT", {option})) {
       const auto number = number_in(*told);
@@ -84,6 +83,7 @@ void told_ports(const model::Model& model, Sink& sink) {
           std::find(numbers.begin(), numbers.end(), *number) != numbers.end() ||
           sink.find(catalog::told_port.code, told->span) != nullptr)  // by way of its image
         continue;
+      if (is_client(container)) return;
       Suggestion hint(fmt::format("`listen = {}` in `ports` would say so", *number));
       if (numbers.size() == 1 && !is_of_image(model, container, *told)) {
         hint.wrong = std::to_string(*number);

@@ -33,7 +33,7 @@ bool is_of_environment(std::string_view name) {
 /// `&&`, `>` as words of their own. `--delimiter |` means the sign itself.
 bool is_for_shell(std::string_view argument, std::string_view before) {
   if (argument == "|" && before.starts_with('-')) return false;
-  constexpr std::array signs = {"&&", "||", "|", ">", ">>", "<", "2>&1", "&"};
+  static constexpr std::array<std::string_view, 8> signs = {"&&", "||", "|", ">", ">>", "<", "2>&1", "&"};
   return std::find(signs.begin(), signs.end(), argument) != signs.end();
 }
 

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "compiler/base/text.h"
+#include "compiler/base/words.h"
 
 namespace herdc::schema {
 namespace {
@@ -233,7 +234,7 @@ std::optional<FieldId> find_field(Shape owner, std::string_view name) {
   }();
   if (name.empty()) return std::nullopt;
   for (const auto* row : by_initial[place(owner, name)])
-    if (row->name == name) return row->id;
+    if (same_word(row->name, name)) return row->id;
   return std::nullopt;
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "compiler/base/utf8.h"
 
 namespace herdc::syntax {
@@ -47,6 +49,15 @@ bool is_reported_character(char32_t c) {
 bool is_unusual_space(char32_t c) {
   return c == 0xA0 || c == 0x1680 || (c >= 0x2000 && c <= 0x200A) || c == 0x202F || c == 0x205F ||
          c == 0x3000;
+}
+
+bool is_plain_ascii(std::string_view text) {
+  const auto is_other = [](unsigned char c) { return (c >= 0x7F) | ((c < ' ') & (c != '\n')); };
+  constexpr std::size_t piece = 64;  // of a known length and without a branch: the processor takes 16 at once
+  unsigned char others = 0;
+  for (; text.size() >= piece && others == 0; text.remove_prefix(piece))
+    for (std::size_t i = 0; i < piece; ++i) others |= is_other(text[i]);
+  return others == 0 && std::ranges::none_of(text, is_other);
 }
 
 bool check_encoding(Reporter& reporter) {

@@ -4,6 +4,9 @@
 
 namespace herdc::syntax {
 
+/// Printable ASCII and line feeds, as most files are: no check below has anything to say of it.
+bool is_plain_ascii(std::string_view text);
+
 /// The first byte that is no UTF-8 is reported; such a file is not read any further (false).
 bool check_encoding(Reporter& reporter);
 

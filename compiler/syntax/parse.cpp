@@ -109,11 +109,12 @@ bool parse_in_two(const SourceMap& sources, const Reporter& reporter, Shapes& sh
 }
 
 void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, ast::File& file) {
-  if (!check_size(reporter) || !check_encoding(reporter) || is_other_language(reporter)) {
+  const bool plain = is_plain_ascii(reporter.text());
+  if (!check_size(reporter) || !(plain || check_encoding(reporter)) || is_other_language(reporter)) {
     file.broken = true;
     return;
   }
-  check_characters(reporter);
+  if (!plain) check_characters(reporter);
   if (parse_in_two(sources, reporter, shapes, file)) return;
   auto list = scan(reporter);
   if (!list) {

@@ -162,6 +162,7 @@ void Scanner::scan_sign() {
   if (starts_with("<<") && scan_heredoc()) return;
   if (peek() == '(' && !holes_.empty()) ++holes_.back().parens;
   if (peek() == ')' && !holes_.empty() && holes_.back().parens-- == 0) return close_hole();
+  if (peek(1) == ' ' && peek() == '=') return push_next(K::equals, 1);  // every third sign
   constexpr std::string_view foreign_beginnings = "=!&|<-:?*";
   if (foreign_beginnings.find(peek()) != std::string_view::npos && scan_foreign_operator()) return;
   for (std::size_t size : {2u, 1u}) {

@@ -160,7 +160,8 @@ bool Scanner::scan_sections() {
 
 /// Lines of a Dockerfile, most of the time in the block of an image.
 bool Scanner::scan_instructions() {
-  const auto line = is_upper(peek()) ? line_at(text_, at_) : "";
+  if (!is_upper(peek())) return false;
+  const auto line = line_at(text_, at_);
   if (!is_instruction(line)) return false;
   reporter_.report(catalog::other_language, offset(at_), offset(at_ + line.size()), "a Dockerfile")
       .with_hint(

@@ -16,6 +16,7 @@ set(subjects
     fmt
     graph
     hostile
+    large_tree
     layers
     limits
     lock
@@ -34,6 +35,7 @@ set(subjects
     readme
     reads
     reference
+    repeated_fields
     secrets
     survive
     tests

@@ -43,12 +43,19 @@ class Emission {
 
   void run() {
     const auto& order = input_.graph.launch_order;
-    auto [first, second] =
+    auto parts =
         in_halves(order.begin(), order.end(), [&](auto begin, auto end) { return decide_all(begin, end); });
-    add(std::move(first));
-    add(std::move(second));
-    together_.check_groups();
-    if (!launch_.apps.empty()) add_launch_script();
+    if (order.empty()) return;
+    launch_.apps.reserve(order.size());
+    artifact::Artifact script;
+    const auto launch = [&] {
+      add_to_launch(parts.first);
+      add_to_launch(parts.second);
+      together_.check_groups();
+      script = launch_file();
+    };
+    both_if(!parts.second.apps.empty(), launch, [&] { add_files(parts.first), add_files(parts.second); });
+    add_file(std::move(script));
   }
 
  private:
@@ -92,23 +99,29 @@ class Emission {
     return launch;
   }
 
-  void add(Part part) {
+  void add_to_launch(Part& part) {
     for (auto& found : part.sink.take_since(0)) sink_.add(std::move(found));
     for (auto& [app, file, launch, claims] : part.apps) {
       together_.add(app, claims);
       launch_.apps.push_back(std::move(launch));
-      auto path = file.path;
-      tree_.artifacts.emplace(std::move(path), std::move(file));
     }
   }
 
-  void add_launch_script() {
+  void add_files(Part& part) {
+    for (auto& app : part.apps) add_file(std::move(app.file));
+  }
+
+  void add_file(artifact::Artifact&& file) {
+    auto path = file.path;
+    tree_.artifacts.emplace(std::move(path), std::move(file));
+  }
+
+  artifact::Artifact launch_file() {
     const auto& cluster = model_[model_.cluster];
     launch_.cluster = cluster.name;
     launch_.place = cluster.span;
     for (const auto id : marathons_) launch_.marathons.push_back(marathon_at(model_, id, sink_));
-    const std::string path = "marathon/launch.sh";
-    tree_.artifacts[path] = launch_script(launch_).finish(path, "cluster " + cluster.name, true);
+    return launch_script(launch_).finish("marathon/launch.sh", "cluster " + cluster.name, true);
   }
 
   const backend::Input& input_;

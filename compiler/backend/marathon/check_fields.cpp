@@ -32,6 +32,7 @@ bool is_executor(std::string_view text) {
 }
 
 bool matches(std::string_view text, std::string_view grammar) {
+  if (grammar.empty()) return true;
   if (grammar == "name") return is_label(text, "-");
   if (grammar == "network_name") return is_label(text, "-_");
   return grammar != "executor" || is_executor(text);
@@ -90,7 +91,10 @@ class Checker {
   }
 
   void check_text(const std::string& text, const Field& field, const Path& path, Span span) {
-    const auto length = field.least || field.most ? utf8::length(text) : 0;
+    // A character has one to four bytes: most texts are seen to fit without counting them.
+    const bool fits =
+        (text.size() + 3) / 4 >= field.least.value_or(0) && text.size() <= field.most.value_or(SIZE_MAX);
+    const auto length = fits ? text.size() : utf8::length(text);
     if (text.find('\0') != std::string::npos)
       draft_.sink()
           .report(catalog::nul_in_app, span, path.text())

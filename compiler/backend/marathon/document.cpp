@@ -1,5 +1,6 @@
 #include "compiler/backend/marathon/document.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 
@@ -13,8 +14,8 @@ double Number::approximately() const {
   return value;
 }
 
-Json& Json::put(const std::string& name, Json value) {
-  return members()->insert_or_assign(name, std::move(value)).first->second;
+Json& Json::put(std::string name, Json value) {
+  return members()->insert_or_assign(std::move(name), std::move(value)).first->second;
 }
 
 Json& Json::object_at(const std::string& name, Span span) {
@@ -26,11 +27,11 @@ const Json* Json::find(std::string_view path) const {
   while (true) {
     const auto* inside = found->members();
     if (inside == nullptr) return nullptr;
-    const auto dot = path.find('.');
+    const auto dot = static_cast<std::size_t>(std::ranges::find(path, '.') - path.begin());
     const auto member = inside->find(path.substr(0, dot));
     if (member == inside->end()) return nullptr;
     found = &member->second;
-    if (dot == std::string_view::npos) return found;
+    if (dot == path.size()) return found;
     path.remove_prefix(dot + 1);
   }
 }

@@ -47,7 +47,7 @@ struct Json {
   const Number* numeric() const { return std::get_if<Number>(&data); }
 
   /// Of an object: sets a member.
-  Json& put(const std::string& name, Json value);
+  Json& put(std::string name, Json value);
   /// Of an object: the object `name` in it, made when it is missing.
   Json& object_at(const std::string& name, Span span);
   /// Of an array.

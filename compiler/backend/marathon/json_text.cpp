@@ -7,12 +7,12 @@ namespace {
 
 class Layout {
  public:
-  explicit Layout(artifact::Lines& lines) : lines_(lines) {}
+  explicit Layout(artifact::Lines& lines) : line_(lines.open_line()), lines_(lines) {}
 
   /// Goes on with the line that is begun. A comma follows, unless it is the `last` in its brackets.
   void value(const Json& json, bool last) {
     const auto before_it = origins_.size();
-    origins_.insert(origins_.end(), json.also.begin(), json.also.end());
+    for (const auto place : json.also) origins_.push_back(place);
     if (const auto* items = json.items(); items != nullptr && !items->empty())
       list(*items, json.span);
     else if (const auto* members = json.members(); members != nullptr && !members->empty())
@@ -25,21 +25,22 @@ class Layout {
   }
 
  private:
-  /// The next line keeps the indentation.
+  void indent() { line_.append(2 * depth_, ' '); }
+
   void end_line(Span span) {
     origins_.front() = span;
-    lines_.add(line_, origins_);
-    line_.erase(2 * depth_);
+    lines_.end_line(origins_);
   }
 
   void open(char bracket, Span span) {
     line_ += bracket;
     end_line(span);
-    line_.resize(2 * ++depth_, ' ');
+    ++depth_;
   }
 
   void close(char bracket) {
-    line_.erase(2 * --depth_);
+    --depth_;
+    indent();
     line_ += bracket;
   }
 
@@ -56,7 +57,10 @@ class Layout {
 
   void list(const Json::Items& items, Span span) {
     open('[', span);
-    for (const auto& item : items) value(item, &item == &items.back());
+    for (const auto& item : items) {
+      indent();
+      value(item, &item == &items.back());
+    }
     close(']');
   }
 
@@ -64,6 +68,7 @@ class Layout {
     open('{', span);
     std::size_t left = members.size();
     for (const auto& [name, member] : members) {
+      indent();
       json::append_quoted(line_, name);
       line_ += ": ";
       value(member, --left == 0);
@@ -71,7 +76,7 @@ class Layout {
     close('}');
   }
 
-  std::string line_;
+  std::string& line_;
   artifact::Lines& lines_;
   std::size_t depth_ = 0;
   std::vector<Span> origins_{Span{}};  ///< of a line; then `also` of the value and those that it is in
