@@ -1,8 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
-#include <deque>
 #include <map>
 #include <set>
 #include <utility>
@@ -12,7 +10,6 @@
 #include "compiler/analysis/program.h"
 #include "compiler/base/text.h"
 #include "compiler/schema/schema.h"
-#include "compiler/syntax/own_stack.h"
 #include "compiler/syntax/parse.h"
 #include "compiler/syntax/shapes.h"
 
@@ -196,61 +193,36 @@ std::string defaults_text(const schema::ShapeInfo& shape) {
   return text + "}\n";
 }
 
-/// A file that comes with herdc.
-struct Library {
-  FileId id;
-  std::string module;  ///< "" for defaults
-  ast::File file = {};
-  Sink sink = {};
-};
+/// The default column of blocks.def as source text, one file a shape, so that defaults are parsed, converted
+/// and shown like everything else.
+ast::File load_defaults(SourceMap& sources, Sink& sink) {
+  ast::File all;
+  for (const auto& shape : schema::all_shapes()) {
+    const auto id = sources.add(fmt::format("std:defaults/{}", shape.name), defaults_text(shape));
+    auto file = syntax::parse(sources, id, sink);
+    all.id = id;
+    std::move(file.items.begin(), file.items.end(), std::back_inserter(all.items));
+  }
+  return all;
+}
 
-void add_standard(const ReadFiles& standard, SourceMap& sources, std::deque<Library>& all) {
+std::map<std::string, std::vector<ast::File>> load_standard(const ReadFiles& standard, SourceMap& sources,
+                                                            Sink& sink) {
+  std::map<std::string, std::vector<ast::File>> modules;
   const auto names = standard.list("");
-  if (!names) return;
+  if (!names) return modules;
   for (const auto& module : *names) {
     const auto files = standard.list(module);
     if (!files) continue;
     for (const auto& name : *files) {
       if (!name.ends_with(".herd")) continue;
       const auto path = module + "/" + name;
-      auto text = standard.read(path, syntax::max_file_bytes).value();
-      all.push_back({sources.add(std::string(standard_prefix) + path, std::move(text)), module});
+      const auto id = sources.add(std::string(standard_prefix) + path,
+                                  standard.read(path, syntax::max_file_bytes).value());
+      modules[module].push_back(syntax::parse(sources, id, sink));
     }
   }
-}
-
-/// The default column of blocks.def as source text, one file a shape, so that defaults are parsed, converted
-/// and shown like everything else.
-void add_defaults(SourceMap& sources, std::deque<Library>& all) {
-  for (const auto& shape : schema::all_shapes())
-    all.push_back({sources.add(fmt::format("std:defaults/{}", shape.name), defaults_text(shape)), ""});
-}
-
-/// On two threads: it is a third of the time of a small cluster.
-void parse_all(std::deque<Library>& all, const SourceMap& sources) {
-  std::atomic<std::size_t> next = 0;
-  const auto parse_some = [&] {
-    syntax::Shapes shapes;
-    for (auto i = next++; i < all.size(); i = next++)
-      all[i].file = syntax::parse(sources, all[i].id, all[i].sink, {}, shapes);
-  };
-  constexpr std::size_t stack = 32u << 20;  // more than the parser asks for, so it needs no thread of its own
-  syntax::both_with_stack(stack, parse_some, parse_some);
-}
-
-void load_library(const ReadFiles& standard, SourceMap& sources, Program& program, Sink& sink) {
-  std::deque<Library> all;
-  add_standard(standard, sources, all);
-  add_defaults(sources, all);
-  parse_all(all, sources);
-  program.defaults.id = all.back().id;
-  for (auto& [id, module, file, said] : all) {
-    for (auto& diagnostic : said.take_since(0)) sink.add(std::move(diagnostic));
-    if (module.empty())
-      std::ranges::move(file.items, std::back_inserter(program.defaults.items));
-    else
-      program.standard[module].push_back(std::move(file));
-  }
+  return modules;
 }
 
 struct ItemTitle {
@@ -290,7 +262,8 @@ Program load(const std::string& entry, const ReadFiles& project, const ReadFiles
   Loader loader(project, sources, sink, limits);
   loader.load_entry(entry);
   loader.store(program);
-  load_library(standard, sources, program, sink);
+  program.standard = load_standard(standard, sources, sink);
+  program.defaults = load_defaults(sources, sink);
   const auto is_broken = [](const std::vector<ast::File>& files) {
     return std::any_of(files.begin(), files.end(), [](const auto& file) { return file.broken; });
   };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "compiler/analysis/change_parts.h"
 #include "compiler/analysis/writes.h"
 
 namespace herdc::analysis {
@@ -34,25 +35,12 @@ struct Transfer {
   void move(Value& value) const {
     move(value.span);
     move(value.key);
-    if (const auto* list = value.get<model::List>()) value.data = moved(*list);
-    if (const auto* map = value.get<model::Map>()) value.data = moved(*map);
-    if (const auto* record = value.get<model::Record>()) value.data = moved(*record);
-  }
-  void move(model::List& list) const {
-    for (auto& item : list) move(item);
-  }
-  void move(model::Map& map) const {
-    for (auto& [key, item] : map) move(item);
-  }
-  void move(model::Record& record) const {
-    if (record.owner.valid()) record.owner = app;
-    for (auto& [field, item] : record.fields) move(item);
-  }
-  template <class Container>
-  Value::Shared<Container> moved(const Container& container) const {
-    auto copy = std::make_shared<Container>(container);
-    move(*copy);
-    return copy;
+    change_parts(value, [&](Value& part) { move(part); });
+    const auto* record = value.get<model::Record>();
+    if (record == nullptr || !record->owner.valid()) return;
+    auto own = std::make_shared<model::Record>(*record);
+    own->owner = app;
+    value.data = std::move(own);
   }
 };
 

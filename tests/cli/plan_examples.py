@@ -63,6 +63,14 @@ class Examples(Case):
         self.assertIn('because change site["cart"] is new, cluster.herd:', plan.out)
         self.assertIn('because change site["shop"] is gone, cluster.herd:', plan.out)
 
+    def test_hosts_that_are_spelt_otherwise_are_no_reason(self):
+        self.plan("two-datacentres", ("change chronos { instances = 1 }", "change marathon { cpus = 3 }"))
+        now = (self.directory / "now/cluster.herd").read_text()
+        self.write("before/cluster.herd", now.replace("change marathon { cpus", "change zookeeper { cpus")
+                   .replace('"w-ops[1..3]"', '["w-ops1", "w-ops2", "w-ops3"]'))
+        plan = self.herdc("plan", "--from=./before", "now/cluster.herd")
+        self.assertEqual((plan.out.count("because "), plan.out.count("because change ")), (2, 2), str(plan))
+
     def test_a_default_that_is_written_out(self):
         plan = self.plan("factual", ("service zookeeper {", "service zookeeper {\n  read_only = false"))
         self.assertTrue(plan.out.startswith("nothing changes"), str(plan))
