@@ -11,6 +11,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_rules.h"
 #include "compiler/model/host_paths.h"
+#include "compiler/model/refusals.h"
 
 namespace herdc::analysis {
 namespace {
@@ -42,8 +43,7 @@ void check_step(const model::Value& value, Sink& sink) {
 void check_image(const Declaration& image, Sink& sink) {
   const bool own = image.find(field::image::dockerfile) != nullptr;
   const bool based = image.find(field::image::base) != nullptr;
-  const bool left_out = !own && sink.find(catalog::other_language.code) != nullptr;  // lines of a Dockerfile
-  if (own == based && image.sound && !left_out)
+  if (own == based && image.sound)
     sink.report(catalog::image_form, image.span, own ? "both" : "neither")
         .with_hint(
             own ? "leave one of them out"
@@ -278,7 +278,13 @@ std::vector<model::DeclId> check(const Model& model, Sink& sink) {
     }
   };
   check_addresses(model, sink);
-  check_all(Shape::image, [&](model::DeclId id, Sink& own) { check_image(model[id], own); });
+  const bool left_out = sink.find(catalog::other_language.code) != nullptr;  // lines of a Dockerfile
+  check_all(Shape::image, [&](model::DeclId id, Sink& own) {
+    if (left_out && !model[id].is_set(field::image::base) && !model[id].is_set(field::image::dockerfile))
+      wrong.push_back(id);
+    else
+      check_image(model[id], own);
+  });
   const auto too_small = check_sizes(model, sink);
   check_all(Shape::service, [&](model::DeclId id, Sink& own) { check_service(model, id, too_small, own); });
   for (const auto id : model.of_kind(Shape::machines)) check_machines(model[id], sink);
@@ -288,7 +294,9 @@ std::vector<model::DeclId> check(const Model& model, Sink& sink) {
     if (!check_form(model[id], field::volume::host_path, field::volume::size, catalog::volume_form,
                     "write `host_path = \"/…\"`, a directory of the machine", sink))
       wrong.push_back(id);
+    const auto mark = sink.mark();
     check_volume(model[id], sink);
+    model::say_whose(model[id], mark, sink);
   }
   check_all(Shape::secret, [&](model::DeclId id, Sink& own) {
     check_form(model[id], field::secret::file, field::secret::marathon, catalog::secret_form,

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include "compiler/base/text.h"
 
@@ -48,39 +50,72 @@ std::vector<std::string> words_of(std::string_view message) {
   return words;
 }
 
-/// `east.masters` is a word of the block `east`.
-bool speaks_of(const std::vector<std::string>& words, const Declaration& declaration) {
-  const std::string_view path = declaration.path;
-  return std::any_of(words.begin(), words.end(), [&](std::string_view word) {
-    if (word == declaration.name || word == path) return true;
-    return word.size() > path.size() && word.starts_with(path) &&
-           (word[path.size()] == '.' || word[path.size()] == '[');
-  });
-}
-
-/// The block that the mistake is about: one that the message or a note names, or else the first one made from
-/// there.
-void name_instance(const Model& model, Diagnostic& diagnostic) {
-  const auto words = words_of(diagnostic.message);
-  std::vector<DeclId> made, named;
-  for (std::uint32_t i = 0; i < model.declarations.size(); ++i) {
-    const DeclId id{i};
-    if (!model[id].in_use) continue;  // of another cluster
-    if (is_in_any(diagnostic.span, model[id].made_from)) made.push_back(id);
-    auto around = id;
-    while (around.valid() && !is_in_any(diagnostic.span, model[around].made_from))
-      around = model[around].owner;
-    if (around.valid() && speaks_of(words, model[id])) named.push_back(id);
+/// What is made from one component. A mistake in it is found once for each of thousands.
+class Instances {
+ public:
+  /// Both in the order of the model.
+  void add(DeclId id, const Declaration& made) {
+    made_.push_back(id);
+    by_place_.try_emplace(beginning(made.span), id);
   }
-  const auto noted = std::find_if(made.begin(), made.end(), [&](DeclId id) {
-    return has_note_at(diagnostic, model[id].span) || diagnostic.block == model[id].span;
-  });
-  if (!named.empty())
-    made = {named.back()};  // the innermost one
-  else if (noted != made.end())
-    std::rotate(made.begin(), noted, noted + 1);
-  if (!made.empty())
-    note_instances(blocks_of(model, made.front()), diagnostic.span, diagnostic, made.size() - 1);
+  void add_inside(DeclId id, const Declaration& declaration) {
+    by_name_[declaration.name] = by_path_[declaration.path] = id;
+  }
+
+  /// The block that the mistake is about: that of `path`, one that the message or a note names, or else the
+  /// first one.
+  void note(const Model& model, std::string_view path, Diagnostic& diagnostic) const {
+    if (const auto own = by_path_.find(path); own != by_path_.end() && !made_.empty())
+      note_instances(blocks_of(model, own->second), diagnostic.span, diagnostic, made_.size() - 1);
+    else if (const auto ids = named(diagnostic.message); !ids.empty())
+      note_instances(blocks_of(model, std::ranges::max(ids)), diagnostic.span, diagnostic,
+                     0);  // the innermost one
+    else if (!made_.empty())
+      note_instances(blocks_of(model, noted(diagnostic)), diagnostic.span, diagnostic, made_.size() - 1);
+  }
+
+ private:
+  static Span beginning(Span place) { return {place.file, place.begin, place.begin}; }
+
+  template <class Key>
+  static void look_up(const std::map<Key, DeclId>& known, Key key, std::vector<DeclId>& ids) {
+    if (const auto found = known.find(key); found != known.end()) ids.push_back(found->second);
+  }
+
+  /// `east.masters` is a word of the block `east`, too.
+  std::vector<DeclId> named(std::string_view message) const {
+    std::vector<DeclId> ids;
+    for (const std::string_view word : words_of(message)) {
+      look_up(by_name_, word, ids);
+      for (std::size_t end = 1; end <= word.size(); ++end)
+        if (end == word.size() || word[end] == '.' || word[end] == '[')
+          look_up(by_path_, word.substr(0, end), ids);
+    }
+    return ids;
+  }
+
+  DeclId noted(const Diagnostic& diagnostic) const {
+    std::vector<DeclId> ids;
+    look_up(by_place_, beginning(diagnostic.block), ids);
+    for (const auto& note : diagnostic.notes) look_up(by_place_, beginning(note.span), ids);
+    return ids.empty() ? made_.front() : std::ranges::min(ids);
+  }
+
+  std::vector<DeclId> made_;
+  std::map<Span, DeclId> by_place_;
+  std::map<std::string_view, DeclId> by_name_, by_path_;  ///< of them and of what they own
+};
+
+/// By the body of their component, which stands in no other one.
+std::map<Span, Instances> instances_of(const Model& model) {
+  std::map<Span, Instances> all;
+  for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
+    if (!model[id].in_use) continue;  // of another cluster
+    for (const auto body : model[id].made_from) all[body].add(id, model[id]);
+    for (auto around = id; around.valid(); around = model[around].owner)
+      for (const auto body : model[around].made_from) all[body].add_inside(id, model[id]);
+  }
+  return all;
 }
 
 }  // namespace
@@ -99,8 +134,13 @@ void note_instances(const std::vector<MadeBlock>& blocks, Span place, Diagnostic
 }
 
 void name_instances(const Model& model, std::size_t mark, Sink& sink) {
+  if (sink.mark() == mark) return;
+  const auto all = instances_of(model);
   for (auto& diagnostic : sink.take_since(mark)) {
-    name_instance(model, diagnostic);
+    const auto whose = std::exchange(diagnostic.made_for, {});
+    for (const auto& [body, instances] : all)
+      if (is_inside(diagnostic.span, body))
+        instances.note(model, whose.empty() ? "" : whose.front(), diagnostic);
     sink.add(std::move(diagnostic));
   }
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "compiler/analysis/check.h"
 #include "compiler/analysis/instances.h"
@@ -71,20 +72,8 @@ struct Emission {
   artifact::Tree& tree;
 };
 
-void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inputs& inputs, Sink& sink,
-                    const Watch& ended) {
-  model::index_kinds(e.model);
-  for (const auto id : analysis::check(e.model, sink)) e.model.declarations[id].sound = false;
-  if (!sink.has_errors()) rules::check(e.model, inputs.selected, sink);
-  refuse_unexplained(sink);
-  ended("check");
-  const auto before = sink.errors();
-  check_edges(e.model, inputs.limits, sink);
-  e.graph = graph::build(e.model, sink);
-  const bool circles = sink.errors() > before;
-  ended("graph");
-  if (last <= Phase::graph || circles) return;
-  if (!e.model.cluster.valid()) return;
+/// After an error, only as far as it finds others.
+void emit(Emission e, const SourceMap& sources, const Inputs& inputs, Sink& sink, const Watch& ended) {
   if (sink.has_errors()) {
     image::check(e.model, sources, sink);
     backend::check(e.model, sink);
@@ -97,23 +86,41 @@ void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inpu
   ended("emit");
 }
 
-void check_and_name(Emission e, const SourceMap& sources, Phase last, const Inputs& inputs, Sink& sink,
+void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inputs& inputs, Sink& sink,
                     const Watch& ended) {
-  const auto mark = sink.mark();
-  check_and_emit(e, sources, last, inputs, sink, ended);
-  analysis::name_instances(e.model, mark, sink);
+  // Before anybody asks for errors: a block may allow what was found in its component.
+  auto name_instances = [&, mark = sink.mark()]() mutable {
+    analysis::name_instances(e.model, std::exchange(mark, sink.mark()), sink);
+  };
+  model::index_kinds(e.model);
+  for (const auto id : analysis::check(e.model, sink)) e.model.declarations[id].sound = false;
+  name_instances();
+  if (!sink.has_errors()) rules::check(e.model, inputs.selected, sink);
+  name_instances();
+  refuse_unexplained(sink);
+  ended("check");
+  const auto before = sink.errors();
+  check_edges(e.model, inputs.limits, sink);
+  e.graph = graph::build(e.model, sink);
+  const bool circles = sink.errors() > before;
+  name_instances();
+  ended("graph");
+  if (last <= Phase::graph || circles) return;
+  if (!e.model.cluster.valid()) return;
+  emit(e, sources, inputs, sink, ended);
+  name_instances();
 }
 
 /// The one cluster, or each of several.
 void check_and_emit(Compilation& c, Phase last, const Inputs& inputs, Sink& sink, const Watch& ended) {
   if (c.lowered.views.empty())
-    check_and_name({c.lowered.model, c.lowered.tree, c.graph, c.images, c.tree}, c.sources, last, inputs,
+    check_and_emit({c.lowered.model, c.lowered.tree, c.graph, c.images, c.tree}, c.sources, last, inputs,
                    sink, ended);
   for (auto& view : c.lowered.views) {
     auto& part = c.parts.emplace_back();
     part.model = std::move(view.model);
     part.tree.name = view.tree;
-    check_and_name({part.model, view.tree, part.graph, part.images, part.tree}, c.sources, last, inputs, sink,
+    check_and_emit({part.model, view.tree, part.graph, part.images, part.tree}, c.sources, last, inputs, sink,
                    ended);
   }
 }

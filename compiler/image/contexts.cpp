@@ -10,6 +10,7 @@
 #include "compiler/base/text.h"
 #include "compiler/image/own_dockerfile.h"
 #include "compiler/image/recipe.h"
+#include "compiler/model/refusals.h"
 
 namespace herdc::image {
 namespace {
@@ -70,7 +71,10 @@ class Builder {
 
   std::vector<Artifact> files_of(DeclId id) {
     const bool own = model_[id].find(field::image::dockerfile) != nullptr;
-    return own ? own_context(model_[id]) : generated_context(id);
+    const auto mark = sink_.mark();
+    auto files = own ? own_context(model_[id]) : generated_context(id);
+    model::say_whose(model_[id], mark, sink_);
+    return files;
   }
 
   static std::string owner_of(const Declaration& image) { return "image " + image.path; }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/refusals.h"
 #include "compiler/rules/rules.h"
 
 namespace herdc::rules {
@@ -12,12 +13,14 @@ constexpr std::array<std::string_view, 5> names = {"DOCKER_HOST", "DOCKER_CONTEX
                                                    "DOCKER_CERT_PATH", "DOCKER_TLS_VERIFY"};
 
 void check_env(const model::Declaration& declaration, schema::FieldId env, Sink& sink) {
+  const auto mark = sink.mark();
   for (const auto& [name, value] : model::map(declaration, env))
     if (std::find(names.begin(), names.end(), name) != names.end())
       sink.report(catalog::engine_variable, value.span, name)
           .with_note(declaration.span, "given by this one")
           .with_hint("who commands an engine is root on its machine: leave it out")
           .with_fix(diagnostics::leaving_out(value.span));
+  model::say_whose(declaration, mark, sink);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "compiler/dockerfile/steps.h"
+#include "compiler/model/refusals.h"
 #include "compiler/rules/rules.h"
 
 namespace herdc::rules {
@@ -30,15 +31,18 @@ std::string_view way_out(schema::Shape kind) {
 }
 
 void check_map(const Declaration& declaration, schema::FieldId id, Sink& sink) {
+  const auto mark = sink.mark();
   for (const auto& [name, value] : model::map(declaration, id))
     if (holds_secret(name, value))
       sink.report(catalog::literal_secret, value.span, name)
           .about(declaration.span)
           .with_hint(std::string(way_out(declaration.kind)));
+  model::say_whose(declaration, mark, sink);
 }
 
 /// `--password=hunter2`, and `--requirepass`, `hunter2`.
 void check_words(const Declaration& declaration, schema::FieldId id, Sink& sink) {
+  const auto mark = sink.mark();
   std::string option;  // whose value may be the next word
   for (const auto& value : model::list(declaration, id)) {
     const auto* text = value.get<std::string>();
@@ -56,6 +60,7 @@ void check_words(const Declaration& declaration, schema::FieldId id, Sink& sink)
           .about(declaration.span)
           .with_hint(std::string(way_out(declaration.kind)));
   }
+  model::say_whose(declaration, mark, sink);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "compiler/model/refusals.h"
 #include "compiler/rules/reading.h"
 #include "compiler/rules/rules.h"
 
@@ -20,6 +21,7 @@ std::string_view password_in(std::string_view text) {
 }
 
 void check(const model::Declaration& declaration, Sink& sink) {
+  const auto mark = sink.mark();
   each_text(declaration, [&](std::string_view name, const std::string& text, const model::Value& value) {
     if (text.find('@') == std::string::npos || password_in(text).empty()) return;
     sink.report(catalog::url_password, value.span, name)
@@ -30,6 +32,7 @@ void check(const model::Declaration& declaration, Sink& sink) {
                   "here"
                 : "keep it in a file of the machines: `secret NAME { file = \"…\" }` and `secrets = [NAME]`");
   });
+  model::say_whose(declaration, mark, sink);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 # The real binary, in a directory of its own for each test.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(subjects
+    allowed_instances
     as_posted
     blame
     builds

@@ -6,6 +6,7 @@
 #include "compiler/backend/marathon/check_fields.h"
 #include "compiler/backend/marathon/rules.h"
 #include "compiler/base/text.h"
+#include "compiler/model/refusals.h"
 
 namespace herdc::marathon {
 namespace {
@@ -128,6 +129,14 @@ std::string marathon_version(const model::Model& model) {
   return version == nullptr ? "1.11" : *version->get<std::string>();
 }
 
+/// No error since `mark`. What is only refused may be allowed, and the document is written then.
+bool is_whole(Sink& sink, std::size_t mark) {
+  bool whole = true;
+  for (auto& found : sink.take_since(mark))
+    whole &= sink.add(std::move(found)).code.severity != diagnostics::Severity::error;
+  return whole;
+}
+
 }  // namespace
 
 Surroundings surroundings_of(const model::Model& model, const image::Contexts& images) {
@@ -149,7 +158,7 @@ Draft::Draft(const Surroundings& surroundings, model::DeclId id, Sink& sink)
 
 Draft decide(const Surroundings& surroundings, model::DeclId app, Sink& sink) {
   Draft draft(surroundings, app, sink);
-  const auto errors = sink.errors();
+  const auto mark = sink.mark();
   decide_id(draft);
   decide_what_runs(draft);
   decide_resources(draft);
@@ -162,8 +171,9 @@ Draft decide(const Surroundings& surroundings, model::DeclId app, Sink& sink) {
   decide_placement(draft);
   decide_dependencies(draft);
   add_further_fields(draft);
-  if (sink.errors() == errors) check_fields(draft);
-  if (sink.errors() == errors) check_rules(draft);
+  if (is_whole(sink, mark)) check_fields(draft);
+  if (is_whole(sink, mark)) check_rules(draft);
+  model::say_whose(draft.app(), mark, sink);
   return draft;
 }
 

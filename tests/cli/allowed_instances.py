@@ -1,0 +1,40 @@
+"""A block allows what is refused in its component: for itself, and all else goes on as if nothing had been."""
+from herdc import Case, main
+
+OWNED = "app part {{ image = debian, cpus = 1, memory = 128MiB, args = [\"serve\"], env {{ {} }} }}"
+REFUSED = [
+    ("HERD4116", 'env { DB_PASSWORD = "hunter2xyz" }'),
+    ("HERD6355", 'capabilities { add = ["NET_ADMIN"] }'),
+    ("HERD3033", 'volume etc { host_path = "/etc" }'),
+    ("HERD6042", 'image own { base = debian, steps = [{ run = "sudo true" }] }'),
+    ("HERD4116", OWNED.format('DB_PASSWORD = "hunter2xyz"')),
+    ("HERD4120", OWNED.format('DOCKER_HOST = "tcp://far:2375"')),
+    ("HERD4152", OWNED.format('DB = "postgres://me:hunter2@far/shop"')),
+]
+
+
+class AllowedInstances(Case):
+    def build(self, code, item, allowing):
+        more = f'component app common {{ image = debian, cpus = 1, memory = 128MiB, args = ["serve"], {item} }}\n'
+        for name in "one", "two":
+            allow = f'allow {code} because "a test"' if name in allowing else ""
+            more += f"app {name} from common {{ {allow} }}\n"
+        self.cluster(more=more)
+        return self.herdc("build")
+
+    def test_the_tree_is_written(self):
+        for code, item in REFUSED:
+            self.assert_code(self.build(code, item, ["one", "two"]), 0)
+            self.assertTrue((self.directory / "generated/demo/marathon/two.json").exists())
+
+    def test_not_for_its_sibling(self):
+        for code, item in REFUSED:
+            for allowing, other in ("one", "two"), ("two", "one"):
+                with self.subTest(code=code, allowing=allowing):
+                    result = self.build(code, item, [allowing])
+                    self.assert_code(result, 1)
+                    self.assertEqual(result.err.count(f"[{code}]"), 1, result.err)
+                    self.assertIn(f"needed for app `{other}`", result.err)
+
+
+main()
