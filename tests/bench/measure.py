@@ -19,6 +19,19 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 HERDC = os.environ["HERDC"]
 APPS_IN_A_FILE = 50_000
+# With `env { … }` and its like in place of List and Map, Pkl takes half as long again.
+PKL_BLOCK = """
+["web-{n}"] {{
+  image = module.debian
+  instances = {instances}
+  cpus = 0.25
+  memory = 128
+  args = List("serve", "--port", "8080")
+  env = Map("NAME", "web-{n}", "LEVEL", "info")
+  labels = Map("team", "t{team}")
+  ports = Map("http", 8080)
+}}
+"""
 
 
 class Failed(Exception):
@@ -127,16 +140,26 @@ class Bench:
         image = json.loads((self.tree / "web-1.json").read_text())["container"]["docker"]["image"]
         count = str(self.asked.apps)
         files = HERE / "peers"
+        pkl = ["pkl", "eval", "--property", f"image={image}", "--multiple-file-output-path"]
         commands = {
             "jsonnet": lambda to: ["jsonnet", "--max-stack", "100000", "--multi", str(to), "--ext-str", f"apps={count}",
                                    "--ext-str", f"image={image}", str(files / "apps.jsonnet")],
-            "pkl": lambda to: ["pkl", "eval", "--multiple-file-output-path", str(to), "--property", f"apps={count}",
-                               "--property", f"image={image}", str(files / "apps.pkl")],
+            "pkl": lambda to: [*pkl, str(to), "--property", f"apps={count}", str(files / "apps.pkl")],
+            "pkl of blocks": lambda to: [*pkl, str(to), str(self.pkl_blocks())],
             "nix-instantiate": lambda to: ["nix-instantiate", "--eval", "--strict", "--json", "--arg", "apps", count,
                                            "--argstr", "image", image, str(files / "apps.nix")],
         }
-        self.absent = [name for name in commands if not shutil.which(name)]
+        if self.asked.comprehension:
+            del commands["pkl of blocks"]
+        self.absent = [name for name in commands if not shutil.which(name.split()[0])]
         return [(name, words) for name, words in commands.items() if name not in self.absent]
+
+    def pkl_blocks(self):
+        """The other peers have a loop. This one reads what herdc does: a block with eight fields for each app."""
+        source = self.work / "blocks.pkl"
+        blocks = (PKL_BLOCK.format(n=n, instances=1 + n % 5, team=n % 50) for n in range(1, self.asked.apps + 1))
+        source.write_text(f'amends "{(HERE / "peers/blocks.pkl").as_uri()}"\napps {{{"".join(blocks)}}}\n')
+        return source
 
     def peer(self, name, words):
         to = self.fresh(name)
