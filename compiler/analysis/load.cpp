@@ -197,9 +197,10 @@ std::string defaults_text(const schema::ShapeInfo& shape) {
 /// and shown like everything else.
 ast::File load_defaults(SourceMap& sources, Sink& sink) {
   ast::File all;
+  syntax::Shapes shapes;
   for (const auto& shape : schema::all_shapes()) {
     const auto id = sources.add(fmt::format("std:defaults/{}", shape.name), defaults_text(shape));
-    auto file = syntax::parse(sources, id, sink);
+    auto file = syntax::parse(sources, id, sink, {}, shapes);
     all.id = id;
     std::move(file.items.begin(), file.items.end(), std::back_inserter(all.items));
   }

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <unordered_map>
+#include <utility>
 
 #include "compiler/analysis/declared_names.h"
 #include "compiler/analysis/edges.h"
@@ -112,23 +113,20 @@ class Lowering {
 
   /// Libraries are there for all; what nobody of the project reads is not part of this cluster.
   void mark_use() {
-    std::multimap<DeclId, DeclId> needs;
-    for (const auto& edge : model_.edges) needs.emplace_hint(needs.end(), edge.from, edge.to);
-    std::vector<DeclId> open;
-    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) {
-      auto& declaration = model_.declarations[DeclId{i}];
+    for (auto& declaration : model_.declarations)
       declaration.in_use = !declaration.library || declaration.owner.valid();
-      if (declaration.in_use) open.push_back(DeclId{i});
-    }
+    std::multimap<DeclId, DeclId> needs;  // of what may turn out to be used
+    std::vector<DeclId> open;
+    for (const auto& edge : model_.edges)
+      if (model_[edge.from].in_use)
+        open.push_back(edge.to);
+      else
+        needs.emplace(edge.from, edge.to);
     while (!open.empty()) {
       const auto id = open.back();
       open.pop_back();
-      for (auto [need, last] = needs.equal_range(id); need != last; ++need) {
-        auto& target = model_.declarations[need->second];
-        if (target.in_use) continue;
-        target.in_use = true;
-        open.push_back(need->second);
-      }
+      if (std::exchange(model_.declarations[id].in_use, true)) continue;
+      for (auto [need, last] = needs.equal_range(id); need != last; ++need) open.push_back(need->second);
     }
     std::erase_if(model_.edges, [&](const auto& edge) { return !model_[edge.from].in_use; });
   }

@@ -35,11 +35,12 @@ struct Transfer {
   void move(Value& value) const {
     move(value.span);
     move(value.key);
-    change_parts(value, [&](Value& part) { move(part); });
     const auto* record = value.get<model::Record>();
-    if (record == nullptr || !record->owner.valid()) return;
+    if (record == nullptr || !record->owner.valid())
+      return change_parts(value, [&](Value& part) { move(part); });
     auto own = std::make_shared<model::Record>(*record);
     own->owner = app;
+    for (auto& [field, part] : own->fields) move(part);
     value.data = std::move(own);
   }
 };

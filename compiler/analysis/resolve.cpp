@@ -12,6 +12,7 @@
 #include "compiler/analysis/types.h"
 #include "compiler/analysis/unordered_references.h"
 #include "compiler/analysis/wording.h"
+#include "compiler/base/in_pieces.h"
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/schema/other_words.h"
@@ -195,9 +196,8 @@ class Resolver {
                               const std::map<std::string, Span>& written) {
     for (const auto& item : body.items) {
       const auto* block = std::get_if<ast::Block>(&item.node);
-      const auto whole =
-          block != nullptr && writes_field(*block, kind) ? written.find(block->kind.text) : written.end();
-      if (whole != written.end())
+      const auto whole = block != nullptr ? written.find(block->kind.text) : written.end();
+      if (whole != written.end() && writes_field(*block, kind))
         sink_.report(catalog::field_written_twice, block->kind.span, block->kind.text)
             .with_note(whole->second, "it is written as a whole here");
     }
@@ -355,21 +355,39 @@ class Resolver {
   SubBlockResolver sub_blocks_;
 };
 
-/// Of thousands of blocks, another thread has the second half.
+/// What is found in some blocks.
+struct Resolved {
+  Sink sink;
+  Mentions mentions;
+};
+
+/// Thousands of them on two threads.
+std::vector<Resolved> resolve_blocks(const Outline& outline, std::deque<Blueprint>& blocks) {
+  constexpr std::size_t piece = 256, many = 2000;
+  std::vector<Resolved> pieces(blocks.size() / piece + 1);
+  const auto bound = [&](std::size_t i) {
+    return blocks.begin() + static_cast<std::ptrdiff_t>(std::min(i * piece, blocks.size()));
+  };
+  Turns turns(pieces.size());
+  const auto work = [&] {
+    turns.take([&](std::size_t i) {
+      Resolver resolver(outline, pieces[i].sink);
+      resolver.blocks(bound(i), bound(i + 1));
+      pieces[i].mentions = resolver.take_mentions();
+    });
+  };
+  blocks.size() < many ? work() : syntax::both_with_stack(syntax::evaluation_stack, work, work);
+  return pieces;
+}
+
 Mentions resolve(const Outline& outline, Home& home, Sink& sink) {
-  constexpr std::ptrdiff_t many = 2000;
-  const auto begin = home.blueprints.begin(), end = home.blueprints.end(), middle = begin + (end - begin) / 2;
-  Sink later;
-  Resolver first(outline, sink), second(outline, later);
-  const auto first_half = [&] { first.top_level(home), first.blocks(begin, middle); };
-  const auto second_half = [&] { second.blocks(middle, end); };
-  if (end - begin < many)
-    first_half(), second_half();
-  else
-    syntax::both_with_stack(syntax::evaluation_stack, first_half, second_half);
-  for (auto& found : later.take_since(0)) sink.add(std::move(found));
-  auto mentions = first.take_mentions();
-  mentions.add(second.take_mentions());
+  Resolver top(outline, sink);
+  top.top_level(home);
+  auto mentions = top.take_mentions();
+  for (auto& piece : resolve_blocks(outline, home.blueprints)) {
+    for (auto& found : piece.sink.take_since(0)) sink.add(std::move(found));
+    mentions.add(piece.mentions);
+  }
   return mentions;
 }
 

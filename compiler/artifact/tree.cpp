@@ -73,12 +73,17 @@ std::vector<std::string> collisions(const std::vector<std::string_view>& paths) 
     const auto [known, fresh] = by_lower_case.emplace(to_lower(path), path);
     if (!fresh) problems.push_back(fmt::format("`{}` and `{}` differ only in case", known->second, path));
   }
+  std::string_view free;  // a directory that no file is in the way of: neighbours lie in the same one
   for (const auto path : paths) {
+    const auto parent = path.substr(0, path.rfind('/') + 1);
+    if (parent == free) continue;
+    const auto before = problems.size();
     for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1)) {
       const auto directory = by_lower_case.find(to_lower(path.substr(0, slash)));
       if (directory != by_lower_case.end())
         problems.push_back(fmt::format("`{}` is a file, and a directory of `{}`", directory->second, path));
     }
+    if (problems.size() == before) free = parent;
   }
   return problems;
 }

@@ -79,16 +79,6 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   Value* member_ = nullptr;  ///< whose key was the last
 };
 
-/// Most texts: those that stand between the quotes as they are.
-bool is_plain(std::string_view text) {
-  static constexpr auto plain = [] {
-    std::array<bool, 256> table{};
-    for (unsigned char c = ' '; c < 0x7f; ++c) table[c] = c != '"' && c != '\\';
-    return table;
-  }();
-  return std::all_of(text.begin(), text.end(), [](unsigned char c) { return plain[c]; });
-}
-
 /// What is no text, no list and no object.
 struct Scalar {
   std::string operator()(std::nullptr_t) const { return "null"; }
@@ -104,6 +94,24 @@ struct Scalar {
   std::string operator()(const Container&) const {
     return "";  // which Writer writes itself
   }
+};
+
+class Writer {
+ public:
+  void begin(char bracket);
+  void name(std::string_view member);  ///< of the value that comes next
+  void value(const Value& value);
+  void text(std::string_view value);
+  void end(char bracket);
+  std::string finish() &&;
+
+ private:
+  void begin_line();
+
+  std::string text_;
+  std::size_t depth_ = 0;
+  bool first_ = true;   ///< in the innermost bracket
+  bool named_ = false;  ///< the name of what comes next is written
 };
 
 }  // namespace
@@ -181,6 +189,15 @@ std::string write(const Value& value) {
   Writer writer;
   writer.value(value);
   return std::move(writer).finish();
+}
+
+bool is_plain(std::string_view text) {
+  static constexpr auto plain = [] {
+    std::array<bool, 256> table{};
+    for (unsigned char c = ' '; c < 0x7f; ++c) table[c] = c != '"' && c != '\\';
+    return table;
+  }();
+  return std::all_of(text.begin(), text.end(), [](unsigned char c) { return plain[c]; });
 }
 
 std::string quoted(const std::string& text) {

@@ -45,26 +45,8 @@ Result<Value> parse(std::string_view text);
 /// bytes are escaped, as `printable` does it.
 std::string write(const Value& value);
 
-/// The same piece by piece, for a document with a row for each of many files: it is never in memory as
-/// values. Whoever writes sorts the members.
-class Writer {
- public:
-  void reserve(std::size_t bytes) { text_.reserve(bytes); }
-  void begin(char bracket);
-  void name(std::string_view member);  ///< of the value that comes next
-  void value(const Value& value);
-  void text(std::string_view value);
-  void end(char bracket);
-  std::string finish() &&;
-
- private:
-  void begin_line();
-
-  std::string text_;
-  std::size_t depth_ = 0;
-  bool first_ = true;   ///< in the innermost bracket
-  bool named_ = false;  ///< the name of what comes next is written
-};
+/// Most texts: those that stand between the quotes as they are.
+bool is_plain(std::string_view text);
 
 /// One string with its quotes, for who lays out a document line by line. What a terminal would not show as
 /// it is (controls, bidirectional overrides) is escaped, so that what one reads is what the string holds.

@@ -22,6 +22,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b, std::size_t li
       const bool swapped = i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
       if (swapped) row[j] = std::min(row[j], before_last[j - 2] + 1);
     }
+    if (std::ranges::min(row) > limit) return limit + 1;
     before_last.swap(last);
     last.swap(row);
   }
@@ -100,7 +101,7 @@ Suggestion did_you_mean(std::string_view word, const std::vector<std::string>& c
   auto found = nearest(word, candidates);
   if (!found) found = nearest(to_lower(word), candidates);
   for (const auto& candidate : candidates)
-    if (to_lower(candidate) == to_lower(word)) found = candidate;
+    if (candidate.size() == word.size() && to_lower(candidate) == to_lower(word)) found = candidate;
   if (!found) return shortened(word, candidates);
   Suggestion suggestion(fmt::format("did you mean `{}`?", *found));
   suggestion.wrong = word;

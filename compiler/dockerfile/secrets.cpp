@@ -56,6 +56,21 @@ bool is_login(const std::vector<std::string>& name, std::string_view value) {
          value.find(':') != std::string_view::npos;
 }
 
+/// By the `plain` name with its `words`, or by the value; all in small letters.
+bool is_of_secret(std::string_view plain, const std::vector<std::string>& words, std::string_view value) {
+  if (holds_password(value) || plain.ends_with("erlang_cookie")) return true;
+  if (plain == "etcd_initial_cluster_token") return false;  // a name, which everybody may know
+  const bool passes_on = value.find("://") != std::string_view::npos || is_one_of(gateways, words.front());
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (is_one_of(whole_words, words[i]) && !(words[i] == "pass" && passes_on)) return true;
+    if (i > 0 && (words[i] == "key") && is_one_of(with_key, words[i - 1])) return true;
+    if (std::any_of(anywhere.begin(), anywhere.end(),
+                    [&](auto part) { return std::string_view(words[i]).find(part) != std::string::npos; }))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool looks_like_secret(std::string_view name, std::string_view value) {
@@ -70,19 +85,8 @@ bool looks_like_secret(std::string_view name, std::string_view value) {
       plain.begin(), plain.end(), [](char c) { return c == '-' || c == '.'; }, '_');
   const auto words = split(plain, "_");
   if (is_login(words, value)) return true;
-  if (words.back().empty() || is_one_of(about_it, words.back()) || name == "PWD" || name == "OLDPWD")
-    return false;
-  if (holds_password(lower) || plain.ends_with("erlang_cookie")) return true;
-  if (plain == "etcd_initial_cluster_token") return false;  // a name, which everybody may know
-  const bool passes_on = value.find("://") != std::string_view::npos || is_one_of(gateways, words.front());
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (is_one_of(whole_words, words[i]) && !(words[i] == "pass" && passes_on)) return true;
-    if (i > 0 && (words[i] == "key") && is_one_of(with_key, words[i - 1])) return true;
-    if (std::any_of(anywhere.begin(), anywhere.end(),
-                    [&](auto part) { return words[i].find(part) != std::string::npos; }))
-      return true;
-  }
-  return false;
+  if (words.back().empty() || name == "PWD" || name == "OLDPWD") return false;
+  return is_of_secret(plain, words, lower) && !is_one_of(about_it, words.back());
 }
 
 }  // namespace herdc::dockerfile

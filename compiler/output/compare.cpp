@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "compiler/base/hash.h"
-#include "compiler/base/in_halves.h"
+#include "compiler/base/in_pieces.h"
 #include "compiler/output/file_reader.h"
 #include "compiler/output/in_order.h"
 #include "compiler/output/paths.h"
@@ -42,8 +42,8 @@ class Comparer {
   Comparer(const Directory& tree, const Content& content, Comparison& comparison, Sink& sink)
       : tree_(tree), reader_(tree), content_(content), found_(comparison), sink_(sink) {}
 
-  Status run() {
-    find_same();
+  Status run(bool free_core) {
+    find_same(free_core);
     InOrder entries(found_.snapshot.entries);
     for (const auto& [path, file] : content_.files)
       if (const auto status = wanted(path, file, entries.find(path)); !status) return status;
@@ -68,11 +68,11 @@ class Comparer {
   }
 
   /// Most files of most builds, and most of what a comparison waits for.
-  void find_same() {
-    const auto [first, second] = in_halves(content_.files.begin(), content_.files.end(),
-                                           [&](auto begin, auto end) { return same_among(begin, end); });
-    same_.insert(first.begin(), first.end());
-    same_.insert(second.begin(), second.end());
+  void find_same(bool free_core) {
+    same_.reserve(content_.files.size());
+    for (const auto& piece : in_pieces(
+             content_.files, [&](auto begin, auto end) { return same_among(begin, end); }, free_core))
+      same_.insert(piece.begin(), piece.end());
   }
 
   using File = std::map<std::string, NewFile>::const_iterator;
@@ -227,7 +227,8 @@ Result<std::shared_ptr<const Manifest>> manifest_of(const Directory& tree, const
 
 }  // namespace
 
-Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen, Sink& sink) {
+Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen, Sink& sink,
+                           bool free_core) {
   Comparison comparison;
   auto manifest = manifest_of(tree, seen, sink);
   if (!manifest) return manifest.failure();
@@ -236,7 +237,8 @@ Result<Comparison> compare(const Directory& tree, const Content& content, const 
   auto snapshot = take_snapshot(tree, own_directories(*comparison.manifest, content));
   if (!snapshot) return snapshot.failure();
   comparison.snapshot = std::move(*snapshot);
-  if (const auto status = Comparer(tree, content, comparison, sink).run(); !status) return status.failure();
+  if (const auto status = Comparer(tree, content, comparison, sink).run(free_core); !status)
+    return status.failure();
   return comparison;
 }
 

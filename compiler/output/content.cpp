@@ -2,11 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
-
 #include "compiler/base/hash.h"
-#include "compiler/base/in_halves.h"
+#include "compiler/base/in_pieces.h"
+#include "compiler/output/manifest_rows.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
@@ -26,33 +24,24 @@ std::string problem_of(const std::string& path) {
   return "";
 }
 
-using File = std::map<std::string, artifact::Artifact>::const_iterator;
-std::vector<FileFacts> facts_of(File begin, File end) {
-  std::vector<FileFacts> facts;
-  for (; begin != end; ++begin) {
-    const auto& artifact = begin->second;
-    facts.push_back({artifact.executable, artifact.bytes.size(), sha256(artifact.bytes), artifact.owner});
-  }
-  return facts;
-}
-
-// `all` is in the order of the tree.
-
-std::string manifest_text(const artifact::Tree& tree, const ManifestFacts& facts,
-                          const std::vector<FileFacts>& all) {
-  Manifest manifest{facts, {}};
-  for (const auto& [path, artifact] : tree.artifacts)
-    manifest.files.emplace_hint(manifest.files.end(), path, all[manifest.files.size()]);
-  return render(manifest);
-}
-
-std::map<std::string, NewFile> files_of(const artifact::Tree& tree, const std::vector<FileFacts>& all) {
+/// Some files of a tree, and what the manifest says of them.
+struct Piece {
   std::map<std::string, NewFile> files;
-  for (const auto& [path, artifact] : tree.artifacts)
-    files.emplace_hint(
-        files.end(), path,
-        NewFile{artifact.bytes, artifact.executable, all[files.size()].sha256, origin_of(artifact)});
-  return files;
+  std::string rows;
+};
+
+using File = std::map<std::string, artifact::Artifact>::const_iterator;
+Piece piece_of(File begin, File end) {
+  Piece piece;
+  for (; begin != end; ++begin) {
+    const auto& [path, artifact] = *begin;
+    FileFacts facts{artifact.executable, artifact.bytes.size(), sha256(artifact.bytes), artifact.owner};
+    append_row(piece.rows, path, facts);
+    piece.files.emplace_hint(
+        piece.files.end(), path,
+        NewFile{artifact.bytes, artifact.executable, std::move(facts.sha256), origin_of(artifact)});
+  }
+  return piece;
 }
 
 }  // namespace
@@ -75,13 +64,13 @@ void validate(const artifact::Tree& tree, Sink& sink) {
 }
 
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts) {
-  auto halves = in_halves(tree.artifacts.begin(), tree.artifacts.end(),
-                          [](File begin, File end) { return facts_of(begin, end); });
-  auto& all = halves.first;
-  std::ranges::move(halves.second, std::back_inserter(all));
-  both_if(
-      all.size() >= many_files, [&] { content.manifest_text = manifest_text(tree, facts, all); },
-      [&] { content.files = files_of(tree, all); });
+  std::vector<std::string> rows;
+  for (auto& piece : in_pieces(tree.artifacts, piece_of)) {
+    rows.push_back(std::move(piece.rows));
+    while (!piece.files.empty())
+      content.files.insert(content.files.end(), piece.files.extract(piece.files.begin()));
+  }
+  content.manifest_text = render(rows, facts);
   content.inputs = facts.inputs;
   content.files[std::string(manifest_name)] = {
       content.manifest_text, false, sha256(content.manifest_text), {}};

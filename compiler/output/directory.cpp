@@ -207,10 +207,18 @@ bool set_mode(int fd, unsigned mode) {
 }  // namespace
 
 Status Directory::create_file(const std::string& name, std::string_view bytes, unsigned mode) const {
-  auto file = open_file(name, O_WRONLY | O_CREAT | O_EXCL, mode, "create");
-  if (!file) return file.failure();
-  const bool written = write_all(file->get(), bytes) && set_mode(file->get(), mode);
-  if (!written || !close_checked(std::move(*file))) return system_failure("write", shown(name));
+  auto file = begin_file(name, mode);
+  return file ? finish_file(std::move(*file), name, bytes, mode) : file.failure();
+}
+
+Result<Descriptor> Directory::begin_file(const std::string& name, unsigned mode) const {
+  return open_file(name, O_WRONLY | O_CREAT | O_EXCL, mode, "create");
+}
+
+Status Directory::finish_file(Descriptor file, const std::string& name, std::string_view bytes,
+                              unsigned mode) const {
+  const bool written = write_all(file.get(), bytes) && set_mode(file.get(), mode);
+  if (!written || !close_checked(std::move(file))) return system_failure("write", shown(name));
   return success();
 }
 

@@ -75,8 +75,14 @@ class Directory {
   /// Regular files of at most `max_bytes`; a FIFO never blocks. `read` is told what was read.
   Result<std::string> read(const std::string& name, std::uint64_t max_bytes, Entry* read = nullptr) const;
 
+  /// Before many names are made: the kernel remembers that one is free, and finds that out soonest while the
+  /// directory is empty.
+  void expect(const std::string& name) const { (void)entry(name); }
   /// With exactly this mode, whatever the umask; something that stands there already is a failure.
   Status create_file(const std::string& name, std::string_view bytes, unsigned mode) const;
+  /// The same in two steps, of which only the first keeps others out of the directory.
+  Result<Descriptor> begin_file(const std::string& name, unsigned mode) const;
+  Status finish_file(Descriptor file, const std::string& name, std::string_view bytes, unsigned mode) const;
   Status create_directory(const std::string& name, unsigned mode) const;
   /// A second name for what stands under `name` in `from`: any kind but a directory.
   Status link_from(const Directory& from, const std::string& name) const;

@@ -12,6 +12,7 @@
 
 #include "compiler/artifact/tree.h"
 #include "compiler/base/both.h"
+#include "compiler/output/new_files.h"
 #include "compiler/output/paths.h"
 #include "compiler/output/retire.h"
 #include "compiler/output/stage.h"
@@ -38,9 +39,9 @@ bool is_obstacle(int error) {
   }
 }
 
-/// For 20 ms, or until it is `done`, which it gives back. Without one the writer waits for the disk, too.
+/// For 5 ms, or until it is `done`, which it gives back. Without one the writer waits for the disk, too.
 bool pause(const std::atomic<bool>& done) {
-  for (int i = 0; i < 20 && !done; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  for (int i = 0; i < 5 && !done; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(1));
   return done;
 }
 
@@ -78,20 +79,22 @@ class StagedTree {
     return Attempt{};
   }
 
-  enum class Way { write, link };
-  using Files = std::vector<std::pair<const std::string&, Way>>;  // paths
+  /// Of one directory.
+  struct Files {
+    std::vector<NamedFile> written;
+    std::vector<std::string> linked;
+  };
 
   const Changes& changes() const { return work_.comparison.changes; }
 
   std::map<std::string, Files> files_by_directory() const {
     std::map<std::string, Files> result;
-    const auto add = [&](const std::vector<std::string>& paths, Way way) {
-      for (const auto& path : paths)
-        if (!path.ends_with('/')) result[parent_of(path)].emplace_back(path, way);
-    };
     for (const auto* paths : {&changes().added, &changes().changed, &changes().modes})
-      add(*paths, Way::write);
-    for (const auto* paths : {&unchanged_, &changes().foreign}) add(*paths, Way::link);
+      for (const auto& path : *paths)
+        result[parent_of(path)].written.push_back({leaf_of(path), &work_.content.files.at(path)});
+    for (const auto* paths : {&unchanged_, &changes().foreign})
+      for (const auto& path : *paths)
+        if (!path.ends_with('/')) result[parent_of(path)].linked.push_back(leaf_of(path));
     return result;
   }
 
@@ -116,25 +119,12 @@ class StagedTree {
   Result<Attempt> fill_directory(const std::string& path, const Files& files) const {
     const auto to = staged_.open_below(path);
     if (!to) return to.failure();
-    std::optional<Directory>
-        from;  // the same directory of the old tree, when files are to be linked from there
-    if (std::any_of(files.begin(), files.end(), [](const auto& f) { return f.second == Way::link; })) {
-      auto opened = work_.tree->open_below(path);
-      if (!opened) return opened.failure();
-      from.emplace(std::move(*opened));
-    }
-    // A directory takes one name at a time: two threads would wait for each other.
-    for (const auto& [file, way] : files) {
-      auto attempt = way == Way::write ? write(file, *to) : link(leaf_of(file), *from, *to);
-      if (!attempt || attempt->obstacle) return attempt;
-    }
-    return Attempt{};
-  }
-
-  Result<Attempt> write(const std::string& path, const Directory& to) const {
-    const auto& file = work_.content.files.at(path);
-    const auto status = to.create_file(leaf_of(path), file.bytes, file.mode());
-    if (!status) return status.failure();
+    if (const auto status = create_files(*to, files.written); !status) return status.failure();
+    if (files.linked.empty()) return Attempt{};
+    const auto from = work_.tree->open_below(path);
+    if (!from) return from.failure();
+    for (const auto& name : files.linked)
+      if (auto attempt = link(name, *from, *to); !attempt || attempt->obstacle) return attempt;
     return Attempt{};
   }
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/base/hash.h"
-#include "compiler/base/in_halves.h"
+#include "compiler/base/in_pieces.h"
 #include "compiler/output/file_reader.h"
 #include "compiler/output/lock.h"
 #include "compiler/output/paths.h"
@@ -55,10 +55,13 @@ bool stands(const Fingerprint& fingerprint, const std::string& output_directory,
   if (!output) return false;
   const auto tree = output->directory().open_below(tree_name);
   if (!tree || has_left_overs(output->directory(), *tree)) return false;
-  const auto& paths = fingerprint.paths;
-  const auto [first, second] =
-      in_halves(paths.begin(), paths.end(), [&](Path begin, Path end) { return rows_of(*tree, begin, end); });
-  return first && second && sha256(*first + *second) == fingerprint.digest;
+  std::string rows;
+  for (const auto& piece :
+       in_pieces(fingerprint.paths, [&](Path begin, Path end) { return rows_of(*tree, begin, end); })) {
+    if (!piece) return false;
+    rows += *piece;
+  }
+  return sha256(rows) == fingerprint.digest;
 }
 
 }  // namespace herdc::output

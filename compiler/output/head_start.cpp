@@ -10,6 +10,7 @@ namespace herdc::output {
 namespace {
 
 bool link_all(const Directory& from, const Directory& to, const std::vector<std::string>& names) {
+  for (const auto& name : names) to.expect(name);
   return std::ranges::all_of(names, [&](const auto& name) { return to.link_from(from, name).ok(); });
 }
 

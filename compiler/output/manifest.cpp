@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <numeric>
 
 #include "compiler/artifact/tree.h"
 #include "compiler/base/json.h"
+#include "compiler/output/manifest_rows.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
@@ -15,26 +16,6 @@ constexpr std::int64_t format = 1;
 constexpr std::uint64_t max_bytes = 32u << 20;  // some 100,000 files
 
 using Object = json::Value::Object;
-
-void add(json::Writer& document, std::string_view name, const json::Value& value) {
-  document.name(name);
-  document.value(value);
-}
-
-void add_text(json::Writer& document, std::string_view name, std::string_view text) {
-  document.name(name);
-  document.text(text);
-}
-
-void add_file(json::Writer& document, const std::string& path, const FileFacts& file) {
-  document.name(path);
-  document.begin('{');
-  add_text(document, "mode", file.executable ? "0755" : "0644");
-  add_text(document, "owner", file.owner);
-  add_text(document, "sha256", file.sha256);
-  add(document, "size", static_cast<std::int64_t>(file.size));
-  document.end('}');
-}
 
 template <class Map>
 Object render_map(const Map& map) {
@@ -50,8 +31,10 @@ Object render_ordinals(const ManifestFacts& facts) {
 }
 
 bool is_digest(const std::string& text) {
-  return text.size() == 64 &&
-         std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); });
+  const auto is_hex = [](char c) {
+    return is_digit(c) | ((c >= 'a') & (c <= 'f'));
+  };  // no branch foresees a digest
+  return text.size() == 64 && std::transform_reduce(text.begin(), text.end(), 0, std::plus(), is_hex) == 64;
 }
 
 /// Reads the members of one document; the first thing that is wrong is kept, the rest no longer matters.
@@ -145,25 +128,7 @@ std::nullopt_t later_format(const json::Value& root, std::int64_t found, const s
   return std::nullopt;
 }
 
-}  // namespace
-
-std::string render(const Manifest& manifest) {
-  json::Writer document;
-  document.reserve(256 * manifest.files.size());  // more than most rows need
-  document.begin('{');
-  document.name("files");
-  document.begin('{');
-  for (const auto& [path, file] : manifest.files) add_file(document, path, file);
-  document.end('}');
-  add(document, "format", format);
-  add(document, "herdc", manifest.facts.herdc_version);
-  add(document, "inputs", render_map(manifest.facts.inputs));
-  add(document, "ordinals", render_ordinals(manifest.facts));
-  document.end('}');
-  return std::move(document).finish();
-}
-
-std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, Sink& sink) {
+std::optional<Manifest> parse_as_json(std::string_view text, const std::string& shown, Sink& sink) {
   const auto root = json::parse(text);
   if (!root) return unreadable(shown, root.failure().message, sink);
   Reader reader;
@@ -179,6 +144,56 @@ std::optional<Manifest> parse_manifest(std::string_view text, const std::string&
   }
   if (!reader.problem.empty()) return unreadable(shown, reader.problem, sink);
   return manifest;
+}
+
+/// The rows at its beginning that are as herdc writes them, and the rest as JSON. Nothing when anything is
+/// wrong.
+std::optional<Manifest> parse_as_written(std::string_view text) {
+  if (!text.starts_with(before_rows)) return std::nullopt;
+  text.remove_prefix(before_rows.size());
+  std::map<std::string, FileFacts> files;
+  Reader reader;
+  for (std::size_t count = 1; auto row = take_row(text); ++count) {
+    const auto& [path, file] = *files.insert(files.end(), std::move(*row));
+    reader.path(path);
+    if (files.size() < count || !is_digest(file.sha256) || !reader.problem.empty()) return std::nullopt;
+  }
+  Sink unread;
+  auto rest = parse_as_json(std::string(before_rows).append(text), "", unread);
+  if (!rest || rest->files.empty()) return std::nullopt;  // no comma stands before a bracket
+  files.merge(rest->files);
+  if (!rest->files.empty()) return std::nullopt;  // a path stands twice
+  return Manifest{std::move(rest->facts), std::move(files)};
+}
+
+}  // namespace
+
+std::string render(const std::vector<std::string>& rows, const ManifestFacts& facts) {
+  const auto frame = json::write(Object{{"files", Object{}},
+                                        {"format", format},
+                                        {"herdc", facts.herdc_version},
+                                        {"inputs", render_map(facts.inputs)},
+                                        {"ordinals", render_ordinals(facts)}});
+  constexpr std::string_view behind_rows = "\n  ";  // in place of the last comma
+  auto bytes = frame.size() + behind_rows.size();
+  for (const auto& piece : rows) bytes += piece.size();
+  std::string text(before_rows);
+  text.reserve(bytes);
+  for (const auto& piece : rows) text += piece;
+  if (text.ends_with(',')) text.pop_back(), text += behind_rows;
+  text.append(frame, before_rows.size());
+  return text;
+}
+
+std::string render(const Manifest& manifest) {
+  std::vector<std::string> rows(1);
+  for (const auto& [path, file] : manifest.files) append_row(rows.front(), path, file);
+  return render(rows, manifest.facts);
+}
+
+std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, Sink& sink) {
+  if (auto manifest = parse_as_written(text)) return manifest;
+  return parse_as_json(text, shown, sink);
 }
 
 Result<std::optional<Manifest>> read_manifest(const Directory& tree, Sink& sink) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/sink.h"
@@ -36,6 +37,8 @@ struct Manifest {
 };
 
 std::string render(const Manifest& manifest);
+/// The same of what `append_row` has written in several pieces, in the order of the paths.
+std::string render(const std::vector<std::string>& rows, const ManifestFacts& facts);
 
 /// Nothing in `text` is believed: a path that could not have been written by herdc, a digest that is none, a
 /// format of a later herdc is a diagnostic and no manifest. `shown` is its path in messages.

@@ -63,7 +63,7 @@ Begun compare_and_begin(const Directory& output, const std::string& name,
     if (auto start = link_ahead(output, name, *tree, std::move(paths)))
       begun.start.emplace(std::move(*start));
   };
-  both([&] { begun.comparison = compare(*tree, content, seen, sink); }, link);
+  both([&] { begun.comparison = compare(*tree, content, seen, sink, /*free_core=*/false); }, link);
   return begun;
 }
 

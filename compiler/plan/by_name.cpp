@@ -5,7 +5,8 @@
 namespace herdc::plan {
 
 model::DeclId find_id(const model::Model& model, schema::Shape kind, std::string_view name) {
-  const auto ids = model.of_kind(kind);
+  if (model.by_kind.empty()) return {};  // the model of nothing
+  const auto& ids = model.by_kind[static_cast<std::size_t>(kind)];
   const auto name_of = [&](model::DeclId id) { return std::string_view(model[id].name); };
   const auto found = std::ranges::lower_bound(ids, name, NaturalLess{}, name_of);
   return found != ids.end() && name_of(*found) == name ? *found : model::DeclId{};

@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "compiler/base/both.h"
+#include "compiler/base/in_pieces.h"
 
 namespace herdc::rules {
 namespace {
@@ -34,15 +34,16 @@ constexpr std::array optional_rules = {Optional{catalog::any_disk.code.number, a
 
 void check(const model::Model& model, const Selected& selected, Sink& sink) {
   constexpr std::size_t many = 500;  // declarations, for which a thread is worth its while
-  Sink apart;
-  const auto beside = [&] {
-    for (const auto rule : rules_apart) rule(model, apart);
-  };
+  std::array<Sink, rules_apart.size()> apart;
+  Turns turns(apart.size());
+  const auto beside = [&] { turns.take([&](std::size_t i) { rules_apart[i](model, apart[i]); }); };
   const auto here = [&] {
     for (const auto rule : rules) rule(model, sink);
+    beside();
   };
   both_if(model.declarations.size() >= many, here, beside);
-  for (auto& found : apart.take_since(0)) sink.add(std::move(found));
+  for (auto& one : apart)
+    for (auto& found : one.take_since(0)) sink.add(std::move(found));
   for (const auto& [number, rule] : optional_rules)
     if (selected.contains(number)) rule(model, sink);
 }

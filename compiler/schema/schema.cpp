@@ -223,18 +223,22 @@ std::optional<Shape> find_kind(std::string_view name) {
 }
 
 std::optional<FieldId> find_field(Shape owner, std::string_view name) {
-  constexpr std::size_t initials = 32;  // the low bits of a letter
-  const auto place = [](Shape shape, std::string_view word) {
-    return static_cast<std::size_t>(shape) * initials + static_cast<unsigned char>(word.front()) % initials;
+  constexpr std::size_t places = 256;  // of a shape: most fields have one to themselves
+  constexpr auto place = [](Shape shape, std::string_view word) {
+    const auto mixed = word.size() * 31 + static_cast<unsigned char>(word.front()) * 7u +
+                       static_cast<unsigned char>(word.back());
+    return static_cast<std::size_t>(shape) * places + mixed % places;
   };
-  static const auto by_initial = [&] {
-    std::vector<std::vector<const FieldRow*>> rows(shape_rows.size() * initials);
-    for (const auto& row : field_rows) rows[place(row.owner, row.name)].push_back(&row);
+  static constexpr auto table = [&] {
+    std::array<std::uint16_t, shape_rows.size() * places + field_rows.size()> rows{};  // counted from 1
+    for (std::uint16_t i = 0; i < field_rows.size(); ++i)
+      *std::find(rows.begin() + place(field_rows[i].owner, field_rows[i].name), rows.end(), 0) = i + 1;
     return rows;
   }();
   if (name.empty()) return std::nullopt;
-  for (const auto* row : by_initial[place(owner, name)])
-    if (same_word(row->name, name)) return row->id;
+  for (auto at = place(owner, name); table[at] != 0; ++at)
+    if (const auto& row = field_rows[table[at] - 1]; row.owner == owner && same_word(row.name, name))
+      return row.id;
   return std::nullopt;
 }
 

@@ -67,7 +67,14 @@ class Walker {
     result_.tokens.push_back(token);
   }
 
+  /// Neither a bracket nor what one could be missed at, unless they are being repaired.
+  bool is_plain(K kind) const {
+    return mode_ == Brackets::strict && (kind == K::identifier || kind == K::equals || kind == K::text ||
+                                         kind == K::number || kind == K::dot || kind == K::comma);
+  }
+
   void step() {
+    while (is_plain(here().kind)) emit(raw_[at_++]);
     if (const auto closer = closer_of_fields()) take_as_map(*closer);
     const Token token = here_as_taken();
     if (token.kind == K::end) return finish();

@@ -27,6 +27,8 @@ void Nesting::separate() {
 }
 
 void Nesting::pass(TokenKind kind, TokenKind previous) {
+  if (kind == K::identifier || kind == K::text || kind == K::number) return end_operand();  // most are
+  if (kind == K::equals || kind == K::dot) return;
   if (closes(kind)) close();
   if (ends_operand(kind)) end_operand();
   if (kind == K::newline || kind == K::comma) separate();

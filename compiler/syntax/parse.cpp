@@ -5,6 +5,7 @@
 #include <iterator>
 #include <new>
 
+#include "compiler/base/in_pieces.h"
 #include "compiler/base/text.h"
 #include "compiler/syntax/build.h"
 #include "compiler/syntax/characters.h"
@@ -56,17 +57,8 @@ std::size_t stack_for(const Limits& limits) {
   return limits.nesting * stack_per_level + (1u << 20);
 }
 
-/// Where the second half of a long text can begin: at a line that begins with a word.
-std::optional<std::size_t> find_middle(std::string_view text) {
-  constexpr std::size_t long_text = 128u << 10;  // a millisecond or two
-  if (text.size() < long_text) return std::nullopt;
-  for (auto at = text.size() / 2; at < text.size(); ++at)
-    if (text[at - 1] == '\n' && is_letter(text[at])) return at;
-  return std::nullopt;
-}
-
-/// One of two halves, scanned and parsed by itself.
-struct Half {
+/// Some declarations of a long text, scanned and parsed by themselves.
+struct Piece {
   std::size_t begin, end;
   ast::File file;
   std::size_t tokens = 0;
@@ -84,28 +76,51 @@ struct Half {
   }
 };
 
-template <class T>
-std::vector<T> together(std::vector<T>&& first, std::vector<T>&& second) {
-  first.insert(first.end(), std::move_iterator(second.begin()), std::move_iterator(second.end()));
-  return std::move(first);
+/// The first line from `at` on that begins with a word, or the end.
+std::size_t next_beginning(std::string_view text, std::size_t at) {
+  while (at < text.size() && !(text[at - 1] == '\n' && is_letter(text[at]))) ++at;
+  return std::min(at, text.size());
 }
 
-/// Two halves without a mistake are the whole without one: each text ends with its quotes, and each
-/// declaration where its brackets do. False when there is no other half or anything is wrong; then nothing
-/// has been said.
-bool parse_in_two(const SourceMap& sources, const Reporter& reporter, Shapes& shapes, ast::File& file) {
-  const auto middle = find_middle(reporter.text());
-  if (!middle || reporter.count() > 0) return false;
-  const auto& limits = reporter.limits();
-  Half first{0, *middle, {file.id, {}, {}}}, second{*middle, reporter.text().size(), {file.id, {}, {}}};
-  Shapes of_second;
-  both_with_stack(
-      stack_for(limits), [&] { first.parse(sources, limits, shapes); },
-      [&] { second.parse(sources, limits, of_second); });
-  if (!first.fine || !second.fine || first.tokens + second.tokens > max_tokens) return false;
-  file.items = together(std::move(first.file.items), std::move(second.file.items));
-  file.comments = together(std::move(first.file.comments), std::move(second.file.comments));
+std::vector<Piece> cut(std::string_view text, FileId id) {
+  constexpr std::size_t bytes = 64u << 10;  // whose tokens stay in the processor's cache
+  std::vector<Piece> pieces;
+  for (std::size_t begin = 0; begin < text.size(); begin = pieces.back().end)
+    pieces.push_back({begin, next_beginning(text, begin + bytes), {id, {}, {}}});
+  return pieces;
+}
+
+/// False when they are not the whole.
+bool put_together(std::vector<Piece>& pieces, ast::File& file) {
+  if (!std::ranges::all_of(pieces, &Piece::fine)) return false;
+  std::size_t items = 0;
+  for (const auto& piece : pieces) items += piece.file.items.size();
+  file.items.reserve(items);
+  for (auto& piece : pieces) {
+    std::ranges::move(piece.file.items, std::back_inserter(file.items));
+    std::ranges::move(piece.file.comments, std::back_inserter(file.comments));
+  }
   return true;
+}
+
+/// Pieces without a mistake are the whole without one: each text ends with its quotes, and each
+/// declaration where its brackets do. False when there is but one or anything is wrong; then nothing
+/// has been said.
+bool parse_in_pieces(const SourceMap& sources, const Reporter& reporter, Shapes& shapes, ast::File& file) {
+  auto pieces = cut(reporter.text(), file.id);
+  if (pieces.size() < 2 || reporter.count() > 0) return false;
+  Turns turns(pieces.size());
+  std::atomic<std::size_t> tokens = 0;
+  const auto work = [&](Shapes& known) {
+    turns.take([&](std::size_t i) {
+      pieces[i].parse(sources, reporter.limits(), known);
+      if (!pieces[i].fine || (tokens += pieces[i].tokens) > max_tokens) turns.end();
+    });
+  };
+  Shapes beside;
+  both_with_stack(
+      stack_for(reporter.limits()), [&] { work(shapes); }, [&] { work(beside); });
+  return tokens <= max_tokens && put_together(pieces, file);
 }
 
 void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, ast::File& file) {
@@ -115,7 +130,7 @@ void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, as
     return;
   }
   if (!plain) check_characters(reporter);
-  if (parse_in_two(sources, reporter, shapes, file)) return;
+  if (parse_in_pieces(sources, reporter, shapes, file)) return;
   auto list = scan(reporter);
   if (!list) {
     file.broken = true;

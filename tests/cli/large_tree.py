@@ -1,7 +1,8 @@
 """After an edit, files of a large tree are linked into the next one before it is known that they stay."""
 import shutil
+import subprocess
 
-from herdc import Case, main
+from herdc import HERDC, Case, main
 
 APPS = 'app job for n in 1..1050 {{ cmd = "sleep \\(if n == 1 then {} else 0)", cpus = 1, memory = 64MiB }}\n'
 
@@ -51,6 +52,24 @@ class LargeTree(Case):
         self.assertIn("was changed by hand", self.edit_and_build().err)
         self.assertEqual(self.file.read_text(), mine)
         self.assertIn("sleep 1", self.file.with_name("job-1.json").read_text())
+
+    def build_anew(self, *before):
+        """Two threads write so many files of one directory."""
+        shutil.rmtree(self.output, ignore_errors=True)
+        return subprocess.run([*before, HERDC, "build"], cwd=self.directory, capture_output=True, text=True,
+                              env={"PATH": "/usr/bin", "ASAN_OPTIONS": "detect_leaks=0"})  # which cannot be traced
+
+    def test_a_failure_of_either_writer_leaves_nothing(self):
+        for call in "openat2", "close":
+            for count in 300, 510:  # of each thread: one has half of the files at least
+                result = self.build_anew("strace", "-fo/dev/null", f"-etrace={call}", f"-einject={call}:error=ENOSPC:when={count}")
+                self.assertEqual(result.returncode, 2, result.stderr)
+                self.assertIn("No space left on device", result.stderr)
+                self.assertFalse(self.output.exists())
+
+    def test_few_descriptors_are_enough(self):
+        self.assertEqual(self.build_anew("prlimit", "--nofile=20").returncode, 0)
+        self.assert_code(self.herdc("build", "--check"), 0)
 
     def test_by_journal(self):
         self.write("generated/demo/.git/HEAD", "mine")

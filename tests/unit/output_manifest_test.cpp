@@ -2,6 +2,7 @@
 
 #include "compiler/base/json.h"
 #include "compiler/output/manifest.h"
+#include "compiler/output/manifest_rows.h"
 
 using namespace herdc;
 using output::Manifest;
@@ -118,4 +119,40 @@ TEST_CASE("whichever bit of a manifest flips, it is refused or says something el
       const bool only_layout = text[i] == ' ' || text[i] == '\n' || whole[i] == ' ' || whole[i] == '\n';
       if (manifest && render(*manifest) == whole && !only_layout) FAIL("byte " << i << ", bit " << bit);
     }
+}
+
+TEST_CASE("a row is taken as it was appended") {
+  std::string text;
+  for (const auto& [path, file] : small().files) output::append_row(text, path, file);
+  std::string_view rows = text;
+  CHECK_FALSE(output::take_row(rows));  // its owner has escapes
+  rows.remove_prefix(rows.find("},") + 2);
+  CHECK(output::take_row(rows).value().second == small().files.at("core/a.sh"));
+  CHECK(rows.empty());
+}
+
+TEST_CASE("rows are laid out as all JSON is") {
+  for (const auto& manifest : {small(), Manifest{}}) CHECK(json::write(*json::parse(render(manifest))) == render(manifest));
+}
+
+TEST_CASE("whatever is done to rows, they mean what they do to the reader of JSON") {
+  Manifest manifest;
+  for (const auto* path : {"a", "b", "c"}) manifest.files[path] = {false, 10, digest, "app a"};
+  const auto text = render(manifest);
+  const auto meaning = [](const std::string& spoilt) {
+    Sink sink;
+    const auto read = output::parse_manifest(spoilt, "m", sink);
+    return read ? render(*read) : "refused";
+  };
+  const auto check = [&](std::size_t at, std::size_t bytes, std::string_view other) {
+    const auto spoilt = std::string(text).replace(at, bytes, other);
+    CAPTURE(spoilt);
+    REQUIRE(meaning(spoilt) == meaning(" " + spoilt));  // behind a blank, nothing is as herdc writes it
+  };
+  const auto end = text.find("\n  },");
+  for (std::size_t at = 0; at < end; ++at) {
+    for (const auto* other : {"", "a", "0", "-", "+", ".", "\"", "\\", ",", "\n", "\xff", "99999999999999999999"}) check(at, 1, other);
+    check(at, end - at, "");
+    check(at, text.size(), "");
+  }
 }

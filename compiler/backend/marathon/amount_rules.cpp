@@ -22,9 +22,10 @@ void check_limit(const Draft& draft, std::string_view name, const Json& limit) {
 }  // namespace
 
 void check_limits(const Draft& draft) {
+  const auto* limits = draft.document.find("resourceLimits");
+  if (limits == nullptr) return;
   for (const auto* name : {"cpus", "mem"})
-    if (const auto* limit = draft.document.find(std::string("resourceLimits.") + name))
-      check_limit(draft, name, *limit);
+    if (const auto* limit = limits->find(name)) check_limit(draft, name, *limit);
 }
 
 }  // namespace herdc::marathon

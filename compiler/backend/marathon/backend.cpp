@@ -8,7 +8,7 @@
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/backend/marathon/marathons.h"
 #include "compiler/backend/marathon/rules.h"
-#include "compiler/base/in_halves.h"
+#include "compiler/base/in_pieces.h"
 #include "compiler/model/marathons.h"
 
 namespace herdc::marathon {
@@ -43,18 +43,18 @@ class Emission {
 
   void run() {
     const auto& order = input_.graph.launch_order;
-    auto parts =
-        in_halves(order.begin(), order.end(), [&](auto begin, auto end) { return decide_all(begin, end); });
+    auto parts = in_pieces(order, [&](auto begin, auto end) { return decide_all(begin, end); });
     if (order.empty()) return;
     launch_.apps.reserve(order.size());
     artifact::Artifact script;
     const auto launch = [&] {
-      add_to_launch(parts.first);
-      add_to_launch(parts.second);
+      for (auto& part : parts) add_to_launch(part);
       together_.check_groups();
       script = launch_file();
     };
-    both_if(!parts.second.apps.empty(), launch, [&] { add_files(parts.first), add_files(parts.second); });
+    both_if(parts.size() > 1, launch, [&] {
+      for (auto& part : parts) add_files(part);
+    });
     add_file(std::move(script));
   }
 

@@ -7,6 +7,17 @@
 #include "compiler/base/text.h"
 
 namespace herdc::marathon {
+namespace {
+
+/// Of the first three letters, so that it is the same for a name and a path that begins with it.
+std::size_t mark_of(std::string_view path) {
+  std::size_t mark = 0;
+  for (std::size_t i = 0; i < 3 && i < path.size() && path[i] != '.'; ++i)
+    mark = mark * 29 + static_cast<unsigned char>(path[i]);
+  return mark % decltype(Json::marks)().size();
+}
+
+}  // namespace
 
 double Number::approximately() const {
   double value = HUGE_VAL;  // stays when there are too many digits
@@ -14,19 +25,23 @@ double Number::approximately() const {
   return value;
 }
 
-Json& Json::put(std::string name, Json value) {
-  return members()->insert_or_assign(std::move(name), std::move(value)).first->second;
+Json& Json::put(std::string_view name, Json value) {
+  marks.set(mark_of(name));
+  const auto place = members()->lower_bound(name);
+  if (place != members()->end() && same_word(place->first, name)) return place->second = std::move(value);
+  return members()->emplace_hint(place, name, std::move(value))->second;
 }
 
 Json& Json::object_at(const std::string& name, Span span) {
-  return members()->try_emplace(name, object(span)).first->second;
+  const auto found = members()->find(name);
+  return found != members()->end() ? found->second : put(name, object(span));
 }
 
 const Json* Json::find(std::string_view path) const {
   const Json* found = this;
   while (true) {
     const auto* inside = found->members();
-    if (inside == nullptr) return nullptr;
+    if (inside == nullptr || !found->marks[mark_of(path)]) return nullptr;
     const auto dot = static_cast<std::size_t>(std::ranges::find(path, '.') - path.begin());
     const auto member = inside->find(path.substr(0, dot));
     if (member == inside->end()) return nullptr;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -31,6 +32,8 @@ struct Json {
   bool assumed = false;         ///< nobody wrote it: whoever does takes its place
   Span key = {};                ///< of a further field: where its name stands
   std::vector<Span> also = {};  ///< other places that it is made from, with all that is in it
+  /// A bit for each member, by `mark_of` its name. Rules ask each app for some fifty that it does not have.
+  std::bitset<128> marks = {};
 
   static Json boolean(bool value, Span span) { return {value, span}; }
   static Json integer(std::int64_t value, Span span) { return {Number{std::to_string(value)}, span}; }
@@ -46,8 +49,8 @@ struct Json {
   const std::string* string() const { return std::get_if<std::string>(&data); }
   const Number* numeric() const { return std::get_if<Number>(&data); }
 
-  /// Of an object: sets a member.
-  Json& put(std::string name, Json value);
+  /// Of an object: sets a member. None is added in another way.
+  Json& put(std::string_view name, Json value);
   /// Of an object: the object `name` in it, made when it is missing.
   Json& object_at(const std::string& name, Span span);
   /// Of an array.

@@ -187,9 +187,10 @@ class Merge {
 
   void into_member(Json& held, const std::string& name, Json&& member, const std::string& path) {
     const auto inner = path.empty() ? name : path + "." + name;
-    const auto [place, fresh] = held.members()->try_emplace(name, std::move(member));
-    // try_emplace leaves `member` alone when there is one already.
-    if (!fresh) into(place->second, std::move(member), inner);  // NOLINT(bugprone-use-after-move)
+    if (const auto place = held.members()->find(name); place != held.members()->end())
+      into(place->second, std::move(member), inner);
+    else
+      held.put(name, std::move(member));
   }
 
   Draft& draft_;

@@ -32,6 +32,13 @@ bool is_token(const antlr4::tree::ParseTree& tree) {
   return typeid(tree) == typeid(antlr4::tree::TerminalNodeImpl);
 }
 
+antlr4::ParserRuleContext* below_ladder(antlr4::ParserRuleContext* context) {
+  while (is_ladder(static_cast<Rule>(context->getRuleIndex())) && context->children.size() == 1 &&
+         !is_token(*context->children.front()))
+    context = static_cast<antlr4::ParserRuleContext*>(context->children.front());
+  return context;
+}
+
 /// As deep as the nesting of the input, which is bounded before the parser runs.
 Node convert(antlr4::ParserRuleContext* context) {
   Node node;
@@ -42,9 +49,8 @@ Node convert(antlr4::ParserRuleContext* context) {
       context->stop == nullptr ? node.begin : static_cast<std::uint32_t>(context->stop->getTokenIndex() + 1);
   for (auto* child : context->children) {
     if (is_token(*child)) continue;
-    auto converted = convert(static_cast<antlr4::ParserRuleContext*>(child));
+    auto converted = convert(below_ladder(static_cast<antlr4::ParserRuleContext*>(child)));
     node.broken = node.broken || (converted.broken && !is_item(converted.rule));
-    if (is_ladder(node.rule) && context->children.size() == 1) return converted;
     node.children.push_back(std::move(converted));
   }
   return node;
@@ -59,9 +65,20 @@ void prepare(Herd& parser, const std::shared_ptr<ErrorStrategy>& strategy) {
       antlr4::atn::PredictionMode::SLL);
 }
 
+/// The runtime asks by a dynamic_cast what every rule's parent is known to be.
+class Parser final : public Herd {
+ public:
+  using Herd::Herd;
+
+ private:
+  void addContextToParseTree() override {
+    if (_ctx->parent != nullptr) _ctx->parent->children.push_back(_ctx);
+  }
+};
+
 Parsed parse_unguarded(std::span<const Token> tokens) {
   TokenSpanStream stream(tokens);
-  Herd parser(&stream);
+  Parser parser(&stream);
   auto strategy = std::make_shared<ErrorStrategy>(tokens);
   prepare(parser, strategy);
   auto* tree = parser.file();

@@ -4,7 +4,7 @@
 
 namespace {
 
-/// Long enough to be parsed in two halves.
+/// Long enough to be parsed in pieces.
 std::string many_apps() {
   std::string text;
   for (int i = 0; i < 3000; ++i)
@@ -15,19 +15,19 @@ std::string many_apps() {
 
 }  // namespace
 
-TEST_CASE("a long file is the same tree in two halves as in one piece") {
-  const ParsedSource halves(many_apps());
+TEST_CASE("a long file is the same tree in pieces as in one") {
+  const ParsedSource pieces(many_apps());
   const ParsedSource whole(many_apps() +
                            "app {\n");  // a mistake: then the file is read from its beginning to its end
-  REQUIRE(halves.codes().empty());
+  REQUIRE(pieces.codes().empty());
   REQUIRE(whole.codes().size() == 1);
-  REQUIRE(halves.file.items.size() == 3000);
+  REQUIRE(pieces.file.items.size() == 3000);
   REQUIRE(whole.file.items.size() == 3001);
-  CHECK(halves.file.comments.size() == 3000);
-  CHECK(whole.tree().starts_with(halves.tree()));
+  CHECK(pieces.file.comments.size() == 3000);
+  CHECK(whole.tree().starts_with(pieces.tree()));
 }
 
-TEST_CASE("a mistake in either half of a long file is told once") {
+TEST_CASE("a mistake in the first or the last piece of a long file is told once") {
   for (const std::size_t app : {std::size_t{10}, std::size_t{2990}}) {
     auto text = many_apps();
     const auto at = text.find("app web-" + std::to_string(app) + " ");
@@ -40,7 +40,7 @@ TEST_CASE("a mistake in either half of a long file is told once") {
   }
 }
 
-TEST_CASE("the middle of a long file may lie in a text, a block or a sum") {
+TEST_CASE("a cut in a long file may lie in a text, a block or a sum") {
   const auto around = [](std::string text, const std::string& line, const std::string& end) {
     for (int i = 0; i < 3000; ++i) text += line + "  # " + std::string(60, '.') + "\n";
     return text + end;
