@@ -60,12 +60,12 @@ class LargeTree(Case):
                               env={"PATH": "/usr/bin", "ASAN_OPTIONS": "detect_leaks=0"})  # which cannot be traced
 
     def test_a_failure_of_either_writer_leaves_nothing(self):
-        for call in "openat2", "close":
-            for count in 300, 510:  # of each thread: one has half of the files at least
-                result = self.build_anew("strace", "-fo/dev/null", f"-etrace={call}", f"-einject={call}:error=ENOSPC:when={count}")
-                self.assertEqual(result.returncode, 2, result.stderr)
-                self.assertIn("No space left on device", result.stderr)
-                self.assertFalse(self.output.exists())
+        naming = [["-einject=openat2:error=ENOSPC", "-P", f"job-{n}.json"] for n in (200, 220, 999)]
+        for fault in *naming, ["-einject=close:error=ENOSPC:when=300"]:
+            result = self.build_anew("strace", "-fo/dev/null", "-etrace=openat2,close", *fault)
+            self.assertEqual(result.returncode, 2, result.stderr)
+            self.assertIn("No space left on device", result.stderr)
+            self.assertFalse(self.output.exists())
 
     def test_few_descriptors_are_enough(self):
         self.assertEqual(self.build_anew("prlimit", "--nofile=20").returncode, 0)
