@@ -29,7 +29,8 @@ TEST_CASE("what one of both throws is thrown, when the other is done") {
 TEST_CASE("pieces are the whole, in its order") {
   std::vector<int> all(GENERATE(0, 1, 128, 129, 512, 100'000)), again;
   std::iota(all.begin(), all.end(), 0);
-  for (const auto& piece : herdc::in_pieces(all, [](auto begin, auto end) { return std::vector(begin, end); }))
+  for (const auto& piece :
+       herdc::in_pieces(all, [](auto begin, auto end) { return std::vector(begin, end); }))
     again.insert(again.end(), piece.begin(), piece.end());
   CHECK(again == all);
 }

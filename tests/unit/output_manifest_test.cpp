@@ -132,7 +132,8 @@ TEST_CASE("a row is taken as it was appended") {
 }
 
 TEST_CASE("rows are laid out as all JSON is") {
-  for (const auto& manifest : {small(), Manifest{}}) CHECK(json::write(*json::parse(render(manifest))) == render(manifest));
+  for (const auto& manifest : {small(), Manifest{}})
+    CHECK(json::write(*json::parse(render(manifest))) == render(manifest));
 }
 
 TEST_CASE("whatever is done to rows, they mean what they do to the reader of JSON") {
@@ -151,7 +152,9 @@ TEST_CASE("whatever is done to rows, they mean what they do to the reader of JSO
   };
   const auto end = text.find("\n  },");
   for (std::size_t at = 0; at < end; ++at) {
-    for (const auto* other : {"", "a", "0", "-", "+", ".", "\"", "\\", ",", "\n", "\xff", "99999999999999999999"}) check(at, 1, other);
+    for (const auto* other :
+         {"", "a", "0", "-", "+", ".", "\"", "\\", ",", "\n", "\xff", "99999999999999999999"})
+      check(at, 1, other);
     check(at, end - at, "");
     check(at, text.size(), "");
   }
