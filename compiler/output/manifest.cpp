@@ -31,9 +31,8 @@ Object render_ordinals(const ManifestFacts& facts) {
 }
 
 bool is_digest(const std::string& text) {
-  const auto is_hex = [](char c) {
-    return is_digit(c) | ((c >= 'a') & (c <= 'f'));
-  };  // no branch foresees a digest
+  // Without a branch: no processor foresees the digits of a digest.
+  const auto is_hex = [](char c) { return is_digit(c) | ((c >= 'a') & (c <= 'f')); };
   return text.size() == 64 && std::transform_reduce(text.begin(), text.end(), 0, std::plus(), is_hex) == 64;
 }
 

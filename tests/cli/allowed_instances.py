@@ -1,4 +1,6 @@
 """A block allows what is refused in its component: for itself, and all else goes on as if nothing had been."""
+import shutil
+
 from herdc import Case, main
 
 OWNED = "app part {{ image = debian, cpus = 1, memory = 128MiB, args = [\"serve\"], env {{ {} }} }}"
@@ -26,6 +28,7 @@ class AllowedInstances(Case):
         for code, item in REFUSED:
             self.assert_code(self.build(code, item, ["one", "two"]), 0)
             self.assertTrue((self.directory / "generated/demo/marathon/two.json").exists())
+            shutil.rmtree(self.directory / "generated")
 
     def test_not_for_its_sibling(self):
         for code, item in REFUSED:
