@@ -1,14 +1,10 @@
 #pragma once
 
 #include <map>
-#include <set>
 #include <span>
-#include <string>
-#include <string_view>
-#include <unordered_map>
-#include <utility>
 #include <vector>
 
+#include "compiler/plan/indented.h"
 #include "compiler/plan/plan.h"
 
 namespace herdc::plan {
@@ -30,21 +26,15 @@ class Causes {
   /// Whether the other side does not read the file that it is in, other than of herd. That may be the same
   /// there: what was changed is the line that names it, if any was.
   bool is_only_read_here(Span cause) const;
-  /// A file as one side has it. Two services may have the same line, so each is looked for in its own block.
-  struct Text {
-    std::string all;
-    std::vector<std::string> blocks;  ///< that each line is in
-    std::set<std::pair<std::string, std::string>> lines;
-    std::map<std::string, std::string> inside;                ///< all lines of a block
-    std::unordered_multimap<std::string, std::size_t> heads;  ///< lines from 0, by their block and key
+  /// Of one file.
+  struct Versions {
+    Indented own, other;
   };
-  static Text read(const SourceMap& sources, std::string_view path);
-  /// Of this side and of the other one.
-  const std::pair<Text, Text>& texts(FileId file) const;
+  Versions& versions(FileId file) const;
 
   const Side& side_;
   const Side& other_;
-  mutable std::map<FileId, std::pair<Text, Text>> texts_;
+  mutable std::map<FileId, Versions> versions_;
   mutable std::map<Span, std::vector<Span>> known_;
 };
 
