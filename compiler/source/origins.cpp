@@ -1,6 +1,8 @@
 #include "compiler/source/origins.h"
 
 #include <algorithm>
+#include <iterator>
+#include <string_view>
 
 namespace herdc {
 namespace {
@@ -12,17 +14,29 @@ void sort_once(std::vector<Span>& spans) {
 
 }  // namespace
 
+std::size_t Origins::Origin::hash() const {
+  static_assert(std::has_unique_object_representations_v<Span>);
+  const std::string_view bytes(reinterpret_cast<const char*>(from.data()), from.size() * sizeof(Span));
+  return std::hash<std::string_view>{}(bytes) + place.begin + (std::size_t{place.file.index} << 24);
+}
+
 Span Origins::derive(Span place, std::span<const Span> from) {
-  if (!place.known()) return place;
-  Origin origin{plain(place), {place}};
-  origin.from.insert(origin.from.end(), from.begin(), from.end());
-  std::erase_if(origin.from, [&](Span span) { return !span.known() || span == origin.place; });
+  const auto written = plain(place);
+  const auto is_other = [&](Span span) { return span.known() && span != place && span != written; };
+  if (!place.known() || std::ranges::none_of(from, is_other)) return place;
+  Origin origin{written, {}};
+  std::ranges::copy_if(from, std::back_inserter(origin.from), is_other);
+  if (place != written) origin.from.push_back(place);
   sort_once(origin.from);
-  if (origin.from.empty() || origin.from == std::vector{place}) return place;
-  const Span derived{place.file, place.begin, first + static_cast<std::uint32_t>(origins_.size())};
-  const auto [known, fresh] = known_.emplace(origin, derived);
-  if (fresh) origins_.push_back(std::move(origin));
-  return known->second;
+  return {place.file, place.begin, first + remember(std::move(origin))};
+}
+
+std::uint32_t Origins::remember(Origin origin) {
+  const auto hash = origin.hash();
+  for (auto [known, end] = numbers_.equal_range(hash); known != end; ++known)
+    if (origins_[known->second] == origin) return known->second;
+  origins_.push_back(std::move(origin));
+  return numbers_.emplace(hash, static_cast<std::uint32_t>(origins_.size() - 1))->second;
 }
 
 std::span<const Span> Origins::behind(Span span) const {

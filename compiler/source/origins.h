@@ -1,8 +1,8 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <span>
+#include <unordered_map>
 #include <vector>
 
 #include "compiler/source/span.h"
@@ -31,16 +31,19 @@ class Origins {
   struct Origin {
     Span place;
     std::vector<Span> from;  ///< sorted
-    auto operator<=>(const Origin&) const = default;
+    bool operator==(const Origin&) const = default;
+    std::size_t hash() const;
   };
 
   /// Instead of its end a derived place has a number; no source is so long that this could be an end.
   static constexpr std::uint32_t first = 1u << 31;
   static bool is_derived(Span span) { return span.known() && span.end >= first; }
   static std::size_t number(Span span) { return span.end - first; }
+  /// Its number: the same for equal ones.
+  std::uint32_t remember(Origin origin);
 
   std::vector<Origin> origins_;
-  std::map<Origin, Span> known_;
+  std::unordered_multimap<std::size_t, std::uint32_t> numbers_;  ///< by the hash of their origins
 };
 
 }  // namespace herdc
