@@ -38,13 +38,20 @@ std::map<std::string, Span> names_of(const analysis::Program& program) {
   return names;
 }
 
-/// Each `remove` and `change`.
+/// Each `remove`, `change` and `from`.
 void add_layers(const std::vector<ast::Item>& items, plan::Side& side) {
   for (const auto& item : items) {
     if (const auto* remove = std::get_if<ast::Remove>(&item.node))
       side.removals.push_back(remove->target.span);
-    if (const auto* block = std::get_if<ast::Block>(&item.node)) add_layers(block->body.items, side);
-    if (const auto* part = std::get_if<ast::Component>(&item.node)) add_layers(part->body.items, side);
+    if (const auto* block = std::get_if<ast::Block>(&item.node)) {
+      if (block->label && block->from)
+        side.froms[block->label->span] = {block->label->span, block->from->span};
+      add_layers(block->body.items, side);
+    }
+    if (const auto* part = std::get_if<ast::Component>(&item.node)) {
+      if (part->from) side.froms[part->body.span] = {part->name.span, part->from->span};
+      add_layers(part->body.items, side);
+    }
     if (const auto* change = std::get_if<ast::Change>(&item.node)) {
       const auto target = change->every ? change->every->span : change->target->span;
       side.changes.push_back({cover(item.span, target), change->body.span});

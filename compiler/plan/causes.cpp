@@ -93,23 +93,36 @@ Causes::Versions& Causes::versions(FileId file) const {
   return versions_.at(file);
 }
 
+bool Causes::is_on_another_line(Span place) const {
+  if (!place.known() || side_.sources[place.file].path.starts_with(standard_prefix)) return false;
+  auto& [own, other] = versions(place.file);
+  const auto number = side_.sources.start(place).line;
+  auto block = own.heads_of(number - 1);
+  block.pop_back();
+  return !other.has_line(block, own.compared(side_.sources.line(place.file, number)));
+}
+
+Span Causes::on_another_line(std::span<const Span> places) const {
+  const auto behind = side_.origins.all_behind(places);
+  const auto found = std::ranges::find_if(behind, [&](Span place) { return is_on_another_line(place); });
+  return found == behind.end() ? Span{} : *found;
+}
+
 bool Causes::is_new(Span derived) const {
   const auto place = side_.origins.plain(derived);
-  if (!place.known()) return false;
+  if (!is_on_another_line(place)) return false;
   const auto& file = side_.sources[place.file];
-  if (file.path.starts_with(standard_prefix)) return false;
   auto& [own, other] = versions(place.file);
   const auto number = side_.sources.start(place).line;
   const auto written = side_.sources.line(place.file, number);
   const auto line = own.compared(written);
-  const auto heads = own.heads_of(number - 1);
-  const Indented::Heads block(heads.begin(), heads.end() - 1);
-  if (other.has_line(block, line)) return false;
   const auto begin = place.begin - file.line_starts[number - 1];
   const auto length_to = [&](std::size_t end) { return own.compared(written.substr(0, end)).size(); };
   const auto piece = with_name({line, length_to(begin), length_to(begin + place.end - place.begin)});
   const bool is_inside = line.substr(0, piece.begin).find('{') != std::string::npos;
-  return !has(other.text_of(is_inside ? heads : block), piece);
+  auto block = own.heads_of(number - 1);
+  if (!is_inside) block.pop_back();
+  return !has(other.text_of(block), piece);
 }
 
 Span Causes::counterpart(Span derived) const {

@@ -18,11 +18,14 @@ class Causes {
   std::vector<Span> find(std::span<const Span> places) const;
   /// Whether the line there is another one, and not because of what else is on it.
   bool is_new(Span place) const;
+  /// Less exact: a place behind these whose line is another one, for whatever is on it; or unknown.
+  Span on_another_line(std::span<const Span> places) const;
   /// The line of the other side that has the same key in the same block; unknown unless each side has just
   /// one.
   Span counterpart(Span place) const;
 
  private:
+  bool is_on_another_line(Span plain) const;
   /// Whether the other side does not read the file that it is in, other than of herd. That may be the same
   /// there: what was changed is the line that names it, if any was.
   bool is_only_read_here(Span cause) const;

@@ -6,6 +6,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/plan/by_name.h"
+#include "compiler/plan/check_app_ports.h"
 #include "compiler/plan/check_data.h"
 #include "compiler/plan/check_health.h"
 #include "compiler/plan/check_machines.h"
@@ -152,6 +153,7 @@ void check(const Side& before, const Side& after, const std::vector<Step>& steps
   check_ports(before, after, sink);
   check_machines(before, after, sink);
   check_health(before, after, sink);
+  check_app_ports(after, steps, sink);
   check_quorum(before, after, sink);
 }
 

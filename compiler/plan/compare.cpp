@@ -108,7 +108,7 @@ class Difference {
                   old,
                   now,
                   reasons_.place(before, after, lines),
-                  reasons_.why(step_.host, before, after, lines),
+                  reasons_.why(step_, before, after, lines),
                   reasons_.with_places(before, after, lines),
                   either.effect == Effect::refuse};
     (either.effect == Effect::move ? moves_ : step_.changes).push_back(std::move(change));
@@ -205,7 +205,7 @@ class Leftovers {
             "",
             "",
             reasons_.place(&file, &file, lines),
-            reasons_.why("", &file, &file, lines),
+            reasons_.why({}, &file, &file, lines),
             reasons_.with_places(&file, &file, lines)};
   }
 

@@ -63,6 +63,11 @@ struct Side {
     Span body;
   };
   std::vector<Layer> changes = {};
+  /// `NAME from COMPONENT { BODY }`, of a declaration or of another component.
+  struct From {
+    Span name, component;
+  };
+  std::map<Span, From> froms = {};  ///< by the name of a declaration, and by the body of a component
 };
 
 /// One step for each resource of either side, sorted: the most disruptive first.

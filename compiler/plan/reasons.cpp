@@ -182,8 +182,8 @@ std::vector<Span> Reasons::origins_of(const backend::Property* property,
   return places;
 }
 
-std::string Reasons::why(const std::string& host, const backend::Property* before,
-                         const backend::Property* after, const std::vector<ChangedLine>& lines) const {
+std::string Reasons::why(const Step& step, const backend::Property* before, const backend::Property* after,
+                         const std::vector<ChangedLine>& lines) const {
   if (before != nullptr && after != nullptr && after->name == "start order")
     return why_in_order(before->value, after->value);
   const auto at = written(before, after, lines);
@@ -196,8 +196,10 @@ std::string Reasons::why(const std::string& host, const backend::Property* befor
   }
   if (found.empty())
     if (auto change = by_change(old, now); !change.empty()) return change;
-  if (found.empty() && after != nullptr) found = by_machine(host);
-  if (found.empty() && after != nullptr) return new_images_.in_words(text_of(*after, lines, true));
+  if (found.empty() && after != nullptr) found = by_machine(step.host);
+  if (found.empty() && after != nullptr)
+    if (auto images = new_images_.in_words(text_of(*after, lines, true)); !images.empty()) return images;
+  if (found.empty()) found = by_layers(step, at);
   std::erase_if(found, [&](const Reason& reason) { return reason.place == place(before, after, lines); });
   return in_words(found);
 }
@@ -342,7 +344,8 @@ Reasons::Reason Reasons::describe(const Side& side, Span cause) const {
                           elsewhere.contains(declaration.path);
     return is_there ? nullptr : &declaration;
   };
-  for (const auto& declaration : side.model.declarations) {
+  for (const auto id : by_place_.try_emplace(&side, side).first->second.around(cause)) {
+    const auto& declaration = side.model[id];
     const auto& path = declaration.kind == schema::Shape::cluster ? "cluster" : declaration.path;
     if (look_at(path, side.origins.plain(declaration.span))) only_here = if_only_here(declaration);
     for (const auto& field : declaration.fields) {

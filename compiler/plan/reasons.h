@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "compiler/plan/by_place.h"
 #include "compiler/plan/causes.h"
 #include "compiler/plan/changed_images.h"
 #include "compiler/plan/changed_lines.h"
@@ -22,7 +23,7 @@ class Reasons {
   /// Where a resource of one side is declared; of a library's image who uses it.
   std::string declared(const backend::Resource& resource, bool is_new) const;
   /// "" when the line itself was changed: `place` says all.
-  std::string why(const std::string& host, const backend::Property* before, const backend::Property* after,
+  std::string why(const Step& step, const backend::Property* before, const backend::Property* after,
                   const std::vector<ChangedLine>& lines) const;
   /// `+ new` and `- gone`, each with what wrote it.
   std::vector<std::string> with_places(const backend::Property* before, const backend::Property* after,
@@ -67,6 +68,9 @@ class Reasons {
   std::vector<Reason> by_machine(const std::string& host) const;
   /// The `remove` of `path` that is new; or that is gone, when what it names `is_new`. "" when there is none.
   std::string by_removal(std::string_view path, bool is_new) const;
+  /// What became of the whole field that a value is `at`, or of the `from` that brings it.
+  std::vector<Reason> by_layers(const Step& step, const Written& at) const;
+  Reason describe(const Side& side, const Side::From& from) const;
   Reason describe_line(const Side& side, Span cause) const;
   bool has_same_hosts(const std::string& path) const;
   Reason describe(const Side& side, Span cause) const;
@@ -77,6 +81,7 @@ class Reasons {
   const Declarations old_, now_;  ///< by path
   const Causes gone_, new_;
   const ChangedImages old_images_, new_images_;
+  mutable std::map<const Side*, ByPlace> by_place_;          ///< once a cause needs a name
   mutable std::map<std::pair<bool, Span>, Reason> reasons_;  ///< by whether it is there now, and the cause
 };
 

@@ -25,6 +25,7 @@ set(subjects
     mutate
     packages
     plan
+    plan_app_ports
     plan_apps
     plan_by_hand
     plan_checkout

@@ -83,6 +83,28 @@ class Examples(Case):
         plan = self.herdc("plan", "--from=./before", "now/cluster.herd")
         self.assertEqual(plan.out.count(" -> "), 2, str(plan))
 
+    def assert_each_because(self, edit, reason):
+        plan = self.plan("apps", edit, env="production")
+        self.assertIn(" -> ", plan.out, str(plan))
+        self.assertEqual(plan.out.count(f"because {reason}\n"), plan.out.count(" -> "), str(plan))
+
+    def test_another_component(self):
+        self.assert_each_because(('"cron" from singleton', '"cron" from common'), "task is made from common now, cluster.herd:97")
+
+    def test_a_layer_that_hides_another_one(self):
+        self.assert_each_because(("  constraints = []\n", ""), "a line is gone, cluster.herd:58 before")
+        self.assert_each_because(("from worker {", "from worker {\n  constraints = []"), "cluster.herd:88 changed")
+        self.assert_each_because(("env   = { PG_", "env { PG_"), "cluster.herd:72 changed")
+
+    def test_the_owner_of_a_volume(self):
+        plan = self.plan("factual", ("host_path", 'owner = "9:9"\nhost_path'))
+        self.assertRegex(plan.out, r"-> 9:9 .*\s+because \S+owner changed")
+
+    def test_a_port_in_front_of_those_of_chronos(self):
+        http = "http = { service = 4400 }"
+        self.assertIn("HERD4020", self.plan("factual", (http, http + ", debug = {}")).err)
+        self.assert_code(self.plan("factual", (http, http + ", metrics = {}")), 0)
+
 
 if __name__ == "__main__":
     main()

@@ -502,5 +502,26 @@ class Images(Plan):
         self.assertEqual(self.because(), {("image", "the image web changed"), ("service", "the image shop changed")})
 
 
+class Components(Plan):
+    def source(self):
+        return CLUSTER + """\
+component service small { cpus = 1, env { SIZE = "s" } }
+component service large { cpus = 2 }
+component service usual from small { memory = 64MiB }
+service web from usual {
+  image = std.debian.base
+  on    = ops
+}
+"""
+
+    def test_one_that_is_made_from_another(self):
+        self.edit(("from small", "from large"))
+        self.assertEqual(self.herdc("plan").out.count("because usual is made from large now, cluster.herd:20"), 2)
+
+    def test_another_name_is_no_reason(self):
+        self.edit(("small", "little"), ("small", "little"), ("from usual {", "from usual {\n  env = {}"))
+        self.assertIn("because web.env changed, cluster.herd:22", self.herdc("plan").out)
+
+
 if __name__ == "__main__":
     main()

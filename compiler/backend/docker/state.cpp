@@ -137,7 +137,8 @@ void add_ways(const Container& container, std::vector<Property>& properties) {
   for (const auto& directory : container.directories) {
     auto text = directory.owner + " " + directory.mode;
     for (const auto& note : directory.notes) text += " " + note.text();
-    add("directory " + directory.path.text(), std::move(text), origin_of(directory.origins));
+    properties.push_back(backend::property("directory " + directory.path.text(), std::move(text),
+                                           Effect::none, directory.origins));
     properties.back().stays = true;
   }
   if (container.configuration) {

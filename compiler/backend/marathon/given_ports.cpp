@@ -34,9 +34,12 @@ std::string upper_name(const std::string& port) {
   return to_upper(replace_all(port, "-", "_"));
 }
 
+bool counts_to(const std::string& variable, std::size_t number) {
+  return variable == "PORT" + std::to_string(number) || (variable == "PORT" && number == 0);
+}
+
 bool carries(const std::string& variable, std::size_t number, const std::string& name) {
-  return variable == "PORT" + std::to_string(number) || variable == "PORT_" + upper_name(name) ||
-         (variable == "PORT" && number == 0);
+  return counts_to(variable, number) || variable == "PORT_" + upper_name(name);
 }
 
 /// What the image says that it reads.
@@ -105,15 +108,20 @@ void report_not_given(const Draft& draft, const PortReading& reading) {
                     : diagnostics::Fix{});
 }
 
-}  // namespace
-
-void check_port_readings(const Draft& draft) {
+/// With those of its health check.
+std::vector<PortReading> all_readings(const Draft& draft) {
   auto readings = port_readings(draft);
   const auto* health = model::record(draft.app(), field::app::health);
   if (const auto* command = health == nullptr ? nullptr : health->find(field::app_health::command))
     add_readings(*command->get<std::string>(), "health.command", command->span, readings);
+  return readings;
+}
+
+}  // namespace
+
+void check_port_readings(const Draft& draft) {
   std::set<std::string> seen;
-  for (const auto& reading : readings)
+  for (const auto& reading : all_readings(draft))
     if (!reading.has_default && is_of_ports(reading.variable) && !is_given(draft, reading.variable) &&
         !is_set_elsewhere(draft, reading.variable) && seen.insert(reading.variable).second)
       report_not_given(draft, reading);
@@ -138,6 +146,17 @@ std::string variable_of_port(const Draft& draft, std::size_t number) {
   for (const auto& variable : reads_of_image(draft))
     if (carries(variable, number, name)) return "$" + variable;
   return "";
+}
+
+std::set<std::string> counting_variables(const Draft& draft, std::size_t number) {
+  std::set<std::string> variables;
+  for (const auto& reading : all_readings(draft)) variables.insert(reading.variable);
+  if (std::ranges::any_of(draft.ports, [](const Port& port) { return !port.listen; }))  // it has to be told
+    for (const auto& variable : reads_of_image(draft)) variables.insert(variable);
+  std::erase_if(variables, [&](const auto& variable) {
+    return !counts_to(variable, number) || is_set_elsewhere(draft, variable);
+  });
+  return variables;
 }
 
 }  // namespace herdc::marathon

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,5 +25,8 @@ std::string variable_of_port(const Draft& draft, std::size_t number);
 
 /// Variables of ports that Marathon does not give, because the app has not asked for such a port.
 void check_port_readings(const Draft& draft);
+
+/// "PORT0" and "PORT": those that the app reads of port `number`, and that go by its place among the others.
+std::set<std::string> counting_variables(const Draft& draft, std::size_t number);
 
 }  // namespace herdc::marathon

@@ -7,6 +7,7 @@
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/marathon/decide.h"
 #include "compiler/backend/marathon/marathons.h"
+#include "compiler/backend/marathon/meant_ports.h"
 #include "compiler/base/text.h"
 #include "compiler/model/marathons.h"
 
@@ -113,7 +114,9 @@ void flatten(const Json& value, const std::string& path, std::vector<Property>& 
     for (std::size_t i = 0; i < items->size(); ++i)
       flatten((*items)[i], below(std::to_string(i)), properties);
   else {
-    auto property = in_one_spelling({path, text_of(value), effect_of(path), value.span});
+    auto origins = value.also;
+    origins.insert(origins.begin(), value.span);
+    auto property = in_one_spelling(backend::property(path, text_of(value), effect_of(path), origins));
     property.may_be_unknown = is_default(property);
     property.element = element_of(property.name);
     properties.push_back(std::move(property));
@@ -134,6 +137,7 @@ Property marathon_of(const model::Model& model, const std::vector<model::DeclId>
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
   const auto surroundings = surroundings_of(input.model, input.images);
   const auto marathons = marathons_of(input.model);
+  const auto routes = routes_by_app(input.model);
   Sink told;  // when they were emitted
   for (const auto id : input.model.of_kind(schema::Shape::app)) {
     const auto& app = input.model[id];
@@ -143,9 +147,10 @@ void state(const backend::Input& input, const backend::Compared& compared, backe
     resource.properties.push_back(
         {"targets.marathon", surroundings.version_text, Effect::none,
          model::place(input.model[input.model.cluster], schema::field::cluster::targets)});
-    const auto document = decide(surroundings, id, told).document;
-    flatten(document, "", resource.properties);
-    hold_reserved(document, resource.properties);
+    const auto draft = decide(surroundings, id, told);
+    flatten(draft.document, "", resource.properties);
+    hold_reserved(draft.document, resource.properties);
+    add_meant_ports(draft, routes[id.index], resource.properties);
   }
 }
 
