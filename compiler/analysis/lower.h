@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/analysis/evaluator.h"
+#include "compiler/model/removed_field.h"
 
 namespace herdc::analysis {
 
@@ -17,7 +18,8 @@ struct Lowered {
     std::string tree;
   };
   std::vector<View> views = {};
-  std::set<std::string> trees = {};  ///< of all its clusters and environments
+  std::set<std::string> trees = {};               ///< of all its clusters and environments
+  std::vector<model::RemovedField> removed = {};  ///< only where origins are kept
 };
 
 /// Every declaration with all its fields evaluated, the edges between them, and what of it is in use.

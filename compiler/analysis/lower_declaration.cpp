@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/analysis/removed_fields.h"
 #include "compiler/analysis/varying.h"
 
 namespace herdc::analysis {
@@ -18,12 +19,20 @@ bool is_amount(const Value& value) {
          value.get<std::int64_t>() != nullptr;
 }
 
+/// What is left of a field, be it the default, comes from the `remove`, too.
+void know_removals(const Entity& entity, const Readings& readings, Declaration& declaration) {
+  for (const auto& removed : removed_fields(entity))
+    for (auto& left : declaration.fields)
+      if (left.field == removed.field) left.value.span = readings.derive(left.value.span, {removed.span});
+}
+
 }  // namespace
 
 Declaration DeclarationLowering::lower(DeclId id) {
   auto declaration = without_fields(id);
   const auto mark = sink_.mark();
   add_fields(id, declaration);
+  if (evaluator_.readings().on()) know_removals(evaluator_.entity(id), evaluator_.readings(), declaration);
   if (!declaration.sound) sink_.left_out(declaration.span);
   evaluator_.evaluate_params(id);
   add_outputs(id, declaration);

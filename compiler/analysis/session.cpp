@@ -6,6 +6,7 @@
 
 #include "compiler/analysis/clusters.h"
 #include "compiler/analysis/layers.h"
+#include "compiler/analysis/removed_fields.h"
 #include "compiler/analysis/requirements.h"
 #include "compiler/analysis/unused_names.h"
 #include "compiler/base/spelling.h"
@@ -126,6 +127,9 @@ Lowered Session::lower() {
   if (evaluator_.files().all().size() > 0) second_half_.reset();  // it lacks what they say
   begin_second_half(count);                                       // one `for` may have made them all
   Lowered result{build_model(evaluator_, count, second_half_.get(), outline_, sink_), lock_, {}};
+  if (evaluator_.readings().on())
+    for (const auto& entity : evaluator_.entities())
+      std::ranges::move(removed_fields(entity), std::back_inserter(result.removed));
   evaluator_.report_misspelt_texts();
   refuse_unlocked_packages(program_, lock_, sink_);
   pin_bases(result.model, lock_, sink_);

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "compiler/analysis/file_trees.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/driver/commands.h"
@@ -38,9 +39,13 @@ std::map<std::string, Span> names_of(const analysis::Program& program) {
   return names;
 }
 
-/// Each `remove`, `change` and `from`.
+/// Each `remove`, `change`, `from` and `use`.
 void add_layers(const std::vector<ast::Item>& items, plan::Side& side) {
   for (const auto& item : items) {
+    if (const auto* use = std::get_if<ast::Use>(&item.node);
+        use != nullptr && use->path.constant() != nullptr)
+      if (const auto path = analysis::beside(side.sources[item.span.file].path, *use->path.constant()))
+        side.uses[*path] = item.span;
     if (const auto* remove = std::get_if<ast::Remove>(&item.node))
       side.removals.push_back(remove->target.span);
     if (const auto* block = std::get_if<ast::Block>(&item.node)) {
@@ -150,6 +155,7 @@ class Comparison {
         output ? *output : Output{nothing_.model, nothing_.graph, nothing_.images, nothing_.tree};
     plan::Side side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
     for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
+    side.removed = traced.run->compilation.lowered.removed;
     return side;
   }
 

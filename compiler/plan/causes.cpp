@@ -121,7 +121,8 @@ bool Causes::is_new(Span derived) const {
   const auto piece = with_name({line, length_to(begin), length_to(begin + place.end - place.begin)});
   const bool is_inside = line.substr(0, piece.begin).find('{') != std::string::npos;
   auto block = own.heads_of(number - 1);
-  if (!is_inside) block.pop_back();
+  const bool is_known_head = block.size() == 1 && piece.begin == 0 && other.only_line(block);  // of thousands
+  if (!is_inside && !is_known_head) block.pop_back();
   return !has(other.text_of(block), piece);
 }
 

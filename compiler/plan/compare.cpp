@@ -115,8 +115,13 @@ class Difference {
   }
 
   void leave_behind(const Property& before) {
-    step_.changes.push_back(
-        {before.name, "set", std::string(left_behind), reasons_.place(&before, nullptr, {}), "", {}, false});
+    step_.changes.push_back({before.name,
+                             "set",
+                             std::string(left_behind),
+                             reasons_.place(&before, nullptr, {}),
+                             reasons_.why(step_, &before, nullptr, {}),
+                             {},
+                             false});
   }
 
   /// What is said of texts that differ, though no line does: nothing for another order.

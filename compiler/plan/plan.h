@@ -1,10 +1,12 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "compiler/backend/registry.h"
+#include "compiler/model/removed_field.h"
 #include "compiler/source/origins.h"
 
 /// What a change of the source does to machines. Compares what two compilations would bring about, never
@@ -57,7 +59,9 @@ struct Side {
   const Origins& origins;  ///< of its places
   /// What has a name and is no declaration of the model: "heap" of a `let`, "environment production".
   const std::map<std::string, Span>& names;
-  std::vector<Span> removals = {};  ///< what stands behind each `remove`
+  std::vector<Span> removals = {};                    ///< what stands behind each `remove`
+  std::span<const model::RemovedField> removed = {};  ///< of all clusters
+  std::map<std::string, Span> uses = {};  ///< each `use`, by the path in the project that it names
   struct Layer {
     Span head;  ///< `change web["shop"]`
     Span body;

@@ -95,17 +95,6 @@ std::vector<Span> origins_of_machine(const Side& side, const std::string& host, 
   return places;
 }
 
-/// The head of each `change` that these places come from, by the text of its body.
-std::map<std::string_view, Span> changes_around(const Side& side, const std::vector<Span>& places) {
-  if (side.changes.empty()) return {};
-  const auto behind = side.origins.all_behind(places);
-  std::map<std::string_view, Span> heads;
-  for (const auto& change : side.changes)
-    if (std::ranges::any_of(behind, [&](Span place) { return is_inside(place, change.body); }))
-      heads.emplace(side.sources.text(change.body), change.head);
-  return heads;
-}
-
 /// What the source has to say about an image that it does not declare; not known for that of proxies.
 Span place_of_user(const model::Model& model, const std::string& image) {
   for (const auto& edge : model.edges)
@@ -125,7 +114,9 @@ Reasons::Reasons(const Side& before, const Side& after)
       gone_(before, after),
       new_(after, before),
       old_images_(before, after),
-      new_images_(after, before) {}
+      new_images_(after, before),
+      new_removals_(removals(after, before, old_)),
+      gone_removals_(removals(before, after, now_)) {}
 
 /// Of a list the first line that differs says where, since each may stand somewhere else.
 Reasons::Written Reasons::written(const backend::Property* before, const backend::Property* after,
@@ -189,17 +180,12 @@ std::string Reasons::why(const Step& step, const backend::Property* before, cons
   const auto at = written(before, after, lines);
   if (lines.empty() && &at.side == &after_ && new_.is_new(at.span)) return "";
   const auto old = origins_of(before, lines, false), now = origins_of(after, lines, true);
-  auto found = changes_behind(old, now);
-  if (found.empty() && (before == nullptr || after == nullptr)) {
-    const auto entry = replace_all((after != nullptr ? after : before)->name, " ", ".");  // "env LEVEL"
-    if (auto removal = by_removal(entry, after != nullptr); !removal.empty()) return removal;
-  }
+  auto found = removed_or_changed(step.name, old, now);
   if (found.empty())
     if (auto change = by_change(old, now); !change.empty()) return change;
   if (found.empty() && after != nullptr) found = by_machine(step.host);
-  if (found.empty() && after != nullptr)
-    if (auto images = new_images_.in_words(text_of(*after, lines, true)); !images.empty()) return images;
   if (found.empty()) found = by_layers(step, at);
+  if (found.empty() && after != nullptr) return new_images_.in_words(text_of(*after, lines, true));
   std::erase_if(found, [&](const Reason& reason) { return reason.place == place(before, after, lines); });
   return in_words(found);
 }
@@ -237,7 +223,10 @@ std::string Reasons::why_here(const backend::Resource& resource, bool is_new) co
   const auto *old = placed(before_.model, resource), *now = placed(after_.model, resource);
   if (!resource.host.empty() && old != nullptr && now != nullptr)
     return in_words(changes_behind({place_of_hosts(*old)}, {place_of_hosts(*now)}));
-  if ((is_new ? new_ : gone_).is_new(resource.place)) return "";
+  if ((is_new ? new_ : gone_).is_new(resource.place)) return by_use(resource.place, is_new);
+  const auto proxy = resource.name.substr(0, resource.name.rfind('-'));  // whose `vip` it may hold
+  if (const auto found = by_removed_field(proxy, {resource.place}, is_new); !found.empty())
+    return in_words(found);
   const auto* declaration = declaration_of((is_new ? after_ : before_).model, resource);
   if (declaration == nullptr) return "";
   if (auto removal = by_removal(declaration->path, is_new); !removal.empty()) return removal;
@@ -246,18 +235,6 @@ std::string Reasons::why_here(const backend::Resource& resource, bool is_new) co
   for (const auto place : {name, declaration->span})
     if (const auto found = is_new ? changes_behind({}, {place}) : changes_behind({place}, {}); !found.empty())
       return in_words(found);
-  return "";
-}
-
-std::string Reasons::by_change(const std::vector<Span>& old, const std::vector<Span>& now) const {
-  const auto before = changes_around(before_, old), after = changes_around(after_, now);
-  for (const bool is_new : {true, false}) {
-    const auto& side = is_new ? after_ : before_;
-    for (const auto& [body, head] : is_new ? after : before)
-      if (!(is_new ? before : after).contains(body) && (is_new ? new_ : gone_).is_new(head))
-        return fmt::format("{} is {}, {}", printable(side.sources.text(head)), is_new ? "new" : "gone",
-                           place_in(side, head));
-  }
   return "";
 }
 
@@ -272,20 +249,6 @@ std::vector<Reasons::Reason> Reasons::by_machine(const std::string& host) const 
       return found;
   }
   return {};
-}
-
-std::string Reasons::by_removal(std::string_view path, bool is_new) const {
-  const auto& side = is_new ? before_ : after_;
-  std::vector<Span> found;
-  for (const auto place : side.removals) {
-    const std::string target(side.sources.text(place));
-    const bool names_it = path == target || path.ends_with("." + target) || path.starts_with(target + "[");
-    if (names_it && (is_new ? gone_ : new_).is_new(place)) found.push_back(place);
-  }
-  if (found.empty()) return "";
-  const auto where = found.size() == 1 ? place_in(side, found.front())  // its words do not tell whose it is
-                                       : fmt::format("in {} places", found.size());
-  return fmt::format("remove {} is {}, {}", side.sources.text(found.front()), is_new ? "gone" : "new", where);
 }
 
 bool Reasons::is_renamed(const std::string& old, const std::string& now) const {

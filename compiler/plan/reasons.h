@@ -44,6 +44,13 @@ class Reasons {
     bool respelt = false;  ///< the same machines, written in another way
   };
 
+  /// A `remove` that one side has, and the value that the other one has for lack of it.
+  struct Removal {
+    const model::Value* value;
+    Reason reason;
+  };
+  using Removals = std::map<std::string, std::vector<Removal>>;  ///< by the name of the declaration
+
   /// What is shown as the place of a difference.
   struct Written {
     const Side& side;
@@ -71,6 +78,15 @@ class Reasons {
   /// What became of the whole field that a value is `at`, or of the `from` that brings it.
   std::vector<Reason> by_layers(const Step& step, const Written& at) const;
   Reason describe(const Side& side, const Side::From& from) const;
+  Removals removals(const Side& side, const Side& other, const Declarations& of_other) const;
+  /// Each `remove` that takes what is at these places from `name`; or that did, when that `is_new`.
+  std::vector<Reason> by_removed_field(const std::string& name, const std::vector<Span>& places,
+                                       bool is_new) const;
+  /// Those, and `changes_behind` as far as they say more.
+  std::vector<Reason> removed_or_changed(const std::string& name, const std::vector<Span>& old,
+                                         const std::vector<Span>& now) const;
+  /// The `use` by which only one side reads the file of a known place; "" when there is none.
+  std::string by_use(Span place, bool is_new) const;
   Reason describe_line(const Side& side, Span cause) const;
   bool has_same_hosts(const std::string& path) const;
   Reason describe(const Side& side, Span cause) const;
@@ -81,6 +97,7 @@ class Reasons {
   const Declarations old_, now_;  ///< by path
   const Causes gone_, new_;
   const ChangedImages old_images_, new_images_;
+  const Removals new_removals_, gone_removals_;
   mutable std::map<const Side*, ByPlace> by_place_;          ///< once a cause needs a name
   mutable std::map<std::pair<bool, Span>, Reason> reasons_;  ///< by whether it is there now, and the cause
 };

@@ -30,6 +30,7 @@ set(subjects
     plan_by_hand
     plan_checkout
     plan_examples
+    plan_layers
     plan_literals
     plan_names
     plan_reasons

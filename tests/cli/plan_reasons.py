@@ -396,7 +396,8 @@ class Behind(Plan):
         self.assertEqual(changes["mount"]["place"], f"{mounts} before")
         self.assertEqual(changes["mount"]["because"], f"files is gone, {volume} before")
         self.assertIn(f"directory /srv/files: set -> left behind  ({volume} before)", self.herdc("plan").out)
-        self.assertIn(f"`directory /srv/files: set -> left behind` {volume} before<br>", self.herdc("plan", "--format=markdown").out)
+        self.assertIn(f"`directory /srv/files: set -> left behind` {volume} before, because `web.mounts changed, {mounts} before`<br>",
+                      self.herdc("plan", "--format=markdown").out)
 
     def test_lines_that_say_nothing(self):
         """Comments are left out beside what a program reads, and no line is hidden alone."""

@@ -208,21 +208,20 @@ Property registry_of(const model::Model& model) {
           model::place(cluster, schema::field::cluster::registry)};
 }
 
-void add_image(const std::string& name, Span place, const Property& registry,
+void add_image(const model::Declaration& declaration, const Property& registry,
                const backend::Compared& compared, backend::State& state) {
-  const auto directory = "images/" + name + "/";
-  Resource image{"image", name, "", place, false, {}};
+  const auto place = declaration.span;
+  const auto directory = "images/" + declaration.name + "/";
+  Resource image{"image", declaration.name, "", place, false, {}};
   image.properties.push_back(registry);
   if (compared.differs_below(directory))
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file) {
       image.properties.push_back({file->first, "", Effect::replace, place, backend::lines_of(file->second)});
-      image.properties.push_back({"mode of " + file->first,
-                                  file->second.executable ? "0755" : "0644",
-                                  Effect::replace,
-                                  place,
-                                  {},
-                                  true});
+      image.properties.push_back(backend::property(
+          "mode of " + file->first, file->second.executable ? "0755" : "0644", Effect::replace,
+          {place, model::place(declaration, schema::field::image::steps)}));
+      image.properties.back().may_be_unknown = true;
     }
   state.push_back(std::move(image));
 }
@@ -309,8 +308,7 @@ void state(const backend::Input& input, const backend::Compared& compared, backe
     add_members(container, state);
   }
   const auto registry = registry_of(model);
-  for (const auto& [id, context] : input.images.contexts)
-    add_image(model[id].name, model[id].span, registry, compared, state);
+  for (const auto& [id, context] : input.images.contexts) add_image(model[id], registry, compared, state);
   const Machines all{names_of_machines(model), start_orders(input)};
   for (const auto group : groups(model)) add_machines(input, group, all, compared, state);
 }

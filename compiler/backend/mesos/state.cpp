@@ -38,7 +38,8 @@ void add_source(const Package& package, const std::string& directory, const arti
        backend::Effect::update_in_place, package.span});
   if (const auto key = tree.artifacts.find(directory + package.key_file); key != tree.artifacts.end())
     properties.push_back({"/" + package.key_file, "", backend::Effect::update_in_place, package.span,
-                          backend::lines_of(key->second)});
+                          backend::lines_of(key->second), false, false,
+                          std::make_shared<const artifact::LineOrigins>(key->second.origins)});
 }
 
 std::vector<Property> properties_of(const Agents& agents, const AgentHost& host, const std::string& directory,
@@ -57,6 +58,15 @@ std::vector<Property> properties_of(const Agents& agents, const AgentHost& host,
   return properties;
 }
 
+/// provision.sh finds this flag on the machine, and goes on only if it is the address that the source has.
+Property ip_of(const AgentHost& host, const model::Declaration& pool) {
+  const auto* said = pool.find(schema::field::slaves::address);
+  auto ip = backend::property("ip", host.address, effect_of("ip"),
+                              {said != nullptr ? said->span : host.span, host.span});
+  ip.may_be_unknown = true;
+  return ip;
+}
+
 }  // namespace
 
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
@@ -68,7 +78,9 @@ void state(const backend::Input& input, const backend::Compared& compared, backe
     for (const auto& host : agents.hosts) {
       auto& agent =
           state.emplace_back(backend::Resource{"slaves", agents.pool, host.name, host.span, false, {}});
-      if (changed) agent.properties = properties_of(agents, host, directory, compared.tree);
+      if (!changed) continue;
+      agent.properties = properties_of(agents, host, directory, compared.tree);
+      agent.properties.push_back(ip_of(host, input.model[id]));
     }
   }
 }
