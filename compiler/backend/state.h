@@ -85,6 +85,11 @@ inline std::shared_ptr<const std::string> lines_of(const artifact::Artifact& fil
   return {std::shared_ptr<const std::string>(), &file.bytes};
 }
 
+/// What its lines come from, likewise.
+inline std::shared_ptr<const artifact::LineOrigins> origins_of(const artifact::Artifact& file) {
+  return {std::shared_ptr<const artifact::LineOrigins>(), &file.origins};
+}
+
 /// The tree that two compilations are compared by. What only has files that are the same needs no properties.
 struct Compared {
   const artifact::Tree& tree;

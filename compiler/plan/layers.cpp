@@ -148,8 +148,8 @@ Reasons::Removals Reasons::removals(const Side& side, const Side& other, const D
       continue;
     const auto& declaration = other.model[of_other.at(removed.declaration)];
     const auto place = place_in(side, removed.span);
-    const auto what =
-        fmt::format("remove {} is {}", side.sources.text(removed.span), &side == &after_ ? "new" : "gone");
+    const auto what = fmt::format("remove {} is {}", printable(side.sources.text(removed.span)),
+                                  &side == &after_ ? "new" : "gone");
     if (const auto* value = value_for(removed, declaration))
       found[declaration.name].push_back({value, {place, what, place}});
   }
@@ -203,7 +203,8 @@ std::string Reasons::by_removal(std::string_view path, bool is_new) const {
   if (found.empty()) return "";
   const auto where = found.size() == 1 ? place_in(side, found.front())  // its words do not tell whose it is
                                        : fmt::format("in {} places", found.size());
-  return fmt::format("remove {} is {}, {}", side.sources.text(found.front()), is_new ? "gone" : "new", where);
+  return fmt::format("remove {} is {}, {}", printable(side.sources.text(found.front())),
+                     is_new ? "gone" : "new", where);
 }
 
 std::vector<Reasons::Reason> Reasons::removed_or_changed(const std::string& name,

@@ -350,6 +350,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
     def test_where_packages_come_from(self):
         self.assertEqual(self.change('"stretch"', '"buster"'), [("update in place", "cattle", "package source")] * 2)
         self.write("mesos.asc", "-----BEGIN PGP PUBLIC KEY BLOCK-----\nanother\n")
+        self.assertIn("+ another  (mesos.asc:2)", self.herdc("plan").out)
         steps = self.steps()
         self.assertEqual({(step["action"], step["name"]) for step in steps}, {("update in place", "cattle")})
 

@@ -60,6 +60,10 @@ class Layers(Plan):
             self.assertRegex(self.plan(edit[::-1]), f"because .*{self.line('# changes')} before")
             self.commit()
 
+    def test_a_remove_over_two_lines_is_told_in_one(self):
+        plan = self.plan(("# changes", 'change edge { remove route[\n"b.example.com"] }'))
+        self.assertRegex(plan, r"because remove route.*b\.example\.com.* is new")
+
     def test_a_default_blames_the_remove(self):
         self.edit(("# changes", "change edge { remove memory }"))
         self.commit()

@@ -38,8 +38,7 @@ void add_source(const Package& package, const std::string& directory, const arti
        backend::Effect::update_in_place, package.span});
   if (const auto key = tree.artifacts.find(directory + package.key_file); key != tree.artifacts.end())
     properties.push_back({"/" + package.key_file, "", backend::Effect::update_in_place, package.span,
-                          backend::lines_of(key->second), false, false,
-                          std::make_shared<const artifact::LineOrigins>(key->second.origins)});
+                          backend::lines_of(key->second), false, false, backend::origins_of(key->second)});
 }
 
 std::vector<Property> properties_of(const Agents& agents, const AgentHost& host, const std::string& directory,
