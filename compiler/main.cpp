@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "compiler/base/beside.h"
 #include "compiler/driver/commands.h"
 #include "compiler/syntax/own_stack.h"
 
@@ -37,7 +38,7 @@ int run(const std::vector<std::string>& words) {
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + (argc > 0 ? 1 : 0), argv + argc);
   int code = herdc::driver::exit_could_not_run;
-  if (!herdc::syntax::run_on_own_stack(herdc::syntax::evaluation_stack, [&] { code = run(words); }))
+  if (!herdc::Beside([&] { code = run(words); }, herdc::syntax::evaluation_stack).wait())
     std::cerr << "herdc: cannot reserve a stack of 512 MiB\n";
   return code;
 }

@@ -1,7 +1,5 @@
 #include "compiler/analysis/second_half.h"
 
-#include <system_error>
-
 #include "compiler/analysis/lower_declaration.h"
 #include "compiler/syntax/own_stack.h"
 
@@ -28,12 +26,7 @@ SecondHalf::SecondHalf(Evaluator& first, const Lock& lock)
       sources_(first.sources()),
       evaluator_(first.outline(), lock, files_, files_, sources_, first.budget().limits(), sink_) {
   evaluator_.files().know(first.files());
-  const auto work = [this] { run(); };
-  try {
-    running_ =
-        std::async(std::launch::async, [work] { syntax::run_on_own_stack(syntax::evaluation_stack, work); });
-  } catch (const std::system_error&) {  // no thread: `first` has all of it
-  }
+  running_.emplace([this] { run(); }, syntax::evaluation_stack);
 }
 
 void SecondHalf::run() {
@@ -54,8 +47,7 @@ void SecondHalf::run() {
 }
 
 SecondHalf::Apps SecondHalf::take(Evaluator& first) {
-  if (running_.valid()) running_.get();
-  if (!complete_ || !first.take_over(evaluator_, begin_, spent_)) return {};
+  if (!running_->wait() || !complete_ || !first.take_over(evaluator_, begin_, spent_)) return {};
   return std::move(apps_);
 }
 

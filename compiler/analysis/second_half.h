@@ -1,12 +1,13 @@
 #pragma once
 
-#include <future>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "compiler/analysis/evaluator.h"
+#include "compiler/base/beside.h"
 
 namespace herdc::analysis {
 
@@ -52,8 +53,8 @@ class SecondHalf {
   DeclId begin_;
   Budget::Spent spent_;
   Apps apps_;
-  bool complete_ = false;      ///< and nothing was missing or reported
-  std::future<void> running_;  ///< the last member: waited for before the others end
+  bool complete_ = false;          ///< and nothing was missing or reported
+  std::optional<Beside> running_;  ///< the last member: waited for before the others end
 };
 
 }  // namespace herdc::analysis

@@ -1,21 +1,13 @@
 #include "compiler/base/both.h"
 
-#include <future>
-#include <system_error>
+#include "compiler/base/beside.h"
 
 namespace herdc {
 
 void both(const std::function<void()>& here, const std::function<void()>& beside) {
-  std::future<void> other;
-  try {
-    other = std::async(std::launch::async, beside);
-  } catch (const std::system_error&) {  // no thread
-  }
+  Beside other(beside);
   here();
-  if (other.valid())
-    other.get();
-  else
-    beside();
+  if (!other.wait()) beside();
 }
 
 void both_if(bool worthwhile, const std::function<void()>& here, const std::function<void()>& beside) {

@@ -2,26 +2,10 @@
 
 #include <pthread.h>
 
-#include <exception>
-#include "compiler/base/both.h"
+#include "compiler/base/beside.h"
 
 namespace herdc::syntax {
 namespace {
-
-struct Call {
-  const std::function<void()>& work;
-  std::exception_ptr thrown;
-};
-
-void* run(void* pointer) {
-  auto& call = *static_cast<Call*>(pointer);
-  try {
-    call.work();
-  } catch (...) {
-    call.thrown = std::current_exception();
-  }
-  return nullptr;
-}
 
 /// What is left of this thread's stack, which grows downwards.
 std::size_t stack_left() {
@@ -39,23 +23,14 @@ std::size_t stack_left() {
 
 bool run_on_own_stack(std::size_t bytes, const std::function<void()>& work) {
   if (stack_left() > bytes) return work(), true;
-  pthread_attr_t attributes;
-  if (pthread_attr_init(&attributes) != 0) return false;
-  pthread_t thread;
-  Call call{work, nullptr};
-  const bool started = pthread_attr_setstacksize(&attributes, bytes) == 0 &&
-                       pthread_create(&thread, &attributes, run, &call) == 0;
-  pthread_attr_destroy(&attributes);
-  const bool ran = started && pthread_join(thread, nullptr) == 0;
-  if (call.thrown) std::rethrow_exception(call.thrown);
-  return ran;
+  return Beside(work, bytes).wait();
 }
 
 void both_with_stack(std::size_t bytes, const std::function<void()>& here,
                      const std::function<void()>& beside) {
-  bool had_stack = false;
-  both(here, [&] { had_stack = run_on_own_stack(bytes, beside); });
-  if (!had_stack) beside();
+  Beside other(beside, bytes);
+  here();
+  if (!other.wait()) beside();
 }
 
 }  // namespace herdc::syntax

@@ -111,6 +111,7 @@ class Bench:
             note("full build", self.herdc("build", project))
             note("nothing changed", self.herdc("build", project))
             note("cp -r of the output", run(["cp", "-r", str(project / "generated"), str(copy)]))
+            note("cp -r, until on the disk", self.copy_to_disk(project / "generated"))
             note("check", self.herdc("check", project))
             earlier = self.project()
             shutil.copy(project / "herd.lock", earlier)
@@ -125,6 +126,10 @@ class Bench:
                     note(name, self.peer(name, words))
         self.phases = phases(self.herdc("build", self.project(), "--timings")[3])
         return rows
+
+    def copy_to_disk(self, tree):
+        """What herdc has to wait for, and neither `cp` nor a peer does."""
+        return run(["sh", "-c", 'cp -r "$0" "$1" && sync --file-system "$1"', str(tree), str(self.fresh("synced"))])
 
     def post(self):
         """The cluster that the first page of the documentation is about."""
