@@ -19,10 +19,10 @@ using model::Edge;
 using model::EdgeKind;
 using model::Model;
 
-using Boost = boost::adjacency_list<boost::vecS, boost::vecS, boost::directedS>;
+using Boost = boost::adjacency_list<boost::setS, boost::vecS, boost::directedS>;
 
-/// One kind of edges over some declarations. Vertices follow the names, so that ties do too; an arc leads
-/// from a declaration to one that it needs.
+/// One kind of edges over some declarations. Vertices follow the emitted names, and so do the arcs of each,
+/// so that ties do too. An arc leads from a declaration to one that it needs.
 struct Part {
   std::vector<DeclId> vertices;
   std::map<DeclId, std::size_t> index;
@@ -43,12 +43,6 @@ struct Part {
       add_edge(from->second, to->second, graph);
   }
 };
-
-std::vector<DeclId> by_path(const Model& model, std::vector<DeclId> ids) {
-  const auto less = [&](DeclId a, DeclId b) { return natural_less(model[a].path, model[b].path); };
-  if (!std::is_sorted(ids.begin(), ids.end(), less)) std::sort(ids.begin(), ids.end(), less);
-  return ids;
-}
 
 /// The shortest way from `start` back to itself inside its component.
 std::vector<const Edge*> shortest_cycle(const Part& part, std::size_t start,
@@ -122,7 +116,7 @@ bool report_cycles(const Model& model, const Part& part, Sink& sink) {
 }
 
 std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind, Sink& sink) {
-  const Part part(by_path(model, std::move(vertices)), model.edges, kind);
+  const Part part(std::move(vertices), model.edges, kind);
   if (part.arcs.empty()) return part.vertices;
   if (report_cycles(model, part, sink)) return {};
   std::vector<std::size_t> sorted;
@@ -139,6 +133,38 @@ std::vector<DeclId> sound(const Model& model, schema::Shape kind) {
   return ids;
 }
 
+using Needs = std::multimap<DeclId, const Edge*>;  // by what is needed
+
+/// Who needs it, be it by way of others, and what says so. The nearest ones, or a long chain would take the
+/// square of its length.
+void add_who_needs(const Model& model, DeclId id, const Needs& needs, std::vector<Span>& places) {
+  constexpr std::size_t most = 200;
+  std::vector found{id};
+  for (std::size_t i = 0, edges = 0; i < found.size(); ++i)
+    for (auto need = needs.lower_bound(found[i]); need != needs.end() && need->first == found[i]; ++need) {
+      if (++edges > most) return;
+      const auto& edge = *need->second;
+      places.push_back(edge.span);
+      if (std::ranges::count(found, edge.from) > 0) continue;
+      found.push_back(edge.from);
+      places.push_back(model[edge.from].span);
+    }
+}
+
+std::map<DeclId, std::vector<Span>> waits_of(const Model& model) {
+  std::map<DeclId, std::vector<Span>> waits;
+  Needs needs;
+  for (const auto& edge : model.edges) {
+    const bool images = edge.kind == EdgeKind::builds && model[edge.from].kind == model[edge.to].kind;
+    if (edge.kind != EdgeKind::starts && !images) continue;
+    waits[edge.from].push_back(edge.span);
+    needs.emplace(edge.to, &edge);
+  }
+  for (auto need = needs.begin(); need != needs.end(); need = needs.upper_bound(need->first))
+    add_who_needs(model, need->first, needs, waits[need->first]);
+  return waits;
+}
+
 }  // namespace
 
 DependencyGraph build(const Model& model, Sink& sink) {
@@ -147,8 +173,7 @@ DependencyGraph build(const Model& model, Sink& sink) {
   graph.start_order = order(model, sound(model, schema::Shape::service), EdgeKind::starts, sink);
   graph.launch_order = order(model, sound(model, schema::Shape::app), EdgeKind::starts, sink);
   graph.edges = model.edges;
-  for (const auto& edge : model.edges)
-    if (edge.kind == EdgeKind::starts) graph.waits[edge.from].push_back(edge.span);
+  graph.waits = waits_of(model);
   return graph;
 }
 

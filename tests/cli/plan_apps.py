@@ -73,10 +73,9 @@ class Apps(Plan):
                       self.herdc("plan").out)
 
     def test_another_order(self):
-        """Apps are launched in the order of what they are called in the source."""
+        """Apps are launched in the order of their names, whatever the source calls them."""
         self.edit(("app cron {", 'app zoo { name = "cron",'))
-        text = self.herdc("plan").out
-        self.assertIn("keep (script)    apps cron and shop\n    marathon/launch.sh: in another order  (cluster.herd:28)\n", text)
+        self.assertIn("nothing changes", self.herdc("plan").out)
 
     def test_one_line_that_many_come_from(self):
         """Each has a value of its own; a reader sees one row, and a program all of them."""

@@ -75,10 +75,12 @@ class Emission {
     put(image_removal_script(builds), "images/gc.sh", cluster_owner());
   }
 
-  /// Where it is declared, and what needs it.
+  /// Where it is declared, what needs it, and what gives it its turn.
   std::vector<Span> places_of_image(DeclId id) const {
     auto places = image::places_of_only_user(model_, id);
     places.insert(places.begin(), model_[id].span);
+    const auto& waits = graph_.places_of_waits(id);
+    places.insert(places.end(), waits.begin(), waits.end());
     return places;
   }
 

@@ -19,8 +19,8 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3'
   'zookeeper registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
+  'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3'
 )
 
 build_main "$@"

@@ -12,8 +12,8 @@ cluster=coordination
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3
   registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3
 )
 
 gc_main "$@"

@@ -19,12 +19,12 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'mirror-image registry.east.example.com:5000/mirror-image:ac33bef9b276bcfcd1a3816d7283445e'
   'mesos-java registry.east.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158'
   'chronos registry.east.example.com:5000/chronos:e42a4288fb79aa14986774c7f8cc2644'
   'haproxy registry.east.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a'
   'marathon registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658'
   'mesos registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e'
+  'mirror-image registry.east.example.com:5000/mirror-image:ac33bef9b276bcfcd1a3816d7283445e'
   'zookeeper registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
 )
 

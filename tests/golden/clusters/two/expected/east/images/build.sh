@@ -20,11 +20,11 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'mirror-image registry.east.example.com:5000/mirror-image:304958a1d4b307346b763fb74e660bb4'
   'haproxy registry.east.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a'
   'mesos-java registry.east.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158'
   'marathon registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658'
   'mesos registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e'
+  'mirror-image registry.east.example.com:5000/mirror-image:304958a1d4b307346b763fb74e660bb4'
   'zookeeper registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
 )
 

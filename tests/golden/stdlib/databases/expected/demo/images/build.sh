@@ -21,8 +21,8 @@ bases=(
 images=(
   'postgres registry.example.com:5000/postgres:bbbaeee0dd55d11ecfc0cb94c083504a'
   'ruby registry.example.com:5000/ruby:49857bfe0a359712b20ed45d538a7543'
-  'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3'
   'zookeeper registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
+  'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3'
 )
 
 build_main "$@"

@@ -14,8 +14,8 @@ cluster=demo
 images=(
   registry.example.com:5000/postgres:bbbaeee0dd55d11ecfc0cb94c083504a
   registry.example.com:5000/ruby:49857bfe0a359712b20ed45d538a7543
-  registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3
   registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3
 )
 
 gc_main "$@"
