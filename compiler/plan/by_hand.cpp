@@ -158,6 +158,13 @@ void add_turns(const Turnover& members, const Renamed& renamed, Step& step) {
   add(".sh", others);
 }
 
+/// launch.sh cannot tell a new number from one that somebody scaled to (docs/decisions/0068-hand-scaled.md).
+void add_scaling(Step& step) {
+  if (step.action != Action::refuse && std::ranges::count(step.changes, "instances", &Change::name) > 0)
+    step.by_hand.emplace_back(
+        "marathon/launch.sh --instances=set: without that, as many instances run as before");
+}
+
 }  // namespace
 
 void add_by_hand(const Side& before, const Side& after, const Renamed& renamed, const backend::Resource* old,
@@ -167,6 +174,7 @@ void add_by_hand(const Side& before, const Side& after, const Renamed& renamed, 
   if (step.kind == "members of") add_turns(turnover(before.model, after.model, {}, step.name), renamed, step);
   if (step.kind == "machines")
     for (const auto& change : step.changes) add_unit(change, step);
+  if (step.kind == "app") add_scaling(step);
   if (step.kind != "service") return;
   const auto* service = find(after.model, schema::Shape::service, step.name);
   if (service != nullptr && is_told_quorum(after.model, *service))

@@ -41,8 +41,8 @@ bool begins(std::string_view text, std::size_t at) {
 }
 
 /// Whether another text has the same piece, whatever stands around it.
-bool has(std::string_view text, const Piece& piece) {
-  const auto words = piece.text();
+bool has(std::string_view text, const Piece& piece, const OtherPaths& paths) {
+  const auto words = with_other_paths(piece.text(), paths);
   const auto end = end_of(piece.line, piece.end);
   for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1))
     if (begins(text, at) && end_of(text, at + words.size()) == end) return true;
@@ -110,7 +110,14 @@ Span Causes::on_another_line(std::span<const Span> places) const {
 
 bool Causes::is_new(Span derived) const {
   const auto place = side_.origins.plain(derived);
-  if (!is_on_another_line(place)) return false;
+  return is_on_another_line(place) && !is_there(place, {});
+}
+
+bool Causes::has_other_paths_only(Span place) const {
+  return !paths_.empty() && is_there(side_.origins.plain(place), paths_);
+}
+
+bool Causes::is_there(Span place, const OtherPaths& paths) const {
   const auto& file = side_.sources[place.file];
   auto& [own, other] = versions(place.file);
   const auto number = side_.sources.start(place).line;
@@ -123,7 +130,7 @@ bool Causes::is_new(Span derived) const {
   auto block = own.heads_of(number - 1);
   const bool is_known_head = block.size() == 1 && piece.begin == 0 && other.only_line(block);  // of thousands
   if (!is_inside && !is_known_head) block.pop_back();
-  return !has(other.text_of(block), piece);
+  return has(other.text_of(block), piece, paths);
 }
 
 Span Causes::counterpart(Span derived) const {

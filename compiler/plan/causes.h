@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "compiler/plan/indented.h"
+#include "compiler/plan/other_paths.h"
 #include "compiler/plan/plan.h"
 
 namespace herdc::plan {
@@ -12,12 +13,15 @@ namespace herdc::plan {
 /// Finds what was changed among all that a place of one side comes from.
 class Causes {
  public:
-  Causes(const Side& side, const Side& other) : side_(side), other_(other) {}
+  Causes(const Side& side, const Side& other, const OtherPaths& paths)
+      : side_(side), other_(other), paths_(paths) {}
 
   /// The smallest places behind these that the other side does not have; files of the project only.
   std::vector<Span> find(std::span<const Span> places) const;
   /// Whether the line there is another one, and not because of what else is on it.
   bool is_new(Span place) const;
+  /// Whether the other side has it, too, but for the paths by which it calls the same declarations.
+  bool has_other_paths_only(Span place) const;
   /// Less exact: a place behind these whose line is another one, for whatever is on it; or unknown.
   Span on_another_line(std::span<const Span> places) const;
   /// The line of the other side that has the same key in the same block; unknown unless each side has just
@@ -26,6 +30,8 @@ class Causes {
 
  private:
   bool is_on_another_line(Span plain) const;
+  /// Whether the other side has what is at this place, were it written with its `paths`.
+  bool is_there(Span plain, const OtherPaths& paths) const;
   /// Whether the other side does not read the file that it is in, other than of herd. That may be the same
   /// there: what was changed is the line that names it, if any was.
   bool is_only_read_here(Span cause) const;
@@ -37,6 +43,7 @@ class Causes {
 
   const Side& side_;
   const Side& other_;
+  const OtherPaths& paths_;
   mutable std::map<FileId, Versions> versions_;
   mutable std::map<Span, std::vector<Span>> known_;
 };

@@ -80,7 +80,7 @@ const std::vector<Span>& ChangedImages::behind(model::DeclId image, const image:
     const auto old_bytes = old == other_.tree.artifacts.end() ? std::string_view() : old->second.bytes;
     if (old_bytes == file.bytes) continue;
     std::size_t count = 0;
-    for (const auto& line : changed_lines(old_bytes, file.bytes)) {
+    for (const auto& line : without_remarks(changed_lines(old_bytes, file.bytes))) {
       if (!line.is_in(true) || line.after >= file.origins.size()) continue;
       if (++count > enough_lines) break;
       const auto origins = file.origins[line.after];

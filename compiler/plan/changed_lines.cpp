@@ -238,7 +238,10 @@ bool is_remark(const ChangedLine& line) {
 }  // namespace
 
 std::vector<ChangedLine> changed_lines(std::string_view before, std::string_view after) {
-  auto lines = Comparison(before, after).run();
+  return Comparison(before, after).run();
+}
+
+std::vector<ChangedLine> without_remarks(std::vector<ChangedLine> lines) {
   if (!std::all_of(lines.begin(), lines.end(), is_remark)) std::erase_if(lines, is_remark);
   return lines;
 }

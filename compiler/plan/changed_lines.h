@@ -23,9 +23,11 @@ struct ChangedLine {
 constexpr std::size_t enough_lines = 100;
 
 /// In the order of the texts. Each section is compared with the same one of the other text: what is indented
-/// more than a line is in it, and so is what follows a `[heading]`. A blank line or a comment is not among
-/// them beside others.
+/// more than a line is in it, and so is what follows a `[heading]`.
 std::vector<ChangedLine> changed_lines(std::string_view before, std::string_view after);
+/// Of a text that herdc has worded, where `# ` begins a comment: without those and blank lines, unless they
+/// are all.
+std::vector<ChangedLine> without_remarks(std::vector<ChangedLine> lines);
 /// Whether the texts are the same but for blank lines, comments, and the title of a page.
 bool only_remarks_differ(std::string_view before, std::string_view after);
 

@@ -56,6 +56,13 @@ Action action_of(Effect effect) {
   return Action::replace;
 }
 
+/// What is a comment in somebody else's file, nobody here knows.
+std::vector<ChangedLine> lines_to_show(std::string_view old, std::string_view now) {
+  auto lines = changed_lines(old, now);
+  const bool is_ours = old.starts_with(image::banner) || now.starts_with(image::banner);
+  return is_ours ? without_remarks(std::move(lines)) : lines;
+}
+
 /// Compares the two versions of one resource.
 class Difference {
  public:
@@ -101,7 +108,7 @@ class Difference {
     if (old == now && either.lines == nullptr)  // a variable without text, and none
       (before != nullptr ? old : now) = "''";
     step_.action = std::min(step_.action, action_of(either.effect));
-    const auto lines = either.lines != nullptr ? changed_lines(old, now) : std::vector<ChangedLine>();
+    const auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
     if (either.lines != nullptr) std::tie(old, now) = without_lines(before, after);
     if (!lines.empty()) old = now = "";
     Change change{either.name,
@@ -205,7 +212,7 @@ class Leftovers {
 
   Change change_of(const std::string& path) const {
     const Property file{path, "", Effect::none, {}};
-    const auto lines = changed_lines(text_in(before_, path), text_in(after_, path));
+    const auto lines = without_remarks(changed_lines(text_in(before_, path), text_in(after_, path)));
     return {path,
             "",
             "",

@@ -220,7 +220,7 @@ std::vector<Group> group_steps(const std::vector<Step>& steps) {
     const auto [place, is_new] = places.emplace(keys[i], groups.size());
     if (is_new) groups.push_back({&step, {}, {}});
     auto& group = groups[place->second];
-    group.varies = group.varies || values_of(step) != values_of(*group.first);
+    if (values_of(step) != values_of(*group.first)) group.others.push_back(&step);
     if (group.names.empty() || group.names.back() != step.name) group.names.push_back(step.name);
     if (!step.host.empty() && hosts.emplace(place->second, step.host).second)
       group.hosts.push_back(step.host);
@@ -252,10 +252,20 @@ std::string places_text(const Group& group) {
 }
 
 std::string about_values(const Group& group) {
-  if (!group.varies) return "";
+  if (group.others.empty()) return "";
   const bool of_one = group.names.size() == 1;
   return fmt::format("the values are those of {}; each {} has its own",
                      of_one ? group.first->host : group.first->name, of_one ? "host" : group.first->kind);
+}
+
+std::vector<std::string> other_values(const Group& group) {
+  std::vector<std::string> texts;
+  if (group.names.size() > 1 || group.hosts.size() > most_named) return texts;
+  for (const auto* step : group.others)
+    for (auto first = group.first->changes.begin(); const auto& change : step->changes)
+      if (const auto text = change_text(change); text != change_text(*first++))
+        texts.push_back(fmt::format("on {}: {}", step->host, text));
+  return texts;
 }
 
 std::string hosts_text(const std::vector<std::string>& hosts) {

@@ -14,7 +14,8 @@ struct Group {
   std::vector<std::string> names;  ///< one, unless they have no machine of their own
   std::vector<std::string> hosts;
   std::vector<std::string> places = {};  ///< of what is added or removed
-  bool varies = false;  ///< the same settings change on each host, or of each thing, to values of its own
+  /// The same settings change on each host, or of each thing; these have other values than the first.
+  std::vector<const Step*> others = {};
 };
 std::vector<Group> group_steps(const std::vector<Step>& steps);
 
@@ -28,8 +29,10 @@ std::string some_of(const std::vector<std::string>& names);
 std::string hosts_text(const std::vector<std::string>& hosts);
 /// "cluster.herd:20"; "cluster.herd:20 and cluster.herd:30 before" for what is removed.
 std::string places_text(const Group& group);
-/// Whose values are shown when they vary: "the values are those of ops1; each host has its own".
+/// Whose values are shown when they vary: "the values are those of ops1; each host has its own". Else "".
 std::string about_values(const Group& group);
+/// Of a few hosts what is otherwise there: "on ops2: label canary: false -> true".
+std::vector<std::string> other_values(const Group& group);
 /// "memory: 2g -> 3g"; of a file how many lines differ.
 std::string change_text(const Change& change);
 /// Of a file the lines that differ, as many as one reads, and how many more there are.

@@ -39,7 +39,8 @@ void add_row(const Group& group, std::string& text) {
   if (!step.because.empty()) cells.push_back(code(step.because));
   for (const auto& change : step.changes) cells.push_back(change_cell(change));
   for (const auto& todo : step.by_hand) cells.push_back("**by hand**: " + code(todo));
-  if (group.varies) cells.push_back(about_values(group));
+  if (!group.others.empty()) cells.push_back(about_values(group));
+  for (const auto& other : other_values(group)) cells.push_back(code(other));
   text += fmt::format("| **{}** | {} | {} | {} |\n", action_words(step), code(what(group)),
                       hosts_text(group.hosts), join(cells, "<br>"));
 }

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
+#include <ranges>
 #include <set>
 
 #include "compiler/base/text.h"
@@ -13,39 +13,6 @@
 
 namespace herdc::plan {
 namespace {
-
-std::map<std::string, model::DeclId, std::less<>> by_path(const model::Model& model) {
-  std::map<std::string, model::DeclId, std::less<>> declarations;
-  for (std::uint32_t i = 0; i < model.declarations.size(); ++i) {
-    const model::DeclId id{i};
-    if (model[id].in_use) declarations.emplace(model[id].path, id);
-  }
-  return declarations;
-}
-
-std::set<std::string, NaturalLess> hosts_of(const model::Model& model, model::DeclId id) {
-  std::set<std::string, NaturalLess> names;
-  for (const auto host : model.hosts_of(id)) names.insert(model.hosts[host].name);
-  return names;
-}
-
-template <class Names>
-std::vector<std::string> without(const Names& names, const Names& others) {
-  std::vector<std::string> left;
-  for (const auto& name : names)
-    if (!others.contains(name)) left.push_back(name);
-  return left;
-}
-
-/// What says where it runs, or which machines there are.
-Span place_of_hosts(const model::Declaration& declaration) {
-  namespace field = schema::field;
-  const auto kind = declaration.kind;
-  return model::place(declaration, kind == schema::Shape::machines ? field::machines::hosts
-                                   : kind == schema::Shape::slaves ? field::slaves::hosts
-                                   : kind == schema::Shape::proxy  ? field::proxy::on
-                                                                   : field::service::on);
-}
 
 /// Where it runs is said by the declaration of this name, whatever cluster or component that is in.
 const model::Declaration* placed(const model::Model& model, const backend::Resource& resource) {
@@ -111,8 +78,10 @@ Reasons::Reasons(const Side& before, const Side& after)
       after_(after),
       old_(by_path(before.model)),
       now_(by_path(after.model)),
-      gone_(before, after),
-      new_(after, before),
+      new_paths_(other_paths(before.model, old_, after.model, now_)),
+      old_paths_(other_paths(after.model, now_, before.model, old_)),
+      gone_(before, after, new_paths_),
+      new_(after, before, old_paths_),
       old_images_(before, after),
       new_images_(after, before),
       new_removals_(removals(after, before, old_)),
@@ -178,15 +147,35 @@ std::string Reasons::why(const Step& step, const backend::Property* before, cons
   if (before != nullptr && after != nullptr && after->name == "start order")
     return why_in_order(before->value, after->value);
   const auto at = written(before, after, lines);
-  if (lines.empty() && &at.side == &after_ && new_.is_new(at.span)) return "";
   const auto old = origins_of(before, lines, false), now = origins_of(after, lines, true);
+  if (lines.empty() && &at.side == &after_ && new_.is_new(at.span)) return why_besides(old, now, at.span);
   auto found = removed_or_changed(step.name, old, now);
   if (found.empty())
     if (auto change = by_change(old, now); !change.empty()) return change;
   if (found.empty() && after != nullptr) found = by_machine(step.host);
   if (found.empty()) found = by_layers(step, at);
   if (found.empty() && after != nullptr) return new_images_.in_words(text_of(*after, lines, true));
-  std::erase_if(found, [&](const Reason& reason) { return reason.place == place(before, after, lines); });
+  std::set<std::string> shown;  // beside the lines themselves
+  for (const auto& line : lines | std::views::take(enough_lines))
+    if (const auto places = origins_of_line(after_, after, line.after); line.is_in(true) && !places.empty())
+      shown.insert(place_in(after_, places.front()));
+  std::erase_if(found, [&](const Reason& reason) {
+    return reason.place == place(before, after, lines) ||
+           (reason.what.empty() && shown.contains(reason.place));
+  });
+  return in_words(found);
+}
+
+std::string Reasons::why_besides(const std::vector<Span>& old, const std::vector<Span>& now, Span own) const {
+  const auto place = place_in(after_, own);
+  std::set<std::string> read_before;
+  for (const auto cause : gone_.find(old)) read_before.insert(reason_of(before_, cause).what);
+  auto found = changes_behind({}, now);
+  std::erase_if(found, [&](const Reason& one) {
+    return one.place == place || one.respelt || one.what.empty() || !read_before.contains(one.what);
+  });
+  if (found.empty()) return "";
+  found.push_back({place, "", place + " changed"});
   return in_words(found);
 }
 
@@ -261,106 +250,20 @@ std::vector<Reasons::Reason> Reasons::changes_behind(const std::vector<Span>& ol
   const bool is_there = !changed.empty();
   const auto& side = is_there ? after_ : before_;
   std::vector<Reason> reasons;
-  for (const auto cause : is_there ? changed : gone_.find(old)) {
-    const auto [known, is_first] = reasons_.emplace(std::pair(is_there, cause), Reason{});
-    if (is_first) known->second = describe(side, cause);
-    reasons.push_back(known->second);
-  }
+  for (const auto cause : is_there ? changed : gone_.find(old)) reasons.push_back(reason_of(side, cause));
   const auto is_respelt = [](const Reason& reason) { return reason.respelt; };
   if (!std::all_of(reasons.begin(), reasons.end(), is_respelt)) std::erase_if(reasons, is_respelt);
   return reasons;
 }
 
-/// Each once, with its first place; of many the first ones.
-std::string Reasons::in_words(const std::vector<Reason>& reasons) {
-  constexpr std::size_t most = 3;
-  std::set<std::string> said;
-  std::vector<std::string> texts;
-  for (const auto& [place, what, text, respelt] : reasons)
-    if (said.insert(what.empty() ? text : what).second)
-      texts.push_back(what.empty() ? text : fmt::format("{}, {}", what, text));
-  const auto more = texts.size() > most ? texts.size() - most : 0;
-  texts.resize(texts.size() - more);
-  return join(texts, "; ") +
-         (more > 0 ? (more + most < enough_lines ? fmt::format("; and {} more", more) : "; and many more")
-                   : "");
-}
-
-/// By the smallest thing with a name around it. What several have from one component has none.
-Reasons::Reason Reasons::describe(const Side& side, Span cause) const {
-  const bool is_gone = &side == &before_;
-  const auto& elsewhere = is_gone ? now_ : old_;
-  auto smallest = std::numeric_limits<std::uint32_t>::max();
-  std::string name, hosts;
-  bool respelt = false;
-  const model::Declaration* only_here = nullptr;
-  const auto look_at = [&](const std::string& other, Span around) {
-    const auto size = around.end - around.begin;
-    if (!is_inside(cause, around) || size > smallest) return false;
-    name = size < smallest || name == other ? other : "";
-    smallest = size;
-    return true;
-  };
-  for (const auto& [other, place] : side.names) look_at(other, place);
-  const auto if_only_here = [&](const model::Declaration& declaration) {
-    const bool is_there = declaration.kind == schema::Shape::cluster || !declaration.in_use ||
-                          elsewhere.contains(declaration.path);
-    return is_there ? nullptr : &declaration;
-  };
-  for (const auto id : by_place_.try_emplace(&side, side).first->second.around(cause)) {
-    const auto& declaration = side.model[id];
-    const auto& path = declaration.kind == schema::Shape::cluster ? "cluster" : declaration.path;
-    if (look_at(path, side.origins.plain(declaration.span))) only_here = if_only_here(declaration);
-    for (const auto& field : declaration.fields) {
-      const auto around = side.origins.plain(field.value.span);
-      if (!is_inside(cause, around)) continue;  // nearly all of them, which need no name
-      if (look_at(fmt::format("{}.{}", path, schema::info(field.field).name), around)) {
-        hosts = field.value.span == place_of_hosts(declaration) ? change_of_hosts(path) : "";
-        respelt = field.field == schema::hosts_field(declaration.kind) && has_same_hosts(path);
-        only_here = if_only_here(declaration);
-      }
-    }
+const Reasons::Reason& Reasons::reason_of(const Side& side, Span cause) const {
+  const bool is_there = &side == &after_;
+  const auto [known, is_first] = reasons_.emplace(std::pair(is_there, cause), Reason{});
+  if (is_first) {
+    known->second = describe(side, cause);
+    known->second.respelt |= (is_there ? new_ : gone_).has_other_paths_only(cause);
   }
-  const auto place = place_in(side, cause);
-  if (name.empty()) return describe_line(side, cause);
-  if (only_here != nullptr)
-    return {place, only_here->path + (is_gone ? " is gone" : " is new"), place_in(side, only_here->span)};
-  return {place, hosts.empty() ? name + " changed" : hosts, place, respelt};
-}
-
-/// Of a line that nothing with a name is around, such as a row of a data file.
-Reasons::Reason Reasons::describe_line(const Side& side, Span cause) const {
-  const auto now = &side == &after_ ? cause : gone_.counterpart(cause);
-  const auto place = place_in(side, cause);
-  return {place, "", now.known() ? place_in(after_, now) + " changed" : "a line is gone, " + place};
-}
-
-bool Reasons::has_same_hosts(const std::string& path) const {
-  if (!old_.contains(path) || !now_.contains(path)) return false;
-  const auto same = [&](model::HostId old, model::HostId now) {
-    const auto &a = before_.model.hosts[old], &b = after_.model.hosts[now];
-    return a.name == b.name && a.address == b.address && a.rack == b.rack && a.mac == b.mac;
-  };
-  return std::ranges::equal(before_.model.hosts_of(old_.at(path)), after_.model.hosts_of(now_.at(path)),
-                            same);
-}
-
-/// "ops130 and ops140", "200 machines from cow00201 to cow00400"
-std::string few_words(const std::vector<std::string>& hosts) {
-  constexpr std::size_t few = 6;
-  if (hosts.size() <= few) return enumerate(hosts);
-  return fmt::format("{} machines from {} to {}", hosts.size(), hosts.front(), hosts.back());
-}
-
-/// "zookeeper gained ops130"
-std::string Reasons::change_of_hosts(const std::string& path) const {
-  const auto before = old_.find(path), after = now_.find(path);
-  if (before == old_.end() || after == now_.end()) return "";
-  const auto old = hosts_of(before_.model, before->second), now = hosts_of(after_.model, after->second);
-  std::vector<std::string> parts;
-  if (const auto gained = without(now, old); !gained.empty()) parts.push_back("gained " + few_words(gained));
-  if (const auto lost = without(old, now); !lost.empty()) parts.push_back("lost " + few_words(lost));
-  return parts.empty() ? "" : fmt::format("{} {}", path, enumerate(parts));
+  return known->second;
 }
 
 }  // namespace herdc::plan

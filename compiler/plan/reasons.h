@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "compiler/plan/by_place.h"
@@ -9,6 +10,9 @@
 #include "compiler/plan/changed_lines.h"
 
 namespace herdc::plan {
+
+/// What says where it runs, or which machines there are.
+Span place_of_hosts(const model::Declaration& declaration);
 
 /// Where a difference comes from: the line that wrote it, and, when another one was changed, what that is.
 class Reasons {
@@ -35,13 +39,11 @@ class Reasons {
   bool is_renamed(const std::string& old, const std::string& now) const;
 
  private:
-  using Declarations = std::map<std::string, model::DeclId, std::less<>>;
-
   struct Reason {
     std::string place;     ///< "cluster.herd:12"
     std::string what;      ///< "web.config changed", be it in several places; "" when `text` says all
     std::string text;      ///< "cluster.herd:12"
-    bool respelt = false;  ///< the same machines, written in another way
+    bool respelt = false;  ///< the same machines or declarations, written in another way
   };
 
   /// A `remove` that one side has, and the value that the other one has for lack of it.
@@ -66,6 +68,8 @@ class Reasons {
                                bool is_new) const;
   /// What was changed behind the places of now; when all of that is as it was, what is gone of before.
   std::vector<Reason> changes_behind(const std::vector<Span>& old, const std::vector<Span>& now) const;
+  /// Of a value whose own line was changed: what it reads on both sides and was changed, too. Else "".
+  std::string why_besides(const std::vector<Span>& old, const std::vector<Span>& now, Span own) const;
   /// Of "zookeeper, marathon": who starts after whom since, or does not any more.
   std::string why_in_order(const std::string& before, const std::string& after) const;
   static std::string in_words(const std::vector<Reason>& reasons);
@@ -88,13 +92,18 @@ class Reasons {
   /// The `use` by which only one side reads the file of a known place; "" when there is none.
   std::string by_use(Span place, bool is_new) const;
   Reason describe_line(const Side& side, Span cause) const;
+  /// Before and now, of what either side calls so.
+  std::optional<std::pair<model::DeclId, model::DeclId>> both_versions(const std::string& path) const;
   bool has_same_hosts(const std::string& path) const;
   Reason describe(const Side& side, Span cause) const;
+  /// The same, found once.
+  const Reason& reason_of(const Side& side, Span cause) const;
   std::string change_of_hosts(const std::string& path) const;
 
   const Side& before_;
   const Side& after_;
-  const Declarations old_, now_;  ///< by path
+  const Declarations old_, now_;            ///< by path
+  const OtherPaths new_paths_, old_paths_;  ///< by those of before, and by those of now
   const Causes gone_, new_;
   const ChangedImages old_images_, new_images_;
   const Removals new_removals_, gone_removals_;

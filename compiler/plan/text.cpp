@@ -29,7 +29,8 @@ void add_group(const Group& group, std::string& text) {
   if (!step.because.empty()) text += fmt::format("    because {}\n", step.because);
   for (const auto& change : step.changes) add_change(change, text);
   for (const auto& todo : step.by_hand) text += fmt::format("    by hand: {}\n", printable(todo));
-  if (group.varies) text += fmt::format("    ({})\n", about_values(group));
+  if (!group.others.empty()) text += fmt::format("    ({})\n", about_values(group));
+  for (const auto& other : other_values(group)) text += fmt::format("    {}\n", other);
 }
 
 /// One line, unless so much happens that nobody could read it.

@@ -34,6 +34,7 @@ set(subjects
     plan_literals
     plan_names
     plan_reasons
+    plan_several
     pre_commit
     readme
     reads

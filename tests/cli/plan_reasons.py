@@ -400,14 +400,14 @@ class Behind(Plan):
                       self.herdc("plan", "--format=markdown").out)
 
     def test_lines_that_say_nothing(self):
-        """Comments are left out beside what a program reads, and no line is hidden alone."""
+        """What is a comment in a file of the project, herdc cannot know: no line is hidden."""
         settings = "".join(f"setting{number} = 1\n" for number in range(1, 10))
         self.write("web.conf", "# of today\n#!strict\n" + settings)
         change, = [change for step in self.steps() if (step["name"], step["host"]) == ("web", "box1")
                    for change in step["changes"] if change["name"] == "core/web/web.conf"]
         self.assertEqual([line.partition("  (")[0] for line in change["lines"] if line[0] == "+"],
-                         ["+ #!strict", *("+ " + line for line in settings.splitlines())])
-        self.write("web.conf", "# of today\n-----BEGIN PGP PUBLIC KEY BLOCK-----\n" + settings)
+                         ["+ # of today", "+ #!strict", *("+ " + line for line in settings.splitlines())])
+        self.write("web.conf", "-----BEGIN PGP PUBLIC KEY BLOCK-----\n" + settings)
         self.assertIn("+ setting9 = 1", self.herdc("plan").out)
         self.write("web.conf", "# of today\n-----BEGIN PGP PUBLIC KEY BLOCK-----\n")
         self.assertIn("+ # of today", self.herdc("plan").out)

@@ -1,0 +1,99 @@
+"""herdc plan: edits that come together, and what is called otherwise in the source and the same on machines."""
+from herdc import main
+from plan import CLUSTER, Plan
+
+MORE = """\
+let canary = "ops2"
+image front { base = std.debian.base }
+image tools { base = std.debian.base }
+service cache { image = tools, on = ops, memory = 64MiB, cpus = 0.1 }
+service queue { image = tools, on = ops, memory = 64MiB, cpus = 0.1 }
+service api {
+  image  = front
+  on     = ops
+  memory = 128MiB
+  cpus   = 0.1
+  after  = [cache, queue]
+  env {
+    HEAP   = mib(self.memory / 2)
+    CANARY = host.name == canary
+  }
+  config { files = ["api.conf"], to = "/etc/api" }
+}
+service marathon from std.marathon.server { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper, masters = master }
+app cron { cmd = "sleep 1", cpus = 0.1, memory = 32MiB, instances = 2 }
+app shop { cmd = "sleep 1", cpus = 0.1, memory = 32MiB }
+"""
+ZK = ("service zookeeper from std.zookeeper.server {", 'service zk from std.zookeeper.server { name = "zookeeper"'), \
+     ("zookeeper = zookeeper", "zookeeper = zk"), ("zookeeper = zookeeper", "zookeeper = zk")
+
+
+class Several(Plan):
+    beside = ("api.conf",)
+
+    def source(self):
+        return CLUSTER + MORE
+
+    def line(self, words):
+        return "cluster.herd:" + str(self.source().partition(words)[0].count("\n") + 1)
+
+    def plan(self, *edits):
+        self.edit(*edits)
+        plan = self.herdc("plan")
+        self.assert_code(plan, 0)
+        return plan.out
+
+    def assert_same(self, *edits):
+        self.assertRegex(self.plan(*edits), r"\Anothing changes: .*\n\Z")
+
+    def test_a_service_that_keeps_its_name_starts_when_it_did(self):
+        self.assert_same(("service api {", 'service web { name = "api"'))
+
+    def test_so_does_one_that_another_one_waits_for(self):
+        self.assert_same(("service cache {", 'service store { name = "cache",'), ("[cache,", "[store,"))
+
+    def test_an_app_that_keeps_its_name(self):
+        self.assert_same(("app cron {", 'app timer { name = "cron",'))
+
+    def test_an_image_that_keeps_its_name(self):
+        self.assert_same(("image front {", 'image web { name = "front",'), ("= front", "= web"))
+
+    def test_another_path_is_no_reason_for_what_comes_with_it(self):
+        plan = self.plan(*ZK, ("ops[1..3]", "ops[1..4]"))
+        self.assertRegex(plan, r"env MESOS_ZK: .*\n +because ops gained ops4, cluster.herd:2\n")
+        self.assertNotIn("zk is new", plan)
+
+    def test_a_field_of_what_has_another_path(self):
+        plan = self.plan(("service api {", 'service web { name = "api"'), ("128MiB", "256MiB"))
+        self.assertIn(f"because web.memory changed, {self.line('128MiB')}\n", plan)
+
+    def test_a_line_that_is_changed_together_with_what_it_reads(self):
+        plan = self.plan(("128MiB", "256MiB"), ("mib(self.memory / 2)", "mib(self.memory) / 2"))
+        self.assertIn(f"because api.memory changed, {self.line('128MiB')}; {self.line('HEAP')} changed\n", plan)
+
+    def test_what_a_changed_line_reads_for_the_first_time_has_not_changed(self):
+        self.assertNotIn("because", self.plan(("let canary", "let more = 96\nlet canary"), ("mib(self.memory / 2)", "more")))
+
+    def test_hosts_that_change_in_opposite_ways(self):
+        plan = self.plan(('canary = "ops2"', 'canary = "ops3"'))
+        self.assertIn("env CANARY: true -> false", plan)
+        self.assertIn("on ops3: env CANARY: false -> true\n", plan)
+        self.assertIn("<br>`on ops3: env CANARY: false -> true`", self.herdc("plan", "--format=markdown").out)
+
+    def test_no_line_of_somebody_elses_file_is_taken_for_a_comment(self):
+        self.write("api.conf", "a 1;\n# b 1;\n")
+        self.commit()
+        self.write("api.conf", "a 2;\n# b 2;\n")
+        plan = self.plan()
+        self.assertIn("2 more, 2 less", plan)
+        self.assertIn("+ # b 2;  (api.conf:2)", plan)
+        self.assertNotIn("because", plan)
+
+    def test_instances_are_set_only_when_asked_for(self):
+        self.assertIn("by hand: marathon/launch.sh --instances=set", self.plan(("instances = 2", "instances = 3")))
+        self.commit()
+        self.assertNotIn("by hand", self.plan(("sleep 1", "sleep 2")))
+
+
+if __name__ == "__main__":
+    main()
