@@ -64,7 +64,7 @@ class EdgeFinder {
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) {
       const auto& declaration = model_[DeclId{i}];
       if (declaration.kind != Shape::base && declaration.kind != Shape::image) continue;
-      known.emplace(declaration.path, DeclId{i});
+      known[declaration.path] = DeclId{i};  // before any name, wherever that is declared
       if (!declaration.library) known.emplace(declaration.name, DeclId{i});
     }
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i)

@@ -138,7 +138,7 @@ using Needs = std::multimap<DeclId, const Edge*>;  // by what is needed
 /// Who needs it, be it by way of others, and what says so. The nearest ones, or a long chain would take the
 /// square of its length.
 void add_who_needs(const Model& model, DeclId id, const Needs& needs, std::vector<Span>& places) {
-  constexpr std::size_t most = 200;
+  constexpr std::size_t most = 32;
   std::vector found{id};
   for (std::size_t i = 0, edges = 0; i < found.size(); ++i)
     for (auto need = needs.lower_bound(found[i]); need != needs.end() && need->first == found[i]; ++need) {

@@ -138,10 +138,11 @@ class Builder {
     return found;
   }
 
-  /// What stands for a base or image that a Dockerfile calls by its name, or by its path in the source.
+  /// What stands for a base or image that a Dockerfile calls by its path in the source, or else by its name.
   std::optional<std::string> reference_named(const std::string& name) const {
-    for (const auto& [id, reference] : result_.references)
-      if (model_[id].name == name || model_[id].path == name) return reference;
+    for (const auto word : {&Declaration::path, &Declaration::name})
+      for (const auto& [id, reference] : result_.references)
+        if (model_[id].*word == name) return reference;
     return std::nullopt;
   }
 

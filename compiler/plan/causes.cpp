@@ -12,8 +12,6 @@ constexpr std::string_view blanks = " \t";
 struct Piece {
   std::string_view line;
   std::size_t begin, end;
-
-  std::string_view text() const { return line.substr(begin, end - begin); }
 };
 
 /// The place as far as it is on its first line, with the name that it is written behind: "memory=2GiB". A key
@@ -41,8 +39,9 @@ bool begins(std::string_view text, std::size_t at) {
 }
 
 /// Whether another text has the same piece, whatever stands around it.
-bool has(std::string_view text, const Piece& piece, const OtherPaths& paths) {
-  const auto words = with_other_paths(piece.text(), paths);
+bool has(std::string_view text, const Piece& piece, const OtherWords& other) {
+  auto words = with_other_words(piece.line.substr(0, piece.end), other);
+  words.erase(0, with_other_words(piece.line.substr(0, piece.begin), other).size());
   const auto end = end_of(piece.line, piece.end);
   for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1))
     if (begins(text, at) && end_of(text, at + words.size()) == end) return true;
@@ -93,11 +92,18 @@ Causes::Versions& Causes::versions(FileId file) const {
   return versions_.at(file);
 }
 
+Indented::Heads Causes::as_the_other_has(Indented::Heads heads) const {
+  for (auto& head : heads)
+    if (!words_.empty() && head.find(' ') != std::string_view::npos)  // KIND NAME, and no key
+      head = *other_heads_.insert(in_other_words(head)).first;
+  return heads;
+}
+
 bool Causes::is_on_another_line(Span place) const {
   if (!place.known() || side_.sources[place.file].path.starts_with(standard_prefix)) return false;
   auto& [own, other] = versions(place.file);
   const auto number = side_.sources.start(place).line;
-  auto block = own.heads_of(number - 1);
+  auto block = as_the_other_has(own.heads_of(number - 1));
   block.pop_back();
   return !other.has_line(block, own.compared(side_.sources.line(place.file, number)));
 }
@@ -114,10 +120,11 @@ bool Causes::is_new(Span derived) const {
 }
 
 bool Causes::has_other_paths_only(Span place) const {
-  return !paths_.empty() && is_there(side_.origins.plain(place), paths_);
+  const auto plain = side_.origins.plain(place);
+  return !words_.empty() && side_.sources[plain.file].path.ends_with(".herd") && is_there(plain, words_);
 }
 
-bool Causes::is_there(Span place, const OtherPaths& paths) const {
+bool Causes::is_there(Span place, const OtherWords& words) const {
   const auto& file = side_.sources[place.file];
   auto& [own, other] = versions(place.file);
   const auto number = side_.sources.start(place).line;
@@ -127,10 +134,10 @@ bool Causes::is_there(Span place, const OtherPaths& paths) const {
   const auto length_to = [&](std::size_t end) { return own.compared(written.substr(0, end)).size(); };
   const auto piece = with_name({line, length_to(begin), length_to(begin + place.end - place.begin)});
   const bool is_inside = line.substr(0, piece.begin).find('{') != std::string::npos;
-  auto block = own.heads_of(number - 1);
+  auto block = as_the_other_has(own.heads_of(number - 1));
   const bool is_known_head = block.size() == 1 && piece.begin == 0 && other.only_line(block);  // of thousands
   if (!is_inside && !is_known_head) block.pop_back();
-  return has(other.text_of(block), piece, paths);
+  return has(other.text_of(block), piece, words);
 }
 
 Span Causes::counterpart(Span derived) const {

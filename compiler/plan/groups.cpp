@@ -198,6 +198,16 @@ std::ptrdiff_t count(const std::vector<std::string>& lines, std::string_view sig
                        [&](const auto& line) { return signs.find(line.front()) != std::string_view::npos; });
 }
 
+/// What is said of a change, as far as it is not said of the same one on another host.
+std::vector<std::string> differences(const Change& change, const Change& shown) {
+  std::vector<std::string> texts;
+  if (change_text(change) != change_text(shown)) texts.push_back(change_text(change));
+  const auto said = first_lines(shown);
+  for (const auto& line : first_lines(change))
+    if (std::ranges::count(said, line) == 0) texts.push_back(printable(change.name + ": " + line));
+  return texts;
+}
+
 bool leaves_something(const Step& step) {
   return std::any_of(step.changes.begin(), step.changes.end(),
                      [](const Change& change) { return change.after == left_behind; });
@@ -263,7 +273,7 @@ std::vector<std::string> other_values(const Group& group) {
   if (group.names.size() > 1 || group.hosts.size() > most_named) return texts;
   for (const auto* step : group.others)
     for (auto first = group.first->changes.begin(); const auto& change : step->changes)
-      if (const auto text = change_text(change); text != change_text(*first++))
+      for (const auto& text : differences(change, *first++))
         texts.push_back(fmt::format("on {}: {}", step->host, text));
   return texts;
 }

@@ -10,8 +10,9 @@ namespace {
 /// Text of the source in a cell of a table: nothing in it is markup, and no pipe ends the cell.
 std::string code(std::string_view text) {
   auto shown = replace_all(in_one_line(text), "|", "\\|");
-  const auto* fence = shown.find('`') == std::string::npos ? "`" : "``";
-  const auto* space = fence[1] == '`' ? " " : "";
+  std::string fence = "`";
+  while (shown.find(fence) != std::string::npos) fence += '`';
+  const auto* space = fence.size() > 1 ? " " : "";
   return fmt::format("{}{}{}{}{}", fence, space, shown, space, fence);
 }
 

@@ -20,7 +20,12 @@ using OtherPaths = std::map<std::string, std::string, std::less<>>;
 OtherPaths other_paths(const model::Model& model, const Declarations& own, const model::Model& other_model,
                        const Declarations& other);
 
-/// A piece of source as the other side would have written it: "zk.connect" → "zookeeper.connect".
-std::string with_other_paths(std::string_view text, const OtherPaths& paths);
+/// The words in which those differ: "zk" → "zookeeper" of `east.zk["a"]`.
+using OtherWords = std::map<std::string, std::string, std::less<>>;
+OtherWords other_words(const OtherPaths& paths);
+
+/// A line of herd without its blanks, or the beginning of one, as the other side would have it: "zk.connect"
+/// → "zookeeper.connect". Texts stay, but for what they interpolate, and so do keys.
+std::string with_other_words(std::string_view line, const OtherWords& words);
 
 }  // namespace herdc::plan

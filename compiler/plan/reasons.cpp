@@ -169,13 +169,13 @@ std::string Reasons::why(const Step& step, const backend::Property* before, cons
 std::string Reasons::why_besides(const std::vector<Span>& old, const std::vector<Span>& now, Span own) const {
   const auto place = place_in(after_, own);
   std::set<std::string> read_before;
-  for (const auto cause : gone_.find(old)) read_before.insert(reason_of(before_, cause).what);
+  for (const auto cause : gone_.find(old))
+    read_before.insert(gone_.in_other_words(reason_of(before_, cause).what));
   auto found = changes_behind({}, now);
   std::erase_if(found, [&](const Reason& one) {
     return one.place == place || one.respelt || one.what.empty() || !read_before.contains(one.what);
   });
-  if (found.empty()) return "";
-  found.push_back({place, "", place + " changed"});
+  if (!found.empty() && !new_.has_other_paths_only(own)) found.push_back({place, "", place + " changed"});
   return in_words(found);
 }
 
@@ -241,7 +241,10 @@ std::vector<Reasons::Reason> Reasons::by_machine(const std::string& host) const 
 }
 
 bool Reasons::is_renamed(const std::string& old, const std::string& now) const {
-  return old_.contains(old) && !now_.contains(old) && now_.contains(now) && !old_.contains(now);
+  const auto has = [](const Side& side, const std::string& name) {
+    return find(side.model, schema::Shape::service, name) != nullptr;
+  };
+  return has(before_, old) && !has(after_, old) && has(after_, now) && !has(before_, now);
 }
 
 std::vector<Reasons::Reason> Reasons::changes_behind(const std::vector<Span>& old,

@@ -35,7 +35,8 @@ class Reasons {
   /// Why a resource of one side runs on a host where it did not, or not any more; or is there at all, when
   /// the line that declares it was not changed.
   std::string why_here(const backend::Resource& resource, bool is_new) const;
-  /// Whether one declaration took the place of the other: what runs in it knows no names of ours.
+  /// Whether one service took the place of the other, by their emitted names: what runs in it knows no names
+  /// of ours.
   bool is_renamed(const std::string& old, const std::string& now) const;
 
  private:

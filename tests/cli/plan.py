@@ -68,6 +68,15 @@ class Plan(Case):
             text = text.replace(old, new, 1)
         self.write("cluster.herd", text)
 
+    def line(self, words):
+        return "cluster.herd:" + str(self.source().partition(words)[0].count("\n") + 1)
+
+    def plan(self, *edits):
+        self.edit(*edits)
+        plan = self.herdc("plan")
+        self.assert_code(plan, 0)
+        return plan.out
+
     def steps(self, *words):
         result = self.herdc("plan", "--format", "json", *words)
         self.assertTrue(result.out, str(result))

@@ -42,15 +42,6 @@ class Layers(Plan):
     def herdc(self, *words):
         return super().herdc(*words, "--env=live")
 
-    def line(self, words):
-        return "cluster.herd:" + str(self.source().partition(words)[0].count("\n") + 1)
-
-    def plan(self, *edits):
-        self.edit(*edits)
-        plan = self.herdc("plan")
-        self.assert_code(plan, 0)
-        return plan.out
-
     def test_each_kind_of_remove_comes_and_goes(self):
         for owner, what in (("cattle", "flags.work_dir"), ("cattle", "flags.gc_delay"), ("cattle", "directories"),
                             ("edge", "memory"), ("edge", "vip"), ("edge", "tls.redirect"), ("edge", 'route["b.example.com"]')):

@@ -34,15 +34,6 @@ class Several(Plan):
     def source(self):
         return CLUSTER + MORE
 
-    def line(self, words):
-        return "cluster.herd:" + str(self.source().partition(words)[0].count("\n") + 1)
-
-    def plan(self, *edits):
-        self.edit(*edits)
-        plan = self.herdc("plan")
-        self.assert_code(plan, 0)
-        return plan.out
-
     def assert_same(self, *edits):
         self.assertRegex(self.plan(*edits), r"\Anothing changes: .*\n\Z")
 
@@ -66,6 +57,47 @@ class Several(Plan):
     def test_a_field_of_what_has_another_path(self):
         plan = self.plan(("service api {", 'service web { name = "api"'), ("128MiB", "256MiB"))
         self.assertIn(f"because web.memory changed, {self.line('128MiB')}\n", plan)
+
+    def test_a_text_is_no_path(self):
+        self.plan(("let canary", 'let url = "tcp://cache:1"\nlet n = 1\nlet canary'), ("mib(self.memory / 2)", '"\\(url)/\\(n)"'))
+        self.commit()
+        plan = self.plan(("service cache {", 'service store { name = "cache",'), ("[cache,", "[store,"),
+                         ("//cache", "//store"), ("n = 1\n", "n = 2\n"))
+        self.assertRegex(plan, "because url changed, .*; n changed")
+
+    def test_a_line_that_only_has_another_path(self):
+        self.plan(("mib(self.memory / 2)", "mib(cache.memory)"))
+        self.commit()
+        plan = self.plan(("service cache {", 'service store { name = "cache",'), ("[cache,", "[store,"),
+                         ("(cache.", "(store."), ("64MiB", "96MiB"))
+        self.assertIn(f"because store.memory changed, {self.line('64MiB')}\n", plan)
+
+    def test_the_marathon_of_an_app_is_known_by_its_name(self):
+        second = ("service second from std.marathon.server { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper\n"
+                  'masters = master, ports { http = 8090, libprocess = 15102 }, env { MARATHON_ZK = "zk://ops1:2181/2" } }\n')
+        self.plan(("app cron {", second + "app cron { on = marathon,"), ("app shop {", "app shop { on = marathon,"))
+        self.commit()
+        plan = self.plan(("service marathon from std.marathon.server {", 'service aa from std.marathon.server { name = "marathon",'),
+                         ("service second from std.marathon.server {", 'service bb from std.marathon.server { name = "second",'),
+                         ("on = marathon", "on = bb"), ("on = marathon", "on = aa"))
+        self.assertIn("1 app is removed; 1 app is added", plan)
+        self.assertIn("on: marathon -> second", plan)
+
+    def test_a_dockerfile_means_a_path_before_a_name(self):
+        self.write("own/Dockerfile", "FROM late\n")
+        images = ['image early { name = "late", base = std.debian.base }\n', 'image late { name = "other", base = std.debian.base }\n']
+        for order in images, images[::-1]:
+            self.write("cluster.herd", self.source() + "".join(order) + 'image own { dockerfile = "own/Dockerfile" }\n')
+            self.assert_code(self.herdc("build", "--quiet"), 0)
+            self.assertIn("FROM demo/other:", (self.directory / "generated/demo/images/own/Dockerfile").read_text())
+
+    def test_no_value_ends_its_code_in_markdown(self):
+        self.edit(("sleep 1", "a``<b>"))
+        self.assertIn("``` cmd: sleep 1 -> a``<b> ```", self.herdc("plan", "--format=markdown").out)
+
+    def test_lines_of_each_host(self):
+        plan = self.plan(("cpus = 0.1 }", "cpus = 0.1, ports { http = 8000 } }"))
+        self.assertIn("on ops2: publish: + 10.0.0.2:8000", plan)
 
     def test_a_line_that_is_changed_together_with_what_it_reads(self):
         plan = self.plan(("128MiB", "256MiB"), ("mib(self.memory / 2)", "mib(self.memory) / 2"))

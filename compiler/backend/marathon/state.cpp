@@ -127,7 +127,7 @@ void flatten(const Json& value, const std::string& path, std::vector<Property>& 
 Property marathon_of(const model::Model& model, const std::vector<model::DeclId>& marathons,
                      model::DeclId app, Sink& told) {
   const auto id = marathon_for(model, marathons, app, told);
-  return {"on",         id.valid() ? model[id].path : "",
+  return {"on",         id.valid() ? model[id].name : "",
           Effect::move, model::place(model[app], schema::field::app::on),
           {},           true};
 }
