@@ -12,8 +12,8 @@ constexpr std::size_t much = 1u << 20;
 void use_large_pages() {
   [[maybe_unused]] static const bool once = [] {
     mi_option_enable(mi_option_large_os_pages);
-    mi_option_set(mi_option_eager_commit_delay,
-                  0);  // else the first 32 MiB of each thread come in small ones
+    // Else the first 32 MiB of each thread come in small ones.
+    mi_option_set(mi_option_eager_commit_delay, 0);
     return true;
   }();
 }

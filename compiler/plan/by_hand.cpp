@@ -159,10 +159,11 @@ void add_turns(const Turnover& members, const Renamed& renamed, Step& step) {
 }
 
 /// launch.sh cannot tell a new number from one that somebody scaled to (docs/decisions/0068-hand-scaled.md).
+/// Without names it would take that back for all apps; they are not spelt out, so that apps stay in one row.
 void add_scaling(Step& step) {
   if (step.action != Action::refuse && std::ranges::count(step.changes, "instances", &Change::name) > 0)
     step.by_hand.emplace_back(
-        "marathon/launch.sh --instances=set: without that, as many instances run as before");
+        "marathon/launch.sh --instances=set APP…, naming only these: else as many instances run as before");
 }
 
 }  // namespace

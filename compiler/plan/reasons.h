@@ -26,7 +26,7 @@ class Reasons {
   std::string place(const backend::Resource& now) const { return after_.sources.place(now.place); }
   /// Where a resource of one side is declared; of a library's image who uses it.
   std::string declared(const backend::Resource& resource, bool is_new) const;
-  /// "" when the line itself was changed: `place` says all.
+  /// "" when nothing but the line itself was changed: `place` says all.
   std::string why(const Step& step, const backend::Property* before, const backend::Property* after,
                   const std::vector<ChangedLine>& lines) const;
   /// `+ new` and `- gone`, each with what wrote it.

@@ -121,8 +121,20 @@ class Several(Plan):
         self.assertIn("+ # b 2;  (api.conf:2)", plan)
         self.assertNotIn("because", plan)
 
+    def test_comments_of_our_own_files_are_left_out(self):
+        self.plan(("let canary", 'proxy edge { on = ops\nroute "a.example.com" { servers = ["10.0.9.1:80"] } }\nlet canary'))
+        self.commit()
+        file = self.directory / "generated/demo/haproxy/edge.cfg"
+        before = file.read_text().splitlines()
+        self.edit(('route "a.', 'route "b.example.com" { servers = ["10.0.9.2:80"] }\nroute "a.'))
+        shown = [line for step in self.steps() for change in step["changes"] for line in change.get("lines", [])]
+        self.commit()
+        self.assertGreater(file.read_text().splitlines().count(""), before.count(""))
+        self.assertTrue(any("b.example.com" in line for line in shown))
+        self.assertEqual([line for line in shown if line[1:].strip().startswith(("# ", "(")) or not line[1:].strip()], [])
+
     def test_instances_are_set_only_when_asked_for(self):
-        self.assertIn("by hand: marathon/launch.sh --instances=set", self.plan(("instances = 2", "instances = 3")))
+        self.assertIn("by hand: marathon/launch.sh --instances=set APP…, naming only these", self.plan(("instances = 2", "instances = 3")))
         self.commit()
         self.assertNotIn("by hand", self.plan(("sleep 1", "sleep 2")))
 
