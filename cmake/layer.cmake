@@ -2,6 +2,10 @@
 # (docs/architecture.md, "Who may include whom"). A library named after FENCE is visible to this folder only.
 add_library(herdc_options INTERFACE)
 target_compile_options(herdc_options INTERFACE -Wall -Wextra -Wpedantic -Werror)
+if(HERDC_UNITY)
+  # GCC treats every included source as a header, where it warns about members whose types are in anonymous namespaces.
+  target_compile_options(herdc_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+endif()
 # The tests start herdc thousands of times. Half of each start was relocations and zones around constants, so: no PIE, no
 # such zones, and no second check of what AddressSanitizer sees itself (null, an object that is too small). The standard
 # library's own assertions check indices, iterators and empty optionals instead.
@@ -9,22 +13,45 @@ if(HERDC_SANITIZE)
   target_compile_options(
     herdc_options INTERFACE -fsanitize=address,undefined -fno-sanitize=null,object-size,alignment,vptr
                             -fno-sanitize-recover=all -fno-omit-frame-pointer --param asan-globals=0)
+  # With sanitizers, GCC 12 reports false positives inside <regex> (GCC bug 105562). Other builds keep the warning.
+  target_compile_options(herdc_options INTERFACE -Wno-maybe-uninitialized)
   target_compile_definitions(herdc_options INTERFACE _GLIBCXX_ASSERTIONS)
   target_link_options(herdc_options INTERFACE -fsanitize=address,undefined -no-pie)
 endif()
 
-# Two precompiled headers: what all layers read of the libraries, and, from the model on, the model as well. It is a
-# quarter of the time of a whole build. Each file says all the same what it includes (tests/architecture/).
-set(herdc_precompiled <algorithm> <cstdint> <map> <memory> <optional> <span> <string> <string_view> <utility> <variant>
-                      <vector> <fmt/format.h>)
+# herdc_sources(TARGET FILE…): adds sources to TARGET. With HERDC_UNITY they are compiled as a few translation units, so
+# that headers are parsed and templates are instantiated once per batch. File-local names must then be unique in TARGET.
+#
+# CMake's own UNITY_BUILD writes absolute paths (before CMake 4.0), which keeps two checkouts from sharing ccache entries.
+function(herdc_sources target)
+  if(NOT HERDC_UNITY)
+    target_sources(${target} PRIVATE ${ARGN})
+    return()
+  endif()
+  list(LENGTH ARGN count)
+  math(EXPR batches "(${count} + ${HERDC_UNITY_BATCH} - 1) / ${HERDC_UNITY_BATCH}")
+  set(index 0)
+  foreach(source IN LISTS ARGN)
+    math(EXPR batch "${index} * ${batches} / ${count}")
+    math(EXPR index "${index} + 1")
+    cmake_path(ABSOLUTE_PATH source)
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
+    string(APPEND includes_${batch} "#include \"${source}\"\n")
+  endforeach()
+  foreach(last RANGE ${batch})
+    set(unit ${CMAKE_BINARY_DIR}/unity/${target}_${last}.cpp)
+    file(CONFIGURE OUTPUT ${unit} CONTENT "${includes_${last}}" @ONLY)
+    target_sources(${target} PRIVATE ${unit})
+  endforeach()
+  target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
+endfunction()
+
+# Precompiles the standard library and fmt, which every layer includes. Project headers are left out, so that editing one
+# rebuilds only its users.
 function(herdc_precompile target)
   if(target STREQUAL herdc_base)
-    target_precompile_headers(${target} PRIVATE ${herdc_precompiled})
-  elseif(target STREQUAL herdc_model)
-    target_precompile_headers(${target} PRIVATE ${herdc_precompiled} <compiler/diagnostics/sink.h>
-                              <compiler/model/model.h>)  # in <>, so that no path of this checkout is in it
-  elseif(TARGET herdc_model)
-    target_precompile_headers(${target} REUSE_FROM herdc_model)
+    target_precompile_headers(${target} PRIVATE <algorithm> <cstdint> <functional> <map> <memory> <optional> <set> <span>
+                              <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h>)
   else()
     target_precompile_headers(${target} REUSE_FROM herdc_base)
   endif()
@@ -33,7 +60,8 @@ endfunction()
 function(herdc_layer name)
   cmake_parse_arguments(LAYER "" "" "INCLUDES;FENCE" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
-  add_library(herdc_${name} STATIC ${sources})
+  add_library(herdc_${name} STATIC)
+  herdc_sources(herdc_${name} ${sources})
   target_include_directories(herdc_${name} PUBLIC ${CMAKE_SOURCE_DIR})
   list(TRANSFORM LAYER_INCLUDES PREPEND herdc_)
   target_link_libraries(herdc_${name} PUBLIC ${LAYER_INCLUDES} fmt::fmt PRIVATE herdc_options ${LAYER_FENCE})
@@ -43,7 +71,8 @@ endfunction()
 # One Catch2 executable per layer, so that an edit rebuilds only what it touches. Catch2's own main is compiled once.
 function(herdc_unit_test name)
   cmake_parse_arguments(UNIT "" "" "SOURCES;LINK" ${ARGN})
-  add_executable(unit_${name} ${UNIT_SOURCES})
+  add_executable(unit_${name})
+  herdc_sources(unit_${name} ${UNIT_SOURCES})
   target_link_libraries(unit_${name} PRIVATE ${UNIT_LINK} catch_main herdc_options)
   add_test(NAME unit/${name} COMMAND unit_${name} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 endfunction()

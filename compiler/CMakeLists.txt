@@ -11,11 +11,6 @@ herdc_layer(schema INCLUDES diagnostics)
 herdc_layer(dockerfile INCLUDES base)
 herdc_layer(model INCLUDES schema)
 herdc_layer(analysis INCLUDES syntax model dockerfile)
-if(HERDC_SANITIZE)
-  # gcc 12 with sanitizers takes std::regex's own states for uninitialised (gcc bug 105562); only <regex> is affected.
-  set_source_files_properties(analysis/text_types.cpp base/data_yaml.cpp rules/slaves.cpp
-                              PROPERTIES COMPILE_OPTIONS -Wno-maybe-uninitialized)
-endif()
 herdc_layer(rules INCLUDES model dockerfile)
 herdc_layer(graph INCLUDES model FENCE Boost::headers)
 herdc_layer(picture INCLUDES model)

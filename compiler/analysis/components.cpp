@@ -11,7 +11,7 @@
 namespace herdc::analysis {
 namespace {
 
-std::string text_of(const ast::Path& path) {
+std::string dotted_path(const ast::Path& path) {
   std::string text = path.first.text;
   for (const auto& step : path.steps) {
     const auto* name = std::get_if<ast::Name>(&step.value);
@@ -39,19 +39,19 @@ std::vector<std::string> all_component_names(const Outline& outline, const Home&
 }
 
 /// The home and the name in it that a path means; a null home when there is no such module.
-struct Target {
+struct UseTarget {
   const Home* home = nullptr;
   std::string name;
 };
 
-Target package_target(const Home& from, const ast::Path& path) {
+UseTarget package_target(const Home& from, const ast::Path& path) {
   const auto package = from.names.find(path.first.text);
   const auto* name = std::get_if<ast::Name>(&path.steps.front().value);
   if (package == from.names.end() || name == nullptr || path.steps.size() != 1) return {};
   return {package->second.home, name->text};
 }
 
-Target target_of(const Outline& outline, const Home& from, const ast::Path& path) {
+UseTarget target_of(const Outline& outline, const Home& from, const ast::Path& path) {
   if (path.first.text != "std" && path.steps.empty()) return {&from, path.first.text};
   if (path.first.text != "std") return package_target(from, path);
   if (path.steps.size() != 2) return {};
@@ -111,13 +111,13 @@ const Blueprint* find_component(const Outline& outline, const Home& from, const 
   if ((home == nullptr || found == home->names.end()) && outline.program->broken)
     return nullptr;  // it may be one that did not parse
   if (home == nullptr || found == home->names.end() || found->second.kind != NameEntry::Kind::component) {
-    sink.report(catalog::not_a_component, path.span, text_of(path))
-        .with_hint(meant_by(text_of(path), all_component_names(outline, from)));
+    sink.report(catalog::not_a_component, path.span, dotted_path(path))
+        .with_hint(meant_by(dotted_path(path), all_component_names(outline, from)));
     return nullptr;
   }
   const auto* component = found->second.blueprint;
   if (name.starts_with('_') && component->name.span.file != path.span.file) {
-    sink.report(catalog::private_name, path.span, text_of(path), "its file")
+    sink.report(catalog::private_name, path.span, dotted_path(path), "its file")
         .with_note(component->name.span, "it is declared here");
     return nullptr;
   }
@@ -129,7 +129,7 @@ const Blueprint* find_component(const Outline& outline, const Home& from, const 
   if (const auto* block = named_block(from, path, kind)) return report_block(*block, path, sink), nullptr;
   const auto* component = find_component(outline, from, path, sink);
   if (component == nullptr || component->kind == kind) return component;
-  sink.report(catalog::wrong_component_kind, path.span, text_of(path),
+  sink.report(catalog::wrong_component_kind, path.span, dotted_path(path),
               with_article(schema::info(component->kind).name), with_article(schema::info(kind).name))
       .with_note(component->name.span, "the component is declared here");
   return nullptr;

@@ -7,9 +7,9 @@ using data::Node;
 using model::Value;
 using Refuse = std::function<void(Span, const std::string&)>;
 
-class Conversion {
+class DataConversion {
  public:
-  Conversion(FileId file, const Refuse& refuse) : file_(file), refuse_(refuse) {}
+  DataConversion(FileId file, const Refuse& refuse) : file_(file), refuse_(refuse) {}
 
   Value of(const Node& node) {
     return std::visit([&](const auto& data) { return make(data, place(node.range)); }, node.data);
@@ -57,7 +57,7 @@ class Conversion {
 }  // namespace
 
 std::optional<Value> to_value(const Node& node, FileId file, const Refuse& refuse) {
-  Conversion conversion(file, refuse);
+  DataConversion conversion(file, refuse);
   auto value = conversion.of(node);
   return conversion.failed() ? std::nullopt : std::optional(std::move(value));
 }

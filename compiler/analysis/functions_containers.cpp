@@ -182,7 +182,7 @@ Maybe all_of(const Given& given) {
 
 constexpr std::size_t many = 1000;
 
-constexpr std::array functions = {
+constexpr std::array container_table = {
     Function{"count", 1, 1, count_of, nullptr, "count(list)"},
     Function{"sum", 1, 1, sum_of, nullptr, "sum(list)"},
     Function{"min", 1, many, min_of, nullptr, "min(list) or min(a, b)"},
@@ -202,7 +202,7 @@ constexpr std::array functions = {
 }  // namespace
 
 std::span<const Function> container_functions() {
-  return functions;
+  return container_table;
 }
 
 }  // namespace herdc::analysis

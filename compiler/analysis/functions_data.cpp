@@ -23,7 +23,7 @@ Maybe json_file(const Given& given) {
   return read(given, DataFormat::json);
 }
 
-constexpr std::array functions = {
+constexpr std::array data_table = {
     Function{"yaml", 1, 1, yaml_file, nullptr, "yaml(\"apps.yml\")"},
     Function{"json", 1, 1, json_file, nullptr, "json(\"apps.json\")"},
 };
@@ -31,7 +31,7 @@ constexpr std::array functions = {
 }  // namespace
 
 std::span<const Function> data_functions() {
-  return functions;
+  return data_table;
 }
 
 }  // namespace herdc::analysis

@@ -94,7 +94,7 @@ Maybe cidr_host_of(const Given& given) {
       fmt::format("{}.{}.{}.{}", result >> 24, (result >> 16) & 255, (result >> 8) & 255, result & 255));
 }
 
-constexpr std::array functions = {
+constexpr std::array number_table = {
     Function{"div", 2, 2, div_integers, nullptr, "div(7, 2) is 3"},
     Function{"mod", 2, 2, mod_integers, nullptr, "mod(7, 2) is 1"},
     Function{"floor", 1, 1, floor_number, nullptr, "floor(number)"},
@@ -108,7 +108,7 @@ constexpr std::array functions = {
 }  // namespace
 
 std::span<const Function> number_functions() {
-  return functions;
+  return number_table;
 }
 
 }  // namespace herdc::analysis

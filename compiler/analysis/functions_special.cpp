@@ -19,7 +19,7 @@ Maybe artifact_form(Evaluator& evaluator, const Frame& frame, const ast::Call& c
   return evaluator.evaluate_artifact(call.arguments[0], span, frame);
 }
 
-constexpr std::array functions = {
+constexpr std::array special_table = {
     Function{"exists", 1, 1, nullptr, exists_form, "exists(NAME)"},
     Function{"at", 2, 2, nullptr, at_form, "at(value, \"host\")"},
     Function{"artifact", 1, 1, nullptr, artifact_form, "artifact(\"core/NAME.sh\")"},
@@ -29,7 +29,7 @@ constexpr std::array functions = {
 }  // namespace
 
 std::span<const Function> special_forms() {
-  return functions;
+  return special_table;
 }
 
 }  // namespace herdc::analysis

@@ -96,7 +96,7 @@ Maybe ends_with_text(const Given& given) {
   return test_texts(given, [](const std::string& t, const std::string& p) { return t.ends_with(p); });
 }
 
-constexpr std::array functions = {
+constexpr std::array string_table = {
     Function{"join", 2, 2, join_texts, nullptr, "join(list, separator)"},
     Function{"split", 2, 2, split_text, nullptr, "split(text, separator)"},
     Function{"replace", 3, 3, replace_text, nullptr, "replace(text, from, to)"},
@@ -111,7 +111,7 @@ constexpr std::array functions = {
 }  // namespace
 
 std::span<const Function> text_functions() {
-  return functions;
+  return string_table;
 }
 
 }  // namespace herdc::analysis

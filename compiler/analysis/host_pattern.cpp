@@ -10,7 +10,7 @@
 namespace herdc::analysis {
 namespace {
 
-using Names = std::vector<std::string>;
+using HostNames = std::vector<std::string>;
 
 std::string_view trimmed(std::string_view text) {
   const auto first = text.find_first_not_of(' ');
@@ -27,7 +27,7 @@ Failure bad(std::string_view part, std::string_view why) {
   return {fmt::format("`[{}]`: {}", part, why)};
 }
 
-Result<Names> expand_range(std::string_view part, std::size_t limit) {
+Result<HostNames> expand_range(std::string_view part, std::size_t limit) {
   const auto dots = part.find("..");
   const auto step_word = part.find(" step ");
   const auto first_text = trimmed(part.substr(0, dots));
@@ -43,7 +43,7 @@ Result<Names> expand_range(std::string_view part, std::size_t limit) {
   const bool padded = is_padded(first_text) || is_padded(last_text);
   if (padded && first_text.size() != last_text.size())
     return bad(part, "with leading zeros both ends have the same width");
-  Names names;
+  HostNames names;
   for (auto i = *first; i <= *last && names.size() <= limit; i += *step)
     names.push_back(fmt::format("{:0{}}", i, padded ? first_text.size() : 1));
   return names;
@@ -57,19 +57,19 @@ std::optional<std::size_t> sign_of_range(std::string_view part) {
   return range ? std::optional(sign) : std::nullopt;
 }
 
-Result<Names> expand_part(std::string_view part, std::size_t limit) {
+Result<HostNames> expand_part(std::string_view part, std::size_t limit) {
   if (part.find("..") != std::string_view::npos) return expand_range(part, limit);
   if (const auto sign = sign_of_range(part))
     return bad(part,
                fmt::format("a range is written `{}..{}`", part.substr(0, *sign), part.substr(*sign + 1)));
-  Names names;
+  HostNames names;
   for (const auto& word : split(part, ",")) names.emplace_back(trimmed(word));
   if (std::find(names.begin(), names.end(), "") != names.end()) return bad(part, "an empty element");
   return names;
 }
 
-Names multiply(const Names& heads, const Names& tails, std::size_t limit) {
-  Names result;
+HostNames combine_names(const HostNames& heads, const HostNames& tails, std::size_t limit) {
+  HostNames result;
   for (const auto& head : heads)
     for (const auto& tail : tails) {
       result.push_back(head + tail);
@@ -95,12 +95,12 @@ std::string host_name_problem(std::string_view name) {
   return "";
 }
 
-Result<Names> expand_hosts(std::string_view pattern, std::size_t limit) {
-  Names names{""};
+Result<HostNames> expand_hosts(std::string_view pattern, std::size_t limit) {
+  HostNames names{""};
   for (std::size_t at = 0; at < pattern.size();) {
     if (pattern[at] != '[') {
       const auto end = std::min(pattern.find('[', at), pattern.size());
-      names = multiply(names, {std::string(pattern.substr(at, end - at))}, limit);
+      names = combine_names(names, {std::string(pattern.substr(at, end - at))}, limit);
       at = end;
       continue;
     }
@@ -108,7 +108,7 @@ Result<Names> expand_hosts(std::string_view pattern, std::size_t limit) {
     if (close == std::string_view::npos) return Failure{"`[` is not closed"};
     const auto part = expand_part(pattern.substr(at + 1, close - at - 1), limit);
     if (!part) return part;
-    names = multiply(names, *part, limit);
+    names = combine_names(names, *part, limit);
     at = close + 1;
   }
   for (const auto& name : names)

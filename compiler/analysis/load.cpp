@@ -17,7 +17,7 @@ namespace herdc::analysis {
 namespace {
 
 /// The project, or a package: what its files are and which packages they use.
-struct Unit {
+struct SourceUnit {
   std::string root;  ///< "" for the project
   std::vector<ast::File> files;
   std::vector<PackageUse> uses;
@@ -111,7 +111,7 @@ class Loader {
     if (!opened_.insert(root).second) return;
     auto package = open_package(root, use.place, files_, sources_, sink_);
     if (!package) return;
-    auto outer = std::exchange(unit_, Unit{root, {}, {}});
+    auto outer = std::exchange(unit_, SourceUnit{root, {}, {}});
     load_directory(root, use.place);
     package->inner = !outer.root.empty();
     package->files = std::move(unit_.files);
@@ -178,7 +178,7 @@ class Loader {
   bool too_many_ = false;
   std::size_t count_ = 0;
   std::vector<Open> open_;
-  Unit unit_;
+  SourceUnit unit_;
   std::set<std::string> opened_;
   std::map<std::string, Package> packages_;
   bool lacks_files_ = false;

@@ -55,7 +55,7 @@ Value zip_maps(const Values& values, const Known& known) {
   return model::make_shared_value(std::move(result), values.front().second.span);
 }
 
-bool same_fields(const std::vector<std::pair<HostId, Value>>& values) {
+bool have_same_fields(const std::vector<std::pair<HostId, Value>>& values) {
   const auto* first = values.front().second.get<model::Record>();
   return first != nullptr && std::all_of(values.begin(), values.end(), [&](const auto& v) {
            const auto* other = v.second.template get<model::Record>();
@@ -82,7 +82,7 @@ Value zip_values(const Values& values, const Known& known) {
     return first;
   if (alike<model::List>(values)) return zip_lists(values, known);
   if (alike<model::Map>(values) && same_keys(values)) return zip_maps(values, known);
-  if (same_fields(values)) return zip_records(values, known);
+  if (have_same_fields(values)) return zip_records(values, known);
   return model::make_shared_value(model::PerHost{values}, first.span);
 }
 

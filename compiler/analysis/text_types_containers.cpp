@@ -13,7 +13,7 @@ namespace herdc::analysis {
 namespace {
 
 // Those that dockerd 20.10 takes; it was asked for each.
-constexpr std::array<std::string_view, 39> capabilities = {
+constexpr std::array<std::string_view, 39> linux_capabilities = {
     "ALL",          "AUDIT_CONTROL",  "AUDIT_READ", "AUDIT_WRITE",     "BLOCK_SUSPEND",    "CHOWN",
     "FOWNER",       "DAC_OVERRIDE",   "FSETID",     "DAC_READ_SEARCH", "IPC_LOCK",         "IPC_OWNER",
     "KILL",         "LEASE",          "MAC_ADMIN",  "LINUX_IMMUTABLE", "MAC_OVERRIDE",     "MKNOD",
@@ -44,12 +44,12 @@ bool is_parameter_path(std::string_view text) {
 }  // namespace
 
 std::string capability_problem(std::string_view text) {
-  if (holds(capabilities, text)) return "";
+  if (holds(linux_capabilities, text)) return "";
   if (holds(newer_capabilities, text)) return "docker 20.10 does not know it";
   auto plain = to_upper(text);
   if (plain.starts_with("CAP_")) plain = plain.substr(4);
-  if (holds(capabilities, plain)) return fmt::format("write \"{}\"", plain);
-  const auto meant = did_you_mean(plain, {capabilities.begin(), capabilities.end()}).text;
+  if (holds(linux_capabilities, plain)) return fmt::format("write \"{}\"", plain);
+  const auto meant = did_you_mean(plain, {linux_capabilities.begin(), linux_capabilities.end()}).text;
   return meant.empty() ? "capabilities(7) lists them; leave out CAP_" : meant;
 }
 

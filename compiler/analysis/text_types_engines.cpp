@@ -11,23 +11,24 @@
 namespace herdc::analysis {
 namespace {
 
-bool all_of(std::string_view text, bool (*fits)(char)) {
+bool consists_of(std::string_view text, bool (*fits)(char)) {
   return std::all_of(text.begin(), text.end(), fits);
 }
 
-bool is_number(std::string_view text) {
-  return !text.empty() && text.size() <= 5 && all_of(text, is_digit) && (text.size() == 1 || text[0] != '0');
+bool is_digits(std::string_view text) {
+  return !text.empty() && text.size() <= 5 && consists_of(text, is_digit) &&
+         (text.size() == 1 || text[0] != '0');
 }
 
 bool is_name(std::string_view text) {
   return !text.empty() && text.size() <= 128 && is_lower(text[0]) &&
-         all_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '_'; });
+         consists_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '_'; });
 }
 
 /// One part of a path in Marathon (state/PathId.scala).
 bool is_path_label(std::string_view text) {
   return !text.empty() && text.size() <= 63 && text.front() != '-' && text.back() != '-' &&
-         all_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
+         consists_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
 }
 
 }  // namespace
@@ -35,13 +36,13 @@ bool is_path_label(std::string_view text) {
 std::string version_problem(std::string_view text) {
   const auto parts = split(text, ".");
   const bool fits = (parts.size() == 2 || parts.size() == 3) &&
-                    std::all_of(parts.begin(), parts.end(), [](const auto& part) { return is_number(part); });
+                    std::all_of(parts.begin(), parts.end(), [](const auto& part) { return is_digits(part); });
   return fits ? "" : "write two or three numbers with dots, such as \"1.11\"";
 }
 
 std::string word_problem(std::string_view text) {
   const bool fits =
-      !text.empty() && text.size() <= 255 && all_of(text, [](char c) { return c > ' ' && c < 0x7F; });
+      !text.empty() && text.size() <= 255 && consists_of(text, [](char c) { return c > ' ' && c < 0x7F; });
   if (!fits) return "it is empty, or holds a space or something else that cannot stand in one word";
   return text.find('#') == std::string_view::npos ? "" : "`#` begins a comment for apt";
 }
@@ -86,7 +87,7 @@ std::string server_address_problem(std::string_view text) {
   if (text.find(':', colon + 1) != std::string_view::npos)
     return "herdc knows IPv4 only: write it as 10.0.0.9:8080";
   const auto port = text.substr(colon + 1);
-  if (!is_number(port) || port == "0" || (port.size() == 5 && port > "65535"))
+  if (!is_digits(port) || port == "0" || (port.size() == 5 && port > "65535"))
     return "the port is a number from 1 to 65535";
   return text_type_problem(schema::Scalar::address, text.substr(0, colon));
 }

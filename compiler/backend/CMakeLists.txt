@@ -3,7 +3,8 @@
 # binary as herdc::embedded::NAME_data.
 function(herdc_backend name)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
-  add_library(herdc_backend_${name} STATIC ${sources})
+  add_library(herdc_backend_${name} STATIC)
+  herdc_sources(herdc_backend_${name} ${sources})
   target_include_directories(herdc_backend_${name} PUBLIC ${CMAKE_SOURCE_DIR})
   target_link_libraries(herdc_backend_${name} PUBLIC herdc_image PRIVATE herdc_options)
   herdc_precompile(herdc_backend_${name})

@@ -11,9 +11,9 @@
 namespace herdc::data {
 namespace {
 
-class Builder : public nlohmann::json_sax<nlohmann::json> {
+class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
  public:
-  Builder(std::string_view text, Document& document) : text_(text), document_(document) {}
+  JsonBuilder(std::string_view text, Document& document) : text_(text), document_(document) {}
 
   bool null() override { return add({{}, word()}); }
   bool boolean(bool value) override { return add({value, word()}); }
@@ -135,7 +135,7 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
 
 Document parse_json(std::string_view text) {
   Document document;
-  Builder builder(text, document);
+  JsonBuilder builder(text, document);
   nlohmann::json::sax_parse(text, &builder);
   return document;
 }

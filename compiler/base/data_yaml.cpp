@@ -86,9 +86,9 @@ std::size_t count(const Node& node) {
   return total;
 }
 
-class Builder : public YAML::EventHandler {
+class YamlBuilder : public YAML::EventHandler {
  public:
-  explicit Builder(std::string_view text, Document& document) : text_(text), document_(document) {}
+  explicit YamlBuilder(std::string_view text, Document& document) : text_(text), document_(document) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     if (documents_++ > 0)
@@ -300,7 +300,7 @@ Document parse_yaml(std::string_view text) {
   Document document;
   ViewBuffer buffer(text);
   std::istream stream(&buffer);
-  Builder builder(text, document);
+  YamlBuilder builder(text, document);
   try {
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(builder)) {

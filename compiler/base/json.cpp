@@ -13,7 +13,7 @@
 namespace herdc::json {
 namespace {
 
-constexpr std::size_t max_depth = 64;
+constexpr std::size_t max_json_depth = 64;
 
 /// Builds our Value from the library's event stream: the library's own tree would hide duplicate keys and its
 /// recursion over deep trees ends in a signal (nlohmann/json #5387).
@@ -66,7 +66,7 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
     return true;
   }
   bool open(Value container) {
-    if (open_.size() == max_depth) return refuse("nested too deeply");
+    if (open_.size() == max_json_depth) return refuse("nested too deeply");
     open_.push_back(place(std::move(container)));
     return true;
   }

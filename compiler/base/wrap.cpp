@@ -36,9 +36,9 @@ std::vector<std::string> cut(std::string_view word, std::size_t room) {
   return pieces;
 }
 
-class Lines {
+class WrappedLines {
  public:
-  explicit Lines(Wrapping wrapping) : wrapping_(wrapping), column_(wrapping.used) {}
+  explicit WrappedLines(Wrapping wrapping) : wrapping_(wrapping), column_(wrapping.used) {}
 
   void add(std::string_view word) {
     const auto length = utf8::length(word);
@@ -66,7 +66,7 @@ class Lines {
 std::string wrapped(std::string_view text, Wrapping wrapping) {
   if (wrapping.width == 0) return std::string(text);
   const auto room = wrapping.width - std::min(wrapping.indent, wrapping.width - 1);
-  Lines lines(wrapping);
+  WrappedLines lines(wrapping);
   for (const auto& phrase : phrases_of(text)) {
     if (utf8::length(phrase) <= room) {
       lines.add(phrase);

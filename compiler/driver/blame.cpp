@@ -19,11 +19,11 @@ namespace herdc::driver {
 namespace {
 
 /// "core/web.sh:12" → the path and 12.
-struct Place {
+struct BlamedLocation {
   std::string path;
   std::optional<std::size_t> line = {};
 };
-Place parse_place(const std::string& text) {
+BlamedLocation parse_place(const std::string& text) {
   const auto colon = text.rfind(':');
   const auto number = colon == std::string::npos ? std::nullopt : parse_integer(text.substr(colon + 1));
   if (!number || *number < 0) return {text};
@@ -69,7 +69,7 @@ class Blame {
 
   // --- why a line is there ---
 
-  int explain(const Place& place) {
+  int explain(const BlamedLocation& place) {
     const auto found = find(place.path);
     if (found.size() != 1) return refuse(place.path, found);
     const auto& [output, file, name] = found.front();
@@ -219,7 +219,7 @@ class Blame {
 
   // --- what a line of the sources reaches ---
 
-  int impact(const Place& place) {
+  int impact(const BlamedLocation& place) {
     const auto& sources = run_.compilation.sources;
     const auto file = find_source(place.path);
     if (!file) return exit_could_not_run;

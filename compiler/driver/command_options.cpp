@@ -337,7 +337,7 @@ void add_verify(CLI::App& app, Options& options) {
   app.add_flag("-q,--quiet", options.quiet, "say nothing when all is well");
 }
 
-constexpr std::array<CommandOptions, 14> commands = {{
+constexpr std::array<CommandOptions, 14> option_table = {{
     {"blame", add_blame},
     {"build", add_build},
     {"check", add_check},
@@ -357,7 +357,7 @@ constexpr std::array<CommandOptions, 14> commands = {{
 }  // namespace
 
 std::span<const CommandOptions> all_command_options() {
-  return commands;
+  return option_table;
 }
 
 }  // namespace herdc::driver

@@ -45,7 +45,7 @@ std::string lowered(const ast::Number& number) {
   return Decimal::from_millionths(less).to_text() + number.unit;
 }
 
-std::optional<std::string_view> name_of(const ast::Key& key) {
+std::optional<std::string_view> literal_key(const ast::Key& key) {
   const auto* name = std::get_if<ast::Name>(&key.value);
   return name == nullptr ? std::nullopt : std::optional<std::string_view>(name->text);
 }
@@ -85,7 +85,7 @@ class Finder {
   }
   void visit(const ast::Binding& binding) { expr(binding.value); }
   void visit(const ast::Field& field) {
-    const auto name = name_of(field.key);
+    const auto name = literal_key(field.key);
     if (name == "hosts" || name == "on") one_less(field.value);
     if (const auto* map = std::get_if<ast::Map>(&field.value.node); map != nullptr && name == "ports")
       return ports(*map);
@@ -116,7 +116,7 @@ class Finder {
   }
   void walk(const ast::Map& map, Span) {
     for (const auto& entry : map.entries) {
-      if (name_of(entry.key) == "ports" && std::holds_alternative<ast::Map>(entry.value.node))
+      if (literal_key(entry.key) == "ports" && std::holds_alternative<ast::Map>(entry.value.node))
         ports(std::get<ast::Map>(entry.value.node));
       else
         expr(entry.value);

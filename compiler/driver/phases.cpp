@@ -26,9 +26,9 @@ struct PhaseName {
   Phase phase;
   std::string_view name;
 };
-constexpr std::array names = {PhaseName{Phase::ast, "ast"}, PhaseName{Phase::program, "program"},
-                              PhaseName{Phase::model, "model"}, PhaseName{Phase::graph, "graph"},
-                              PhaseName{Phase::artifacts, "artifacts"}};
+constexpr std::array phase_table = {PhaseName{Phase::ast, "ast"}, PhaseName{Phase::program, "program"},
+                                    PhaseName{Phase::model, "model"}, PhaseName{Phase::graph, "graph"},
+                                    PhaseName{Phase::artifacts, "artifacts"}};
 
 analysis::Lock read_lock(const Inputs& inputs, SourceMap& sources, Sink& sink) {
   const std::string path(lock_file);
@@ -183,14 +183,14 @@ Compilation compile(const Inputs& inputs, Phase last, Sink& sink, const Watch& w
 
 std::optional<Phase> find_phase(std::string_view name) {
   const auto found =
-      std::find_if(names.begin(), names.end(), [&](const auto& row) { return row.name == name; });
-  if (found == names.end()) return std::nullopt;
+      std::find_if(phase_table.begin(), phase_table.end(), [&](const auto& row) { return row.name == name; });
+  if (found == phase_table.end()) return std::nullopt;
   return found->phase;
 }
 
 std::vector<std::string> phase_names() {
   std::vector<std::string> result;
-  for (const auto& row : names) result.emplace_back(row.name);
+  for (const auto& row : phase_table) result.emplace_back(row.name);
   return result;
 }
 

@@ -20,7 +20,7 @@ namespace herdc::driver {
 namespace {
 
 /// What a change may be in that is no declaration: "" when it is one, or has no name.
-std::string name_of(const ast::Item& item) {
+std::string item_name(const ast::Item& item) {
   if (const auto* binding = std::get_if<ast::Binding>(&item.node)) return binding->name.text;
   if (const auto* param = std::get_if<ast::Param>(&item.node)) return param->name.text;
   if (const auto* component = std::get_if<ast::Component>(&item.node))
@@ -35,7 +35,7 @@ std::map<std::string, Span> names_of(const analysis::Program& program) {
   std::map<std::string, Span> names;
   for (const auto& file : program.files)
     for (const auto& item : file.items)
-      if (auto name = name_of(item); !name.empty()) names.emplace(std::move(name), item.span);
+      if (auto name = item_name(item); !name.empty()) names.emplace(std::move(name), item.span);
   return names;
 }
 
@@ -132,9 +132,9 @@ class Comparison {
   std::vector<plan::Chapter> chapters() {
     Clusters clusters;
     for (const auto& output : outputs(before_.run->compilation))
-      if (!output.tree.name.empty()) clusters[name_of(output)].first.emplace(output);
+      if (!output.tree.name.empty()) clusters[item_name(output)].first.emplace(output);
     for (const auto& output : outputs(after_.run->compilation))
-      clusters[name_of(output)].second.emplace(output);
+      clusters[item_name(output)].second.emplace(output);
     std::vector<plan::Chapter> chapters;
     for (const auto& [name, pair] : clusters)
       chapters.push_back(
@@ -147,7 +147,9 @@ class Comparison {
   using Clusters = std::map<std::string, std::pair<std::optional<Output>, std::optional<Output>>>;
 
   /// Not that of the tree, which an environment has a part in: the machines are the same ones.
-  static const std::string& name_of(const Output& output) { return output.model[output.model.cluster].name; }
+  static const std::string& item_name(const Output& output) {
+    return output.model[output.model.cluster].name;
+  }
 
   plan::Side side(const std::optional<Output>& output, const Traced& traced,
                   const std::map<std::string, Span>& names) const {

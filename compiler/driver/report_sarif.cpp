@@ -31,7 +31,7 @@ std::string uri(std::string_view path) {
   return text;
 }
 
-Object region(const Place& place) {
+Object sarif_region(const Place& place) {
   return {{"startLine", std::int64_t{place.begin.line}},
           {"startColumn", std::int64_t{place.begin.column}},
           {"endLine", std::int64_t{place.end.line}},
@@ -40,7 +40,7 @@ Object region(const Place& place) {
 
 Object location(const Place& place) {
   Object physical{{"artifactLocation", Object{{"uri", uri(place.path)}}}};
-  if (place.begin.line > 0) physical["region"] = region(place);
+  if (place.begin.line > 0) physical["region"] = sarif_region(place);
   return {{"physicalLocation", physical}};
 }
 
@@ -67,7 +67,7 @@ Object fix_of(const Finding::Fix& fix) {
   std::map<std::string, Array> by_file;
   for (const auto& edit : fix.edits)
     by_file[edit.place.path].emplace_back(
-        Object{{"deletedRegion", region(edit.place)}, {"insertedContent", message(edit.text)}});
+        Object{{"deletedRegion", sarif_region(edit.place)}, {"insertedContent", message(edit.text)}});
   Array changes;
   for (const auto& [path, replacements] : by_file)
     changes.emplace_back(

@@ -43,7 +43,7 @@ struct Row {
   Names lost, no_majority, cut_off;
   auto operator<=>(const Row&) const = default;
 };
-using Rows = std::map<Row, std::vector<const Loss*>>;
+using LossRows = std::map<Row, std::vector<const Loss*>>;
 
 std::size_t choices(std::size_t of, std::size_t some) {
   std::size_t count = 1;
@@ -105,7 +105,7 @@ void add_row(std::string& table, const std::string& title, const Row& row) {
 }
 
 std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
-  Rows rows;
+  LossRows rows;
   for (const auto& loss : losses)
     if (loss.more_than_its_parts)
       rows[{loss.machines.size() + loss.racks.size(), loss.racks.size(), loss.lost, loss.no_majority,

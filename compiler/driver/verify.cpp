@@ -50,9 +50,10 @@ Result<Trees> find_trees(const Directory& directory) {
   return found;
 }
 
-class Command {
+class VerifyCommand {
  public:
-  Command(const Options& options, Environment& environment) : options_(options), environment_(environment) {}
+  VerifyCommand(const Options& options, Environment& environment)
+      : options_(options), environment_(environment) {}
 
   int run() {
     for (const auto& path : options_.directories) look_at(path);
@@ -110,7 +111,7 @@ class Command {
 }  // namespace
 
 int verify(const Options& options, Environment& environment) {
-  return Command(options, environment).run();
+  return VerifyCommand(options, environment).run();
 }
 
 }  // namespace herdc::driver

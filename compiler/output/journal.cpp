@@ -13,7 +13,6 @@ namespace {
 constexpr const char* journal_name = "journal";
 constexpr const char* draft_name = "journal.draft";
 constexpr std::uint64_t max_journal_bytes = 64u << 20;
-constexpr std::uint64_t max_file_bytes = 1u << 30;
 
 /// Digest of the regular file at `path`; "" when nothing stands there, "?" for anything else.
 Result<std::string> digest_at(const Directory& tree, const std::string& path) {

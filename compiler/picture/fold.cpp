@@ -82,7 +82,7 @@ std::size_t count(const Picture& picture, Shape kind) {
                                                 [&](const Node& node) { return node.kind == kind; }));
 }
 
-void join(Node& into, Node& node) {
+void merge_node(Node& into, Node& node) {
   into.names.insert(into.names.end(), node.names.begin(), node.names.end());
   into.copies += node.copies;
   into.asked = into.asked + node.asked;
@@ -115,7 +115,7 @@ Picture joined(Picture picture, const std::vector<std::size_t>& first) {
     if (first[i] == i)
       nodes.push_back(std::move(picture.nodes[i]));
     else
-      join(nodes[place[i]], picture.nodes[i]);
+      merge_node(nodes[place[i]], picture.nodes[i]);
   }
   picture.nodes = std::move(nodes);
   picture.edges = joined(picture.edges, place);

@@ -19,7 +19,7 @@ int width_of(const Drawing& drawing, const std::vector<std::size_t>& row) {
 }
 
 /// Items of a row that stand side by side, because they want to be nearer than they can.
-struct Block {
+struct PlacedBlock {
   int sum = 0, count = 1;
   std::size_t first = 0;
 
@@ -27,8 +27,8 @@ struct Block {
 };
 
 /// The nearest places to the wanted ones that do not fall from left to right (isotonic regression).
-std::vector<Block> rising(const std::vector<int>& wanted) {
-  std::vector<Block> blocks;
+std::vector<PlacedBlock> rising(const std::vector<int>& wanted) {
+  std::vector<PlacedBlock> blocks;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     blocks.push_back({wanted[i], 1, i});
     while (blocks.size() > 1 && blocks[blocks.size() - 2].place() >= blocks.back().place()) {

@@ -9,7 +9,7 @@
 namespace herdc::picture {
 namespace {
 
-constexpr auto most = std::numeric_limits<std::int64_t>::max();
+constexpr auto max_amount = std::numeric_limits<std::int64_t>::max();
 
 struct Unit {
   std::string_view name;
@@ -21,13 +21,13 @@ constexpr std::array units = {Unit{"TiB", std::int64_t{1} << 40}, Unit{"GiB", st
 }  // namespace
 
 Resources operator+(const Resources& left, const Resources& right) {
-  return {add(left.cpus, right.cpus).value_or(Decimal::from_millionths(most)),
-          {add(left.memory.count, right.memory.count).value_or(most)}};
+  return {add(left.cpus, right.cpus).value_or(Decimal::from_millionths(max_amount)),
+          {add(left.memory.count, right.memory.count).value_or(max_amount)}};
 }
 
 Resources operator*(std::int64_t times, const Resources& each) {
-  const auto cpus = multiply(each.cpus.millionths(), times).value_or(most);
-  return {Decimal::from_millionths(cpus), {multiply(each.memory.count, times).value_or(most)}};
+  const auto cpus = multiply(each.cpus.millionths(), times).value_or(max_amount);
+  return {Decimal::from_millionths(cpus), {multiply(each.memory.count, times).value_or(max_amount)}};
 }
 
 std::string to_text(model::Bytes memory) {
@@ -46,7 +46,7 @@ std::string to_text(Decimal cpus) {
 
 std::int64_t percent(std::int64_t asked, std::int64_t there) {
   if (there <= 0) return 0;
-  if (asked > most / 100 - there) return percent(asked / 1024, there / 1024);
+  if (asked > max_amount / 100 - there) return percent(asked / 1024, there / 1024);
   const auto nearest = (asked * 100 + there / 2) / there;
   return asked == there  ? 100
          : asked < there ? std::min<std::int64_t>(nearest, 99)

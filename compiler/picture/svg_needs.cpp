@@ -11,7 +11,7 @@ namespace herdc::picture::svg {
 namespace {
 
 constexpr Sizes sizes{.box_width = 180, .box_height = 48, .gap = 36, .between = 60, .in_row = 4};
-constexpr int padding = 12;
+constexpr int node_padding = 12;
 
 std::string box(const Node& node, Point corner) {
   auto text = fmt::format("<g class=\"{}{}\"><title>{}: {}</title>\n", kind(node),
@@ -22,9 +22,9 @@ std::string box(const Node& node, Point corner) {
   if (node.names.size() > 1)
     text += frame({corner.x + 4, corner.y + 4}, sizes.box_width, sizes.box_height - 8);
   text += frame(corner, sizes.box_width, sizes.box_height);
-  const int room = sizes.box_width - 2 * padding;
-  text += line({corner.x + padding, corner.y + 20}, "name", fitted_names(title(node), Font::name, room));
-  text += line({corner.x + padding, corner.y + 37}, "small", fitted(about(node), Font::small, room));
+  const int room = sizes.box_width - 2 * node_padding;
+  text += line({corner.x + node_padding, corner.y + 20}, "name", fitted_names(title(node), Font::name, room));
+  text += line({corner.x + node_padding, corner.y + 37}, "small", fitted(about(node), Font::small, room));
   return text + "</g>\n";
 }
 

@@ -9,7 +9,7 @@
 namespace herdc::picture::svg {
 namespace {
 
-constexpr int padding = 10, label_width = 54, percent_width = 38;
+constexpr int tile_padding = 10, label_width = 54, percent_width = 38;
 
 std::string share(Point left, int width, std::string_view label, const Box::Share& share) {
   const auto percent = in_percent(share);
@@ -25,7 +25,7 @@ std::string tile(const Box& box, Point corner, int width) {
   std::vector<std::string> services;
   for (const auto& row : box.rows) services.push_back(row.name);
   const auto running = services.empty() ? "nothing" : join(services, ", ");
-  const int room = width - 2 * padding, left = corner.x + padding;
+  const int room = width - 2 * tile_padding, left = corner.x + tile_padding;
   auto text = fmt::format("<g><title>{}: {}</title>\n", tooltip(box.machines), escaped(running));
   text += frame(corner, width, tile_height);
   text += line({left, corner.y + 20}, "name", fitted_names(box.title, Font::name, room));

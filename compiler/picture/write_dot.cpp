@@ -8,7 +8,7 @@ namespace herdc::picture {
 namespace {
 
 /// In a label `\` begins an escape, and `&` an entity as in HTML.
-std::string escaped(std::string_view text) {
+std::string dot_escaped(std::string_view text) {
   auto result = replace_all(printable(text), "\\", "\\\\");
   result = replace_all(result, "\"", "\\\"");
   return replace_all(result, "&", "&amp;");
@@ -32,11 +32,11 @@ std::string_view look(Need kind) {
   return "";
 }
 
-std::string needs(const Picture& picture, std::size_t cluster) {
+std::string dot_needs(const Picture& picture, std::size_t cluster) {
   std::string text;
   for (std::size_t i = 0; i < picture.nodes.size(); ++i)
-    text += fmt::format("    n{}_{} [label=\"{}\\n{}\"]\n", cluster, i, escaped(title(picture.nodes[i])),
-                        escaped(about(picture.nodes[i])));
+    text += fmt::format("    n{}_{} [label=\"{}\\n{}\"]\n", cluster, i, dot_escaped(title(picture.nodes[i])),
+                        dot_escaped(about(picture.nodes[i])));
   for (const auto& edge : picture.edges)
     text += fmt::format("    n{0}_{1} -> n{0}_{2} [tooltip=\"{3}\", {4}{5}]\n", cluster, edge.from, edge.to,
                         verb(picture, edge), look(edge.kind), edge.partly ? ", label=partly" : "");
@@ -44,9 +44,9 @@ std::string needs(const Picture& picture, std::size_t cluster) {
 }
 
 /// Each line ends in `\l`, which moves it to the left.
-std::string label(const Box& box) {
-  auto text = escaped(box.title) + "\\l";
-  for (const auto& row : box.rows) text += fmt::format("  {}\\l", escaped(row.name));
+std::string dot_label(const Box& box) {
+  auto text = dot_escaped(box.title) + "\\l";
+  for (const auto& row : box.rows) text += fmt::format("  {}\\l", dot_escaped(row.name));
   for (const auto& share : box.shares) text += share.text + "\\l";
   return text;
 }
@@ -55,13 +55,14 @@ std::string label(const Box& box) {
 /// another.
 constexpr std::size_t across = 12;
 
-std::string placement(const Section& section, std::size_t cluster, std::size_t number) {
+std::string dot_placement(const Section& section, std::size_t cluster, std::size_t number) {
   auto text = fmt::format("    subgraph cluster_{}_{} {{\n      label=\"{}: {}\"\n", cluster, number,
-                          escaped(section.title), section.about);
+                          dot_escaped(section.title), section.about);
   for (std::size_t i = 0; i < section.boxes.size(); ++i)
-    text += fmt::format("      m{}_{}_{} [shape=box3d, label=\"{}\", tooltip=\"{}\"{}]\n", cluster, number, i,
-                        label(section.boxes[i]), escaped(join(ranges(section.boxes[i].machines), ", ")),
-                        is_overloaded(section.boxes[i]) ? ", color=\"#dc2626\", fontcolor=\"#dc2626\"" : "");
+    text +=
+        fmt::format("      m{}_{}_{} [shape=box3d, label=\"{}\", tooltip=\"{}\"{}]\n", cluster, number, i,
+                    dot_label(section.boxes[i]), dot_escaped(join(ranges(section.boxes[i].machines), ", ")),
+                    is_overloaded(section.boxes[i]) ? ", color=\"#dc2626\", fontcolor=\"#dc2626\"" : "");
   for (std::size_t i = across; i < section.boxes.size(); ++i)
     text += fmt::format("      m{0}_{1}_{2} -> m{0}_{1}_{3} [style=invis]\n", cluster, number, i - across, i);
   return text + "    }\n";
@@ -73,10 +74,10 @@ std::string write_dot(const Pictures& pictures) {
   std::string text = "digraph herd {\n  node [shape=box, style=rounded, fontname=sans]\n  fontname=sans\n";
   for (std::size_t cluster = 0; cluster < pictures.size(); ++cluster) {
     text += fmt::format("  subgraph cluster_{} {{\n    label=\"{}\"\n", cluster,
-                        escaped(title(pictures[cluster])));
-    text += needs(pictures[cluster], cluster);
+                        dot_escaped(title(pictures[cluster])));
+    text += dot_needs(pictures[cluster], cluster);
     const auto all = sections(pictures[cluster]);
-    for (std::size_t i = 0; i < all.size(); ++i) text += placement(all[i], cluster, i);
+    for (std::size_t i = 0; i < all.size(); ++i) text += dot_placement(all[i], cluster, i);
     text += "  }\n";
   }
   return text + "}\n";

@@ -22,7 +22,7 @@ std::string kind(schema::Shape shape) {
   return std::string(schema::info(shape).name);
 }
 
-Value amount(const Resources& resources) {
+Value amount_json(const Resources& resources) {
   return Value::Object{{"cpus", resources.cpus}, {"memory", resources.memory.count}};
 }
 
@@ -31,7 +31,7 @@ Value node(const Node& node) {
                      {"names", texts(node.names)},
                      {"elsewhere", node.elsewhere}};
   if (node.copies > 0) made["copies"] = node.copies;
-  if (node.asked != Resources{}) made["asked"] = amount(node.asked);
+  if (node.asked != Resources{}) made["asked"] = amount_json(node.asked);
   return made;
 }
 
@@ -42,20 +42,20 @@ Value edge(const Edge& edge) {
 }
 
 Value container(const Container& container) {
-  return Value::Object{{"service", container.service}, {"asked", amount(container.asked)}};
+  return Value::Object{{"service", container.service}, {"asked", amount_json(container.asked)}};
 }
 
-Value machine(const Machine& machine) {
+Value machine_json(const Machine& machine) {
   return Value::Object{{"names", texts(machine.names)},
                        {"containers", array(machine.containers, container)},
-                       {"asked", amount(machine.asked)}};
+                       {"asked", amount_json(machine.asked)}};
 }
 
-Value group(const Group& group) {
+Value group_json(const Group& group) {
   Value::Object made{{"name", group.name},
                      {"kind", kind(group.kind)},
                      {"size", group.size},
-                     {"machines", array(group.machines, machine)}};
+                     {"machines", array(group.machines, machine_json)}};
   if (group.cpus) made["cpus"] = *group.cpus;
   if (group.memory) made["memory"] = group.memory->count;
   return made;
@@ -65,8 +65,8 @@ Value cluster(const Picture& picture) {
   Value::Object made{{"name", picture.cluster},
                      {"nodes", array(picture.nodes, node)},
                      {"edges", array(picture.edges, edge)},
-                     {"groups", array(picture.groups, group)},
-                     {"apps_ask", amount(picture.apps)}};
+                     {"groups", array(picture.groups, group_json)},
+                     {"apps_ask", amount_json(picture.apps)}};
   if (!picture.environment.empty()) made["environment"] = picture.environment;
   return made;
 }

@@ -10,7 +10,7 @@ namespace {
 
 /// Everything but letters, digits and a few harmless signs by its number, `#34;` say: labels are read as
 /// markdown and as HTML.
-std::string escaped(std::string_view raw) {
+std::string mermaid_escaped(std::string_view raw) {
   constexpr std::string_view harmless = " .,:-_/()";
   const auto text = printable(raw);
   std::string result;
@@ -38,29 +38,29 @@ std::string_view arrow(Need kind) {
   return "";
 }
 
-std::string needs(const Picture& picture, std::size_t cluster) {
+std::string mermaid_needs(const Picture& picture, std::size_t cluster) {
   std::string text;
   for (std::size_t i = 0; i < picture.nodes.size(); ++i)
-    text += fmt::format("    n{}_{}[\"{}<br>{}\"]\n", cluster, i, escaped(title(picture.nodes[i])),
-                        escaped(about(picture.nodes[i])));
+    text += fmt::format("    n{}_{}[\"{}<br>{}\"]\n", cluster, i, mermaid_escaped(title(picture.nodes[i])),
+                        mermaid_escaped(about(picture.nodes[i])));
   for (const auto& edge : picture.edges)
     text += fmt::format("    n{0}_{1} {3}|{5}{4}| n{0}_{2}\n", cluster, edge.from, edge.to, arrow(edge.kind),
                         to_text(edge.kind), edge.partly ? "partly " : "");
   return text;
 }
 
-std::string label(const Box& box) {
-  auto text = escaped(box.title);
-  for (const auto& row : box.rows) text += "<br>" + escaped(row.name);
-  for (const auto& share : box.shares) text += "<br>" + escaped(share.text);
+std::string mermaid_label(const Box& box) {
+  auto text = mermaid_escaped(box.title);
+  for (const auto& row : box.rows) text += "<br>" + mermaid_escaped(row.name);
+  for (const auto& share : box.shares) text += "<br>" + mermaid_escaped(share.text);
   return text;
 }
 
-std::string placement(const Section& section, std::size_t cluster, std::size_t number) {
-  auto text = fmt::format("    subgraph s{}_{}[\"{}: {}\"]\n", cluster, number, escaped(section.title),
-                          escaped(section.about));
+std::string mermaid_placement(const Section& section, std::size_t cluster, std::size_t number) {
+  auto text = fmt::format("    subgraph s{}_{}[\"{}: {}\"]\n", cluster, number,
+                          mermaid_escaped(section.title), mermaid_escaped(section.about));
   for (std::size_t i = 0; i < section.boxes.size(); ++i)
-    text += fmt::format("      m{}_{}_{}[\"{}\"]\n", cluster, number, i, label(section.boxes[i]));
+    text += fmt::format("      m{}_{}_{}[\"{}\"]\n", cluster, number, i, mermaid_label(section.boxes[i]));
   for (std::size_t i = 0; i < section.boxes.size(); ++i)
     if (is_overloaded(section.boxes[i]))
       text += fmt::format("      style m{}_{}_{} stroke:#dc2626,color:#dc2626\n", cluster, number, i);
@@ -72,10 +72,10 @@ std::string placement(const Section& section, std::size_t cluster, std::size_t n
 std::string write_mermaid(const Pictures& pictures) {
   std::string text = "flowchart TB\n";
   for (std::size_t cluster = 0; cluster < pictures.size(); ++cluster) {
-    text += fmt::format("  subgraph c{}[\"{}\"]\n", cluster, escaped(title(pictures[cluster])));
-    text += needs(pictures[cluster], cluster);
+    text += fmt::format("  subgraph c{}[\"{}\"]\n", cluster, mermaid_escaped(title(pictures[cluster])));
+    text += mermaid_needs(pictures[cluster], cluster);
     const auto all = sections(pictures[cluster]);
-    for (std::size_t i = 0; i < all.size(); ++i) text += placement(all[i], cluster, i);
+    for (std::size_t i = 0; i < all.size(); ++i) text += mermaid_placement(all[i], cluster, i);
     text += "  end\n";
   }
   return text;

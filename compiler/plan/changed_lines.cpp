@@ -12,12 +12,12 @@
 namespace herdc::plan {
 namespace {
 
-constexpr std::string_view blanks = " \t\r";
+constexpr std::string_view line_whitespace = " \t\r";
 constexpr auto none = std::numeric_limits<std::size_t>::max();
 
 /// A blank one, or a comment; `#!` and `#include` are none.
 bool says_nothing(std::string_view line) {
-  const auto begin = line.find_first_not_of(blanks);
+  const auto begin = line.find_first_not_of(line_whitespace);
   return begin == std::string_view::npos || line.substr(begin, 2) == "# ";
 }
 
@@ -27,8 +27,8 @@ bool is_digest(std::string_view line) {
 }
 
 std::string_view trimmed(std::string_view line) {
-  line.remove_prefix(std::min(line.find_first_not_of(blanks), line.size()));
-  return line.substr(0, line.find_last_not_of(blanks) + 1);
+  line.remove_prefix(std::min(line.find_first_not_of(line_whitespace), line.size()));
+  return line.substr(0, line.find_last_not_of(line_whitespace) + 1);
 }
 
 /// How far it is indented. What is below a `[heading]` is further in than that, and so is the brace that ends
@@ -37,7 +37,7 @@ std::size_t depth_of(std::string_view line) {
   const auto words = trimmed(line);
   const bool is_heading = words.starts_with('[') && words.ends_with(']');
   const bool is_end = std::string_view("}])").find(words.front()) != std::string_view::npos;
-  return line.find_first_not_of(blanks) * 2 + (is_heading ? 0 : is_end ? 2 : 1);
+  return line.find_first_not_of(line_whitespace) * 2 + (is_heading ? 0 : is_end ? 2 : 1);
 }
 
 struct Line {
@@ -93,8 +93,8 @@ std::string_view contents(const Lines& lines, std::size_t at) {
 /// "backend " of `backend www.example.com`; "" for what is no word and a name.
 std::string_view word_before_name(std::string_view line) {
   const auto words = trimmed(line);
-  const auto blank = words.find_first_of(blanks);
-  const bool is_one = blank != std::string_view::npos && blank == words.find_last_of(blanks);
+  const auto blank = words.find_first_of(line_whitespace);
+  const bool is_one = blank != std::string_view::npos && blank == words.find_last_of(line_whitespace);
   return is_one ? words.substr(0, blank + 1) : std::string_view();
 }
 

@@ -164,13 +164,13 @@ struct Moved {
 };
 
 /// A service, and the name that it had.
-struct Names {
+struct DataNames {
   const std::string &now, &former;
 };
 
 /// Of a service that leaves one machine for another: where it wrote there, and nobody did here.
 std::vector<Moved> moved_directories(const Side& before, const Side& after, const Writes& writes,
-                                     const Names& service, const Turnover& hosts) {
+                                     const DataNames& service, const Turnover& hosts) {
   std::map<std::string, std::string> left;  // by the place in the container
   std::set<std::string> taken;
   for (const auto& mounted : on_machine(writes.old, hosts.goes.front()))

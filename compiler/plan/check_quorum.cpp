@@ -33,9 +33,9 @@ std::string way_to_move(const Turnover& members, const Renamed& renamed) {
              : keep;
 }
 
-class Check {
+class QuorumCheck {
  public:
-  Check(const Side& before, const Side& after, Sink& sink)
+  QuorumCheck(const Side& before, const Side& after, Sink& sink)
       : before_(before),
         after_(after),
         renamed_(renamed_machines(before.model, after.model)),
@@ -91,7 +91,7 @@ class Check {
 }  // namespace
 
 void check_quorum(const Side& before, const Side& after, Sink& sink) {
-  Check(before, after, sink).run();
+  QuorumCheck(before, after, sink).run();
 }
 
 }  // namespace herdc::plan

@@ -7,7 +7,7 @@
 namespace herdc::plan {
 namespace {
 
-constexpr std::string_view blanks = " \t";
+constexpr std::string_view indentation_characters = " \t";
 
 bool is_name(char c) {
   return is_lower(c) || is_upper(c) || is_digit(c) || c == '_';
@@ -20,7 +20,7 @@ std::string without_blanks(std::string_view line) {
   bool is_quoted = false, is_apart = false;
   for (std::size_t i = 0; i < line.size(); ++i) {
     const char c = line[i];
-    const bool is_blank = !is_quoted && blanks.find(c) != std::string_view::npos;
+    const bool is_blank = !is_quoted && indentation_characters.find(c) != std::string_view::npos;
     if (!is_blank && is_apart && !text.empty() && is_name(text.back()) && is_name(c)) text += ' ';
     is_apart = is_blank;
     if (is_blank) continue;
@@ -33,12 +33,12 @@ std::string without_blanks(std::string_view line) {
 
 std::string_view head_of(std::string_view line) {
   line = line.substr(0, std::min(line.find_first_of("{=:"), line.find(" from ")));
-  line.remove_prefix(std::min(line.find_first_not_of(blanks), line.size()));
-  return line.substr(0, line.find_last_not_of(blanks) + 1);
+  line.remove_prefix(std::min(line.find_first_not_of(indentation_characters), line.size()));
+  return line.substr(0, line.find_last_not_of(indentation_characters) + 1);
 }
 
 std::size_t indent_of(std::string_view line) {
-  return line.find_first_not_of(blanks);
+  return line.find_first_not_of(indentation_characters);
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 namespace herdc::plan {
 namespace {
 
-namespace field = schema::field::service;
+namespace service_field = schema::field::service;
 
 /// Services of one side that the other one does not have.
 std::vector<model::DeclId> only_in(const model::Model& model, const model::Model& other) {
@@ -23,10 +23,10 @@ std::vector<model::DeclId> only_in(const model::Model& model, const model::Model
 /// What a service runs, and where that keeps its data: what another name does not change.
 std::vector<std::string> nature_of(const model::Model& model, model::DeclId id) {
   const auto& service = model[id];
-  const auto* provides = model::find_text(service, field::provides);
-  std::vector<std::string> nature{model[model::reference(service, field::image)].path,
+  const auto* provides = model::find_text(service, service_field::provides);
+  std::vector<std::string> nature{model[model::reference(service, service_field::image)].path,
                                   provides == nullptr ? "" : *provides};
-  for (const auto& [place, mount] : model::map(service, field::mounts)) nature.push_back(place);
+  for (const auto& [place, mount] : model::map(service, service_field::mounts)) nature.push_back(place);
   return nature;
 }
 

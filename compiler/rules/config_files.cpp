@@ -11,7 +11,7 @@ std::string_view leaf_of(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-void check(const model::Declaration& service, Sink& sink) {
+void check_config_files(const model::Declaration& service, Sink& sink) {
   const auto* config = model::record(service, field::service::config);
   if (config == nullptr) return;
   const auto& to = *config->find(field::config::to);
@@ -45,7 +45,7 @@ void check_signal(const model::Declaration& service, Sink& sink) {
 /// `to = "/etc/web/web.conf"` as `docker cp` has it, where a directory is asked for.
 void config_files(const model::Model& model, Sink& sink) {
   for (const auto id : model.of_kind(schema::Shape::service)) {
-    check(model[id], sink);
+    check_config_files(model[id], sink);
     check_signal(model[id], sink);
   }
 }

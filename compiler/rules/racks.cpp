@@ -19,13 +19,13 @@ std::set<std::string> racks_of_machines(const Model& model) {
   return racks;
 }
 
-using Members = std::map<std::string, std::size_t>;
+using MembersByRack = std::map<std::string, std::size_t>;
 
 /// Members in each rack; none when somebody's rack is not known.
-Members members_by_rack(const Model& model, const std::vector<model::HostId>& hosts) {
-  Members members;
+MembersByRack members_by_rack(const Model& model, const std::vector<model::HostId>& hosts) {
+  MembersByRack members;
   for (const auto host : hosts) ++members[model.hosts[host].rack];
-  return members.contains("") ? Members{} : members;
+  return members.contains("") ? MembersByRack{} : members;
 }
 
 void check_one_rack(const Model& model, std::size_t racks, Sink& sink) {

@@ -25,14 +25,15 @@ std::string shown(std::int64_t amount, bool memory) {
   return memory ? to_text(model::Bytes{amount}) : Decimal::from_millionths(amount).to_text();
 }
 
-struct Resource {
+struct AllocatedResource {
   bool memory;
   schema::FieldId needed;
   schema::FieldId there;
 };
 
 /// The services of one machine, those that want most first.
-std::vector<DeclId> by_need(const Model& model, std::vector<DeclId> services, const Resource& resource) {
+std::vector<DeclId> by_need(const Model& model, std::vector<DeclId> services,
+                            const AllocatedResource& resource) {
   std::stable_sort(services.begin(), services.end(), [&](DeclId a, DeclId b) {
     return amount(*model[a].find(resource.needed)) > amount(*model[b].find(resource.needed));
   });
@@ -40,7 +41,8 @@ std::vector<DeclId> by_need(const Model& model, std::vector<DeclId> services, co
 }
 
 /// "zookeeper 2GiB + marathon 1GiB"
-std::string sum_text(const Model& model, const std::vector<DeclId>& services, const Resource& resource) {
+std::string sum_text(const Model& model, const std::vector<DeclId>& services,
+                     const AllocatedResource& resource) {
   constexpr std::size_t most = 6;
   std::vector<std::string> parts;
   std::int64_t others = 0;
@@ -58,7 +60,7 @@ std::string sum_text(const Model& model, const std::vector<DeclId>& services, co
 
 /// Whether it was too much.
 bool check_host(const Model& model, HostId host, const std::vector<DeclId>& services,
-                const Resource& resource, Sink& sink) {
+                const AllocatedResource& resource, Sink& sink) {
   const auto* there = model[model.hosts[host].machines].find(resource.there);
   if (there == nullptr) return false;
   std::int64_t sum = 0;
@@ -84,8 +86,8 @@ void spoken_for(const Model& model, Sink& sink) {
   std::vector<std::vector<DeclId>> services(model.hosts.size());
   for (const auto id : model.of_kind(schema::Shape::service))
     for (const auto host : model.hosts_of(id)) services[host.index].push_back(id);
-  for (const auto& resource : {Resource{true, field::service::memory, field::machines::memory},
-                               Resource{false, field::service::cpus, field::machines::cpus}}) {
+  for (const auto& resource : {AllocatedResource{true, field::service::memory, field::machines::memory},
+                               AllocatedResource{false, field::service::cpus, field::machines::cpus}}) {
     std::set<DeclId> reported;  // one machine stands for the others of its declaration
     for (std::uint32_t i = 0; i < services.size(); ++i) {
       const auto machines = model.hosts[HostId{i}].machines;

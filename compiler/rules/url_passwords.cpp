@@ -20,7 +20,7 @@ std::string_view password_in(std::string_view text) {
   return {};
 }
 
-void check(const model::Declaration& declaration, Sink& sink) {
+void check_urls(const model::Declaration& declaration, Sink& sink) {
   const auto mark = sink.mark();
   each_text(declaration, [&](std::string_view name, const std::string& text, const model::Value& value) {
     if (text.find('@') == std::string::npos || password_in(text).empty()) return;
@@ -41,7 +41,7 @@ void check(const model::Declaration& declaration, Sink& sink) {
 /// processes.
 void url_passwords(const model::Model& model, Sink& sink) {
   for (const auto kind : {schema::Shape::service, schema::Shape::app})
-    for (const auto id : model.of_kind(kind)) check(model[id], sink);
+    for (const auto id : model.of_kind(kind)) check_urls(model[id], sink);
 }
 
 }  // namespace herdc::rules

@@ -35,9 +35,9 @@ std::optional<ServerList> address_in(const std::string& text) {
   return servers.list.empty() ? std::nullopt : std::optional(std::move(servers));
 }
 
-class Paths {
+class ZooKeeperPaths {
  public:
-  Paths(const Model& model, Sink& sink) : model_(model), sink_(sink) {
+  ZooKeeperPaths(const Model& model, Sink& sink) : model_(model), sink_(sink) {
     for (const auto id : model.of_kind(schema::Shape::service)) {
       const auto* value = is_master(model[id]) ? variable(model[id], "MESOS_ZK") : nullptr;
       const auto* text = value == nullptr ? nullptr : value->get<std::string>();
@@ -118,7 +118,7 @@ class Paths {
 
 /// Who looks for masters at a path where none registers waits for ever, and says so in its log only.
 void zookeeper_paths(const Model& model, Sink& sink) {
-  Paths(model, sink).check();
+  ZooKeeperPaths(model, sink).check();
 }
 
 }  // namespace herdc::rules

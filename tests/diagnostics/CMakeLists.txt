@@ -1,8 +1,3 @@
-if(HERDC_SANITIZE)
-  # gcc 12's false alarm inside <regex>, as in compiler/CMakeLists.txt.
-  set_source_files_properties(annotate.cpp PROPERTIES COMPILE_OPTIONS -Wno-maybe-uninitialized)
-endif()
-
 # Annotated inputs: one ctest each. `HERDC_UPDATE=1 ctest -L diagnostics` writes the annotations anew.
 function(herdc_case_runner name)
   add_executable(${name} ${name}.cpp ${ARGN})

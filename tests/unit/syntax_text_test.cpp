@@ -15,7 +15,7 @@ std::string text_of(const std::string& literal) {
   return *constant;
 }
 
-std::string tree_of(const std::string& literal) {
+std::string literal_tree(const std::string& literal) {
   const ParsedSource source("let x = " + literal);
   INFO(source.messages());
   CHECK(source.codes().empty());
@@ -48,24 +48,24 @@ TEST_CASE("text in triple quotes loses its first newline and the indentation of 
 }
 
 TEST_CASE("interpolated values stand between the literal parts, and may hold text themselves") {
-  CHECK(tree_of(R"h("a\(b)c")h") == "let x\n  text\n    \"a\"\n    \\()\n      name b\n    \"c\"\n");
-  CHECK(tree_of(R"h("\(b)\(c)")h") == "let x\n  text\n    \\()\n      name b\n    \\()\n      name c\n");
-  CHECK(tree_of(R"h("\(join([a, (b)], ","))")h") ==
+  CHECK(literal_tree(R"h("a\(b)c")h") == "let x\n  text\n    \"a\"\n    \\()\n      name b\n    \"c\"\n");
+  CHECK(literal_tree(R"h("\(b)\(c)")h") == "let x\n  text\n    \\()\n      name b\n    \\()\n      name c\n");
+  CHECK(literal_tree(R"h("\(join([a, (b)], ","))")h") ==
         "let x\n  text\n    \\()\n      call join\n        list\n          name a\n          name b\n        "
         "text \",\"\n");
   CHECK(
-      tree_of(R"h("1\("2\("3")")")h") ==
+      literal_tree(R"h("1\("2\("3")")")h") ==
       "let x\n  text\n    \"1\"\n    \\()\n      text\n        \"2\"\n        \\()\n          text \"3\"\n");
-  CHECK(tree_of("\"\"\"\n  a \\(b +\n    c) d\n  \"\"\"") ==
+  CHECK(literal_tree("\"\"\"\n  a \\(b +\n    c) d\n  \"\"\"") ==
         "let x\n  text\n    \"a \"\n    \\()\n      chain\n        name b\n        +\n          name c\n    "
         "\" d\\n\"\n");
 }
 
 TEST_CASE("numbers keep their digits and their unit") {
-  CHECK(tree_of("0.5") == "let x\n  number 0.5\n");
-  CHECK(tree_of("0") == "let x\n  number 0\n");
-  CHECK(tree_of("20min") == "let x\n  number 20min\n");
-  CHECK(tree_of("1..3") == "let x\n  chain\n    number 1\n    ..\n      number 3\n");
+  CHECK(literal_tree("0.5") == "let x\n  number 0.5\n");
+  CHECK(literal_tree("0") == "let x\n  number 0\n");
+  CHECK(literal_tree("20min") == "let x\n  number 20min\n");
+  CHECK(literal_tree("1..3") == "let x\n  chain\n    number 1\n    ..\n      number 3\n");
 }
 
 TEST_CASE("a unit of another program is replaced by the one that was meant") {

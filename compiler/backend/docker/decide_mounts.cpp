@@ -54,7 +54,7 @@ std::string sharers(const model::Model& model, const Value& path, std::vector<Sp
   return join(names, ",");
 }
 
-const std::string& text_at(const Value& value, model::HostId host) {
+const std::string& mount_string_at(const Value& value, model::HostId host) {
   const auto* table = value.get<model::PerHost>();
   return *(table == nullptr ? value : table->at(host)).get<std::string>();
 }
@@ -62,8 +62,8 @@ const std::string& text_at(const Value& value, model::HostId host) {
 /// A disk that is mounted elsewhere would say nothing about this directory.
 void check_disk(Draft& draft, const Value& path, const Value& disk) {
   for (const auto host : draft.model().hosts_of(draft.id())) {
-    const auto& below = text_at(path, host);
-    const auto& above = text_at(disk, host);
+    const auto& below = mount_string_at(path, host);
+    const auto& above = mount_string_at(disk, host);
     if (below == above || below.starts_with(above == "/" ? above : above + "/")) continue;
     draft.sink()
         .report(catalog::not_on_mount, disk.span, below, above)

@@ -10,7 +10,7 @@
 namespace herdc::docker {
 namespace {
 
-std::string literal(std::string_view text) {
+std::string shell_literal(std::string_view text) {
   return ShellWord::literal(text).text();
 }
 
@@ -34,7 +34,7 @@ void add_images(artifact::Lines& lines, std::string_view name,
     auto row = image.directory.empty() ? image.reference : image.directory + " " + image.reference;
     if (!image.dockerfile.empty() && image.dockerfile != image::usual_dockerfile)
       row += " " + image.dockerfile;
-    lines.add("  " + literal(row), image.origins);
+    lines.add("  " + shell_literal(row), image.origins);
   }
   lines.add(")");
 }
@@ -50,7 +50,7 @@ void add_recorded(artifact::Lines& lines, const std::vector<ImageBuilds::Image>&
     if (image.build) {
       const auto& build = *image.build;
       const auto digest = build.digest.empty() ? "" : " " + build.digest;
-      lines.add(fmt::format("  [{}]={}", literal(image.directory), literal(build.id + digest)),
+      lines.add(fmt::format("  [{}]={}", shell_literal(image.directory), shell_literal(build.id + digest)),
                 image.origins);
     }
   lines.add(")");
@@ -60,7 +60,7 @@ void add_recorded(artifact::Lines& lines, const std::vector<ImageBuilds::Image>&
 void add_again(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
   std::vector<std::string> names;
   for (const auto& image : images)
-    if (image.again) names.push_back(literal(image.directory));
+    if (image.again) names.push_back(shell_literal(image.directory));
   if (names.empty()) return;
   lines.add("").add("# Built again for newer packages: no step of theirs is taken from an earlier build.");
   lines.add("again=(" + join(names, " ") + ")");
@@ -96,11 +96,11 @@ artifact::Lines group_script(const GroupUp& group) {
                        group.cluster),
            {group.place, group.cluster_place});
   add_library(lines);
-  lines.add("").add("cluster=" + literal(group.cluster), {group.place, group.cluster_place});
-  lines.add("group=" + literal(group.group));
+  lines.add("").add("cluster=" + shell_literal(group.cluster), {group.place, group.cluster_place});
+  lines.add("group=" + shell_literal(group.group));
   lines.add("").add("# Each service and its hosts, in the order in which they start.").add("services=(");
   for (const auto& service : group.services)
-    lines.add("  " + literal(service.name + " " + join(service.hosts, " ")), service.origins);
+    lines.add("  " + shell_literal(service.name + " " + join(service.hosts, " ")), service.origins);
   lines.add(")").add("");
   add_table(lines, group.hosts);
   lines.add("").add("group_main \"$@\"");
@@ -113,23 +113,23 @@ artifact::Lines prepare_script(const Preparation& preparation) {
            fmt::format("Prepares each of the machines {} for the containers of cluster {}. See --help.",
                        preparation.group, preparation.cluster),
            {preparation.place, preparation.cluster_place});
-  lines.add("").add("cluster=" + literal(preparation.cluster),
+  lines.add("").add("cluster=" + shell_literal(preparation.cluster),
                     {preparation.place, preparation.cluster_place});
   lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
   for (const auto& machine : preparation.machines)
-    lines.add("  " + literal(hosts_line(machine, preparation.domain)),
+    lines.add("  " + shell_literal(hosts_line(machine, preparation.domain)),
               {machine.span, preparation.domain_place});
   lines.add(")");
   lines.add("").add("directories=(");
   for (const auto& directory : preparation.directories)
-    lines.add("  " + literal(directory.path), directory.span);
+    lines.add("  " + shell_literal(directory.path), directory.span);
   lines.add(")").add("");
   add_table(lines, preparation.hosts);
   add_parts(lines, {"talk", "host", "daemon", "clock", "boot", "prepare"});
   std::vector places{preparation.place, preparation.cluster_place};
   places.insert(places.end(), preparation.boot_places.begin(), preparation.boot_places.end());
   if (!preparation.boot_unit.empty())
-    lines.add("", places).add("boot_unit=" + literal(preparation.boot_unit), places);
+    lines.add("", places).add("boot_unit=" + shell_literal(preparation.boot_unit), places);
   lines.add("").add("prepare_main \"$@\"");
   return lines;
 }
@@ -139,8 +139,8 @@ artifact::Lines build_script(const ImageBuilds& builds) {
   add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", builds.cluster),
            {builds.place});
   add_library(lines);
-  lines.add("").add("cluster=" + literal(builds.cluster));
-  lines.add("registry=" + literal(builds.registry), builds.registry_place);
+  lines.add("").add("cluster=" + shell_literal(builds.cluster));
+  lines.add("registry=" + shell_literal(builds.registry), builds.registry_place);
   lines.add("").add("# Images of others, by digest.");
   add_images(lines, "bases", builds.bases);
   lines.add("").add("# Directory and name of each image, and its Dockerfile when that has another name.");
@@ -159,12 +159,12 @@ artifact::Lines image_removal_script(const ImageBuilds& builds) {
                        builds.cluster),
            {builds.place});
   add_library(lines);
-  lines.add("").add("cluster=" + literal(builds.cluster));
+  lines.add("").add("cluster=" + shell_literal(builds.cluster));
   lines.add("").add("# What the images of this cluster are called, and what they are now.");
   lines.add("images=(");
   for (const auto& image : builds.images) {
     const auto id = image.build ? " " + image.build->id : "";
-    lines.add("  " + literal(image.reference + id), image.origins);
+    lines.add("  " + shell_literal(image.reference + id), image.origins);
   }
   lines.add(")");
   lines.add("").add("gc_main \"$@\"");

@@ -10,7 +10,7 @@
 namespace herdc::marathon {
 namespace {
 
-void refuse(const Draft& draft, Span span, std::string_view why) {
+void refuse_check(const Draft& draft, Span span, std::string_view why) {
   draft.sink().report(catalog::marathon_rule, span, why);
 }
 
@@ -31,12 +31,12 @@ void check_single(const Draft& draft, const Json& document) {
   if (label == nullptr || *label->string() != "true") return;
   const auto* strategy = document.find("upgradeStrategy");
   if (integer_of(*document.find("instances")) > 1)
-    refuse(draft, document.find("instances")->span,
-           "the label MARATHON_SINGLE_INSTANCE_APP is \"true\", so there is one instance at most");
+    refuse_check(draft, document.find("instances")->span,
+                 "the label MARATHON_SINGLE_INSTANCE_APP is \"true\", so there is one instance at most");
   else if (strategy != nullptr &&
            share(*strategy, "minimumHealthCapacity") + share(*strategy, "maximumOverCapacity") > 0)
-    refuse(draft, strategy->span,
-           "the label MARATHON_SINGLE_INSTANCE_APP is \"true\", so both shares of `upgrade` are 0");
+    refuse_check(draft, strategy->span,
+                 "the label MARATHON_SINGLE_INSTANCE_APP is \"true\", so both shares of `upgrade` are 0");
 }
 
 void check_resident(const Draft& draft, const Json& document) {
@@ -45,12 +45,13 @@ void check_resident(const Draft& draft, const Json& document) {
   const auto* strategy = document.find("upgradeStrategy");
   const auto* unreachable = document.find("unreachableStrategy");
   if (strategy != nullptr && share(*strategy, "maximumOverCapacity") > 0)
-    refuse(
+    refuse_check(
         draft, strategy->span,
         "a task with a persistent volume cannot run twice, so `upgrade` needs `maximum_over_capacity = 0`");
   else if (unreachable != nullptr && unreachable->members() != nullptr)
-    refuse(draft, unreachable->span,
-           "a task with a persistent volume is not given up, so `unreachable_strategy` is \"disabled\"");
+    refuse_check(
+        draft, unreachable->span,
+        "a task with a persistent volume is not given up, so `unreachable_strategy` is \"disabled\"");
 }
 
 void check_unreachable(const Draft& draft, const Json& document) {
@@ -59,7 +60,7 @@ void check_unreachable(const Draft& draft, const Json& document) {
   const auto* expunge = document.find("unreachableStrategy.expungeAfterSeconds");
   const auto seconds = [](const Json* value) { return value == nullptr ? 0 : integer_of(*value); };
   if (strategy != nullptr && seconds(inactive) > seconds(expunge))
-    refuse(draft, strategy->span, "`inactive_after_seconds` is at most `expunge_after_seconds`");
+    refuse_check(draft, strategy->span, "`inactive_after_seconds` is at most `expunge_after_seconds`");
 }
 
 /// The port that a readiness check asks.
@@ -78,14 +79,14 @@ void check_port_name(const Draft& draft, const Json& check) {
 
 void check_readiness(const Draft& draft, const Json& document) {
   const auto& checks = document.list_at("readinessChecks");
-  if (checks.size() > 1) refuse(draft, checks[1].span, "an app has one readiness check at most");
+  if (checks.size() > 1) refuse_check(draft, checks[1].span, "an app has one readiness check at most");
   for (const auto& check : checks) {
     const auto* interval = check.find("intervalSeconds");
     const auto* timeout = check.find("timeoutSeconds");
     if ((timeout == nullptr ? 10 : integer_of(*timeout)) >=
         (interval == nullptr ? 30 : integer_of(*interval)))
-      refuse(draft, timeout == nullptr ? interval->span : timeout->span,
-             "`timeout_seconds` of a readiness check is less than its `interval_seconds`");
+      refuse_check(draft, timeout == nullptr ? interval->span : timeout->span,
+                   "`timeout_seconds` of a readiness check is less than its `interval_seconds`");
     check_port_name(draft, check);
   }
 }
@@ -96,10 +97,10 @@ void check_role(const Draft& draft, const Json& document, const Json& role) {
   const auto* own = document.find("role");
   if (name == "*") return;
   if (persistent_volume(document) != nullptr)
-    refuse(draft, role.span,
-           "`accepted_resource_roles` of a task with a persistent volume is [\"*\"], or left out");
+    refuse_check(draft, role.span,
+                 "`accepted_resource_roles` of a task with a persistent volume is [\"*\"], or left out");
   else if (own != nullptr && *own->string() != name)
-    refuse(
+    refuse_check(
         draft, role.span,
         fmt::format("the app's `role` is `{}`, and it may accept that and \"*\"", printable(*own->string())));
 }
@@ -108,7 +109,7 @@ void check_roles(const Draft& draft, const Json& document) {
   const auto* roles = document.find("acceptedResourceRoles");
   if (roles == nullptr) return;
   if (roles->items()->empty())
-    refuse(draft, roles->span, "`accepted_resource_roles` names one role at least, such as \"*\"");
+    refuse_check(draft, roles->span, "`accepted_resource_roles` names one role at least, such as \"*\"");
   for (const auto& role : *roles->items()) check_role(draft, document, role);
 }
 
@@ -122,8 +123,8 @@ void check_port_index(const Draft& draft, const Json& check, const Json& index) 
   const auto place = static_cast<std::size_t>(integer_of(index));
   const auto protocol = protocol_of(check);
   if (place >= ports.size())
-    refuse(draft, index.span,
-           fmt::format("`port_index` counts from 0, and there are {} ports", ports.size()));
+    refuse_check(draft, index.span,
+                 fmt::format("`port_index` counts from 0, and there are {} ports", ports.size()));
   else if (protocol != "COMMAND" && ports[place].text_at("protocol") == "udp")
     draft.sink()
         .report(catalog::bad_app_health, index.span, protocol, "asks a port for tcp, and this one takes udp")
@@ -135,8 +136,8 @@ void check_ip_protocol(const Draft& draft, const Json& check) {
   if (check.text_at("ipProtocol") != "IPv6") return;
   if (check.text_at("protocol").starts_with("MESOS_") && draft.document.text_at("container.type") == "DOCKER")
     return;
-  refuse(draft, check.find("ipProtocol")->span,
-         "a check over IPv6 is one of the slave's (MESOS_HTTP and its like), of an app with an image");
+  refuse_check(draft, check.find("ipProtocol")->span,
+               "a check over IPv6 is one of the slave's (MESOS_HTTP and its like), of an app with an image");
 }
 
 /// DC/OS asks an app that says it can be migrated what it is called, and where.
@@ -144,12 +145,12 @@ void check_migration(const Draft& draft, const Json& document) {
   const auto* version = document.find("labels.DCOS_MIGRATION_API_VERSION");
   if (version == nullptr || version->string()->empty()) return;
   if (*version->string() != "v1")
-    refuse(draft, version->span, "the label DCOS_MIGRATION_API_VERSION is \"v1\"");
+    refuse_check(draft, version->span, "the label DCOS_MIGRATION_API_VERSION is \"v1\"");
   else if (document.text_at("labels.DCOS_PACKAGE_FRAMEWORK_NAME").empty() ||
            document.text_at("labels.DCOS_MIGRATION_API_PATH").empty())
-    refuse(draft, version->span,
-           "the label DCOS_MIGRATION_API_VERSION goes with DCOS_PACKAGE_FRAMEWORK_NAME and "
-           "DCOS_MIGRATION_API_PATH");
+    refuse_check(draft, version->span,
+                 "the label DCOS_MIGRATION_API_VERSION goes with DCOS_PACKAGE_FRAMEWORK_NAME and "
+                 "DCOS_MIGRATION_API_PATH");
 }
 
 }  // namespace
@@ -175,7 +176,7 @@ void check_health_checks(const Draft& draft) {
   for (const auto& check : draft.document.list_at("healthChecks")) {
     if (const auto* index = check.find("portIndex")) check_port_index(draft, check, *index);
     if (check.text_at("protocol").starts_with("MESOS_") && ++by_slave == 2)
-      refuse(draft, check.span, "the slave runs one check of a task at most (MESOS_HTTP and its like)");
+      refuse_check(draft, check.span, "the slave runs one check of a task at most (MESOS_HTTP and its like)");
     check_ip_protocol(draft, check);
     const bool http = check.text_at("protocol").find("HTTP") != std::string::npos;
     if (http && draft.version() < slave_checks_since && check.text_at("protocol").starts_with("MESOS_"))

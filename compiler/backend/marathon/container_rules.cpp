@@ -10,7 +10,7 @@
 namespace herdc::marathon {
 namespace {
 
-diagnostics::Diagnostic& refuse(const Draft& draft, Span span, std::string_view why) {
+diagnostics::Diagnostic& refuse_container(const Draft& draft, Span span, std::string_view why) {
   return draft.sink().report(catalog::marathon_rule, span, why);
 }
 
@@ -75,8 +75,8 @@ std::string_view hint_for(std::string_view key) {
 void check_parameter(const Draft& draft, const Json& key) {
   const auto& name = *key.string();
   if (!is_option_name(name))
-    refuse(draft, key.span,
-           fmt::format("`{}` is not the name of an option of `docker run`", printable(name)));
+    refuse_container(draft, key.span,
+                     fmt::format("`{}` is not the name of an option of `docker run`", printable(name)));
   else if (std::find(harmless.begin(), harmless.end(), name) == harmless.end())
     draft.sink()
         .report(catalog::reaches_into_slave, key.span, fmt::format("the parameter `{}` of docker", name))
@@ -115,13 +115,13 @@ void check_own_containerizer(const Draft& draft) {
   const auto option = [&](std::string_view name) { return docker == nullptr ? nullptr : docker->find(name); };
   for (const auto* name : {"network", "parameters", "portMappings"})
     if (const auto* found = option(name); own && found != nullptr)
-      refuse(draft, found->span, fmt::format("a container of type MESOS takes no docker.{}", name));
+      refuse_container(draft, found->span, fmt::format("a container of type MESOS takes no docker.{}", name));
   if (const auto* gpus = document.find("gpus"); gpus != nullptr && !own && integer_of(*gpus) > 0)
-    refuse(draft, gpus->span, "`gpus` takes a container of type MESOS");
+    refuse_container(draft, gpus->span, "`gpus` takes a container of type MESOS");
   for (const auto* name : {"credential", "pullConfig"})
     if (const auto* found = option(name); !own && found != nullptr)
-      refuse(draft, found->span,
-             "credentials of a registry take a container of type MESOS; others use `fetch`");
+      refuse_container(draft, found->span,
+                       "credentials of a registry take a container of type MESOS; others use `fetch`");
 }
 
 /// Nothing of the machine's own network is mapped.
@@ -131,9 +131,10 @@ void check_mappings(const Draft& draft) {
                                 [](const Json& network) { return network.text_at("mode") == "host"; });
   const auto* mappings = draft.document.find("container.portMappings");
   if (host && mappings != nullptr && !mappings->items()->empty())
-    refuse(draft, mappings->span,
-           "`port_mappings` are for containers with a network of their own; in the machine's, write the "
-           "app's `ports`");
+    refuse_container(
+        draft, mappings->span,
+        "`port_mappings` are for containers with a network of their own; in the machine's, write the "
+        "app's `ports`");
 }
 
 bool is_one_component(const std::string& path) {
@@ -147,20 +148,20 @@ bool is_on_disk_of_its_own(const Json& volume) {
 
 void check_persistent(const Draft& draft, const Json& volume) {
   if (!is_one_component(volume.text_at("containerPath")))
-    refuse(draft, volume.span, "`container_path` of a persistent volume is one name, without `/`");
+    refuse_container(draft, volume.span, "`container_path` of a persistent volume is one name, without `/`");
   else if (volume.text_at("mode") != "RW")
-    refuse(draft, volume.span, "a persistent volume has the mode \"RW\"");
+    refuse_container(draft, volume.span, "a persistent volume has the mode \"RW\"");
   else if (integer_of(*volume.find("persistent.size")) <= 0)
-    refuse(draft, volume.span, "a persistent volume has a size");
+    refuse_container(draft, volume.span, "a persistent volume has a size");
   else if (volume.find("persistent.maxSize") != nullptr && volume.text_at("persistent.type") != "mount")
-    refuse(draft, volume.span, "`max_size` is for persistent volumes of type \"mount\"");
+    refuse_container(draft, volume.span, "`max_size` is for persistent volumes of type \"mount\"");
   else if (volume.find("persistent.maxSize") != nullptr &&
            integer_of(*volume.find("persistent.maxSize")) <= integer_of(*volume.find("persistent.size")))
-    refuse(draft, volume.find("persistent.maxSize")->span, "`max_size` is larger than `size`");
+    refuse_container(draft, volume.find("persistent.maxSize")->span, "`max_size` is larger than `size`");
   else if (const auto* constraints = volume.find("persistent.constraints");
            constraints != nullptr && !is_on_disk_of_its_own(volume))
-    refuse(draft, constraints->span,
-           "`constraints` are for disks of their own, of type \"path\" or \"mount\"");
+    refuse_container(draft, constraints->span,
+                     "`constraints` are for disks of their own, of type \"path\" or \"mount\"");
 }
 
 }  // namespace
@@ -170,7 +171,7 @@ void check_container(const Draft& draft) {
   check_own_containerizer(draft);
   const auto& networks = draft.document.list_at("networks");
   if (networks.size() > 1 && draft.document.text_at("container.type") == "DOCKER")
-    refuse(draft, networks[1].span, "a container of docker's has one network");
+    refuse_container(draft, networks[1].span, "a container of docker's has one network");
   check_mappings(draft);
 }
 
@@ -208,8 +209,8 @@ void check_secrets(const Draft& draft) {
   const auto* declared = draft.document.find("secrets");
   for (const auto* secret : references)
     if (declared == nullptr || !declared->members()->contains(*secret->string()))
-      refuse(draft, secret->span,
-             fmt::format("there is no secret `{}` in `secrets`", printable(*secret->string())))
+      refuse_container(draft, secret->span,
+                       fmt::format("there is no secret `{}` in `secrets`", printable(*secret->string())))
           .with_hint(fmt::format(
               "`marathon {{ secrets = {{ {} = {{ source = \"…\" }} }} }}` says where Marathon finds it",
               printable(*secret->string())));

@@ -7,7 +7,7 @@ namespace {
 
 namespace field = schema::field;
 
-constexpr std::int64_t mebibyte = 1 << 20;
+constexpr std::int64_t bytes_per_mib = 1 << 20;
 
 std::string mode_of(const model::Value& mount) {
   const bool read_only = *mount.get<model::Record>()->find(field::mount::read_only)->get<bool>();
@@ -20,14 +20,14 @@ void add_sized(Draft& draft, Json& volumes, const std::string& inside, const mod
                const model::Declaration& volume) {
   const auto& size = *volume.find(field::volume::size);
   const auto count = size.get<model::Bytes>()->count;
-  if (count == 0 || count % mebibyte != 0)
+  if (count == 0 || count % bytes_per_mib != 0)
     draft.sink().report(catalog::marathon_limit, size.span, "size", fmt::format("{} bytes", count),
                         "Marathon", "whole MiB");
   auto kept = Json::object(value.span);
   kept.also = {size.span, value.span};
   kept.put("containerPath", Json::text(volume.name, volume.span));
   kept.put("mode", Json::text("RW", value.span));
-  kept.object_at("persistent", size.span).put("size", Json::integer(count / mebibyte, size.span));
+  kept.object_at("persistent", size.span).put("size", Json::integer(count / bytes_per_mib, size.span));
   volumes.add(std::move(kept));
   auto shown = Json::object(value.span);
   shown.also = {size.span, value.span};

@@ -9,7 +9,7 @@
 namespace herdc::marathon {
 namespace {
 
-void refuse(const Draft& draft, Span span, std::string_view why) {
+void refuse_fetch(const Draft& draft, Span span, std::string_view why) {
   draft.sink().report(catalog::marathon_rule, span, why);
 }
 
@@ -58,7 +58,7 @@ void check_uri(const Draft& draft, const Json& uri) {
   const auto* text = uri.string();
   if (text == nullptr) return;
   if (const auto problem = uri_problem(*text); !problem.empty())
-    refuse(draft, uri.span, problem);
+    refuse_fetch(draft, uri.span, problem);
   else if (text->starts_with("/") || to_lower(scheme_of(*text).value_or("")) == "file")
     draft.sink().report(catalog::reaches_into_slave, uri.span, fmt::format("`{}`", printable(*text)));
 }
@@ -69,7 +69,7 @@ void check_fetches(const Draft& draft) {
   const auto* fetch = draft.document.find("fetch");
   const auto* uris = draft.document.find("uris");
   if (fetch != nullptr && uris != nullptr)
-    refuse(draft, uris->span, "`uris` and `fetch` are the same list; write `fetch`");
+    refuse_fetch(draft, uris->span, "`uris` and `fetch` are the same list; write `fetch`");
   for (const auto& uri : draft.document.list_at("uris")) check_uri(draft, uri);
   for (const auto& artifact : draft.document.list_at("fetch"))
     if (const auto* uri = artifact.find("uri")) check_uri(draft, *uri);

@@ -68,7 +68,7 @@ std::string variables_problem(const Map& map) {
              : fmt::format("`{}` is {}, and all values are text", wrong->first, kind_of(wrong->second));
 }
 
-Word spell_text(const Spelling& s, const Value& value, const std::string& text) {
+Word spell_json_string(const Spelling& s, const Value& value, const std::string& text) {
   if (text.starts_with("file://")) return s.checked(value, text, file_problem(text));
   if (text.starts_with('/'))
     return s.bad(value, "a path alone is deprecated here", "write `file://` before it");
@@ -97,7 +97,7 @@ Word spell_json(const Spelling& s, const Value& value) {
   const auto* map = value.get<Map>();
   if (map == nullptr) {
     const auto text = s.text(value);
-    return text ? spell_text(s, value, *text) : s.wrong_type(value);
+    return text ? spell_json_string(s, value, *text) : s.wrong_type(value);
   }
   const bool variables = s.flag().name == "executor_environment_variables";
   if (const auto problem = variables ? variables_problem(*map) : ""; !problem.empty())

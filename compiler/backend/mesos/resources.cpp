@@ -218,7 +218,7 @@ bool is_list_of_resources(std::string_view text) {
 }
 
 /// Mesos' own form.
-Word spell_text(const Spelling& s, const Value& value, const std::string& text) {
+Word spell_resource_string(const Spelling& s, const Value& value, const std::string& text) {
   if (text.starts_with("file://")) return s.checked(value, text, file_problem(text));
   if (text.starts_with('[')) return spell_json_text(s, value, text);
   if (const auto meant = with_own_separators(text); meant != text && is_list_of_resources(meant))
@@ -240,7 +240,7 @@ Word spell_resources(const Spelling& s, const Value& value) {
   if (const auto* map = value.get<Map>()) return spell_map(s, value, *map);
   if (const auto* list = value.get<List>()) return spell_list(s, value, *list);
   const auto text = s.text(value);
-  return text ? spell_text(s, value, *text) : s.wrong_type(value);
+  return text ? spell_resource_string(s, value, *text) : s.wrong_type(value);
 }
 
 }  // namespace herdc::mesos
