@@ -1,18 +1,12 @@
-// golden_case REPOSITORY DIRECTORY: compiles DIRECTORY/cluster.herd and compares what comes out with what is
-// written beside it.
+// golden_case REPOSITORY DIRECTORY: compiles DIRECTORY/cluster.herd and compares the result with these files:
 //
-//   expected/<cluster>/…    the whole tree; a file may be executed when its artifact may be. The manifest is
-//   not part of
-//                           it: it holds the release's number and repeats what the tree shows.
-//   expected.artifacts      which source line each line comes from, as --print=artifacts says, in a form that
-//   does not
-//                           move with line numbers
+//   expected/<cluster>/…   The generated directory, with executable bits and without the manifest.
+//   expected.artifacts     The source lines behind each generated line (--print=artifacts).
 //   expected.model, .graph, .ast, .program
-//                           what --print says, compared when the file is there (an empty one is filled by an
-//                           update)
+//                          The output of --print. Optional: create an empty file and an update fills it.
 //
-// A generated file whose text is the same in every tree stands once, in golden/same/, and is a link in the
-// trees, so that a change of it is read once. HERDC_UPDATE=1 writes everything anew.
+// Each exact copy of an embedded script is folded into a marker line, so editing a script changes no golden.
+// HERDC_UPDATE=1 rewrites the expected files.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -34,10 +28,38 @@ using Files = std::map<std::string, MemoryFileSystem::File>;
 
 constexpr std::string_view entry = "cluster.herd";
 
+struct EmbeddedScript {
+  std::string marker;
+  std::string body;
+};
+
+/// Reads the scripts that the backends and the standard library copy into the output, longest first.
+std::vector<EmbeddedScript> embedded_scripts(const std::string& repository) {
+  std::vector<EmbeddedScript> scripts;
+  const auto add = [&](const std::string& path, std::string_view body) {
+    while (body.ends_with('\n')) body.remove_suffix(1);
+    if (!body.empty()) scripts.push_back({fmt::format("<<< embedded: {} >>>", path), std::string(body)});
+  };
+  // Backends drop the first line of a script, which is a shellcheck directive.
+  for (const auto& [path, file] : read_tree(repository + "/compiler/backend"))
+    if (path.find("/scripts/") != std::string::npos)
+      add("compiler/backend/" + path, std::string_view(file.bytes).substr(file.bytes.find('\n') + 1));
+  for (const auto& [path, file] : read_tree(repository + "/stdlib"))
+    if (!path.ends_with(".herd") && !path.ends_with("Dockerfile")) add("stdlib/" + path, file.bytes);
+  std::ranges::stable_sort(scripts, std::greater{}, [](const auto& script) { return script.body.size(); });
+  return scripts;
+}
+
+std::string fold(std::string bytes, const std::vector<EmbeddedScript>& scripts) {
+  for (const auto& [marker, body] : scripts)
+    if (const auto at = bytes.find(body); at != std::string::npos) bytes.replace(at, body.size(), marker);
+  return bytes;
+}
+
 class Golden {
  public:
-  Golden(std::string repository, std::string directory)
-      : directory_(std::move(directory)), same_(repository + "/tests/golden/same/") {}
+  Golden(const std::string& repository, std::string directory)
+      : directory_(std::move(directory)), scripts_(embedded_scripts(repository)) {}
 
   int run() {
     MemoryFileSystem project(read_tree(directory_, "expected"));
@@ -127,28 +149,20 @@ class Golden {
   void compare_tree(const artifact::Tree& tree, Files& expected) {
     for (const auto& [path, artifact] : tree.artifacts) {
       const auto below = tree.name + "/" + path;
+      const auto bytes = fold(artifact.bytes, scripts_);
       const auto found = expected.find(below);
       if (found == expected.end()) {
         differ(fmt::format("{} is new\n", below));
       } else {
-        if (found->second.bytes != artifact.bytes)
-          differ(unified_diff(found->second.bytes, artifact.bytes, "expected/" + below));
+        if (found->second.bytes != bytes)
+          differ(unified_diff(found->second.bytes, bytes, "expected/" + below));
         if (found->second.executable != artifact.executable)
           differ(fmt::format("{} may {}be executed\n", below, artifact.executable ? "" : "not "));
         expected.erase(found);
       }
-      if (update_wanted()) write(fmt::format("{}/expected/{}", directory_, below), path, artifact);
+      if (update_wanted())
+        write_file(fmt::format("{}/expected/{}", directory_, below), bytes, artifact.executable);
     }
-  }
-
-  void write(const std::string& target, const std::string& path, const artifact::Artifact& artifact) {
-    const auto shared = same_ + path;
-    if (!fs::exists(shared)) return write_file(target, artifact.bytes, artifact.executable);
-    if (read_file(shared) != artifact.bytes) write_file(shared, artifact.bytes, artifact.executable);
-    if (fs::is_symlink(target)) return;
-    fs::remove(target);
-    fs::create_directories(fs::path(target).parent_path());
-    fs::create_symlink(fs::relative(shared, fs::path(target).parent_path()), target);
   }
 
   void compare_text(const std::string& name, const std::string& now, bool always) {
@@ -168,7 +182,7 @@ class Golden {
   }
 
   std::string directory_;
-  std::string same_;
+  std::vector<EmbeddedScript> scripts_;
   bool differs_ = false;
 };
 

@@ -1,3 +1,1 @@
-#!/bin/bash
-# Passes while the server takes connections.
-exec pg_isready --quiet --host=/run/postgresql
+<<< embedded: stdlib/postgres/image/health.sh >>>

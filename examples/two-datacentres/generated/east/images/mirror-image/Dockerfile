@@ -1,6 +1,0 @@
-# Made by herdc: an edit here stops the next build. Change the source instead.
-FROM docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates socat && rm -rf /var/lib/apt/lists/*
-COPY ["mirror.sh", "/usr/local/bin/mirror"]
-USER 2400:2400
-ENTRYPOINT ["/usr/local/bin/mirror"]
