@@ -43,6 +43,7 @@ ground() {
   compile
   kept images "$(cd "$tree/images" && find . -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_images
   images=$kept
+  cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
 }
 
 make_machine_tree() {
@@ -72,6 +73,7 @@ make_base() {
 make_images() {
   builder "$base/registry"
   "$tree/images/build.sh" --network host >"$WORK/images.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
+  cp "$tree/images/built.json" "$1/"
   local -a names
   mapfile -t names < <("$docker" image ls --format '{{.Repository}}:{{.Tag}}' | grep -v '<none>')
   "$docker" save --output "$WORK/images.tar" "${names[@]}"

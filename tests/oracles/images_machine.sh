@@ -100,6 +100,35 @@ say "before a first build: no image, and a sentence"
 expect 2 here "$service"
 says "nowhere to be had"
 
+# commit_onto_tag: tags a modified container as the image of `work`, and prints its ID. The container runs the command
+# of the image's step, so the classic builder could also use it as a cache entry.
+commit_onto_tag() {
+  local container
+  container=$("$docker" create "$registry/library/tiny:1" /bin/sh -c 'echo built >/built')
+  "$docker" cp "$project/cluster.herd" "$container:/pet"
+  "$docker" commit "$container" "$(reference)"
+  "$docker" rm "$container" >/dev/null
+}
+built_id() { grep -B 1 -F "$(reference)" "$tree/images/built.json" | grep -o 'sha256:[0-9a-f]*'; }
+pushed_id() {
+  skopeo inspect --raw --tls-verify=false "docker://$(reference)" | grep -o -m 1 'sha256:[0-9a-f]*' | head -n 1
+}
+
+say "a container committed onto the tag before the first build is neither recorded nor pushed"
+pet=$(here commit_onto_tag)
+expect 0 here "$tree/images/build.sh" --plan
+says "tool: build"
+expect 0 here "$tree/images/build.sh" --push
+genuine=$(built_id)
+[[ $genuine != "$pet" && $(pushed_id) == "$genuine" ]] || fail "the commit was recorded or pushed: $(cat "$WORK/out")"
+expect 0 here "$docker" run --rm --network none "$genuine" /bin/sh -c 'test -e /built && test ! -e /pet'
+
+say "after a commit between the build and \`herdc lock --built\`, the tag is restored"
+here commit_onto_tag >/dev/null
+expect 0 here "$tree/images/build.sh" --push
+says "tool: already built"
+[[ $(built_id) == "$genuine" && $(pushed_id) == "$genuine" ]] || fail "the commit was recorded or pushed: $(cat "$WORK/out")"
+
 say "built, pushed, started by its tag"
 expect 0 here "$tree/images/build.sh" --push
 expect 0 here "$service"
