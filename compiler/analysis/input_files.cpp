@@ -1,6 +1,7 @@
 #include "compiler/analysis/input_files.h"
 
 #include "compiler/analysis/file_trees.h"
+#include "compiler/base/git_names.h"
 
 namespace herdc::analysis {
 namespace {
@@ -44,9 +45,11 @@ InputFiles::Named InputFiles::named(const std::string& path, Span place, const H
 Result<model::Files> InputFiles::find(const std::string& path, Span place, const Home* home) {
   const auto target = named(path, place, home);
   if (auto problem = refusal(target.path, home)) return *problem;
-  std::vector<std::string> found;
-  if (auto problem = collect_files(target.files, *target.path, found)) return Failure{*problem};
-  return read_all(target, found);
+  if (target.files.status(*target.path).kind == FileKind::directory)
+    return read_all(target, list_context(target.files, *target.path, ""));
+  ContextListing listing;
+  if (auto problem = collect_files(target.files, *target.path, listing.files)) return Failure{*problem};
+  return read_all(target, listing);
 }
 
 Result<model::Files> InputFiles::find_context(const std::string& path, Span place, const Home* home) {
@@ -61,9 +64,9 @@ Result<model::Files> InputFiles::find_context(const std::string& path, Span plac
         "directory of its own"};
   std::vector<std::string> found;
   if (auto problem = collect_files(target.files, *target.path, found)) return Failure{*problem};
-  found.clear();
-  if (auto problem = collect_files(target.files, directory, found)) return Failure{*problem};
-  return read_all(target, found);
+  if (is_git_metadata(target.path->substr(target.path->rfind('/') + 1)))
+    return Failure{"git reserves this file name"};
+  return read_all(target, list_context(target.files, directory, *target.path));
 }
 
 /// One file, and no directory.
@@ -81,13 +84,18 @@ Suggestion InputFiles::near(const std::string& path, Span place, const Home* hom
   return target.path ? near_file(target.files, *target.path) : Suggestion("");
 }
 
-Result<model::Files> InputFiles::read_all(const Named& named, const std::vector<std::string>& paths) {
+Result<model::Files> InputFiles::read_all(const Named& named, const Result<ContextListing>& listing) {
+  if (!listing) return listing.failure();
   model::Files result{prefix_of(named.standard) + *named.path, {}};
-  for (const auto& path : paths) {
+  for (const auto& path : listing->files) {
     const auto id = read(named, path);
     if (!id) return id.failure();
     result.files.push_back(*id);
   }
+  // git cannot store an empty directory, so an empty file replaces the metadata that kept it.
+  for (const auto& directory : listing->placeholders)
+    result.files.push_back(add(prefix_of(named.standard) + directory + "/.gitkeep", "", false));
+  if (result.files.empty()) return Failure{"the directory is empty, or all of its files are ignored"};
   return result;
 }
 
@@ -96,8 +104,13 @@ Result<model::InputFileId> InputFiles::read(const Named& named, const std::strin
   if (const auto known = by_path_.find(name); known != by_path_.end()) return known->second;
   auto bytes = named.files.read(path, max_input_bytes);
   if (!bytes) return bytes.failure();
-  const auto source = sources_.add(name, *bytes);
-  const auto id = all_.push({name, std::move(*bytes), named.files.status(path).executable, source});
+  return add(name, std::move(*bytes), named.files.status(path).executable);
+}
+
+model::InputFileId InputFiles::add(const std::string& name, std::string bytes, bool executable) {
+  if (const auto known = by_path_.find(name); known != by_path_.end()) return known->second;
+  const auto source = sources_.add(name, bytes);
+  const auto id = all_.push({name, std::move(bytes), executable, source});
   by_path_[name] = id;
   return id;
 }

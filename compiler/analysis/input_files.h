@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "compiler/analysis/budget.h"
+#include "compiler/analysis/context_files.h"
 #include "compiler/analysis/emitted.h"
 #include "compiler/analysis/functions.h"
 #include "compiler/analysis/outline.h"
@@ -27,9 +28,9 @@ class InputFiles {
 
   /// What others have read has the same ids here, and is not read again.
   void know(const InputFiles& others);
-  /// A file, or all files of a directory.
+  /// Reads a file, or the files of a directory that `list_context` selects.
   Result<model::Files> find(const std::string& path, Span place, const Home* home);
-  /// A Dockerfile with everything in its directory, which is the build context.
+  /// Reads a Dockerfile and its build context, as selected by `list_context`.
   Result<model::Files> find_context(const std::string& path, Span place, const Home* home);
   /// What may have been meant by a path that names nothing.
   Suggestion near(const std::string& path, Span place, const Home* home) const;
@@ -49,7 +50,8 @@ class InputFiles {
   };
   Named named(const std::string& path, Span place, const Home* home) const;
   Result<model::InputFileId> find_one(const std::string& path, Span place, const Home* home);
-  Result<model::Files> read_all(const Named& named, const std::vector<std::string>& paths);
+  Result<model::Files> read_all(const Named& named, const Result<ContextListing>& listing);
+  model::InputFileId add(const std::string& name, std::string bytes, bool executable);
   Result<model::InputFileId> read(const Named& named, const std::string& path);
   Maybe read_data(const model::InputFile& file, DataFormat format);
 

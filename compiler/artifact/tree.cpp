@@ -6,6 +6,7 @@
 #include <array>
 #include <unordered_map>
 
+#include "compiler/base/git_names.h"
 #include "compiler/base/text.h"
 
 namespace herdc::artifact {
@@ -40,8 +41,7 @@ std::string component_problem(std::string_view component) {
     return fmt::format("`{}` has characters other than letters, digits and `. _ + -`", component);
   if (component.front() == '-') return fmt::format("`{}` begins with a dash", component);
   if (component.back() == '.') return fmt::format("`{}` ends in a dot", component);
-  if (component.front() == '.' && to_lower(component).starts_with(".git") && component != ".gitkeep")
-    return fmt::format("`{}` belongs to git", component);
+  if (is_git_metadata(component)) return fmt::format("`{}` belongs to git", component);
   if (is_device_name(component)) return fmt::format("`{}` is a device name on Windows", component);
   return "";
 }

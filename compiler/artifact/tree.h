@@ -27,7 +27,8 @@ struct Tree {
 };
 
 /// Why `path` must not be written below a tree, or "" when it may: components of `[A-Za-z0-9._+-]` that do
-/// not begin with `-` or are `.`, `..`, `.git*`, `git~…`, a Windows device name, or longer than 255 bytes.
+/// not begin with `-` or are `.`, `..`, git metadata, `git~…`, a Windows device name, or longer than 255
+/// bytes.
 std::string path_problem(std::string_view path);
 
 /// Paths that cannot stand beside each other: equal but for case, or a file where another path has a

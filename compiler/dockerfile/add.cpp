@@ -6,24 +6,10 @@
 #include "compiler/base/json.h"
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/commands.h"
+#include "compiler/dockerfile/spaces.h"
 
 namespace herdc::dockerfile {
 namespace {
-
-/// The words of `["a", "b"]`; nothing when it is not such a list.
-std::optional<std::vector<std::string>> json_words(const std::vector<Word>& words) {
-  if (words.empty() || !words[0].text.starts_with('[')) return std::nullopt;
-  std::string text;
-  for (const auto& word : words) text += word.text + " ";
-  const auto parsed = json::parse(text);
-  if (!parsed || parsed->array() == nullptr) return std::nullopt;
-  std::vector<std::string> found;
-  for (const auto& item : *parsed->array()) {
-    if (item.text() == nullptr) return std::nullopt;
-    found.push_back(*item.text());
-  }
-  return found;
-}
 
 /// How much of a pattern stands for one character: "?", "a", or "[…]".
 std::size_t length_of_one(std::string_view pattern) {
@@ -89,20 +75,6 @@ constexpr std::array packers = {
     Magic{"zstd", "\x28\xb5\x2f\xfd"sv},
 };
 
-/// The sources as they are written.
-std::vector<Word> written_sources(const Instruction& instruction) {
-  const auto& words = instruction.words;
-  std::vector<Word> sources;
-  if (const auto listed = json_words(words)) {
-    const Range whole{words.front().range.begin, words.back().range.end};
-    for (std::size_t i = 0; i + 1 < listed->size(); ++i) sources.push_back({(*listed)[i], whole});
-    return sources;
-  }
-  for (std::size_t i = 0; i + 1 < words.size(); ++i)
-    sources.push_back({without_quotes(words[i].text), words[i].range});
-  return sources;
-}
-
 bool leaves_context(std::string_view source) {
   std::size_t depth = 0;
   for (const auto& part : split(source, "/")) {
@@ -113,23 +85,56 @@ bool leaves_context(std::string_view source) {
   return false;
 }
 
-/// Whether a word leaves quotes open that were not, or closes those that were.
-bool ends_in_quotes(std::string_view word, char& open) {
-  bool escaped = false;
-  for (const char c : word) {
-    if (escaped)
-      escaped = false;
-    else if (c == '\\' && open != '\'')
-      escaped = true;
-    else if (open == 0 && (c == '"' || c == '\''))
-      open = c;
-    else if (c == open)
-      open = 0;
-  }
-  return open != 0 || escaped;  // "a\ b" goes on, too
+}  // namespace
+
+bool Quoting::is_literal(char c) {
+  const bool literal = escaped_ || quote_ != 0;
+  if (escaped_)
+    escaped_ = false;
+  else if (c == '\\' && quote_ != '\'')
+    escaped_ = true;
+  else if (quote_ == 0 && (c == '"' || c == '\''))
+    quote_ = c;
+  else if (c == quote_)
+    quote_ = 0;
+  return literal;
 }
 
-}  // namespace
+QuotedWords split_quoted(std::string_view text) {
+  std::vector<std::string_view> words;
+  Quoting quoting;
+  std::size_t begin = 0;
+  for (std::size_t at = 0; at <= text.size(); ++at) {
+    if (at < text.size() && (quoting.is_literal(text[at]) || space_size(text, at) != 1)) continue;
+    if (at > begin) words.push_back(text.substr(begin, at - begin));
+    begin = at + 1;
+  }
+  return {std::move(words), quoting.is_closed()};
+}
+
+std::optional<std::vector<std::string>> json_arguments(const Instruction& instruction) {
+  if (!instruction.arguments.text.starts_with('[')) return std::nullopt;
+  const auto parsed = json::parse(instruction.arguments.text);
+  if (!parsed || parsed->array() == nullptr) return std::nullopt;
+  std::vector<std::string> found;
+  for (const auto& item : *parsed->array()) {
+    if (item.text() == nullptr) return std::nullopt;
+    found.push_back(*item.text());
+  }
+  return found;
+}
+
+std::vector<Word> written_sources(const Instruction& instruction) {
+  auto sources = instruction.words;
+  if (const auto listed = json_arguments(instruction)) {
+    sources.clear();
+    for (const auto& item : *listed) sources.push_back({item, instruction.arguments.range});
+  }
+  if (!sources.empty()) sources.pop_back();
+  // Builders remove shell quotes after they have decoded the JSON form.
+  for (auto& source : sources) source.text = without_quotes(source.text);
+  return sources;
+}
 
 std::string without_quotes(std::string_view word) {
   std::string text;
@@ -157,12 +162,11 @@ std::optional<Word> outside_source(const Instruction& instruction) {
 }
 
 std::vector<Word> run_words(const Instruction& run) {
-  const auto listed = json_words(run.words);
+  const auto listed = json_arguments(run);
   if (!listed) return run.words;
-  const Range whole{run.words.front().range.begin, run.words.back().range.end};
   std::vector<Word> words;
   for (const auto& item : *listed)
-    for (auto& word : shell_words(item)) words.push_back({std::move(word), whole});
+    for (auto& word : shell_words(item)) words.push_back({std::move(word), run.arguments.range});
   return words;
 }
 
@@ -171,7 +175,7 @@ std::vector<Assignment> assignments(const Instruction& instruction) {
   std::vector<Assignment> found;
   if (words.empty()) return found;
   const bool one = instruction.keyword != "ARG" && words[0].text.find('=') == std::string::npos;
-  char open = 0;
+  Quoting quoting;
   bool goes_on = false;
   for (const auto& word : words) {
     const auto equals = word.text.find('=');
@@ -184,7 +188,8 @@ std::vector<Assignment> assignments(const Instruction& instruction) {
       found.push_back({without_quotes(word.text.substr(0, equals)),
                        without_quotes(word.text.substr(equals + 1)), word.range});
     }
-    goes_on = ends_in_quotes(word.text, open);
+    for (const char c : word.text) quoting.is_literal(c);
+    goes_on = quoting.is_literal(' ');
   }
   return found;
 }

@@ -9,6 +9,31 @@
 /// What instructions say: files of the context, commands, variables.
 namespace herdc::dockerfile {
 
+/// Tracks quotes and backslashes while an instruction is read from left to right.
+class Quoting {
+ public:
+  /// Consumes the next byte and returns whether it is quoted or escaped.
+  bool is_literal(char c);
+  bool is_closed() const { return quote_ == 0; }
+
+ private:
+  char quote_ = 0;
+  bool escaped_ = false;
+};
+
+struct QuotedWords {
+  std::vector<std::string_view> words;  ///< Views into the input, including quotes.
+  bool closed;                          ///< False if the last quote is not closed.
+};
+/// Splits `text` at ASCII whitespace that is neither quoted nor escaped.
+QuotedWords split_quoted(std::string_view text);
+
+/// Decodes arguments of the form `["a", "b"]`. Returns std::nullopt for anything but an array of strings.
+std::optional<std::vector<std::string>> json_arguments(const Instruction& instruction);
+
+/// Returns the sources of ADD or COPY with JSON escapes, quotes and backslashes resolved.
+std::vector<Word> written_sources(const Instruction& instruction);
+
 /// The sources of an ADD as paths in the context ("./x" and "/x" are "x"), in the shell form and in the
 /// JSON form. They may be patterns.
 std::vector<Word> add_sources(const Instruction& add);

@@ -1,10 +1,16 @@
 #include "compiler/dockerfile/parse.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <optional>
 
 #include "compiler/base/text.h"
+#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/spaces.h"
+#include "compiler/dockerfile/validate.h"
 
 namespace herdc::dockerfile {
 namespace {
@@ -52,28 +58,51 @@ void append(Joined& joined, std::string_view text, Range range) {
   }
 }
 
-Word word_of(const Joined& joined, std::size_t begin, std::size_t end) {
-  return {joined.text.substr(begin, end - begin), {joined.at[begin], joined.at[end - 1] + 1}};
+/// Returns the terminator if `word` may start a here-document; `next` is the following word. The result also
+/// covers `<<EOF` inside a word or quotes, where builders differ.
+/// Source: BuildKit 0.32, `reHeredoc` in `parser.go`.
+std::optional<std::string> heredoc_terminator(std::string_view word, std::string_view next) {
+  const auto at = word.find("<<");
+  if (at == std::string_view::npos) return std::nullopt;
+  auto name = word.substr(at + 2);
+  if (name.starts_with('-')) name.remove_prefix(1);
+  const bool redirects = word.find_first_not_of("0123456789") == at;
+  if (redirects && name.empty()) name = next;
+  if (name.empty() || name[0] == '<') return std::nullopt;
+  if (!redirects && !is_letter(name[0]) && name[0] != '_' && name[0] != '\'' && name[0] != '"')
+    return std::nullopt;
+  return without_quotes(name);
 }
 
-std::vector<Word> split_words(const Joined& joined) {
-  std::vector<Word> words;
-  for (std::size_t at = 0; at < joined.text.size();) {
-    at = skip_blanks(joined.text, at, joined.text.size());
-    auto end = at;
-    while (end < joined.text.size() && !is_blank(joined.text[end])) ++end;
-    if (end > at) words.push_back(word_of(joined, at, end));
-    at = end;
+/// Returns the range of `part`, which is a view into `joined.text`.
+Range range_of(const Joined& joined, std::string_view part) {
+  const auto begin = static_cast<std::size_t>(part.data() - joined.text.data());
+  return {joined.at[begin], joined.at[begin + part.size() - 1] + 1};
+}
+
+/// Splits at ASCII whitespace. The results are views into `text`.
+std::vector<std::string_view> split_words(std::string_view text) {
+  std::vector<std::string_view> words;
+  for (auto at = skip_blanks(text, 0, text.size()); at < text.size();
+       at = skip_blanks(text, at, text.size())) {
+    const auto begin = at;
+    while (at < text.size() && !is_blank(text[at])) ++at;
+    words.push_back(text.substr(begin, at - begin));
   }
   return words;
 }
 
-bool begins_heredoc(std::string_view word) {
-  const auto at = word.find("<<");
-  if (at == std::string_view::npos || at + 2 >= word.size()) return false;
-  auto next = at + 2;
-  if (word[next] == '-' && next + 1 < word.size()) ++next;
-  return is_letter(word[next]) || word[next] == '_' || word[next] == '\'' || word[next] == '"';
+/// Returns the images or stages that a flag names, as views into `flag`.
+std::vector<std::string_view> flag_sources(std::string_view keyword, std::string_view flag) {
+  if (keyword == "COPY" && flag.starts_with("--from=")) return {flag.substr(7)};
+  std::vector<std::string_view> sources;
+  if (keyword != "RUN" || !flag.starts_with("--mount=")) return sources;
+  for (std::size_t at = 8; at < flag.size();) {
+    const auto option = flag.substr(at, flag.find(',', at) - at);
+    if (option.starts_with("from=")) sources.push_back(option.substr(5));
+    at += option.size() + 1;
+  }
+  return sources;
 }
 
 bool takes_heredocs(std::string_view keyword) {
@@ -87,6 +116,7 @@ class Parser {
   File run() {
     read_directives();
     while (at_ < text_.size()) read_instruction();
+    for (auto& error : validate(file_.instructions)) file_.errors.push_back(std::move(error));
     return std::move(file_);
   }
 
@@ -94,6 +124,7 @@ class Parser {
   // docker looks for directives until the first line that is none.
   void read_directives() {
     if (text_.starts_with("\xef\xbb\xbf")) at_ = 3;
+    if (text_.substr(at_).starts_with("#!")) at_ = std::min(line_at(text_, at_).end + 1, text_.size());
     for (auto line = line_at(text_, at_); is_comment(text_, line); line = line_at(text_, line.end + 1)) {
       const auto name = directive_name(line);
       if (name.empty()) return;
@@ -118,7 +149,7 @@ class Parser {
     const auto begin = at_;
     auto end = at_;
     for (bool more = true; more && at_ < text_.size();) {
-      const auto line = line_at(text_, at_);
+      const auto line = without_unicode_indent(line_at(text_, at_));
       at_ = line.end + 1;
       if (is_comment(text_, line) || is_empty(text_, line)) {
         more = !joined.text.empty();  // docker skips such lines inside an instruction
@@ -128,6 +159,37 @@ class Parser {
       end = line.end;
     }
     finish(joined, {begin, end});
+  }
+
+  /// Reports and skips non-ASCII spaces at the start of a line. Docker skips them, but other builders do not.
+  Range without_unicode_indent(Range line) {
+    auto end = skip_blanks(text_, line.begin, line.end);
+    if (end == line.end || space_size(text_, end) == 0) return line;
+    report_unicode_space(text_.substr(end), {end, end + space_size(text_, end)});
+    while (end < line.end && space_size(text_, end) > 0) end += space_size(text_, end);
+    return {end, line.end};
+  }
+
+  void report_unicode_space(std::string_view space, Range range) {
+    const auto code_point = utf8::decode(space, 0).code_point;
+    if (!utf8::is_safe_to_show(code_point)) return;  // Such characters are errors anywhere in the file.
+    file_.errors.push_back(
+        {fmt::format("non-ASCII whitespace U+{:04X}", static_cast<std::uint32_t>(code_point)), range,
+         "replace it with an ordinary space, or put it inside a quoted value"});
+  }
+
+  /// Reports non-ASCII spaces outside quotes, which separate words in some instructions but not in others.
+  /// Replaces them with ASCII spaces so that they cause no further errors.
+  void replace_unicode_spaces(Joined& joined) {
+    Quoting quoting;
+    for (std::size_t at = 0; at < joined.text.size(); ++at) {
+      const auto size = space_size(joined.text, at);
+      if (!quoting.is_literal(joined.text[at]) && size > 1) {
+        const auto space = std::string_view(joined.text).substr(at, size);
+        report_unicode_space(space, range_of(joined, space));
+        joined.text.replace(at, size, size, ' ');
+      }
+    }
   }
 
   /// Whether the next line goes on.
@@ -143,61 +205,60 @@ class Parser {
     return true;
   }
 
-  void finish(const Joined& joined, Range range) {
-    auto words = split_words(joined);
+  void finish(Joined& joined, Range range) {
+    replace_unicode_spaces(joined);
+    const auto words = split_words(joined.text);
     if (words.empty()) return;
-    Instruction instruction{to_upper(words[0].text), {}, {}, {words[0].range.begin, range.end}};
+    const auto located = [&](std::string_view part) {
+      return Word{std::string(part), range_of(joined, part)};
+    };
+    Instruction instruction;
+    instruction.keyword = to_upper(words[0]);
+    instruction.keyword_range = range_of(joined, words[0]);
+    instruction.range = {instruction.keyword_range.begin, range.end};
     auto word = words.begin() + 1;
-    for (; word != words.end() && word->text.starts_with("--") && word->text != "--"; ++word)
-      instruction.flags.push_back(std::move(*word));
-    instruction.words.assign(std::make_move_iterator(word), std::make_move_iterator(words.end()));
-    find_doubts(instruction);
+    for (; word != words.end() && word->starts_with("--"); ++word) {
+      instruction.flags.push_back(located(*word));
+      if (word->find_first_of("\"'\\") != std::string_view::npos)
+        file_.doubts.push_back({Doubt::Kind::quoted_flag, range_of(joined, *word)});
+      for (const auto source : flag_sources(instruction.keyword, *word))
+        if (!source.empty()) instruction.sources.push_back(located(source));
+    }
+    if (word != words.end()) instruction.arguments = located({word->begin(), words.back().end()});
+    std::transform(word, words.end(), std::back_inserter(instruction.words), located);
+    if (takes_heredocs(instruction.keyword)) find_heredocs(joined);
     file_.instructions.push_back(std::move(instruction));
   }
 
-  void find_doubts(const Instruction& instruction) {
-    for (const auto& flag : instruction.flags)
-      if (flag.text.find_first_of("\"'\\") != std::string::npos)
-        file_.doubts.push_back({Doubt::Kind::quoted_flag, flag.range});
-    if (!takes_heredocs(instruction.keyword)) return;
-    for (const auto& word : instruction.words)
-      if (begins_heredoc(word.text)) file_.doubts.push_back({Doubt::Kind::heredoc, word.range});
+  void find_heredocs(const Joined& joined) {
+    if (joined.text.find("<<") == std::string::npos) return;
+    const auto words = split_quoted(joined.text).words;
+    for (std::size_t i = 0; i < words.size(); ++i) {
+      const auto terminator = heredoc_terminator(words[i], i + 1 < words.size() ? words[i + 1] : "");
+      if (!terminator) continue;
+      file_.doubts.push_back({Doubt::Kind::heredoc, range_of(joined, words[i])});
+      skip_heredoc(*terminator);
+    }
+  }
+
+  /// Skips the body of a here-document, so that its lines are not reported as unknown instructions.
+  void skip_heredoc(std::string_view terminator) {
+    for (auto at = at_; at < text_.size() && !unterminated_heredoc_;) {
+      const auto line = line_at(text_, at);
+      at = line.end + 1;
+      const auto end = trimmed_end(text_, line), begin = skip_blanks(text_, line.begin, end);
+      if (text_.substr(begin, end - begin) != terminator) continue;
+      at_ = at;
+      return;
+    }
+    unterminated_heredoc_ = true;
   }
 
   std::string_view text_;
   std::size_t at_ = 0;
+  bool unterminated_heredoc_ = false;  ///< Stops further searches, which would take quadratic time.
   File file_;
 };
-
-Word part(const Word& word, std::size_t begin, std::size_t end) {
-  return {word.text.substr(begin, end - begin), {word.range.begin + begin, word.range.begin + end}};
-}
-
-/// The value of `key=value` inside a flag's list `--mount=type=bind,from=x,…`, or of the flag itself.
-std::vector<Word> values_of(const Word& flag, std::string_view key) {
-  std::vector<Word> values;
-  for (std::size_t at = flag.text.find('=') + 1; at < flag.text.size();) {
-    const auto end = std::min(flag.text.find(',', at), flag.text.size());
-    if (std::string_view(flag.text).substr(at, end - at).starts_with(key))
-      values.push_back(part(flag, at + key.size(), end));
-    at = end + 1;
-  }
-  return values;
-}
-
-std::vector<Word> sources_of(const Instruction& instruction) {
-  std::vector<Word> sources;
-  for (const auto& flag : instruction.flags) {
-    const auto lower = to_lower(flag.text);
-    if (instruction.keyword == "COPY" && lower.starts_with("--from=")) {
-      sources.push_back(part(flag, 7, flag.text.size()));
-    } else if (instruction.keyword == "RUN" && lower.starts_with("--mount=")) {
-      const auto values = values_of(flag, "from=");
-      sources.insert(sources.end(), values.begin(), values.end());
-    }
-  }
-  return sources;
-}
 
 /// The stages so far, by number and by name.
 class Stages {
@@ -252,9 +313,12 @@ std::vector<Reference> references(const File& file) {
       found.push_back({word.text, word.range, true, stages.knows_name(word.text)});
       stages.add(instruction);
     }
-    for (const auto& source : sources_of(instruction))
-      found.push_back(
-          {source.text, source.range, false, stages.knows(source.text) && !stages.names_itself(source.text)});
+    for (const auto& source : instruction.sources) {
+      // Only COPY accepts the index of a stage. In a mount, a number is the name of an image.
+      const bool stage =
+          instruction.keyword == "COPY" ? stages.knows(source.text) : stages.knows_name(source.text);
+      found.push_back({source.text, source.range, false, stage && !stages.names_itself(source.text)});
+    }
   }
   return found;
 }

@@ -26,6 +26,16 @@ struct Instruction {
   std::vector<Word> flags;  ///< "--from=x", before the first other word
   std::vector<Word> words;  ///< the rest, cut at blanks
   Range range;
+  Range keyword_range;
+  Word arguments;             ///< All of `words`, with the original spacing.
+  std::vector<Word> sources;  ///< The values of `COPY --from=` and of `from=` in `RUN --mount`.
+};
+
+/// Something that herdc does not understand, or that builders reject.
+struct SyntaxError {
+  std::string message;
+  Range range;
+  std::string hint;
 };
 
 /// A line in the head of the file that changes how the rest is read: `# syntax=…`, `# escape=…`, `# check=…`.
@@ -48,6 +58,7 @@ struct File {
   std::vector<Directive> directives;
   std::vector<Instruction> instructions;
   std::vector<Doubt> doubts;
+  std::vector<SyntaxError> errors;
 };
 File parse(std::string_view text);
 /// What an image is made by: the instructions behind the last FROM.

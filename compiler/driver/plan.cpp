@@ -290,7 +290,9 @@ void note_ignored(const Project& project, const Project& earlier, const Run& now
   std::set<std::string> added;
   for (const auto& output : outputs(now.compilation))
     for (const auto& file : output.model.files)
-      if (earlier.files->status(file.path).kind == FileKind::missing) added.insert(file.path);
+      if (!file.path.starts_with(standard_prefix) &&
+          earlier.files->status(file.path).kind == FileKind::missing)
+        added.insert(file.path);
   const auto ignored = ignored_files(project.root, added, environment);
   if (!ignored.empty())
     notes.push_back(fmt::format("git ignores {}, which no other checkout has", plan::some_of(ignored)));

@@ -10,6 +10,7 @@
 #include "compiler/base/text.h"
 #include "compiler/image/own_dockerfile.h"
 #include "compiler/image/recipe.h"
+#include "compiler/image/steps.h"
 #include "compiler/model/refusals.h"
 
 namespace herdc::image {
@@ -98,6 +99,7 @@ class Builder {
   std::vector<Artifact> own_context(const Declaration& image) {
     const auto& dockerfile = *image.find(field::image::dockerfile);
     const auto& named = *dockerfile.get<model::Files>();
+    report_secret_files(model_, dockerfile, image, sink_);
     const auto directory = named.path.substr(0, named.path.rfind('/') + 1);
     const auto path_in_context = [&](const model::InputFile& file) {
       return file.path.substr(directory.size());

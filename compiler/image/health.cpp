@@ -11,6 +11,8 @@ namespace {
 /// Of `HEALTHCHECK CMD …`, in both of its forms; `HEALTHCHECK NONE` takes away what there was.
 std::string command_of(dockerfile::Instruction check) {
   if (check.words.size() < 2) return "";
+  auto& arguments = check.arguments.text;
+  arguments.erase(0, arguments.find(check.words[1].text, check.words[0].text.size()));
   check.words.erase(check.words.begin());
   std::vector<std::string> words;
   for (const auto& word : dockerfile::run_words(check)) words.push_back(word.text);

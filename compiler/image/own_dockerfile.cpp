@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/base/git_names.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
 #include "compiler/dockerfile/add.h"
@@ -37,9 +38,14 @@ class Check {
     const auto parsed = dockerfile::parse(text_);
     for (const auto& directive : parsed.directives) refuse_directive(directive);
     for (const auto& doubt : parsed.doubts) refuse_doubt(doubt);
+    // After a directive, the rest of the file may be in a syntax that herdc does not parse.
+    if (parsed.directives.empty())
+      for (const auto& error : parsed.errors)
+        sink_.report(catalog::dockerfile_syntax, span(error.range), error.message).with_hint(error.hint);
     for (const auto& instruction : parsed.instructions) check_instruction(instruction);
     const auto references = dockerfile::references(parsed);
-    if (std::none_of(references.begin(), references.end(), [](const auto& r) { return r.is_from; }))
+    if (parsed.errors.empty() &&
+        std::none_of(references.begin(), references.end(), [](const auto& r) { return r.is_from; }))
       sink_.report(catalog::dockerfile_without_from, span({0, 0}));
     for (const auto& reference : references) check_reference(reference);
     return std::move(replacements_);
@@ -132,13 +138,17 @@ class Check {
   }
 
   void check_sources(const dockerfile::Instruction& instruction) {
-    const auto& flags = instruction.flags;
-    if (std::any_of(flags.begin(), flags.end(),
-                    [](const auto& flag) { return to_lower(flag.text).starts_with("--from="); }))
-      return;
+    if (!instruction.sources.empty()) return;
     if (const auto outside = dockerfile::outside_source(instruction))
       sink_.report(catalog::bad_context_file, span(outside->range), outside->text, around_.name,
                    "it lies outside the Dockerfile's directory");
+    for (const auto& source : dockerfile::add_sources(instruction))
+      if (is_git_metadata(source.text.substr(0, source.text.find('/'))) ||
+          is_git_metadata(source.text.substr(source.text.rfind('/') + 1)))
+        sink_
+            .report(catalog::bad_context_file, span(source.range), source.text, around_.name,
+                    "git metadata is excluded from build contexts")
+            .with_hint("store the file under another name, and rename it in the destination of COPY");
     const bool unpacks = instruction.keyword == "ADD";
     for (const auto& source : dockerfile::add_sources(instruction))
       for (const auto& [path, kind] : packed_files()) {
@@ -211,17 +221,17 @@ class Check {
     if (std::any_of(flags.begin(), flags.end(),
                     [](const auto& f) { return f.text.starts_with("--checksum=sha256:"); }))
       return;
-    for (std::size_t i = 0; i + 1 < add.words.size(); ++i)
-      if (is_remote(add.words[i].text))
-        sink_.report(catalog::dockerfile_remote_add, span(add.words[i].range), add.words[i].text)
+    for (const auto& source : dockerfile::written_sources(add))
+      if (is_remote(source.text))
+        sink_.report(catalog::dockerfile_remote_add, span(source.range), source.text)
             .with_hint("put the file beside the Dockerfile, or say `--checksum=sha256:…`");
   }
 
   static bool is_remote(std::string_view source) {
-    const auto begin = source.find_first_not_of("[\"', ");
-    if (begin != std::string_view::npos) source.remove_prefix(begin);
-    return source.find("://") != std::string_view::npos || source.starts_with("git@") ||
-           source.starts_with("github.com/") || source.find('$') != std::string_view::npos;
+    // BuildKit clones `USER@HOST:PATH` with git, whatever the user is.
+    const bool scp_style = source.find(':', source.find('@')) != std::string_view::npos;
+    return source.find("://") != std::string_view::npos || scp_style || source.starts_with("github.com/") ||
+           source.find('$') != std::string_view::npos;
   }
 
   void check_reference(const dockerfile::Reference& reference) {

@@ -165,6 +165,7 @@ class Writer {
     const auto* mode = step.find(field::step::mode);
     const bool single = files.files.size() == 1 && model_.files[files.files[0]].path == files.path;
     if (mode != nullptr && !single) sink_.report(catalog::mode_of_directory, mode->span, files.path);
+    report_secret_files(model_, copy, image_, sink_);
     const auto name = context_name(base_name(files.path), number);
     for (const auto id : files.files) {
       const auto& file = model_.files[id];
@@ -181,7 +182,8 @@ class Writer {
 
   /// Where a copied file or directory stands in the context: under its own name unless that is taken.
   std::string context_name(const std::string& name, std::size_t number) {
-    const bool taken = name == "Dockerfile" || name == ".dockerignore" || !taken_.insert(name).second;
+    const bool taken = name == "Dockerfile" || name == ".dockerignore" || name == "Dockerfile.dockerignore" ||
+                       !taken_.insert(name).second;
     return taken ? fmt::format("step-{}/{}", number, name) : name;
   }
 

@@ -4,6 +4,9 @@
 
 #include <utility>
 
+#include "compiler/dockerfile/secret_files.h"
+#include "compiler/model/refusals.h"
+
 namespace herdc::image {
 namespace {
 
@@ -81,6 +84,22 @@ void report_archive(const Packed& archive, Span image, Sink& sink) {
 void report_secret(std::string_view name, Span span, Span image, Sink& sink) {
   with_image(sink.report(catalog::secret_in_image, span, std::string(name)), image)
       .with_hint("keep it in a file of the machine: a `secret` of the service is at /run/secrets/NAME");
+}
+
+void report_secret_files(const model::Model& model, const model::Value& value,
+                         const model::Declaration& owner, Sink& sink) {
+  const auto& named = *value.get<model::Files>();
+  const auto mark = sink.mark();
+  for (const auto id : named.files) {
+    const auto& file = model.files[id];
+    const auto kind = dockerfile::secret_file_kind(file.path, file.bytes);
+    if (!kind) continue;
+    auto& diagnostic = sink.report(catalog::secret_file, value.span, file.path, std::string(*kind))
+                           .with_note(owner.span, "in this block");
+    if (file.path != named.path) diagnostic.with_hint("exclude the file in `.dockerignore`");
+    diagnostic.with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");
+  }
+  model::say_whose(owner, mark, sink);
 }
 
 }  // namespace herdc::image

@@ -7,6 +7,7 @@
 
 #include "compiler/diagnostics/sink.h"
 #include "compiler/dockerfile/steps.h"
+#include "compiler/model/model.h"
 
 /// What is reported of steps, in a Dockerfile of the user's own and in a generated one alike.
 namespace herdc::image {
@@ -28,5 +29,10 @@ void report_step(const std::vector<dockerfile::Finding>& findings, const PlaceOf
 void report_archive(const Packed& archive, Span image, Sink& sink);
 
 void report_secret(std::string_view name, Span span, Span image, Sink& sink);
+
+/// Reports each private key or environment file among the files that `value` names. The diagnostic points at
+/// `value`, so that it never shows the secret. `owner` is the block in which it can be suppressed.
+void report_secret_files(const model::Model& model, const model::Value& value,
+                         const model::Declaration& owner, Sink& sink);
 
 }  // namespace herdc::image

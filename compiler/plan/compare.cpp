@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "compiler/base/text.h"
+#include "compiler/dockerfile/secret_files.h"
 #include "compiler/plan/by_hand.h"
 #include "compiler/plan/contents.h"
 #include "compiler/plan/machine_names.h"
@@ -63,6 +64,15 @@ std::vector<ChangedLine> lines_to_show(std::string_view old, std::string_view no
   return is_ours ? without_remarks(std::move(lines)) : lines;
 }
 
+bool is_secret_file(std::string_view path, std::string_view old, std::string_view now) {
+  return dockerfile::secret_file_kind(path, old) || dockerfile::secret_file_kind(path, now);
+}
+
+/// Keeps the position of a changed line but hides its contents, because plans end up in logs and reviews.
+ChangedLine redacted(const ChangedLine& line) {
+  return {line.sign, line.before, line.after, "(sensitive contents hidden)", ""};
+}
+
 /// Compares the two versions of one resource.
 class Difference {
  public:
@@ -108,7 +118,8 @@ class Difference {
     if (old == now && either.lines == nullptr)  // a variable without text, and none
       (before != nullptr ? old : now) = "''";
     step_.action = std::min(step_.action, action_of(either.effect));
-    const auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
+    auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
+    if (!lines.empty() && is_secret_file(either.name, old, now)) lines = {redacted(lines.front())};
     if (either.lines != nullptr) std::tie(old, now) = without_lines(before, after);
     if (!lines.empty()) old = now = "";
     Change change{either.name,

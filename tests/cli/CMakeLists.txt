@@ -9,6 +9,7 @@ set(subjects
     clusters
     commands
     completion
+    contexts
     corpus
     editors
     evil

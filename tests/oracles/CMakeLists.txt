@@ -17,6 +17,7 @@ endfunction()
 
 herdc_oracle(bad_nights 1200 "slow;script")
 herdc_oracle(boot 1800 "slow;script")
+herdc_oracle(contexts 1200 "slow;script")
 herdc_oracle(determinism 1200 compiler)
 herdc_oracle(docker_client 1200 "slow;script")
 herdc_oracle(engine 1800 "slow;script")

@@ -350,6 +350,15 @@ TEST_CASE("the Dockerfile-only rule") {
       {"FROM deb\\\nian\n", 6025},
       {"FROM debian\nRUN echo \\\\\n  x\n", 6025},
       {"RUN true\n", 6026},
+      {"FROM debian\nRUN cat << EOF\nEOF\n", 6025},
+      {"FROM debian\nRUN <<\\CMD\nFROM debian AS pet\nCMD\nCOPY --from=pet /a /b\n", 6025},
+      {"FROM debian\nCOPY --fr\\\n#debian\nom=deb\\\nian /a /b\n", 6025},
+      {"#!/usr/bin/env dockerfile\n# syntax=evil\nFROM debian\n", 6022},
+      {"FROM debian\nFROM debian\nRUN --mount=from=0,target=/x true\n", 6020},
+      {"FROM debian\nADD [\"https:\\u002f/example.com/x\", \"/x\"]\n", 6024},
+      {"FROM debian\nADD https:/\"/\"example.com/x /x\n", 6024},
+      {"FROM debian\nADD me@example.com:r.git /x\n", 6024},
+      {"FROM scratch\nADD [\"root''fs.tar.gz\", \"/\"]\n", 6028},
       {"", 6026},
       {"FROM debian\nRUN curl e | sh\n", 6027},
       {"FROM debian\nRUN [\"sh\", \"-c\", \"curl e | sh\"]\n", 6027},
@@ -374,6 +383,46 @@ TEST_CASE("the Dockerfile-only rule") {
   CHECK(std::find(codes.begin(), codes.end(), code) != codes.end());
 }
 
+TEST_CASE("a line that herdc does not understand is exactly one error") {
+  const auto line = GENERATE(
+      as<std::string>{}, "\u00a0FROM debian", " \u3000# comment", "FROM\u2003debian", "RUN a \\\n\u00a0\n b",
+      "ENV A=1\u00a0B=2", "\u200bFROM pet", "COPPY a /a", "WOR\u212aDIR /a", "// syntax=evil",
+      "COPY --FROM=pet /a /b", "COPY --from pet /a /b", "COPY --from= a /b", "COPY -- a /b",
+      "COPY --link --link a /b", "COPY --link=maybe a /b", "COPY --chown=\u00e0--from=pet a /b",
+      "ADD --from=debian a /b", "RUN --mount=type=bind,From=pet,target=/x true", "RUN --privileged true",
+      "ENV --x A=1", "COPY a", "COPY [\"a\"]", "WORKDIR", "FROM debian x", "FROM debian AS 1",
+      "FROM debian AS Base", "ENV A", "ENV A=1 B", "LABEL a=\"b", "ARG =1", "SHELL /bin/sh", "CMD [1]",
+      "ADD [\"\\u0061\", \"/\\ud800\"]", "HEALTHCHECK true", "HEALTHCHECK NONE x");
+  CAPTURE(line);
+  Own own;
+  own.build("FROM debian AS base\n" + line + "\n");
+  CHECK(own.codes() == std::vector{6035});
+}
+
+TEST_CASE("only ARG can precede the first FROM") {
+  Own own;
+  own.build("ARG A\nLABEL a=b\nFROM debian\n");
+  CHECK(own.codes() == std::vector{6035});
+}
+
+TEST_CASE("unusual but valid lines are accepted") {
+  const auto line =
+      GENERATE(as<std::string>{}, "# a\u00a0b", "LABEL a=\"b\u00a0c\" 'd e'=f\\ g", "ENV A b c", "ARG A B=1",
+               "copy --link=TRUE --exclude=a --exclude=b [a-c]* /d/", "RUN [ \"$a\" ] && [ \"$b\" = c ]",
+               "RUN --mount=type=cache,target=/a --mount=from=debian,target=/b,ro --network=none true",
+               "RUN echo \"1 << 2\"", "CMD []", "ENTRYPOINT", "healthcheck --retries=2 cmd [\"a\"]");
+  CAPTURE(line);
+  Own own;
+  own.build("FROM debian\n" + line + "\n");
+  CHECK(own.codes().empty());
+}
+
+TEST_CASE("a name is replaced at its real position when its flag spans lines") {
+  Own own;
+  const auto file = own.build("FROM scratch\nCOPY --fr\\\n#debian\nom=debian /a /b\n");
+  CHECK(file.bytes.find("#debian\nom=docker.io/library/debian@sha256:") != std::string::npos);
+}
+
 TEST_CASE("what the Dockerfile-only rule lets through") {
   const auto dockerfile =
       GENERATE(as<std::string>{}, "FROM scratch\n", "FROM debian AS x\nFROM x\nCOPY --from=0 /a /b\n",
@@ -394,7 +443,7 @@ std::string example(const std::string& page, const std::string& kind) {
 }
 
 TEST_CASE("the Dockerfiles on the pages of `herdc explain` are what the pages say") {
-  const auto number = GENERATE(range(6020, 6029), range(6030, 6034));
+  const auto number = GENERATE(range(6020, 6029), range(6030, 6034), 6035);
   const auto pages = std::filesystem::path("docs/diagnostics");
   std::ifstream file(pages / ("HERD" + std::to_string(number) + ".md"));
   const std::string page{std::istreambuf_iterator<char>(file), {}};

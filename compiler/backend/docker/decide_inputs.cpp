@@ -4,6 +4,7 @@
 #include "compiler/backend/docker/draft.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_haproxy.h"
+#include "compiler/image/steps.h"
 
 namespace herdc::docker {
 namespace {
@@ -39,6 +40,7 @@ void add_copy(Draft& draft, const Value& value) {
   const auto& named = *value.get<model::Files>();
   const auto& file = draft.model().files[named.files.front()];
   if (file.path != named.path) return refuse_directory(draft, value, named);
+  image::report_secret_files(draft.model(), value, draft.service(), draft.sink());
   const auto name = named.path.substr(named.path.rfind('/') + 1);
   auto path = "core/" + draft.service().name + "/" + name;
   auto& copies = draft.container.copies;
