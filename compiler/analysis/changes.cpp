@@ -193,7 +193,7 @@ void Evaluator::check_removed_field(DeclId id, std::size_t layer, const Removal&
   const auto& body = *entity(id).layers[layer].blueprint;
   const auto writes = writes_.of(id, target.field, layer);
   const auto field = schema::find_field(entity(id).blueprint->kind, target.field);
-  std::optional<std::vector<std::string>> keys;
+  std::vector<std::string> keys;
   if (target.entry.empty()) {
     if (std::any_of(writes.begin(), writes.end(), [](const Write& w) { return w.frame.home != nullptr; }))
       return;
@@ -202,14 +202,14 @@ void Evaluator::check_removed_field(DeclId id, std::size_t layer, const Removal&
     context_ = {};
     const auto there = holding(writes);
     if (!there) return;
-    keys = known_keys(*there);
+    const auto known = known_keys(*there);
     context_ = {};
-    if (!keys || std::find(keys->begin(), keys->end(), target.entry) != keys->end()) return;
+    if (!known || known->contains(target.entry)) return;
+    for (const auto& [key, unused] : *known) keys.push_back(key);
   }
   const auto title = target.entry.empty() ? target.field : fmt::format("{}.{}", target.field, target.entry);
   report({body.home, &body, id, nullptr}, catalog::nothing_to_remove, removal.span, title)
-      .with_hint(keys && !keys->empty() ? diagnostics::unsure(suggest(target.entry, *keys, "its entries are"))
-                                        : "")
+      .with_hint(!keys.empty() ? diagnostics::unsure(suggest(target.entry, keys, "its entries are")) : "")
       .with_fix(diagnostics::leaving_out(removal.span));
 }
 

@@ -8,8 +8,10 @@
 #include <set>
 
 #include "compiler/analysis/quantity.h"
+#include "compiler/analysis/text_types.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_rules.h"
+#include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/refusals.h"
 
@@ -120,6 +122,22 @@ void check_health(const Declaration& service, Sink& sink) {
     sink.report(catalog::out_of_range, command.span, "command", "a program and its arguments", "empty");
   else
     refuse_docker_word(words.front(), sink);
+}
+
+/// Applies the string types of the typed fields to the same settings in an app's `marathon` block.
+void check_raw_names(const Declaration& app, Sink& sink) {
+  using schema::Scalar;
+  const auto check_string = [&](Scalar type, const std::string& text, Span span) {
+    if (text.find('\0') != std::string::npos) return;  // reported by the backend, for any string
+    if (const auto problem = text_type_problem(type, text); !problem.empty())
+      sink.report(catalog::bad_text, span, text, text_type_title(type), problem);
+  };
+  for (const auto& [name, value] : model::raw_variables(app))
+    check_string(Scalar::app_env_name, name, value.key_place());
+  for (const auto& [key, type] :
+       {std::pair("label", Scalar::app_label_name), std::pair("sysctl", Scalar::sysctl_name)})
+    for (const auto* value : model::raw_docker_parameters(app, key))
+      check_string(type, split(*value->get<std::string>(), "=").front(), value->span);
 }
 
 /// What a service needs, and what a machine has.
@@ -287,6 +305,7 @@ std::vector<model::DeclId> check(const Model& model, Sink& sink) {
   });
   const auto too_small = check_sizes(model, sink);
   check_all(Shape::service, [&](model::DeclId id, Sink& own) { check_service(model, id, too_small, own); });
+  check_all(Shape::app, [&](model::DeclId id, Sink& own) { check_raw_names(model[id], own); });
   for (const auto id : model.of_kind(Shape::machines)) check_machines(model[id], sink);
   for (const auto id : model.of_kind(Shape::slaves)) check_pool(model, id, sink);
   // A block can allow its volume, which is as good as any other then.

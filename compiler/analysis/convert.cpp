@@ -171,6 +171,7 @@ Maybe Conversion::convert_map(const Value& value, const Type& type) {
     failed |= !converted;
     if (!converted) continue;
     converted->key = item.key;
+    converted->position = item.position;
     result[key] = std::move(*converted);
   }
   return failed ? Maybe{} : model::make_shared_value(std::move(result), place_);
@@ -187,7 +188,8 @@ Maybe Conversion::convert_choice(const Value& value, const Type& type) {
                          : "");
     return std::nullopt;
   }
-  if (std::find(type.words.begin(), type.words.end(), *text) != type.words.end()) return Value{*text, place_};
+  for (const auto& word : type.words)
+    if (word == *text || (type.any_case && to_lower(word) == to_lower(*text))) return Value{word, place_};
   report(catalog::not_a_choice, place_, *text, type.to_text()).with_hint(did_you_mean(*text, type.words));
   return std::nullopt;
 }
@@ -198,7 +200,10 @@ namespace {
 /// nothing when that is not it, or when the problem already names another way.
 Suggestion near_key(const std::string& key, Scalar scalar, std::string_view problem) {
   const auto plain = replace_all(key, "-", "_");
-  for (const auto& near : {plain, schema::snake_case(plain), to_lower(plain)}) {
+  std::vector candidates = {plain, schema::snake_case(plain), to_lower(plain)};
+  if (scalar == Scalar::port_name)  // Marathon accepts `-` in a port name, but not `_`
+    for (auto& candidate : candidates) candidate = replace_all(candidate, "_", "-");
+  for (const auto& near : candidates) {
     const bool other_way =
         problem.find('`') != std::string_view::npos && problem.find(near) == std::string_view::npos;
     if (near != key && text_type_problem(scalar, near).empty() &&

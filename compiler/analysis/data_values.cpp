@@ -44,6 +44,7 @@ class DataConversion {
     for (const auto& entry : map) {
       auto value = of(entry.value);
       value.key = place(entry.key_range);
+      value.position = static_cast<std::uint32_t>(entries.size());
       entries.emplace(entry.key, std::move(value));
     }
     return model::make_shared_value(std::move(entries), span);

@@ -60,11 +60,19 @@ std::string show(const Model& model, const Value& value) {
   return std::visit(Shower{model}, value.data);
 }
 
+/// Formats a field's value. The ports of an app are listed in their written order, which is significant.
+std::string show_field(const Model& model, const model::FieldValue& field) {
+  if (field.field != schema::field::app::ports) return show(model, field.value);
+  return show_all('{', '}', model::in_written_order(*field.value.get<model::Map>()), [&](const auto* port) {
+    return fmt::format("{} = {}", quoted(port->first), show(model, port->second));
+  });
+}
+
 std::string dump_declaration(const Model& model, const model::Declaration& declaration) {
   std::string text = fmt::format("{} {}", schema::info(declaration.kind).name, declaration.name);
   text += declaration.path == declaration.name ? "\n" : fmt::format(" # {}\n", declaration.path);
   for (const auto& entry : declaration.fields)
-    text += fmt::format("  {} = {}{}\n", schema::info(entry.field).name, show(model, entry.value),
+    text += fmt::format("  {} = {}{}\n", schema::info(entry.field).name, show_field(model, entry),
                         entry.is_default ? " # default" : "");
   for (const auto& [name, value] : declaration.outputs)
     text += fmt::format("  output {} = {}\n", name, show(model, value));

@@ -228,7 +228,7 @@ class Evaluator {
   template <class Listed>
   bool find_constant(const std::vector<Listed>& list, const std::string& key, const Listed*& found);
   Maybe keys_of_entries(DeclId id, const schema::Field& row, Span place);
-  std::optional<std::vector<std::string>> known_keys(const std::vector<Write>& writes);
+  std::optional<model::Map> known_keys(const std::vector<Write>& writes);
   std::optional<std::string> key_text(const ast::Key& key, const Frame& frame);
   std::optional<std::string> item_key(const ast::Item& item, const Frame& frame);
   using UseEntry = std::function<void(const std::string& key, const Frame& frame)>;
@@ -324,7 +324,8 @@ class Evaluator {
   }
   Maybe text(const ast::Text& text, Span span, const Frame& frame);
   std::optional<std::string> interpolated(const ast::Expr& expr, const Frame& frame);
-  bool comprehend(const ast::Comprehension& node, const Frame& inside, model::List& list, model::Map& map);
+  bool comprehend(const ast::Comprehension& node, const Frame& inside, std::uint32_t position,
+                  model::List& list, model::Map& map);
   Maybe logic(const ast::Chain& chain, Span span, const Frame& frame);
   std::optional<bool> condition(const ast::Expr& expr, std::string_view what, const Frame& frame);
 

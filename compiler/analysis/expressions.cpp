@@ -114,6 +114,7 @@ Maybe Evaluator::visit(const ast::Map& node, Span span, const Frame& frame) {
     failed |= !key || !value;
     if (!key || !value) continue;
     value->key = key_place;
+    value->position = static_cast<std::uint32_t>(entries.size());
     if (!entries.emplace(*key, std::move(*value)).second) {
       report(frame, catalog::duplicate_key, entry.key.span, *key);
       failed = true;
@@ -131,13 +132,16 @@ Maybe Evaluator::visit(const ast::Comprehension& node, Span span, const Frame& f
   if (!items) return std::nullopt;
   model::List list;
   model::Map map;
+  const bool from_map = source->get<model::Map>() != nullptr;
   Trace* trace = std::exchange(context_.trace, nullptr);  // its parts have a value for each element
   for (const auto& [first, second] : *items) {
     const Local outer{header.first.text, &first, frame.locals};
     const Local inner{header.second ? header.second->text : std::string_view{}, &second, &outer};
     const Frame inside{frame.home, frame.blueprint, frame.entity, header.second ? &inner : &outer};
     readings_.begin();
-    const bool fine = comprehend(node, inside, list, map);
+    // A map that is derived from a map keeps its written order, although the loop visits the keys sorted.
+    const auto position = from_map ? second.position : static_cast<std::uint32_t>(map.size());
+    const bool fine = comprehend(node, inside, position, list, map);
     readings_.end(span);
     if (!fine) return std::nullopt;
   }
@@ -148,8 +152,8 @@ Maybe Evaluator::visit(const ast::Comprehension& node, Span span, const Frame& f
 }
 
 /// One round; false when something in it failed.
-bool Evaluator::comprehend(const ast::Comprehension& node, const Frame& inside, model::List& list,
-                           model::Map& map) {
+bool Evaluator::comprehend(const ast::Comprehension& node, const Frame& inside, std::uint32_t position,
+                           model::List& list, model::Map& map) {
   if (node.condition) {
     const auto wanted = condition(**node.condition, "the `if` of a comprehension", inside);
     if (!wanted) return false;
@@ -162,6 +166,7 @@ bool Evaluator::comprehend(const ast::Comprehension& node, const Frame& inside, 
   const auto key = interpolated(**node.key, inside);
   if (!key) return false;
   value->key = readings_.derive((*node.key)->span, {value->span});
+  value->position = position;
   if (map.emplace(*key, std::move(*value)).second) return true;
   report(inside, catalog::duplicate_key, (*node.key)->span, *key);
   return false;

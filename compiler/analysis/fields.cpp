@@ -147,13 +147,15 @@ Maybe Evaluator::merge_body(const schema::Type& type, std::string_view what, Val
     return std::nullopt;  // a block where a value belongs: reported by resolve
   model::Map entries;
   if (const auto* below = current.get<model::Map>()) entries = *below;
+  auto position = model::next_position(entries);
   const auto items = items_of(*write.body, write.frame);
   bool failed = !items;
   for (const auto* item : items.value_or(Items{})) {
     const auto key = item_key(*item, write.frame);
-    auto next = key ? merge_item(type, *key, entries[*key], *item, write.frame) : std::nullopt;
+    const auto below = key && entries.contains(*key) ? entries.at(*key) : Value{};
+    auto next = key ? merge_item(type, *key, below, *item, write.frame) : std::nullopt;
     failed |= !next;
-    if (next) entries[*key] = std::move(*next);
+    if (next) model::set_entry(entries, *key, std::move(*next), position);
   }
   std::erase_if(entries, [](const auto& e) { return e.second.is_none(); });
   if (failed) return std::nullopt;

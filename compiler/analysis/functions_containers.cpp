@@ -126,11 +126,13 @@ Maybe concat_lists(const Given& given) {
 /// Later maps win.
 Maybe merge_maps(const Given& given) {
   Map result;
+  std::uint32_t next = 0;
   for (std::size_t i = 0; i < given.size(); ++i) {
     const auto* map = given.map(i);
     if (map == nullptr || !given.evaluator.budget().spend_bytes(map->size() * sizeof(Value), given.span))
       return std::nullopt;
-    for (const auto& [key, value] : *map) result[key] = value;
+    for (const auto* entry : model::in_written_order(*map))
+      model::set_entry(result, entry->first, entry->second, next);
   }
   return given.give(std::move(result));
 }

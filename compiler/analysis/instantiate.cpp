@@ -157,7 +157,7 @@ DeclId Evaluator::add_entity(const Blueprint& blueprint, DeclId owner, std::stri
   const auto prefix = owner.valid() ? this->entity(owner).path + "." : blueprint.home->prefix();
   const bool in_cluster = owner.valid() && this->entity(owner).blueprint->kind == schema::Shape::cluster;
   const auto name_prefix = in_cluster      ? ""  // each has a tree of its own
-                           : owner.valid() ? emitted_name(owner) + "-"
+                           : owner.valid() ? replace_all(emitted_name(owner), ".", "-") + "-"
                            : library       ? blueprint.home->module + "-"
                                            : "";
   entity.path = prefix + blueprint.name.text;

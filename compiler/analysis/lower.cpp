@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "compiler/analysis/proxy_services.h"
 #include "compiler/analysis/requirements.h"
 #include "compiler/analysis/second_half.h"
+#include "compiler/analysis/text_types_engines.h"
 #include "compiler/analysis/wording.h"
 
 namespace herdc::analysis {
@@ -22,6 +24,8 @@ namespace {
 using model::Declaration;
 using model::Model;
 using schema::Shape;
+
+constexpr std::size_t longest_app_name = 200;  // it becomes a file name, which has at most 255 bytes
 
 /// Turns what the evaluator made into the model, declaration by declaration.
 class Lowering {
@@ -135,10 +139,32 @@ class Lowering {
   void refuse_bad_name(DeclId id) {
     const auto& declaration = model_[id];
     const bool written = !declared_name_problem(evaluator_.entity(id).blueprint->name.text).empty();
-    const auto problem = declared_name_problem(declaration.name);
+    const bool is_app = declaration.kind == Shape::app;
+    const auto name = is_app && declaration.is_set(schema::field::app::group) ? evaluator_.emitted_name(id)
+                                                                              : declaration.name;
+    auto problem =
+        is_app || owning_app(declaration) != nullptr ? app_name_problem(name) : declared_name_problem(name);
+    if (problem.empty() && declaration.name.size() > longest_app_name)
+      problem = fmt::format("with its group it is longer than {} characters", longest_app_name);
     if (written || problem.empty()) return;  // what is written is reported where it stands
-    sink_.report(catalog::bad_name, declaration.span, declaration.name,
-                 with_article(schema::info(declaration.kind).name), problem);
+    sink_.report(catalog::bad_name, declaration.span, name, with_article(schema::info(declaration.kind).name),
+                 problem);
+  }
+
+  /// Returns the app that owns a volume or a secret, or null. Such a name appears only in the app's
+  /// definition.
+  const Declaration* owning_app(const Declaration& declaration) const {
+    const bool local = declaration.kind == Shape::volume || declaration.kind == Shape::secret;
+    return local && declaration.owner.valid() && model_[declaration.owner].kind == Shape::app
+               ? &model_[declaration.owner]
+               : nullptr;
+  }
+
+  /// Returns the group in which a volume or secret of an app must have a unique name; empty for all others.
+  std::string_view owner_group(const Declaration& declaration) const {
+    const auto* app = owning_app(declaration);
+    const auto* group = app == nullptr ? nullptr : model::find_text(*app, schema::field::app::group);
+    return group == nullptr ? std::string_view() : *group;
   }
 
   /// Kinds that share names in the tree: a proxy runs as a service, slaves are machines.
@@ -167,12 +193,13 @@ class Lowering {
 
   void refuse_name_collisions() {
     // Each cluster has a tree of its own.
-    std::map<std::pair<DeclId, Shape>, std::unordered_map<std::string_view, DeclId>> known;
+    std::map<std::tuple<DeclId, Shape, std::string_view>, std::unordered_map<std::string_view, DeclId>> known;
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) {
       const auto& declaration = model_[DeclId{i}];
       if (!declaration.in_use) continue;
       refuse_bad_name(DeclId{i});
-      auto& names = known[{evaluator_.cluster_around(DeclId{i}), name_space(declaration.kind)}];
+      auto& names = known[{evaluator_.cluster_around(DeclId{i}), name_space(declaration.kind),
+                           owner_group(declaration)}];
       const auto [other, fresh] = names.emplace(declaration.name, DeclId{i});
       if (!fresh) refuse_name(declaration, model_[other->second]);
     }

@@ -6,6 +6,7 @@
 
 #include "compiler/analysis/removed_fields.h"
 #include "compiler/analysis/varying.h"
+#include "compiler/model/apps.h"
 
 namespace herdc::analysis {
 
@@ -26,12 +27,21 @@ void know_removals(const Entity& entity, const Readings& readings, Declaration& 
       if (left.field == removed.field) left.value.span = readings.derive(left.value.span, {removed.span});
 }
 
+/// Adds an app's group to its emitted name, because apps in different groups may have the same `name`.
+void qualify_by_group(const Readings& readings, Declaration& declaration) {
+  const auto* group = declaration.find(schema::field::app::group);
+  if (group == nullptr) return;
+  declaration.name = model::qualified_app_name(*group->get<std::string>(), declaration.name);
+  declaration.span = readings.derive(declaration.span, {group->span});
+}
+
 }  // namespace
 
 Declaration DeclarationLowering::lower(DeclId id) {
   auto declaration = without_fields(id);
   const auto mark = sink_.mark();
   add_fields(id, declaration);
+  qualify_by_group(evaluator_.readings(), declaration);
   if (evaluator_.readings().on()) know_removals(evaluator_.entity(id), evaluator_.readings(), declaration);
   if (!declaration.sound) sink_.left_out(declaration.span);
   evaluator_.evaluate_params(id);

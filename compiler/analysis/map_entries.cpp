@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "compiler/analysis/conversion.h"
 #include "compiler/analysis/plain_keys.h"
@@ -48,10 +47,12 @@ Maybe Evaluator::compute_entries(DeclId id, const schema::Field& row, const std:
                                  const model::Map& keys, Span place) {
   model::Map entries;
   bool failed = false;
-  for (const auto& [key, unused] : keys) {
+  for (const auto& [key, listed] : keys) {
     auto value = entry(id, row, writes, key, entity(id).blueprint->name.span);
     failed |= !value;
-    if (value && !value->is_none()) entries.emplace_hint(entries.end(), key, std::move(*value));
+    if (!value || value->is_none()) continue;
+    value->position = listed.position;
+    entries.emplace_hint(entries.end(), key, std::move(*value));
   }
   if (failed) return std::nullopt;
   return model::make_shared_value(std::move(entries), place);
@@ -179,17 +180,17 @@ Maybe Evaluator::keys_of_entries(DeclId id, const schema::Field& row, Span place
     const auto there = holding(writes_.of(id, row.name));
     if (!there) return std::nullopt;
     const auto mark = sink_.mark();
-    const auto keys = known_keys(*there);
+    auto keys = known_keys(*there);
     if (!keys) return sink_.mark() == mark ? Maybe(Value{}) : std::nullopt;
-    model::Map names;
-    for (const auto& key : *keys) names[key] = Value{};
-    return model::make_shared_value(std::move(names), place);
+    return model::make_shared_value(std::move(*keys), place);
   });
 }
 
 /// The keys that the layers leave, when they can be told without evaluating values.
-std::optional<std::vector<std::string>> Evaluator::known_keys(const std::vector<Write>& writes) {
-  std::set<std::string, NaturalLess> keys;
+std::optional<model::Map> Evaluator::known_keys(const std::vector<Write>& writes) {
+  model::Map keys;
+  std::uint32_t next = 0;
+  const auto add = [&](const std::string& key) { model::set_entry(keys, key, {}, next); };
   for (const auto& write : writes) {
     if (is_none_literal(write)) continue;
     if (write.kind == Write::Kind::remove) {
@@ -197,16 +198,16 @@ std::optional<std::vector<std::string>> Evaluator::known_keys(const std::vector<
       continue;
     }
     if (write.kind == Write::Kind::entries) {
-      each_entry(write, [&](const std::string& key, const Frame&) { keys.insert(key); });
+      each_entry(write, [&](const std::string& key, const Frame&) { add(key); });
       continue;
     }
     if (write.kind == Write::Kind::merge) {
       const auto items = items_of(*write.body, write.frame);
       if (!items) return std::nullopt;
       for (const auto* item : *items) {
-        auto key = item_key(*item, write.frame);
+        const auto key = item_key(*item, write.frame);
         if (!key) return std::nullopt;
-        keys.insert(std::move(*key));
+        add(*key);
       }
       continue;
     }
@@ -216,10 +217,11 @@ std::optional<std::vector<std::string>> Evaluator::known_keys(const std::vector<
     for (const auto& item : literal->entries) {
       const auto key = key_text(item.key, write.frame);
       if (!key) return std::nullopt;
-      if (!keys.insert(*key).second) report(write.frame, catalog::duplicate_key, item.key.span, *key);
+      if (keys.contains(*key)) report(write.frame, catalog::duplicate_key, item.key.span, *key);
+      add(*key);
     }
   }
-  return std::vector<std::string>(keys.begin(), keys.end());
+  return keys;
 }
 
 std::optional<std::string> Evaluator::key_text(const ast::Key& key, const Frame& frame) {

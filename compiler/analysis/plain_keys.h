@@ -31,10 +31,12 @@ std::optional<const Listed*> find_among_few(const std::vector<Listed>& list, con
 template <class Listed>
 std::optional<model::Map> plain_keys(const std::vector<Listed>& list) {
   model::Map keys;
+  std::uint32_t next = 0;
   if (list.size() > few) return std::nullopt;
   for (const auto& entry : list) {
     const auto* key = listed_key(entry);
-    if (key == nullptr || !keys.emplace(*key, Value{}).second) return std::nullopt;
+    if (key == nullptr || keys.contains(*key)) return std::nullopt;
+    model::set_entry(keys, *key, {}, next);
   }
   return keys;
 }

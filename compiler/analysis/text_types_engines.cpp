@@ -25,11 +25,17 @@ bool is_name(std::string_view text) {
          consists_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '_'; });
 }
 
-/// One part of a path in Marathon (state/PathId.scala).
-bool is_path_label(std::string_view text) {
-  return !text.empty() && text.size() <= 63 && text.front() != '-' && text.back() != '-' &&
-         consists_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
+/// Checks one segment of an app ID: labels of lowercase letters, digits and inner dashes, joined by dots.
+/// Source: Marathon 1.11, `PathId.ID_PATH_SEGMENT_PATTERN`.
+bool is_id_segment(std::string_view text) {
+  return std::ranges::all_of(split(text, "."), [](const std::string& label) {
+    return !label.empty() && label.front() != '-' && label.back() != '-' &&
+           consists_of(label, [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
+  });
 }
+
+constexpr std::string_view id_segment_rule =
+    "lowercase letters and digits, with dashes or single dots between them";
 
 }  // namespace
 
@@ -66,9 +72,32 @@ std::string app_group_problem(std::string_view text) {
   if (!text.starts_with('/')) return "it begins with `/`, such as /retail";
   const auto labels = split(text.substr(1), "/");
   const bool fits = text.size() <= 1024 && std::all_of(labels.begin(), labels.end(), [](const auto& label) {
-                      return is_path_label(label);
+                      return is_id_segment(label);
                     });
-  return fits ? "" : "the parts between `/` hold small letters, digits and dashes";
+  return fits ? "" : fmt::format("each part between slashes must consist of {}", id_segment_rule);
+}
+
+std::string app_name_problem(std::string_view text) {
+  if (text.find('/') != std::string_view::npos) return "the part before the last `/` belongs in `group`";
+  return is_id_segment(text) ? "" : fmt::format("Marathon accepts {}", id_segment_rule);
+}
+
+std::string app_env_name_problem(std::string_view text) {
+  const bool fits =
+      !text.empty() && text.find_first_of("= ") == std::string_view::npos && printable(text) == text;
+  return fits ? "" : "it must not be empty or contain `=`, spaces or control characters";
+}
+
+std::string app_label_name_problem(std::string_view text) {
+  if (text.starts_with("org.herdc.")) return text_type_problem(schema::Scalar::label_name, text);
+  return !text.empty() && printable(text) == text ? "" : "it must not be empty or contain control characters";
+}
+
+std::string port_name_problem(std::string_view text) {
+  const bool fits =
+      !text.empty() && text.front() != '-' && text.back() != '-' &&
+      consists_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '-' || c == '_'; });
+  return fits ? "" : "it must consist of lowercase letters and digits, with dashes between them";
 }
 
 std::string url_path_problem(std::string_view text) {

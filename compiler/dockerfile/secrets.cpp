@@ -1,92 +1,219 @@
+#include "compiler/dockerfile/secrets.h"
+
 #include <algorithm>
 #include <array>
+#include <vector>
 
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/commands.h"
-#include "compiler/dockerfile/steps.h"
 
+// The word lists were calibrated on the Marathon apps of github.com/mesosphere/universe.
 namespace herdc::dockerfile {
 namespace {
 
-constexpr std::array<std::string_view, 6> anywhere = {"password", "passwd",     "passphrase",
-                                                      "secret",   "credential", "apikey"};
-constexpr std::array<std::string_view, 7> whole_words = {"token", "pass",        "pw",        "pwd",
-                                                         "pat",   "requirepass", "masterauth"};
-constexpr std::array<std::string_view, 6> with_key = {"api",        "access",  "private",
-                                                      "encryption", "signing", "master"};
-// PASSWORD_FILE is where it is, TOKEN_TTL how long it lasts.
-constexpr std::array<std::string_view, 54> about_it = {
-    "realm",    "service",    "endpoint", "region",    "attribute",   "field",    "column",  "encryption",
-    "duration", "expiration", "expires",  "seconds",   "minutes",     "hours",    "days",    "header",
-    "file",     "path",       "dir",      "directory", "name",        "id",       "url",     "uri",
-    "host",     "ttl",        "length",   "size",      "timeout",     "expiry",   "type",    "policy",
-    "enabled",  "required",   "age",      "count",     "lifetime",    "audience", "issuer",  "hasher",
-    "backend",  "algorithm",  "provider", "store",     "format",      "prefix",   "manager", "engine",
-    "hint",     "prompt",     "label",    "message",   "placeholder", "pattern"};
-constexpr std::array<std::string_view, 10> answers = {"0",  "1",  "true", "false", "yes",
-                                                      "no", "on", "off",  "none",  "null"};
-// How keys of well-known services begin, and private keys.
-constexpr std::array<std::string_view, 10> beginnings = {
-    "sk_live_", "rk_live_", "ghp_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "AIza", "-----BEGIN", "hvs."};
+using NameWords = std::vector<std::string>;
 
-// FASTCGI_PASS is where requests go.
-constexpr std::array<std::string_view, 5> gateways = {"proxy", "fastcgi", "uwsgi", "scgi", "grpc"};
-
-/// And nothing that stands for one: `$PASSWORD`, `<password>`.
-bool begins_with_word(std::string_view text) {
-  return !text.empty() && std::string_view(" $<{;@").find(text.front()) == std::string_view::npos;
+template <class... Word>
+constexpr auto word_list(Word... words) {
+  return std::array<std::string_view, sizeof...(words)>{words...};
 }
 
-/// "host=db password=hunter2", "app:hunter2@tcp(db:3306)/shop"
-bool holds_password(std::string_view value) {
-  for (const std::string_view before : {" password=", ";password="})
-    if (const auto at = value.find(before);
-        at != std::string_view::npos && begins_with_word(value.substr(at + before.size())))
-      return true;
+// Each name that is recognised below contains one of these. Most names do not, and are not analysed.
+constexpr auto secret_fragments =
+    word_list("pass", "pw", "pat", "secret", "credential", "token", "key", "auth", "cookie");
+// These also count as the end of a longer word, as in PGPASSWORD.
+constexpr auto secret_endings =
+    word_list("password", "passwords", "passwd", "passphrase", "secret", "secrets", "credential",
+              "credentials", "token", "apikey", "secretkey", "accesskey", "privatekey");
+constexpr auto secret_words = word_list("pass", "pw", "pwd", "pat", "requirepass", "masterauth", "bindpw",
+                                        "rootpw", "storepass", "keypass");
+constexpr auto secret_key_kinds =
+    word_list("api", "access", "private", "secret", "encryption", "signing", "master");
+// After a secret word, these say whose secret it is or how it is encoded: PASSWORD_ADMIN, SECRET_KEY_BASE.
+constexpr auto secret_qualifiers =
+    word_list("value", "base", "b64", "base64", "hex", "hash", "json", "pem", "data", "string", "plain",
+              "admin", "root", "master", "default", "old", "new", "prod", "production", "staging", "dev",
+              "test", "mysql", "postgres", "redis", "github");
+// After a secret word, these make the name a setting about a secret: PASSWORD_FILE, TOKEN_TTL.
+constexpr auto setting_words =
+    word_list("realm", "service", "endpoint", "region", "attribute", "field", "column", "encryption",
+              "duration", "expiration", "expires", "header", "file", "filename", "path", "location", "dir",
+              "directory", "name", "username", "id", "arn", "ref", "url", "uri", "host", "server", "ttl",
+              "timeout", "expiry", "type", "policy", "age", "lifetime", "audience", "issuer", "hasher",
+              "encoder", "encoding", "backend", "algorithm", "alg", "cipher", "method", "scheme", "mode",
+              "version", "provider", "resolver", "class", "store", "bucket", "format", "prefix", "manager",
+              "engine", "hint", "prompt", "label", "message", "placeholder", "pattern", "regex");
+// Directly before a secret word, these make the name a switch or a limit: --no-password, FASTCGI_PASS.
+constexpr auto switch_words = word_list("no", "with", "without", "ask", "use", "allow", "skip", "enable",
+                                        "disable", "disabled", "empty", "max", "min", "num", "per");
+constexpr auto gateway_words = word_list("proxy", "fastcgi", "uwsgi", "scgi", "grpc");
+constexpr auto switch_values = word_list("0", "1", "true", "false", "yes", "no", "on", "off", "none", "null",
+                                         "enabled", "disabled", "required", "optional");
+constexpr auto path_prefixes = word_list("/", "./", "../", "~/", "file:");
+constexpr auto token_prefixes =
+    word_list("sk_live_", "rk_live_", "ghp_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "AIza", "hvs.");
+
+bool is_alphanumeric(char c) {
+  return is_letter(c) || is_digit(c);
+}
+
+/// Splits a name into lowercase words at punctuation, before digits at the end, and at camelCase boundaries.
+NameWords words_of_name(std::string_view name) {
+  NameWords words(1);
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    const bool boundary = !is_alphanumeric(name[i]) || (i > 0 && is_lower(name[i - 1]) && is_upper(name[i]));
+    if (boundary && !words.back().empty()) words.emplace_back();
+    if (is_alphanumeric(name[i])) words.back() += to_lower(name.substr(i, 1));
+  }
+  if (!is_one_of(secret_qualifiers, words.back()))
+    words.back().erase(words.back().find_last_not_of("0123456789") + 1);
+  if (words.back().empty()) words.pop_back();
+  return words;
+}
+
+bool is_secret_word(const NameWords& words, std::size_t i) {
+  const auto& word = words[i];
+  const std::string_view before = i == 0 ? std::string_view() : words[i - 1];
+  if (is_one_of(switch_words, before) || (word == "pass" && is_one_of(gateway_words, before))) return false;
+  if (word == "token" && before == "cluster" && i > 1 && words[i - 2] == "initial")
+    return false;  // etcd's cluster name
+  return is_one_of(secret_words, word) || (word == "key" && is_one_of(secret_key_kinds, before)) ||
+         (word == "cookie" && before == "erlang") ||
+         std::ranges::any_of(secret_endings, [&](auto ending) { return word.ends_with(ending); });
+}
+
+/// Returns whether `value` is written out, and is not a variable or a placeholder such as `<password>`.
+bool is_literal(std::string_view value) {
+  return !value.empty() && std::string_view("$<`").find(value.front()) == std::string_view::npos &&
+         !value.starts_with("{{") && !value.starts_with("%(");
+}
+
+/// Returns whether `value` looks like "hunter2", and not like a word, a quantity or a URL.
+bool looks_generated(std::string_view value) {
+  const auto unit = value.substr(std::min(value.find_first_not_of("0123456789."), value.size()));
+  const bool quantity = std::ranges::all_of(unit, is_letter) && unit.size() <= 7;
+  return value.size() >= 6 && !quantity && std::ranges::any_of(value, is_digit) &&
+         std::ranges::any_of(value, is_letter) && value.find_first_of(" :") == std::string_view::npos;
+}
+
+/// Recognises BASIC_AUTH=user:password, NEO4J_AUTH=user/password, and `auth` in Docker's config.json.
+bool is_login(const NameWords& words, std::string_view value) {
+  if (words.back() != "auth") return false;
+  if (words.size() == 1)
+    return value.size() >= 12 && value.size() % 4 == 0 && std::ranges::any_of(value, is_upper) &&
+           std::ranges::all_of(value,
+                               [](char c) { return is_alphanumeric(c) || c == '+' || c == '/' || c == '='; });
+  const auto& kind = words[words.size() - 2];
+  return (kind == "basic" || kind == "http" || kind == "neo4j") &&
+         value.find_first_of(":/") != std::string_view::npos;
+}
+
+/// Recognises the password in a data source name of Go's MySQL driver: "app:hunter2@tcp(db:3306)/shop".
+bool has_dsn_password(std::string_view value) {
   const auto end = std::min(value.find("@tcp("), value.find("@unix("));
   if (end == std::string_view::npos) return false;
   const auto colon = value.substr(0, end).rfind(':');
-  return colon != std::string_view::npos && begins_with_word(value.substr(colon + 1));
+  return colon != std::string_view::npos && is_literal(value.substr(colon + 1, end - colon - 1));
 }
 
-/// `admin:word` of BASIC_AUTH.
-bool is_login(const std::vector<std::string>& name, std::string_view value) {
-  return name.size() > 1 && name.back() == "auth" &&
-         is_one_of(std::array<std::string_view, 2>{"basic", "http"}, name[name.size() - 2]) &&
-         value.find(':') != std::string_view::npos;
+bool is_known_secret(std::string_view value) {
+  return std::ranges::any_of(token_prefixes, [&](auto prefix) { return value.starts_with(prefix); }) ||
+         (value.find("-----BEGIN") != std::string_view::npos &&
+          value.find("PRIVATE KEY") != std::string_view::npos) ||
+         has_dsn_password(value);
 }
 
-/// By the `plain` name with its `words`, or by the value; all in small letters.
-bool is_of_secret(std::string_view plain, const std::vector<std::string>& words, std::string_view value) {
-  if (holds_password(value) || plain.ends_with("erlang_cookie")) return true;
-  if (plain == "etcd_initial_cluster_token") return false;  // a name, which everybody may know
-  const bool passes_on = value.find("://") != std::string_view::npos || is_one_of(gateways, words.front());
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (is_one_of(whole_words, words[i]) && !(words[i] == "pass" && passes_on)) return true;
-    if (i > 0 && (words[i] == "key") && is_one_of(with_key, words[i - 1])) return true;
-    if (std::any_of(anywhere.begin(), anywhere.end(),
-                    [&](auto part) { return std::string_view(words[i]).find(part) != std::string::npos; }))
-      return true;
+bool has_secret_name(const NameWords& words, std::string_view value) {
+  auto end = words.size();  // one past the last secret word
+  while (end > 0 && !is_secret_word(words, end - 1)) --end;
+  if (end == 0) return false;
+  if (words[end - 1] == "pass" && value.find("://") != std::string_view::npos) return false;  // an upstream
+  const auto rest = std::next(words.begin(), static_cast<std::ptrdiff_t>(end));
+  if (std::all_of(rest, words.end(), [](const auto& word) { return is_one_of(secret_qualifiers, word); }))
+    return rest == words.end() || words.back() != "hash" || value.size() > 15;  // PASSWORD_HASH=bcrypt
+  return looks_generated(value) &&
+         std::none_of(rest, words.end(), [](const auto& word) { return is_one_of(setting_words, word); });
+}
+
+bool is_name_part(char c) {
+  return is_alphanumeric(c) || c == '_' || c == '-' || c == '.';
+}
+
+/// Returns the quoted or unquoted value at the start of `text`; empty for a regular expression, as in sed.
+std::string_view leading_value(std::string_view text) {
+  if (text.starts_with("\\\"")) text.remove_prefix(1);
+  if (text.starts_with('"') || text.starts_with('\'')) {
+    text = text.substr(1, text.find(text.front(), 1) - 1);
+    if (text.starts_with(' ')) return {};  // the quote closed an earlier string
+  } else {
+    text = text.substr(0, text.find_first_of(" \t\n\"';&|,)"));
   }
-  return false;
+  return text.find_first_of(".*[(\\^%{") == 0 ? std::string_view() : text;
+}
+
+/// Returns the value that `rest` assigns to the preceding `name`, or an empty string.
+std::string_view assigned_value(std::string_view name, std::string_view rest) {
+  const auto after_spaces = [](std::string_view text) {
+    return text.substr(std::min(text.find_first_not_of(' '), text.size()));
+  };
+  if (rest.starts_with('=') && !rest.starts_with("==")) return leading_value(rest.substr(1));
+  if (rest.starts_with("\":") && after_spaces(rest.substr(2)).starts_with('"'))
+    return leading_value(after_spaces(rest.substr(2)));
+  if (name.starts_with("--") && rest.starts_with(' ') && after_spaces(rest).find_first_of("->") != 0)
+    return leading_value(after_spaces(rest));
+  return {};
 }
 
 }  // namespace
 
 bool looks_like_secret(std::string_view name, std::string_view value) {
-  const auto lower = to_lower(value);
-  if (value.empty() || value.front() == '$' || value.front() == '/' || is_one_of(answers, lower))
+  if (is_known_secret(value)) return true;
+  if (!is_literal(value) || name == "PWD" || name == "OLDPWD") return false;
+  const auto lower = to_lower(name);
+  if (std::ranges::none_of(secret_fragments,
+                           [&](auto part) { return lower.find(part) != std::string::npos; }))
     return false;
-  if (std::any_of(beginnings.begin(), beginnings.end(), [&](auto known) { return value.starts_with(known); }))
-    return true;
-  if (name.empty()) return false;
-  auto plain = to_lower(name);
-  std::replace_if(
-      plain.begin(), plain.end(), [](char c) { return c == '-' || c == '.'; }, '_');
-  const auto words = split(plain, "_");
-  if (is_login(words, value)) return true;
-  if (words.back().empty() || name == "PWD" || name == "OLDPWD") return false;
-  return is_of_secret(plain, words, lower) && !is_one_of(about_it, words.back());
+  if (is_one_of(switch_values, to_lower(value)) ||
+      std::ranges::any_of(path_prefixes, [&](auto prefix) { return value.starts_with(prefix); }))
+    return false;
+  const auto words = words_of_name(name);
+  return is_login(words, value) || has_secret_name(words, value);
+}
+
+bool has_url_password(std::string_view text) {
+  for (auto at = text.find("://"); at != std::string_view::npos; at = text.find("://", at + 1)) {
+    const auto rest = text.substr(at + 3);
+    const auto credentials = rest.substr(0, rest.find_first_of("/?# \"'"));
+    const auto end = credentials.rfind('@'), colon = credentials.find(':');
+    if (end == std::string_view::npos || colon == std::string_view::npos || colon + 1 >= end) continue;
+    if (credentials.substr(colon + 1, end - colon - 1).find_first_of("$<{") == std::string_view::npos)
+      return true;
+  }
+  return false;
+}
+
+std::optional<std::string> find_embedded_secret(std::string_view text) {
+  constexpr std::size_t longest_value = 256;  // keeps the search linear in the length of `text`
+  for (std::size_t begin = 0, end = 0; begin < text.size(); begin = ++end) {
+    while (end < text.size() && is_name_part(text[end])) ++end;
+    const auto name = text.substr(begin, end - begin);
+    const auto value = assigned_value(name, text.substr(end, longest_value));
+    if (!name.empty() && !value.empty() && looks_like_secret(name, value)) return std::string(name);
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> find_secret(std::string_view name, std::string_view text,
+                                       std::string_view unnamed) {
+  if (name.starts_with("--") && text.starts_with('-')) name = {};  // the option is a flag without a value
+  if (auto embedded = find_embedded_secret(text)) return embedded;
+  if (!looks_like_secret(name, text) && !has_url_password(text)) return std::nullopt;
+  return std::string(name.empty() ? unnamed : name);
+}
+
+std::string_view pending_option(std::string_view argument) {
+  return argument.starts_with("--") && std::ranges::all_of(argument, is_name_part) ? argument
+                                                                                   : std::string_view();
 }
 
 }  // namespace herdc::dockerfile

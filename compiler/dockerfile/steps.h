@@ -35,8 +35,4 @@ class Stage {
 /// Whether a program that unpacks takes an archive of this kind ("tar", "gzip", "zip", …).
 bool unpacks(std::string_view program, std::string_view kind);
 
-/// Whether a variable is named like a password and its like, and its value could be one: not empty, no
-/// reference to another variable, no path and no yes or no.
-bool looks_like_secret(std::string_view name, std::string_view value);
-
 }  // namespace herdc::dockerfile

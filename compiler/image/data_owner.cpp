@@ -47,9 +47,10 @@ bool is_numeric_user(std::string_view user) {
 }
 
 std::optional<ProcessUser> process_user(const Model& model, const Declaration& declaration) {
-  const bool app = declaration.kind == schema::Shape::app;  // whose `user` is that of the slave
-  if (const auto* user = model::find_text(declaration, field::service::user))
-    return ProcessUser{*user, model::place(declaration, field::service::user)};
+  const bool app = declaration.kind == schema::Shape::app;
+  const auto user_field = app ? field::app::user : field::service::user;
+  if (const auto* user = model::find_text(declaration, user_field))
+    return ProcessUser{*user, model::place(declaration, user_field)};
   auto id = model::reference(declaration, app ? field::app::image : field::service::image);
   while (model[id].kind == schema::Shape::image) {
     if (auto user = own_user(model, model[id])) return user;
@@ -63,7 +64,7 @@ std::optional<ProcessUser> process_user(const Model& model, const Declaration& d
 std::vector<Span> places_of_owner(const Model& model, const Declaration& declaration) {
   std::vector<Span> places;
   const bool app = declaration.kind == schema::Shape::app;
-  const bool says = model::find_text(declaration, field::service::user) != nullptr;
+  const bool says = model::find_text(declaration, app ? field::app::user : field::service::user) != nullptr;
   const auto* image = says ? nullptr : declaration.find(app ? field::app::image : field::service::image);
   while (image != nullptr) {
     places.push_back(image->span);

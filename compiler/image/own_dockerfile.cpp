@@ -10,6 +10,7 @@
 #include "compiler/base/utf8.h"
 #include "compiler/dockerfile/add.h"
 #include "compiler/dockerfile/parse.h"
+#include "compiler/dockerfile/secrets.h"
 #include "compiler/dockerfile/steps.h"
 #include "compiler/image/dockerfile_words.h"
 #include "compiler/image/steps.h"
@@ -103,7 +104,9 @@ class Check {
     if (keyword == "ADD" || keyword == "COPY") check_sources(instruction);
     if (keyword == "RUN") check_run(instruction);
     if (keyword == "LABEL") check_labels(instruction);
-    if (keyword == "ENV" || keyword == "ARG") check_variables(instruction);
+    if (keyword == "ENV" || keyword == "ARG" || keyword == "LABEL") check_variables(instruction);
+    if (keyword == "RUN" || keyword == "CMD" || keyword == "ENTRYPOINT" || keyword == "HEALTHCHECK")
+      check_command_for_secrets(instruction);
     if (keyword == "WORKDIR") check_workdir(instruction);
     if (keyword == "USER") check_user(instruction);
   }
@@ -186,8 +189,17 @@ class Check {
 
   void check_variables(const dockerfile::Instruction& instruction) {
     for (const auto& assignment : dockerfile::assignments(instruction))
-      if (dockerfile::looks_like_secret(assignment.name, assignment.value))
-        report_secret(assignment.name, span(assignment.range), around_.image, sink_);
+      if (const auto name = dockerfile::find_secret(assignment.name, assignment.value, instruction.keyword))
+        report_secret(*name, span(assignment.range), around_.image, sink_);
+  }
+
+  void check_command_for_secrets(const dockerfile::Instruction& instruction) {
+    std::string command;
+    for (const auto& word : instruction.words) command += word.text + ' ';
+    for (const auto* separator : {"\", \"", "\",\""})  // between the words of the exec form
+      command = replace_all(command, separator, " ");
+    if (const auto name = dockerfile::find_secret("", command, instruction.keyword))
+      report_secret(*name, span(instruction.range), around_.image, sink_);
   }
 
   void check_workdir(const dockerfile::Instruction& workdir) {

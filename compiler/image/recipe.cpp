@@ -8,6 +8,7 @@
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/add.h"
 #include "compiler/dockerfile/commands.h"
+#include "compiler/dockerfile/secrets.h"
 #include "compiler/image/dockerfile_words.h"
 #include "compiler/image/steps.h"
 
@@ -75,10 +76,14 @@ class Writer {
     return dockerfile_word(text);
   }
 
+  void check_secret(std::string_view name, std::string_view text, Span span) {
+    if (const auto found = dockerfile::find_secret(name, text, "the command"))
+      report_secret(*found, span, image_.span, sink_);
+  }
+
   void add_map(std::string_view keyword, schema::FieldId id) {
     for (const auto& [key, value] : model::map(image_, id)) {
-      if (id == field::image::env && dockerfile::looks_like_secret(key, model::word(model_, value)))
-        report_secret(key, value.span, image_.span, sink_);
+      check_secret(key, model::word(model_, value), value.span);
       const auto text = word(model::word(model_, value), "`" + key + "`", value.span);
       add(keyword, dockerfile_word(key) + "=" + text, {value.span});
     }
@@ -99,6 +104,8 @@ class Writer {
     for (std::size_t i = 0; i < words.size(); ++i)
       if (words[i].find('\0') != std::string::npos)
         sink_.report(catalog::nul_byte, list[i].span, "this word");
+    for (std::size_t i = 0; i < words.size(); ++i)
+      check_secret(i == 0 ? "" : dockerfile::pending_option(words[i - 1]), words[i], list[i].span);
     if (words.empty()) sink_.report(catalog::empty_command, place);
     return exec_form(words);
   }
@@ -138,7 +145,10 @@ class Writer {
   void add_step(const Value& value, std::size_t number) {
     const auto& step = *value.get<model::Record>();
     if (const auto* apt = step.find(field::step::apt)) add_apt(*apt);
-    if (const auto* run = step.find(field::step::run)) add_run(*run);
+    if (const auto* run = step.find(field::step::run)) {
+      check_secret("", *run->get<std::string>(), run->span);
+      add_run(*run);
+    }
     if (const auto* copy = step.find(field::step::copy)) add_copy(step, *copy, number);
   }
 

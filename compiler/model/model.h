@@ -29,7 +29,9 @@ struct FieldValue {
 /// Absent fields without a default have no entry.
 struct Declaration {
   schema::Shape kind;
-  std::string name;  ///< emitted: unique per kind, a DNS label, so safe as a file name and a container name
+  /// The emitted name: unique per kind and safe as a file name. It is a DNS label, except for apps, where it
+  /// may contain dots and includes the group (`qualified_app_name`), and for what an app owns.
+  std::string name;
   std::string path;  ///< how the source calls it: `zookeeper.data`, `web["shop"]`, `std.zookeeper.image`
   Span span;         ///< of its name where it is declared
   DeclId owner;      ///< the declaration it is owned by; not valid at top level

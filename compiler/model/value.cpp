@@ -68,6 +68,25 @@ const Value& PerHost::at(HostId host) const {
       ->second;
 }
 
+std::vector<const Map::value_type*> in_written_order(const Map& map) {
+  std::vector<const Map::value_type*> entries;
+  for (const auto& entry : map) entries.push_back(&entry);
+  std::ranges::stable_sort(entries, {}, [](const auto* entry) { return entry->second.position; });
+  return entries;
+}
+
+std::uint32_t next_position(const Map& map) {
+  std::uint32_t next = 0;
+  for (const auto& [key, value] : map) next = std::max(next, value.position + 1);
+  return next;
+}
+
+void set_entry(Map& map, const std::string& key, Value value, std::uint32_t& next) {
+  const auto [entry, added] = map.try_emplace(key);
+  value.position = added ? next++ : entry->second.position;
+  entry->second = std::move(value);
+}
+
 bool same(const Value& left, const Value& right) {
   return left.data.index() == right.data.index() && std::visit(SameData{right.data}, left.data);
 }

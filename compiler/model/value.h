@@ -35,7 +35,7 @@ struct Duration {
 };
 
 using List = std::vector<Value>;
-/// Keys in natural order: the order of writing never matters.
+/// Iterates in the natural order of the keys. `in_written_order` gives the order of the source.
 using Map = std::map<std::string, Value, NaturalLess>;
 
 /// A schema record: one entry per field of its shape that is set or has a default, in the schema's order.
@@ -67,7 +67,8 @@ struct Value {
   using Data =
       std::variant<std::monostate, bool, std::int64_t, Decimal, std::string, Bytes, Duration, HostId, DeclId,
                    Shared<List>, Shared<Map>, Shared<Record>, Shared<Files>, Shared<PerHost>>;
-  Data data;
+  [[no_unique_address]] Data data;  // lets `position` use the variant's padding
+  std::uint32_t position = 0;       ///< of a map entry: its rank in the written order of that map
   Span span;
   Span key;  ///< of an entry of a map: where its key stands; unknown in other values
 
@@ -93,6 +94,17 @@ template <class T>
 Value make_shared_value(T container, Span span) {
   return Value{std::make_shared<const T>(std::move(container)), span};
 }
+
+/// Returns the entries of `map` in the order in which they were written, lower layers first.
+///
+/// Only the ports of an app depend on this order: Marathon numbers them (`$PORT0`, `portIndex`).
+std::vector<const Map::value_type*> in_written_order(const Map& map);
+
+/// Returns the position of an entry that is appended to `map`.
+std::uint32_t next_position(const Map& map);
+
+/// Sets an entry. An existing key keeps its position; a new key gets `next`, which is then incremented.
+void set_entry(Map& map, const std::string& key, Value value, std::uint32_t& next);
 
 /// Same data, wherever it was written.
 bool same(const Value& left, const Value& right);

@@ -30,8 +30,8 @@ void report(const Change& change, const model::Declaration& app, Span place, Sin
               app.name, change.before, change.after)
       .with_hint(
           is_variable(change)
-              ? "ports are counted in the order of their names; `$PORT_NAME` stays what it is"
-              : fmt::format("without `port` it asks the first by name: say `port = \"{}\"` in `health`",
+              ? "ports are numbered in the order in which they are written: add new ports at the end"
+              : fmt::format("a check without `port` uses the first port: set `port = \"{}\"` in `health`",
                             change.before));
 }
 

@@ -253,7 +253,8 @@ class Leftovers {
     const auto directory = path.substr(0, slash);
     const auto name = path.substr(slash + 1, path.find_first_of("/.", slash + 1) - slash - 1);
     if (directory == "core") return {"service", std::string(name)};
-    if (directory == "marathon") return {"app", std::string(name)};
+    if (directory == "marathon")  // the name of an app may contain dots
+      return {"app", std::string(path.substr(slash + 1, path.rfind('.') - slash - 1))};
     if (directory == "images") return {"image", std::string(name)};
     return {std::string(directory), std::string(name)};  // machines, slaves
   }

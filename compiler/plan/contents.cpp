@@ -35,7 +35,8 @@ std::string counted(const std::string& count, std::string_view one) {
 /// "port http 8080"; an app may leave the number to Marathon.
 void add_ports(const model::Map& ports, Words& words) {
   Words texts;
-  for (const auto& [name, port] : ports) {
+  for (const auto* entry : model::in_written_order(ports)) {
+    const auto& [name, port] = *entry;
     const auto number = text_of(port.get<model::Record>()->find(field::port::listen));
     texts.push_back(number.empty() ? name : name + " " + number);
   }

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "compiler/base/decimal.h"
+#include "compiler/model/apps.h"
 
 namespace herdc::rules {
 namespace {
@@ -43,7 +44,7 @@ const Value* variable(const Declaration& declaration, std::string_view name) {
   const auto id = declaration.kind == schema::Shape::app ? field::app::env : field::service::env;
   const auto& env = model::map(declaration, id);
   const auto found = env.find(name);
-  return found == env.end() ? nullptr : &found->second;
+  return found == env.end() ? model::raw_field(declaration, {"env", name}) : &found->second;
 }
 
 std::optional<std::int64_t> whole_number(const Value& value, HostId host) {
@@ -137,6 +138,7 @@ void each_text(const Declaration& declaration, HostId host, const SeeText& see) 
   const auto& fields = declaration.kind == schema::Shape::app ? of_apps : of_services;
   for (const auto id : fields)
     if (const auto* value = declaration.find(id)) see_value(schema::info(id).name, *value, host, see);
+  for (const auto& [name, value] : model::raw_variables(declaration)) see_value(name, value, host, see);
 }
 
 bool is_within(std::string_view path, std::string_view directory) {

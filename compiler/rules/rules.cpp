@@ -19,8 +19,7 @@ constexpr std::array rules = {host_networking,       stays_down,      unread_var
                               config_files,          spaced_programs, unrunnable_files,     absent_secrets,
                               missing_programs};
 /// Half of the time. They look at nothing that others have found, and no other at what they find.
-constexpr std::array rules_apart = {literal_secrets, zookeeper_paths, unexpanded_variables, service_names,
-                                    url_passwords};
+constexpr std::array rules_apart = {literal_secrets, zookeeper_paths, unexpanded_variables, service_names};
 
 struct Optional {
   int number;

@@ -43,7 +43,6 @@ void kept_data(const model::Model& model, Sink& sink);
 void unguarded_disks(const model::Model& model, Sink& sink);
 void dead_servers(const model::Model& model, Sink& sink);
 void published_everywhere(const model::Model& model, Sink& sink);
-void url_passwords(const model::Model& model, Sink& sink);
 void start_circles(const model::Model& model, Sink& sink);
 void idle_after(const model::Model& model, Sink& sink);
 void heaps(const model::Model& model, Sink& sink);

@@ -55,6 +55,9 @@ constexpr std::array scalar_names = {
     ScalarName{Scalar::flag_name, "flag_name"},
     ScalarName{Scalar::marathon_field, "marathon_field"},
     ScalarName{Scalar::app_group, "app_group"},
+    ScalarName{Scalar::app_name, "app_name"},
+    ScalarName{Scalar::app_env_name, "app_env_name"},
+    ScalarName{Scalar::app_label_name, "app_label_name"},
     ScalarName{Scalar::url_path, "url_path"},
     ScalarName{Scalar::server_address, "server_address"},
     ScalarName{Scalar::capability, "capability"},
@@ -159,9 +162,11 @@ std::vector<ShapeInfo> build_shapes() {
 
 std::vector<Field> build_fields() {
   std::vector<Field> fields;
-  for (const auto& row : field_rows)
+  for (const auto& row : field_rows) {
     fields.push_back(
         {row.id, row.owner, row.name, row.type, parse_type(row.type), row.fallback, row.rules, row.doc});
+    fields.back().type.any_case = fields.back().is(any_case);
+  }
   return fields;
 }
 

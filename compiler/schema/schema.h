@@ -42,9 +42,10 @@ namespace field {
 enum Rules : std::uint8_t {
   none = 0,
   required = 1,
-  varies = 2,    ///< a value that reads `host` is accepted
-  compiled = 4,  ///< used by the compiler's own checks and order: no backend has to honour it
-  keyed = 8,     ///< a map of records, written as blocks with a label of their own
+  varies = 2,     ///< a value that reads `host` is accepted
+  compiled = 4,   ///< used by the compiler's own checks and order: no backend has to honour it
+  keyed = 8,      ///< a map of records, written as blocks with a label of their own
+  any_case = 16,  ///< a choice that is accepted in any letter case, as Marathon's enums are
 };
 constexpr Rules operator|(Rules a, Rules b) {
   return static_cast<Rules>(int{a} | int{b});
@@ -94,6 +95,9 @@ enum class Scalar : std::uint8_t {
   flag_name,
   marathon_field,
   app_group,
+  app_name,
+  app_env_name,
+  app_label_name,
   url_path,
   server_address,
   capability,
@@ -115,6 +119,7 @@ struct Type {
   std::vector<Type> element;       ///< list, map: exactly one
   std::vector<Shape> shapes;       ///< record: one; reference: the kinds accepted
   std::string component = {};      ///< reference: only what is made from the component of this path
+  bool any_case = false;           ///< choice: the letter case of the written word is ignored
 
   std::string to_text() const;
 };

@@ -23,6 +23,7 @@ set(subjects
     limits
     lock
     many_apps
+    marathon_apps
     mutate
     packages
     plan

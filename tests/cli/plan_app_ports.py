@@ -17,7 +17,7 @@ proxy edge {
   route "web.example.com" { to = web.ports.http }
 }
 """
-IN_FRONT = "http = {}", "http = {}, admin = {}"
+IN_FRONT = "http = {}", "admin = {}, http = {}"
 UNNAMED_CHECK = ', port = "http"', ""
 BY_NUMBER = "$PORT_HTTP", "$PORT0"
 
@@ -68,7 +68,13 @@ class Ports(Plan):
         self.assertEqual(plan.err, "")
 
     def test_a_port_behind(self):
-        self.assertEqual(self.plan([UNNAMED_CHECK, BY_NUMBER], ("http = {}", "http = {}, metrics = {}")).err, "")
+        self.assertEqual(self.plan([UNNAMED_CHECK, BY_NUMBER], ("http = {}", "http = {}, admin = {}")).err, "")
+
+    def test_reordered_ports(self):
+        plan = self.plan([UNNAMED_CHECK, ("http = {}", "http = {}, admin = {}")], ("http = {}, admin = {}", "admin = {}, http = {}"))
+        self.assertIn("health.port: http -> admin", plan.out)
+        self.assertIn("because web.ports changed", plan.out)
+        self.assertIn("HERD7044", plan.err)
 
     def test_a_port_of_another_name(self):
         self.assertEqual(self.plan([UNNAMED_CHECK, BY_NUMBER], ("http = {}", "api = {}"), ("ports.http", "ports.api")).err, "")

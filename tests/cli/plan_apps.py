@@ -152,7 +152,7 @@ image declared { base = std.debian.base, health { command = ["ask", "me"] } }
 
     def test_another_id(self):
         self.edit(("app cron {", 'app cron { group = "/batch",'))
-        self.assertEqual(self.apps(), [("remove", "cron"), ("add", "cron")])
+        self.assertEqual(self.apps(), [("remove", "cron"), ("add", "batch_cron")])
 
 
 class Resident(Plan):

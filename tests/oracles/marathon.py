@@ -131,8 +131,8 @@ def docker_options(app, memory):
 
     if "swap" in app:
         yield "memory-swap", size(memory + app.pop("swap"))
-    for field, option in (("pids", "pids-limit"), ("stop_signal", "stop-signal")):
-        if field in app:
+    for field, option in (("pids", "pids-limit"), ("stop_signal", "stop-signal"), ("user", "user")):
+        if field in app and "image" in app:
             yield option, text(app.pop(field))
     for name, value in app.pop("ulimits", {}).items():
         yield "ulimit", f"{name}=" + (limit(value["soft"]) + ":" if "soft" in value else "") + limit(value["hard"])
@@ -158,10 +158,10 @@ def expected(blocks, name):
     """Leaves (path, value) that the app's own fields imply for Marathon 1.5 and later."""
     app = dict(blocks["app", name])
     names = {"app " + other for kind, other in blocks if kind == "app"}
-    group = app.pop("group", "")
+    app.pop("group", None)
     host = app.pop("network", "bridge" if "image" in app else "host") == "host"
     memory = app.pop("memory")
-    want = {"id": f"{group}/{name}", "instances": app.pop("instances"), "cpus": app.pop("cpus"),
+    want = {"id": "/" + name.replace("_", "/"), "instances": app.pop("instances"), "cpus": app.pop("cpus"),
             "mem": mebibytes(memory), "networks": [{"mode": "host" if host else "container/bridge"}],
             "labels": {"org.herdc.cluster": next(n for kind, n in blocks if kind == "cluster")}}
     if "disk" in app:
@@ -217,7 +217,7 @@ def expected(blocks, name):
         want["constraints"] = sorted([text(word) for word in row] for row in app.pop("constraints"))
     if "after" in app:
         after = [blocks.get(("path", other), other) for other in app.pop("after")]
-        want["dependencies"] = sorted(f"{blocks['app', other].get('group', '')}/{other}" for other in after)
+        want["dependencies"] = sorted("/" + other.replace("_", "/") for other in after)
     for irrelevant in ("name", "provides", "on", "marathon"):
         app.pop(irrelevant, None)
     if app:
@@ -340,14 +340,15 @@ PLACES = {
     "health-path": ("health", "path = %s", ["healthChecks", 0, "path"]),
     "host-path": ("host-path", "%s", ["container", "volumes", 0, "hostPath"]),
     "mount-point": ("mount-point", "%s", ["container", "volumes", 0, "containerPath"]),
-    "user": ("user", "%s", ["user"]), "name": ("name", "%s", ["id"]), "group": ("group", "group = %s", ["id"]),
+    "user": ("user", "%s", ["container", "docker", "parameters", 0, "value"]),
+    "name": ("name", "%s", ["id"]), "group": ("group", "group = %s", ["id"]),
     "constraint": ("constraint", '["hostname", "LIKE", %s]', ["constraints", 0, 2]),
     "operator": ("constraint", '["hostname", %s]', ["constraints", 0, 1]),
     "env-name": ("env", '%s = "x"', None), "label-name": ("label", '%s = "x"', None),
     "parameter": ("marathon", 'container {{ docker {{ parameters = [{{ key = "label", value = %s }}] }} }}'.replace(
-        "{{", "{").replace("}}", "}"), ["container", "docker", "parameters", 0, "value"]),
+        "{{", "{").replace("}}", "}"), ["container", "docker", "parameters", 1, "value"]),
     "parameter-key": ("marathon", 'container { docker { parameters = [{ key = %s, value = "x" }] } }',
-                      ["container", "docker", "parameters", 0, "key"]),
+                      ["container", "docker", "parameters", 1, "key"]),
     "uri": ("marathon", "fetch = [{ uri = %s }]", ["fetch", 0, "uri"]),
     "secret-name": ("marathon", 'secrets { %s = { source = "/x" } }', None),
     "further": ("marathon", "executor = %s", ["executor"]),

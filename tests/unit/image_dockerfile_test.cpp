@@ -6,6 +6,7 @@
 #include "compiler/dockerfile/commands.h"
 #include "compiler/dockerfile/downloads.h"
 #include "compiler/dockerfile/parse.h"
+#include "compiler/dockerfile/secrets.h"
 #include "compiler/dockerfile/steps.h"
 #include "tests/unit/farm.h"
 
@@ -188,12 +189,55 @@ TEST_CASE("names and values that look like secrets") {
   for (const auto& [name, value] : {Variable{"RABBITMQ_ERLANG_COOKIE", "SWQOKODSQALRPCLNMEQG"},
                                     Variable{"DATABASE_DSN", "app:hunter2@tcp(ops1:3306)/app"},
                                     Variable{"PGCONN", "host=ops1 password=hunter2"}})
-    CHECK(looks_like_secret(name, value));
+    CHECK(find_secret(name, value, ""));
   for (const auto& [name, value] :
        {Variable{"PGCONN", "host=ops1 password=$PASSWORD"}, Variable{"DATABASE_DSN", "tcp(ops1:3306)/app"},
         Variable{"DATABASE_DSN", "app:<password>@tcp(ops1:3306)/app"},
         Variable{"ETCD_INITIAL_CLUSTER_TOKEN", "platform-1"}, Variable{"FASTCGI_PASS", "127.0.0.1:9000"}})
+    CHECK_FALSE(find_secret(name, value, ""));
+}
+
+TEST_CASE("settings that only mention a secret word are not secrets") {
+  using Setting = std::pair<const char*, const char*>;
+  for (const auto& [name, value] : {Setting{"CREDENTIALS_VALIDITY_IN_MS", "2000"},
+                                    {"SPARK_AUTHENTICATE_SECRETBITLENGTH", "256"},
+                                    {"BLOCK_ACCESS_KEY_UPDATE_INTERVAL", "600"},
+                                    {"AUTHENTICATION_TOKEN_VALIDITY", "10hours"},
+                                    {"PASSWD_DB", "./passwd.db"},
+                                    {"INITIAL_CLUSTER_TOKEN", "dcos"},
+                                    {"SECRETS_USERNAME", "user2024"},
+                                    {"PASSWORD_ENCODER", "pbkdf2"},
+                                    {"TOKEN_STRATEGY", "jwt"},
+                                    {"SECRETARY", "alice"},
+                                    {"PASSWORDLESS_LOGIN", "email"},
+                                    {"PASS_THROUGH", "all"},
+                                    {"CORS_ALLOW_CREDENTIALS", "include"},
+                                    {"CA", "-----BEGIN CERTIFICATE-----"}})
     CHECK_FALSE(looks_like_secret(name, value));
+  for (const auto& [name, value] : {Setting{"PGPASSWORD", "abc"},
+                                    {"PASSWORD_ADMIN", "abc"},
+                                    {"PASSWORD_2", "abc"},
+                                    {"SECRET_KEY_BASE", "abc"},
+                                    {"TOKEN_ACME", "f3a9c1d2"},
+                                    {"accessToken", "abc"},
+                                    {"LDAP_BINDPW", "abc"},
+                                    {"NEO4J_AUTH", "neo4j/abc"},
+                                    {"NO_REPLY_PASSWORD", "abc"},
+                                    {"TLS", "-----BEGIN RSA PRIVATE KEY-----"}})
+    CHECK(looks_like_secret(name, value));
+}
+
+TEST_CASE("secrets are found inside commands, URLs and JSON") {
+  CHECK(find_embedded_secret("cd /app && DB_PASSWORD='a b' ./run") == "DB_PASSWORD");
+  CHECK(find_embedded_secret("-Xmx1g -Ddb.password=abc") == "-Ddb.password");
+  CHECK(find_embedded_secret("redis-server --requirepass abc") == "--requirepass");
+  CHECK(find_embedded_secret("https://example.com/a?x=1&token=abc") == "token");
+  CHECK(find_embedded_secret(R"({"secret": "abc"})") == "secret");
+  for (const auto* text :
+       {"run --password=$PASSWORD", "run --password \"$(cat /run/secrets/x)\"", "PASSWORD=\"\" run",
+        "adduser --disabled-password app", "login --password-stdin registry", "psql --password --quiet",
+        "sed 's/password=.*/x/' conf", "echo \"password=\" > conf", "echo password=\"", "a==b"})
+    CHECK_FALSE(find_embedded_secret(text));
 }
 
 TEST_CASE("shell text is cut into words, a line's end ends a command") {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/backend/haproxy/draft.h"
+#include "compiler/model/apps.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -70,11 +71,6 @@ void add_hosts(Draft& draft) {
     }
 }
 
-std::string app_id(const model::Declaration& app) {
-  const auto* group = model::find_text(app, field::app::group);
-  return (group == nullptr || *group == "/" ? "" : *group) + "/" + app.name;
-}
-
 std::int64_t count_of(const Draft& draft, const model::Declaration& app) {
   if (const auto* slots = draft.find<std::int64_t>(field::route::slots)) return *slots;
   return std::max(least_slots, 2 * model::integer(app, field::app::instances));
@@ -101,11 +97,12 @@ void decide_slots(Draft& draft) {
   const auto& app = draft.model[port.owner];
   const auto marathon = marathon_of(draft, app);
   if (!marathon) return;
-  const auto& ports = model::map(app, field::app::ports);
-  const auto place = static_cast<std::size_t>(std::distance(ports.begin(), ports.find(port.key)));
+  const auto ports = model::in_written_order(model::map(app, field::app::ports));
+  const auto place = static_cast<std::size_t>(
+      std::ranges::find(ports, port.key, [](const auto* entry) { return entry->first; }) - ports.begin());
   draft.route.slots = Slots{count_of(draft, app),
                             draft.model[*marathon].name,
-                            app_id(app),
+                            model::app_id(app),
                             place,
                             {draft.place(field::route::to), app.span, model::place(app, field::app::group),
                              model::place(app, field::app::instances), draft.place(field::route::slots),

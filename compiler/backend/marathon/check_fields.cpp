@@ -83,9 +83,9 @@ class Checker {
   }
 
  private:
-  void limit(Span span, const Path& path, std::string_view is, std::string_view takes) {
+  diagnostics::Diagnostic& limit(Span span, const Path& path, std::string_view is, std::string_view takes) {
     const auto own = own_field(path.text());
-    draft_.sink()
+    return draft_.sink()
         .report(catalog::marathon_limit, span, own ? std::string(*own) : path.or_app(), is, "Marathon", takes)
         .with_fix(diagnostics::leaving_out(span));
   }
@@ -107,7 +107,13 @@ class Checker {
     else if (field.most && length > *field.most)
       limit(span, path, fmt::format("{} characters long", length), fmt::format("{} at most", *field.most));
     else if (!matches(text, field.grammar))
-      limit(span, path, shown(text), grammar_words(field.grammar));
+      report_grammar(text, field.grammar, path, span);
+  }
+
+  void report_grammar(const std::string& text, const std::string& grammar, const Path& path, Span span) {
+    auto& diagnostic = limit(span, path, shown(text), grammar_words(grammar));
+    if (const auto dashed = replace_all(text, "_", "-"); matches(dashed, grammar))
+      diagnostic.with_hint(fmt::format("write `{}`", dashed));
   }
 
   void check_number(const Number& number, const Field& field, const Path& path, Span span) {

@@ -114,7 +114,8 @@ void check_own_containerizer(const Draft& draft) {
   const auto* docker = document.find("container.docker");
   const auto option = [&](std::string_view name) { return docker == nullptr ? nullptr : docker->find(name); };
   for (const auto* name : {"network", "parameters", "portMappings"})
-    if (const auto* found = option(name); own && found != nullptr)
+    if (const auto* found = option(name);
+        own && found != nullptr && (found->items() == nullptr || !found->items()->empty()))
       refuse_container(draft, found->span, fmt::format("a container of type MESOS takes no docker.{}", name));
   if (const auto* gpus = document.find("gpus"); gpus != nullptr && !own && integer_of(*gpus) > 0)
     refuse_container(draft, gpus->span, "`gpus` takes a container of type MESOS");
@@ -141,6 +142,13 @@ bool is_one_component(const std::string& path) {
   return path.find('/') == std::string::npos && path != "." && path != "..";
 }
 
+/// Removes empty and `.` components: "//etc/./" becomes "/etc". The typed `host_path` does not allow them.
+std::string without_redundant_slashes(const std::string& path) {
+  auto parts = split(path, "/");
+  std::erase_if(parts, [](const std::string& part) { return part.empty() || part == "."; });
+  return (path.starts_with('/') ? "/" : "") + join(parts, "/");
+}
+
 bool is_on_disk_of_its_own(const Json& volume) {
   const auto* type = volume.find("persistent.type");
   return type != nullptr && type->string() != nullptr && *type->string() != "root";
@@ -159,7 +167,7 @@ void check_persistent(const Draft& draft, const Json& volume) {
            integer_of(*volume.find("persistent.maxSize")) <= integer_of(*volume.find("persistent.size")))
     refuse_container(draft, volume.find("persistent.maxSize")->span, "`max_size` is larger than `size`");
   else if (const auto* constraints = volume.find("persistent.constraints");
-           constraints != nullptr && !is_on_disk_of_its_own(volume))
+           constraints != nullptr && !constraints->items()->empty() && !is_on_disk_of_its_own(volume))
     refuse_container(draft, constraints->span,
                      "`constraints` are for disks of their own, of type \"path\" or \"mount\"");
 }
@@ -178,7 +186,8 @@ void check_container(const Draft& draft) {
 /// What a `volume` of herdc's own may not be, a volume of Marathon's own may not be either.
 void check_host_path(const Draft& draft, const Json& volume) {
   const auto* path = volume.find("hostPath");
-  if (path == nullptr || path->string() == nullptr || !model::is_system_path(*path->string())) return;
+  if (path == nullptr || path->string() == nullptr) return;
+  if (!model::is_system_path(without_redundant_slashes(*path->string()))) return;
   draft.sink()
       .report(catalog::reaches_into_slave, path->span, fmt::format("`{}`", printable(*path->string())))
       .with_hint("data of apps lies in directories of their own, such as /srv or a disk's mount point");

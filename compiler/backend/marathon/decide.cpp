@@ -18,7 +18,8 @@ constexpr std::array<std::string_view, 3> reserved = {"restart", "tasks", "versi
 
 std::vector<Port> ports_of(const model::Declaration& app) {
   std::vector<Port> ports;
-  for (const auto& [name, value] : model::map(app, field::app::ports)) {
+  for (const auto* entry : model::in_written_order(model::map(app, field::app::ports))) {
+    const auto& [name, value] = *entry;
     const auto& port = *value.get<model::Record>();
     const auto number = [&](schema::FieldId id) {
       const auto* found = port.find(id);
@@ -48,11 +49,13 @@ Network network_of(const model::Declaration& app) {
 
 void decide_id(Draft& draft) {
   const auto& app = draft.app();
-  if (std::find(reserved.begin(), reserved.end(), app.name) != reserved.end())
+  const auto id = app_id(app);
+  const auto name = id.substr(id.rfind('/') + 1);
+  if (std::find(reserved.begin(), reserved.end(), name) != reserved.end())
     draft.sink()
-        .report(catalog::reserved_app_id, model::place(app, field::app::name), app.name)
+        .report(catalog::reserved_app_id, model::place(app, field::app::name), name)
         .with_hint("give it another `name`");
-  draft.document.put("id", Json::text(app_id(app), draft.place(field::app::group)));
+  draft.document.put("id", Json::text(id, draft.place(field::app::group)));
 }
 
 /// `{"secret": "NAME"}`, of one that the app lists with Marathon's own reference to it.
@@ -142,11 +145,6 @@ bool is_whole(Sink& sink, std::size_t mark) {
 Surroundings surroundings_of(const model::Model& model, const image::Contexts& images) {
   const auto version = marathon_version(model);
   return {model, images, parse_version(version), version, slaves_of(model)};
-}
-
-std::string app_id(const model::Declaration& app) {
-  const auto* group = model::find_text(app, field::app::group);
-  return (group == nullptr ? "" : *group) + "/" + app.name;
 }
 
 Draft::Draft(const Surroundings& surroundings, model::DeclId id, Sink& sink)

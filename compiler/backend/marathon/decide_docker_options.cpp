@@ -27,6 +27,8 @@ std::vector<RunOption> own_options(const Draft& draft) {
   if (draft.has(field::app::stop_signal))
     options.push_back(
         {"stop-signal", model::text(app, field::app::stop_signal), draft.place(field::app::stop_signal)});
+  if (draft.has(field::app::user) && runs_in_docker(draft))
+    options.push_back({"user", model::text(app, field::app::user), draft.place(field::app::user)});
   return options;
 }
 

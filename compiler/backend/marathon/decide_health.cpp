@@ -104,6 +104,7 @@ class Check {
     auto& index =
         entry_.put("portIndex", Json::integer(found - draft_.ports.begin(), span(field::app_health::port)));
     index.also = {draft_.place(field::app::ports)};  // it counts them
+    for (auto port = draft_.ports.begin(); port <= found; ++port) index.also.push_back(port->span);
   }
 
   void report_port(const std::string* name) {

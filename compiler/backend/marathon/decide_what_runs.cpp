@@ -1,4 +1,6 @@
 #include "compiler/backend/marathon/draft.h"
+#include "compiler/base/text.h"
+#include "compiler/image/data_owner.h"
 
 namespace herdc::marathon {
 namespace {
@@ -11,7 +13,7 @@ void check_without_image(const Draft& draft) {
        {field::app::args, field::app::mounts, field::app::log, field::app::pids, field::app::stop_signal,
         field::app::ulimits, field::app::shm_size, field::app::capabilities, field::app::read_only,
         field::app::tmpfs, field::app::init, field::app::sysctls, field::app::swap})
-    if (draft.has(id))
+    if (draft.has(id) && (id != field::app::args || !model::list(draft.app(), id).empty()))
       draft.sink()
           .report(catalog::needs_image, draft.place(id), schema::info(id).name, draft.app().name)
           .with_hint("say which `image`");
@@ -26,7 +28,7 @@ void check_without_image(const Draft& draft) {
 /// Exactly one of: a command, arguments to the image's program, the image as it is.
 void check_ways(const Draft& draft) {
   const auto& app = draft.app();
-  if (draft.has(field::app::cmd) && draft.has(field::app::args))
+  if (draft.has(field::app::cmd) && !model::list(app, field::app::args).empty())
     draft.sink()
         .report(catalog::two_ways_to_run, draft.place(field::app::args), app.name)
         .with_note(draft.place(field::app::cmd), "the other one")
@@ -61,7 +63,24 @@ void put_args(Draft& draft) {
     args.add(Json::text(model::word(draft.model(), value), value.span));
 }
 
+/// Emits Marathon's top-level `user`, which Mesos looks up by name on the agent (`os::getuid` in stout).
+void put_agent_user(Draft& draft) {
+  const auto& user = model::text(draft.app(), field::app::user);
+  const auto place = draft.place(field::app::user);
+  draft.document.put("user", Json::text(user, place));
+  if (user.find(':') != std::string::npos || image::is_numeric_user(user))
+    draft.sink()
+        .report(catalog::agent_user_not_a_name, place, user)
+        .with_hint("use the name of an account that exists on the agents, such as \"nobody\"");
+}
+
 }  // namespace
+
+bool runs_in_docker(const Draft& draft) {
+  const auto* type = model::raw_field(draft.app(), {"container", "type"});
+  return draft.has(field::app::image) &&
+         (type == nullptr || to_upper(model::scalar_text(*type).value_or("")) != "MESOS");
+}
 
 void decide_what_runs(Draft& draft) {
   check_ways(draft);
@@ -74,8 +93,7 @@ void decide_what_runs(Draft& draft) {
                           "Marathon", "two at least");
   }
   if (draft.has(field::app::args)) put_args(draft);
-  if (const auto* user = model::find_text(app, field::app::user))
-    draft.document.put("user", Json::text(*user, draft.place(field::app::user)));
+  if (draft.has(field::app::user) && !runs_in_docker(draft)) put_agent_user(draft);
 }
 
 }  // namespace herdc::marathon

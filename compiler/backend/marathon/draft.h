@@ -11,6 +11,7 @@
 #include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/diagnostics/sink.h"
 #include "compiler/image/contexts.h"
+#include "compiler/model/apps.h"
 #include "compiler/model/model.h"
 
 namespace herdc::marathon {
@@ -24,8 +25,7 @@ struct Surroundings {
   Slaves slaves;
 };
 
-/// "/retail/shop": the app's id in Marathon.
-std::string app_id(const model::Declaration& app);
+using model::app_id;
 
 /// `container` is a network of its own name, which only `marathon { networks = … }` can ask for.
 enum class Network { bridge, host, container };
@@ -63,6 +63,10 @@ class Draft {
   const model::DeclId id_;
   Sink& sink_;
 };
+
+/// Returns whether the Docker containerizer runs the app: it has an image, and `marathon { … }` does not
+/// select the container type MESOS.
+bool runs_in_docker(const Draft& draft);
 
 // What is decided about one part of an app; decide.cpp calls them in this order.
 void decide_what_runs(Draft& draft);

@@ -66,9 +66,8 @@ void check_uri(const Draft& draft, const Json& uri) {
 }  // namespace
 
 void check_fetches(const Draft& draft) {
-  const auto* fetch = draft.document.find("fetch");
   const auto* uris = draft.document.find("uris");
-  if (fetch != nullptr && uris != nullptr)
+  if (!draft.document.list_at("fetch").empty() && !draft.document.list_at("uris").empty())
     refuse_fetch(draft, uris->span, "`uris` and `fetch` are the same list; write `fetch`");
   for (const auto& uri : draft.document.list_at("uris")) check_uri(draft, uri);
   for (const auto& artifact : draft.document.list_at("fetch"))

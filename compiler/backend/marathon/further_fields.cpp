@@ -63,7 +63,7 @@ class Conversion {
     if (field.type == "object") return object(value, field, path);
     if (field.type == "array") return list(value, field, path);
     auto scalar = field.type == "boolean"  ? boolean(value)
-                  : field.type == "string" ? text(value)
+                  : field.type == "string" ? text(value, field)
                                            : number(value, path);
     if (!scalar) refuse(value, field, path);
     return scalar;
@@ -105,7 +105,7 @@ class Conversion {
 
   bool is_own(const std::string& path, Span span) {
     const auto own = own_field(path);
-    if (!own) return false;
+    if (!own || (path == "user" && runs_in_docker(draft_))) return false;  // there, `user` is Docker's
     draft_.sink()
         .report(catalog::own_field, span, path, *own)
         .with_hint(fmt::format("write `{}` in the app, beside `marathon`", *own));
@@ -118,6 +118,8 @@ class Conversion {
     auto list = Json::list(value.span);
     for (const auto& item : *items)
       if (auto converted = convert(item, field.element.front(), path + "[]")) list.add(std::move(*converted));
+    if (path.ends_with(".constraints[]") && list.items()->size() > 1)  // the operator is an enum, too
+      list.items()->at(1).data = to_upper(*list.items()->at(1).string());
     return list;
   }
 
@@ -125,9 +127,14 @@ class Conversion {
     const auto* truth = value.get<bool>();
     return truth == nullptr ? std::nullopt : std::optional(Json::boolean(*truth, value.span));
   }
-  static std::optional<Json> text(const Value& value) {
+  /// Converts a scalar to a string. Marathon reads an enum in any letter case and returns the canonical
+  /// spelling, so that spelling is emitted. Source: Marathon 1.11, `EnumVisitor` of the type generator.
+  static std::optional<Json> text(const Value& value, const Field& field) {
     const auto scalar = model::scalar_text(value);
-    return scalar ? std::optional(Json::text(*scalar, value.span)) : std::nullopt;
+    if (!scalar) return std::nullopt;
+    for (const auto& choice : field.choices)
+      if (to_lower(choice) == to_lower(*scalar)) return Json::text(choice, value.span);
+    return Json::text(*scalar, value.span);
   }
 
   /// Marathon counts seconds and MiB; herd has words for both.

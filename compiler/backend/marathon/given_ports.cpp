@@ -30,16 +30,14 @@ void add_readings(const std::string& text, std::string_view where, Span span,
   }
 }
 
-std::string upper_name(const std::string& port) {
-  return to_upper(replace_all(port, "-", "_"));
-}
-
 bool counts_to(const std::string& variable, std::size_t number) {
   return variable == "PORT" + std::to_string(number) || (variable == "PORT" && number == 0);
 }
 
+/// Marathon only converts the name to uppercase, so a shell cannot read the variable of a port with a dash.
+/// Source: Marathon 1.11, `EnvironmentHelper.portsEnv`.
 bool carries(const std::string& variable, std::size_t number, const std::string& name) {
-  return counts_to(variable, number) || variable == "PORT_" + upper_name(name);
+  return counts_to(variable, number) || variable == "PORT_" + to_upper(name);
 }
 
 /// What the image says that it reads.
@@ -58,6 +56,7 @@ bool is_set_elsewhere(const Draft& draft, const std::string& variable) {
   const auto* command = model::find_text(app, field::app::cmd);
   const auto* image = app.find(field::app::image);
   return model::map(app, field::app::env).contains(variable) ||
+         model::raw_variables(app).contains(variable) ||
          (command != nullptr && command->find(variable + "=") != std::string::npos) ||
          (image != nullptr &&
           model::map(draft.model()[*image->get<model::DeclId>()], field::image::env).contains(variable));
@@ -92,6 +91,21 @@ std::string ports_in_words(const Draft& draft) {
   return enumerate(words, "and");
 }
 
+std::string hint_for_missing_port(const Draft& draft, const std::string& name) {
+  const auto port = std::ranges::find(draft.ports, name, &Port::name);
+  if (port != draft.ports.end())
+    return fmt::format("Marathon names the variable `PORT_{}`, which a shell cannot read: use `$PORT{}`",
+                       to_upper(name), port - draft.ports.begin());
+  if (name.find('-') != std::string::npos)
+    return fmt::format("add `ports {{ {} = {{}} }}` as the last port, and read it as `$PORT{}`", name,
+                       draft.ports.size());
+  const bool first = draft.ports.empty();
+  return fmt::format("ask for {}: `ports {{ {} = {{}} }}`", first ? "one" : "another one",
+                     !name.empty() ? name
+                     : first       ? "http"
+                                   : "…");
+}
+
 void report_not_given(const Draft& draft, const PortReading& reading) {
   const auto name = name_in(reading.variable);
   const auto count = draft.ports.size();
@@ -99,10 +113,7 @@ void report_not_given(const Draft& draft, const PortReading& reading) {
       .report(
           catalog::port_not_asked, reading.span, "$" + reading.variable, draft.app().name,
           count == 0 ? "no port" : fmt::format("the port{} {}", count == 1 ? "" : "s", ports_in_words(draft)))
-      .with_hint(fmt::format("ask for {}: `ports {{ {} = {{}} }}`", count == 0 ? "one" : "another one",
-                             !name.empty() ? name
-                             : count == 0  ? "http"
-                                           : "…"))
+      .with_hint(hint_for_missing_port(draft, name))
       .with_fix(count == 0 && name.empty()
                     ? diagnostics::putting_into(draft.app().span, "ports { http = {} }")
                     : diagnostics::Fix{});
@@ -120,6 +131,9 @@ std::vector<PortReading> all_readings(const Draft& draft) {
 }  // namespace
 
 void check_port_readings(const Draft& draft) {
+  if (model::raw_field(draft.app(), {"container", "port_mappings"}) != nullptr ||
+      model::raw_field(draft.app(), {"container", "docker", "port_mappings"}) != nullptr)
+    return;  // these ports are not in `draft.ports`
   std::set<std::string> seen;
   for (const auto& reading : all_readings(draft))
     if (!reading.has_default && is_of_ports(reading.variable) && !is_given(draft, reading.variable) &&
@@ -136,6 +150,8 @@ std::vector<PortReading> port_readings(const Draft& draft) {
     add_readings(model::word(draft.model(), word), "args", word.span, readings);
   for (const auto& [name, value] : model::map(app, field::app::env))
     add_readings(model::word(draft.model(), value), "env." + name, value.span, readings);
+  for (const auto& [name, value] : model::raw_variables(app))
+    if (const auto* text = value.get<std::string>()) add_readings(*text, "env." + name, value.span, readings);
   return readings;
 }
 

@@ -36,16 +36,15 @@ std::string way_out(const Draft& draft, std::int64_t number) {
 }
 
 /// The slave's side of a fixed port: Marathon waits for an offer that has it, for ever when there is none.
-void check_offered(const Draft& draft, const Json& entry) {
-  const auto* number = entry.numeric() == nullptr ? entry.find("port") : &entry;
-  if (number == nullptr || integer_of(*number) == 0) return;
+void check_offered(const Draft& draft, const Json& entry, const Json* number, std::string_view hint) {
+  if (integer_of(*number) == 0) return;
   if (draft.surroundings().slaves.offer(integer_of(*number))) return;
   const auto name = entry.text_at("name");
   draft.sink()
       .report(catalog::port_not_offered, number->span, integer_of(*number))
       .with_label(name.empty() ? fmt::format("a port of `{}`", draft.app().name)
                                : fmt::format("port `{}` of `{}`", name, draft.app().name))
-      .with_hint(way_out(draft, integer_of(*number)))
+      .with_hint(std::string(hint))
       .with_hint("otherwise add it to the slaves: `flags { resources = \"ports:[…]\" }`");
 }
 
@@ -56,6 +55,11 @@ void check_addresses_of_tasks(const Draft& draft) {
 }
 
 void check_required_ports(const Draft& draft) {
+  for (const auto* path : {"container.portMappings", "container.docker.portMappings"})
+    for (const auto& mapping : draft.document.list_at(path))
+      if (const auto* port = mapping.find("hostPort"); port != nullptr && port->key.known())
+        check_offered(draft, mapping, port,
+                      "set `host_port = 0` if any free port will do");  // of a raw mapping
   const auto* required = draft.document.find("requirePorts");
   if (required == nullptr || !std::get<bool>(required->data)) return;
   if (draft.network != Network::host)
@@ -63,7 +67,9 @@ void check_required_ports(const Draft& draft) {
         draft, required->span,
         "`require_ports` is for ports of the machine's own network; elsewhere `machine` in a port is a "
         "demand by itself");
-  for (const auto& entry : ports_of(draft.document)) check_offered(draft, entry);
+  for (const auto& entry : ports_of(draft.document))
+    if (const auto* number = entry.numeric() == nullptr ? entry.find("port") : &entry)
+      check_offered(draft, entry, number, way_out(draft, integer_of(*number)));
 }
 
 }  // namespace herdc::marathon

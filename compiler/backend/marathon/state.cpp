@@ -99,9 +99,7 @@ void hold_reserved(const Json& document, std::vector<Property>& properties) {
     if (is_resident && is_reserved(property.name)) property.effect = Effect::refuse;
 }
 
-/// Marathon knows an app by its id: another id is another app.
 Effect effect_of(const std::string& path) {
-  if (path == "id") return Effect::move;
   return path == "instances" ? Effect::update_in_place : Effect::replace;
 }
 

@@ -14,7 +14,7 @@ marathons=(
 
 # Each app, its id and its Marathon, in the order in which they are launched.
 apps=(
-  'shop /retail/shop marathon'
+  'retail_shop /retail/shop marathon'
 )
 
 <<< embedded: compiler/backend/marathon/scripts/talk.sh >>>

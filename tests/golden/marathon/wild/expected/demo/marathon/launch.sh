@@ -14,11 +14,11 @@ marathons=(
 
 # Each app, its id and its Marathon, in the order in which they are launched.
 apps=(
-  'postgres /postgres marathon'
-  'github-rubyapp /internal/web/github-rubyapp marathon'
   'heartbeat /heartbeat marathon'
+  'postgres /postgres marathon'
+  'internal_web_github-rubyapp /internal/web/github-rubyapp marathon'
+  'internal_worker /internal/worker marathon'
   'node-app /node-app marathon'
-  'worker /internal/worker marathon'
 )
 
 <<< embedded: compiler/backend/marathon/scripts/talk.sh >>>

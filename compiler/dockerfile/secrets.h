@@ -1,0 +1,37 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+/// Heuristics that recognise passwords, tokens and private keys in plain text.
+namespace herdc::dockerfile {
+
+/// Returns whether the setting `name` has a literal secret as its `value`.
+///
+/// A name counts if it ends in a word such as "password" or "token". Such a word elsewhere in the name
+/// usually describes a setting (TOKEN_VALIDITY), so it counts only before a qualifier (PASSWORD_ADMIN) or
+/// with a value that mixes letters and digits. Paths, booleans and references to variables never count.
+/// Private keys and the tokens of well-known services count under any name.
+bool looks_like_secret(std::string_view name, std::string_view value);
+
+/// Returns whether `text` contains a URL of the form "scheme://user:password@host" with a literal password.
+bool has_url_password(std::string_view text);
+
+/// Searches a shell command, a list of options, a URL or JSON for a setting that `looks_like_secret`.
+///
+/// Recognises `NAME=value`, `--name value` and `"name": "value"`. Returns the first such name as it is
+/// written.
+std::optional<std::string> find_embedded_secret(std::string_view text);
+
+/// Applies all of the checks above to one string.
+///
+/// `name` is the variable or label that has `text` as its value, the option that precedes `text` in a list of
+/// arguments, or empty. Returns the name to report, which is `unnamed` if the secret has none.
+std::optional<std::string> find_secret(std::string_view name, std::string_view text,
+                                       std::string_view unnamed);
+
+/// Returns `argument` if it is a long option whose value is the next argument, and an empty string otherwise.
+std::string_view pending_option(std::string_view argument);
+
+}  // namespace herdc::dockerfile
