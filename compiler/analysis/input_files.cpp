@@ -2,6 +2,7 @@
 
 #include "compiler/analysis/file_trees.h"
 #include "compiler/base/git_names.h"
+#include "compiler/base/git_text.h"
 
 namespace herdc::analysis {
 namespace {
@@ -104,7 +105,7 @@ Result<model::InputFileId> InputFiles::read(const Named& named, const std::strin
   if (const auto known = by_path_.find(name); known != by_path_.end()) return known->second;
   auto bytes = named.files.read(path, max_input_bytes);
   if (!bytes) return bytes.failure();
-  return add(name, std::move(*bytes), named.files.status(path).executable);
+  return add(name, normalize_line_endings(std::move(*bytes)), named.files.status(path).executable);
 }
 
 model::InputFileId InputFiles::add(const std::string& name, std::string bytes, bool executable) {

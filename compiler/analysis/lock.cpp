@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/base/data.h"
+#include "compiler/base/git_text.h"
 #include "compiler/base/json.h"
 
 namespace herdc::analysis {
@@ -28,7 +29,7 @@ Result<model::Build> read_build(const json::Value& row) {
 
 class LockReader {
  public:
-  LockReader(Span place, Sink& sink) : place_(place), sink_(sink) {}
+  LockReader(std::string_view text, Span place, Sink& sink) : text_(text), place_(place), sink_(sink) {}
 
   Lock read(const json::Value& document) {
     Lock lock;
@@ -41,7 +42,7 @@ class LockReader {
       add_digest(lock.packages, root, value);
     for (const auto& [cluster, services] : members(document.member("ordinals")))
       for (const auto& [service, hosts] : members(&services))
-        lock.ordinals[cluster][service] = ordinals(service, hosts);
+        lock.ordinals[cluster][service] = ordinals(cluster, service, hosts);
     for (const auto& [tree, images] : members(document.member("images")))
       for (const auto& [image, build] : members(&images)) add_build(lock.builds[tree], image, build);
     for (const auto& [image, count] : members(document.member("rebuilds"))) add_rebuilds(lock, image, count);
@@ -78,25 +79,95 @@ class LockReader {
     lock.rebuilds[image] = *value.integer();
   }
 
-  model::Ordinals ordinals(const std::string& service, const json::Value& hosts) {
+  /// Locates a host's row by searching the text, which need not be valid JSON during a merge.
+  Span row_of(const std::string& tree, const std::string& service, const std::string& host) const {
+    std::size_t at = 0;
+    for (const auto& key : {std::string("ordinals"), tree, service, host})
+      at = text_.find(json::quoted(key), at + 1);
+    if (at == std::string_view::npos) return place_;
+    return {place_.file, static_cast<std::uint32_t>(at),
+            static_cast<std::uint32_t>(at + json::quoted(host).size())};
+  }
+
+  model::Ordinals ordinals(const std::string& tree, const std::string& service, const json::Value& hosts) {
     model::Ordinals result;
     std::map<std::int64_t, std::string> holders;
+    std::vector<std::string> clashing;
     for (const auto& [host, value] : members(&hosts)) {
       if (value.integer() == nullptr || *value.integer() < 1 || *value.integer() > max_ordinal) {
         bad(fmt::format("the number of `{}` is not a number from 1 to {}", host, max_ordinal));
         continue;
       }
-      const auto [holder, fresh] = holders.emplace(*value.integer(), host);
-      if (!fresh)
-        sink_.report(catalog::duplicate_ordinal, place_, holder->second, host, service, *value.integer());
+      if (!holders.emplace(*value.integer(), host).second) clashing.push_back(host);
       result[host] = *value.integer();
+    }
+    auto unused = holders.empty() ? 0 : holders.rbegin()->first;
+    for (const auto& host : clashing) {
+      const auto number = result[host];
+      sink_
+          .report(catalog::duplicate_ordinal, row_of(tree, service, host), holders[number], host, service,
+                  number)
+          .with_hint(fmt::format(
+              "this happens when two branches each add a host: keep {} for the host that was deployed with "
+              "it "
+              "(either, if neither was), change the other's number to {} in herd.lock, and run `herdc build`",
+              number, ++unused));
     }
     return result;
   }
 
+  std::string_view text_;
   Span place_;
   Sink& sink_;
 };
+
+/// Adds the members of `theirs` to `ours`, recursively. Appends the paths of differing values to `disputed`.
+void combine_sides(json::Value& ours, const json::Value& theirs, const std::string& path,
+                   std::vector<std::string>& disputed) {
+  auto* members = std::get_if<json::Value::Object>(&ours.data);
+  if (members == nullptr || theirs.object() == nullptr) {
+    if (json::write(ours) != json::write(theirs)) disputed.push_back(fmt::format("`{}`", path));
+    return;
+  }
+  for (const auto& [key, value] : *theirs.object())
+    if (const auto [known, added] = members->try_emplace(key, value); !added)
+      combine_sides(known->second, value, path.empty() ? key : path + "." + key, disputed);
+}
+
+/// Parses both sides of a conflict into one document. Reports an error and returns std::nullopt if it cannot.
+std::optional<json::Value> parse_sides(const ConflictSides& sides, FileId file, Sink& sink) {
+  const auto begin = static_cast<std::uint32_t>(sides.first_marker);
+  const Span marker{file, begin, begin + 7};
+  auto ours = json::parse(sides.ours);
+  const auto theirs = json::parse(sides.theirs);
+  if (!ours || !theirs) {
+    sink.report(catalog::bad_lock, marker, "a side of its merge conflict is not valid JSON")
+        .with_hint("keep the rows of both sides, delete the conflict markers, and run `herdc build`");
+    return std::nullopt;
+  }
+  std::vector<std::string> disputed;
+  combine_sides(*ours, *theirs, "", disputed);
+  if (disputed.empty()) return std::move(*ours);
+  constexpr std::size_t most_named = 3;
+  if (const auto count = disputed.size(); count > most_named) {
+    disputed.resize(most_named);
+    disputed.push_back(fmt::format("{} more", count - most_named));
+  }
+  sink.report(catalog::lock_conflict, marker, enumerate(disputed))
+      .with_hint(
+          "keep the rows of both sides; where they differ, keep the host number that was deployed, or the "
+          "newer "
+          "digest; then delete the conflict markers and run `herdc build`");
+  return std::nullopt;
+}
+
+/// Puts an empty line between packages, so that git merges updates of neighbouring ones without a conflict.
+std::string separate_packages(std::string text) {
+  const auto begin = text.find("\n  \"packages\": {");
+  if (begin == std::string::npos) return text;
+  const auto size = text.find("\n  }", begin) - begin;
+  return text.replace(begin, size, replace_all(text.substr(begin, size), ",\n", ",\n\n"));
+}
 
 json::Value to_json(const model::Build& build) {
   json::Value::Object row{{"reference", build.reference}, {"id", build.id}};
@@ -115,13 +186,18 @@ bool is_digest(std::string_view text) {
 
 Lock parse_lock(std::string_view text, FileId file, Sink& sink) {
   const Span place{file, 0, 0};
-  const auto document = json::parse(text);
-  if (!document) {
-    sink.report(catalog::bad_lock, place, document.failure().message);
-    return {.usable = false};
-  }
+  const auto sides = split_conflict(text);
+  std::optional<json::Value> document;
+  if (sides)
+    document = parse_sides(*sides, file, sink);
+  else if (auto parsed = json::parse(text))
+    document = std::move(*parsed);
+  else
+    sink.report(catalog::bad_lock, place, parsed.failure().message);
+  if (!document) return {.usable = false};
   const auto errors = sink.errors();
-  auto lock = LockReader(place, sink).read(*document);
+  auto lock = LockReader(text, place, sink).read(*document);
+  lock.conflicted = sides.has_value();
   lock.usable = sink.errors() == errors;
   return lock;
 }
@@ -184,7 +260,7 @@ std::string write_lock(const Lock& lock) {
   for (const auto& [image, count] : lock.rebuilds) rebuilds[image] = count;
   if (!images.empty()) document["images"] = std::move(images);
   if (!rebuilds.empty()) document["rebuilds"] = std::move(rebuilds);
-  return json::write(document);
+  return separate_packages(json::write(document));
 }
 
 const model::Ordinals* Lock::find(const std::string& tree, const std::string& service) const {

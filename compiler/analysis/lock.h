@@ -22,7 +22,8 @@ struct Lock {
   std::map<std::string, std::map<std::string, model::Build>> builds = {};
   /// image → how often `--refresh` asked to build the same source again
   std::map<std::string, std::int64_t> rebuilds = {};
-  bool usable = true;  ///< false after a diagnostic: then nobody complains of what it lacks
+  bool usable = true;       ///< false after a diagnostic: then nobody complains of what it lacks
+  bool conflicted = false;  ///< The file has conflict markers; the members combine both sides.
 
   bool operator==(const Lock&) const = default;
   const model::Ordinals* find(const std::string& tree, const std::string& service) const;
@@ -35,7 +36,7 @@ bool is_digest(std::string_view text);
 std::string tree_name(const std::string& cluster, const std::string& environment);
 
 /// Reads the text of herd.lock. Malformed text and two hosts with one number are reported; `file` is its
-/// place in the source map.
+/// place in the source map. Combines the sides of a merge conflict, or reports the values that differ.
 Lock parse_lock(std::string_view text, FileId file, Sink& sink);
 std::string write_lock(const Lock& lock);
 

@@ -4,6 +4,7 @@
 
 #include "compiler/analysis/declared_names.h"
 #include "compiler/analysis/file_trees.h"
+#include "compiler/base/git_text.h"
 #include "compiler/base/hash.h"
 #include "compiler/base/json.h"
 
@@ -41,8 +42,8 @@ Result<std::string> digest_of(const std::string& root, const ReadFiles& files) {
   for (const auto& path : found) {
     const auto bytes = files.read(path, max_input_bytes);
     if (!bytes) return Failure{fmt::format("`{}`: {}", path, bytes.failure().message)};
-    listing += fmt::format("{} {} {}\n", sha256(*bytes), files.status(path).executable ? "x" : "-",
-                           path.substr(root.size() + 1));
+    listing += fmt::format("{} {} {}\n", sha256(normalize_line_endings(*bytes)),
+                           files.status(path).executable ? "x" : "-", path.substr(root.size() + 1));
   }
   return "sha256:" + sha256(listing);
 }

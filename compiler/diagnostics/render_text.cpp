@@ -209,7 +209,7 @@ std::string render_closing(const std::vector<Diagnostic>& list, std::size_t allo
   auto text =
       fmt::format("{}; `herdc explain {}` says more\n", numbers(list, allowed), code_text(explained.code));
   for (const auto& d : list)
-    if (d.code.severity == Severity::warning)
+    if (d.code.severity == Severity::warning && d.span.known())
       return text + fmt::format("a warning that is meant: `allow {} because \"…\"` in its block\n",
                                 code_text(d.code));
   return text;

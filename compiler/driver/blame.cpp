@@ -13,6 +13,7 @@
 #include "compiler/driver/environments.h"
 #include "compiler/driver/manifest_lines.h"
 #include "compiler/driver/project.h"
+#include "compiler/output/content.h"
 
 /// `herdc blame`: why a generated line is there, and what a line of the sources reaches.
 namespace herdc::driver {
@@ -62,8 +63,8 @@ class Blame {
     };
     for (const auto& output : all) {
       for (const auto& [path, file] : output.tree.artifacts) add(output, file);
-      manifests_.push_back(manifest_lines(run_.compilation, output, facts_of(run_.compilation, output)));
-      add(output, manifests_.back());
+      for (auto& file : writer_files(output, facts_of(project_, output)))
+        add(output, writer_files_.emplace_back(std::move(file)));
     }
   }
 
@@ -121,18 +122,12 @@ class Blame {
     const auto directory = options_.output.empty() ? path_in(project_, "generated") : options_.output;
     const auto manifest = output::read_manifest(directory, output.tree.name, run_.sink);
     if (!manifest || !*manifest) return;
-    const auto now = facts_of(run_.compilation, output).inputs;
-    const auto& then = (*manifest)->facts.inputs;
-    std::vector<std::string> changed;
-    for (const auto& [path, digest] : now)
-      if (const auto old = then.find(path); old == then.end() || old->second != digest)
-        changed.push_back(path);
-    for (const auto& [path, digest] : then)
-      if (!now.contains(path)) changed.push_back(path);
-    if (changed.empty()) return;
+    output::Content now;
+    output::fill(now, output.tree, facts_of(project_, output));
+    if (now.manifest.files == (*manifest)->files) return;
     environment_.err << fmt::format(
-        "note: {}/{} was built before {} changed; lines are those that a build would write now\n", directory,
-        output.tree.name, join(changed, ", "));
+        "note: {}/{} is out of date; lines are those that a build would write now\n", directory,
+        output.tree.name);
   }
 
   std::string main_place(const Line& line) const {
@@ -302,7 +297,7 @@ class Blame {
   Environment& environment_;
   Run& run_;
   const Origins& origins_;
-  std::deque<artifact::Artifact> manifests_;
+  std::deque<artifact::Artifact> writer_files_;
   std::vector<Asked> files_;
 };
 

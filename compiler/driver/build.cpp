@@ -18,7 +18,13 @@ void compare_ordinal(const model::Ordinals& before, const std::string& service, 
                      std::int64_t number, Span place, Sink& sink) {
   const auto way_out =
       "a number lies on a disk (a ZooKeeper's myid): take herd.lock back from git, or correct its rows";
-  if (const auto known = before.find(host); known != before.end() && known->second != number)
+  // A number that two hosts share comes from a merge, and one of them must give it up.
+  const auto is_shared = [&](std::int64_t old) {
+    return std::count_if(before.begin(), before.end(), [&](const auto& row) { return row.second == old; }) >
+           1;
+  };
+  if (const auto known = before.find(host);
+      known != before.end() && known->second != number && !is_shared(known->second))
     sink.report(catalog::ordinal_moved, place, host, service, number, known->second).with_hint(way_out);
   for (const auto& [other, old] : before)
     if (old == number && other != host && !before.contains(host))
@@ -55,6 +61,7 @@ std::vector<std::string> changed_since_build(const Compilation& c) {
 
 /// What a build would change in it.
 std::string stale_in_lock(const Compilation& c) {
+  if (c.lock.conflicted) return "has a merge conflict";
   std::vector<std::string> services;
   for (const auto& output : outputs(c))
     for (const auto& [service, numbers] : output.model.ordinals) {
@@ -75,7 +82,8 @@ void show_current(const std::string& tree, std::size_t files, const Options& opt
 
 void list_changes(const output::Changes& changes, const std::string& tree, std::ostream& out) {
   for (const auto& path : changes.added) out << fmt::format("new      {}/{}\n", tree, path);
-  for (const auto& path : changes.changed) out << fmt::format("changed  {}/{}\n", tree, path);
+  for (const auto& path : changes.changed)
+    if (!changes.converted.contains(path)) out << fmt::format("changed  {}/{}\n", tree, path);
   for (const auto& path : changes.modes) out << fmt::format("mode     {}/{}\n", tree, path);
   for (const auto& path : changes.removed) out << fmt::format("removed  {}/{}\n", tree, path);
 }
@@ -93,11 +101,11 @@ void show_report(const output::Report& report, const std::string& tree, const Op
 }
 
 /// Whether each tree can be written as it stands; the reason when the disk says no.
-Status plan_all(const Compilation& c, const std::string& directory, const output::SeenTrees& seen,
-                Sink& sink) {
+Status plan_all(const Project& project, const Compilation& c, const std::string& directory,
+                const output::SeenTrees& seen, Sink& sink) {
   for (const auto& output : outputs(c))
-    if (const auto plan =
-            output::plan_tree(output.tree, facts_of(c, output), directory, sink, seen.of(output.tree.name));
+    if (const auto plan = output::plan_tree(output.tree, facts_of(project, output), directory, sink,
+                                            seen.of(output.tree.name));
         !plan)
       return plan.failure();
   return success();
@@ -115,7 +123,7 @@ bool is_forsaken(const std::string& tree, const std::string& entry, const std::s
   if (!is_called_so || c.lowered.trees.contains(tree)) return false;
   Sink unread;  // it is only asked whether the tree is of this project
   const auto manifest = output::read_manifest(directory, tree, unread);
-  return manifest && *manifest && (*manifest)->facts.inputs.contains(entry);
+  return manifest && *manifest && (*manifest)->facts.entry == entry;
 }
 
 /// Whether there was anything to say.
@@ -135,6 +143,19 @@ bool show_forsaken(const Project& project, const Compilation& c, const std::stri
 
 using Reports = std::vector<std::pair<std::string, output::Report>>;  // by the name of the tree
 
+/// Reports one warning for all generated files whose line endings were converted.
+void report_conversions(const Reports& reports, const Options& options, Sink& sink) {
+  std::size_t count = 0;
+  for (const auto& [tree, report] : reports) count += report.changes.converted.size();
+  if (count == 0) return;
+  sink.report(catalog::line_endings_converted, {},
+              fmt::format("{} generated {}", count, count == 1 ? "file" : "files"))
+      .with_hint(options.compare || sink.has_errors() ? "run `herdc build` to restore them"
+                                                      : "this build restored them")
+      .with_hint(
+          "commit the `.gitattributes` file of the generated directory, which turns the conversion off");
+}
+
 /// A build that had no diagnostic and left herd.lock as it was would do the same again.
 void remember(const Run& run, Reports reports, const AskedFiles& files, const Options& options,
               const Environment& environment) {
@@ -150,13 +171,14 @@ int write_trees(const Project& project, Run& run, const std::string& directory, 
   std::optional<Failure> failure;
   for (const auto& output : outputs(run.compilation)) {
     if (failure || run.sink.has_errors()) break;
-    auto report = output::write_tree(output.tree, facts_of(run.compilation, output), directory, run.sink,
+    auto report = output::write_tree(output.tree, facts_of(project, output), directory, run.sink,
                                      seen.of(output.tree.name));
     if (report)
       reports.emplace_back(output.tree.name, std::move(*report));
     else
       failure = report.failure();
   }
+  if (!failure) report_conversions(reports, options, run.sink);
   const int code = show_diagnostics(run, options, environment);
   if (failure) return could_not_run(failure->message, environment);
   if (code != exit_fine) return code;
@@ -177,7 +199,7 @@ int write(const Project& project, Run& run, const std::string& directory, const 
   if (lock_changed && options.locked) run.sink.report(catalog::lock_incomplete, Span{}, stale_in_lock(c));
   if (run.sink.has_errors()) return show_diagnostics(run, options, environment);
   if (lock_changed || outputs(c).size() > 1) {
-    const auto plan = plan_all(c, directory, seen, run.sink);
+    const auto plan = plan_all(project, c, directory, seen, run.sink);
     if (!plan) return could_not_run(plan.failure().message, environment);
     if (run.sink.has_errors()) return show_diagnostics(run, options, environment);
   }
@@ -203,17 +225,18 @@ bool is_current(output::Report& report, const std::string& tree, const Options& 
 }
 
 /// `--check`: what `write` would do.
-int compare_with_output(Run& run, const std::string& directory, const output::SeenTrees& seen,
-                        const Options& options, Environment& environment) {
+int compare_with_output(const Project& project, Run& run, const std::string& directory,
+                        const output::SeenTrees& seen, const Options& options, Environment& environment) {
   const auto& c = run.compilation;
-  std::vector<std::pair<std::string, output::Report>> reports;
+  Reports reports;
   for (const auto& output : outputs(c)) {
     compare_ordinals(c, output, directory, run.sink);
-    auto report =
-        output::plan_tree(output.tree, facts_of(c, output), directory, run.sink, seen.of(output.tree.name));
+    auto report = output::plan_tree(output.tree, facts_of(project, output), directory, run.sink,
+                                    seen.of(output.tree.name));
     if (!report) return could_not_run(report.failure().message, environment);
     reports.emplace_back(fmt::format("{}/{}", directory, output.tree.name), std::move(*report));
   }
+  report_conversions(reports, options, run.sink);
   if (const int code = show_diagnostics(run, options, environment); code != exit_fine) return code;
   bool current = c.lock == c.lowered.lock;
   if (!current) environment.out << fmt::format("changed  {}: it {}\n", lock_file, stale_in_lock(c));
@@ -265,8 +288,9 @@ int build(const Options& options, Environment& environment) {
     return show_diagnostics(*run, options, environment);
   }
   const auto ended = stopwatch(options, environment);
-  const int code = options.compare ? compare_with_output(*run, directory, seen, options, environment)
-                                   : write(*project, *run, directory, seen, files, options, environment);
+  const int code = options.compare
+                       ? compare_with_output(*project, *run, directory, seen, options, environment)
+                       : write(*project, *run, directory, seen, files, options, environment);
   if (ended) ended(options.compare ? "compare" : "write");
   return code;
 }

@@ -1,10 +1,9 @@
 #include "compiler/driver/manifest_lines.h"
 
-#include <fmt/format.h>
-
 #include "compiler/artifact/lines.h"
 #include "compiler/base/text.h"
 #include "compiler/output/content.h"
+#include "compiler/output/paths.h"
 
 namespace herdc::driver {
 namespace {
@@ -16,54 +15,36 @@ std::string key_of(std::string_view line) {
   return std::string(line.substr(begin + 1, end - begin - 1));
 }
 
-class Rows {
- public:
-  Rows(const Compilation& compilation, const Output& output)
-      : sources_(compilation.sources), output_(output) {}
-
-  /// The document has two levels above what one file or service says of itself.
-  std::vector<Span> origins_of(const std::string& line) {
-    const auto depth = line.find_first_not_of(' ') / 2;
-    if (depth == 1) section_ = key_of(line), row_.clear();
-    if (depth == 2 && !key_of(line).empty()) row_ = row(key_of(line));
-    return row_;
-  }
-
- private:
-  std::vector<Span> row(const std::string& name) const {
-    if (section_ == "files") return all_of(output_.tree.artifacts.at(name));
-    if (section_ == "inputs") return source(name);
-    return {};
-  }
-  static std::vector<Span> all_of(const artifact::Artifact& file) {
-    const auto all = file.origins.all();
-    return {all.begin(), all.end()};
-  }
-  std::vector<Span> source(const std::string& path) const {
-    const auto file = sources_.find(path);
-    if (!file) return {};
-    return {Span{*file, 0, static_cast<std::uint32_t>(sources_[*file].text.size())}};
-  }
-
-  const SourceMap& sources_;
-  const Output& output_;
-  std::string section_;
-  std::vector<Span> row_;
-};
+/// Returns the origins of the manifest entry of `path`.
+std::vector<Span> entry_origins(const artifact::Tree& tree, const std::string& path) {
+  const auto file = tree.artifacts.find(path);
+  if (file == tree.artifacts.end()) return {};
+  const auto all = file->second.origins.all();
+  return {all.begin(), all.end()};
+}
 
 }  // namespace
 
-artifact::Artifact manifest_lines(const Compilation& compilation, const Output& output,
-                                  const output::ManifestFacts& facts) {
+std::vector<artifact::Artifact> writer_files(const Output& output, const output::ManifestFacts& facts) {
   const auto& cluster = output.model[output.model.cluster];
   output::Content content;
   output::fill(content, output.tree, facts);
-  artifact::Lines lines(cluster.span);
-  Rows rows(compilation, output);
-  auto text = split(content.manifest_text, "\n");
-  text.pop_back();
-  for (const auto& line : text) lines.add(line, rows.origins_of(line));
-  return lines.finish("herd.manifest.json", "cluster " + cluster.name, false);
+  std::vector<artifact::Artifact> files;
+  for (const auto& name : {std::string(output::attributes_name), std::string(output::manifest_name)}) {
+    auto text = split(content.files.at(name).bytes, "\n");
+    text.pop_back();
+    artifact::Lines lines(cluster.span);
+    std::vector<Span> origins;
+    for (const auto& line : text) {
+      constexpr std::size_t entry_indent = 6;  // Below `files` and the owner.
+      const auto indent = line.find_first_not_of(' ');
+      if (indent < entry_indent) origins.clear();
+      if (indent == entry_indent && !key_of(line).empty()) origins = entry_origins(output.tree, key_of(line));
+      lines.add(line, origins);
+    }
+    files.push_back(lines.finish(name, "cluster " + cluster.name, false));
+  }
+  return files;
 }
 
 }  // namespace herdc::driver

@@ -1,13 +1,14 @@
 #pragma once
 
+#include <vector>
+
 #include "compiler/driver/phases.h"
 #include "compiler/output/manifest.h"
 
 namespace herdc::driver {
 
-/// The tree's `herd.manifest.json` as a file whose lines know where they come from: the row of a file from
-/// all that is in the file, the digest of a source from the whole of it.
-artifact::Artifact manifest_lines(const Compilation& compilation, const Output& output,
-                                  const output::ManifestFacts& facts);
+/// Returns the files that the writer adds to `output` (the manifest and `.gitattributes`) with the origins of
+/// their lines. A file's entry in the manifest originates from everything that the file does.
+std::vector<artifact::Artifact> writer_files(const Output& output, const output::ManifestFacts& facts);
 
 }  // namespace herdc::driver

@@ -167,6 +167,7 @@ Compilation compile(const Inputs& inputs, Phase last, Sink& sink, const Watch& w
   auto& session = *kept;
   if (inputs.origins != nullptr) session.keep_origins(*inputs.origins);
   c.lowered = session.lower();
+  c.lowered.lock.conflicted = false;  // Differs from `c.lock` after a merge, so the file is rewritten.
   report_expired_allowances(sink);
   ended("resolve, lower");
   check_and_emit(c, last, inputs, sink, ended);

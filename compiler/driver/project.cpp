@@ -4,7 +4,6 @@
 
 #include <ostream>
 
-#include "compiler/base/hash.h"
 #include "compiler/base/text.h"
 #include "compiler/driver/version.h"
 #include "compiler/output/paths.h"
@@ -74,14 +73,15 @@ std::string path_in(const Project& project, std::string_view name) {
   return project.root == "." ? std::string(name) : fmt::format("{}/{}", project.root, name);
 }
 
-output::ManifestFacts facts_of(const Compilation& c, const Output& output) {
+output::ManifestFacts facts_of(const Project& project, const Output& output) {
   output::ManifestFacts facts;
   facts.herdc_version = version;
-  for (std::uint32_t i = 0; i < c.sources.size(); ++i)
-    if (const auto& file = c.sources[FileId{i}];
-        !file.path.starts_with(standard_prefix) && !file.path.starts_with(analysis::parameter_prefix))
-      facts.inputs[file.path] = sha256(file.text);
-  facts.inputs[std::string(lock_file)] = sha256(analysis::write_lock(c.lowered.lock));
+  facts.entry = project.entry;
+  for (const auto& declaration : output.model.declarations) {
+    if (declaration.name == declaration.path) continue;
+    const auto kind = std::string(schema::info(declaration.kind).name) + " ";
+    facts.emitted_owners.emplace(kind + declaration.path, kind + declaration.name);
+  }
   for (const auto& [service, numbers] : output.model.ordinals)
     for (const auto& [host, number] : numbers) facts.ordinals[service][host] = number;
   return facts;

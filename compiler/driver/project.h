@@ -32,8 +32,8 @@ struct Run {
 std::unique_ptr<Run> compile_project(const Project& project, const Options& options, Environment& environment,
                                      Origins* origins = nullptr);
 
-/// Digests of everything that the project gave, herd.lock as it will be, for the tree's manifest.
-output::ManifestFacts facts_of(const Compilation& compilation, const Output& output);
+/// Collects what the manifest of `output` records in addition to the files.
+output::ManifestFacts facts_of(const Project& project, const Output& output);
 
 /// Prints what the sink holds; the exit code that follows from it (an unreadable FILE and a defect of
 /// herdc are 2, other errors are 1).

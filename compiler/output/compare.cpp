@@ -131,7 +131,9 @@ class Comparer {
     if (same_.contains(&file)) return same_bytes(file, entry).push_back(path), success();
     const auto bytes = reader_.read(path);
     if (!bytes) return bytes.failure();
-    if (path == manifest_name || unedited(path, *bytes))
+    if (path == manifest_name && replace_all(*bytes, "\r\n", "\n") == file.bytes)
+      found_.changes.converted.insert(path);
+    if (path == manifest_name || may_replace(path, *bytes))
       found_.changes.changed.push_back(path);
     else
       occupied(path, file, entry);
@@ -151,10 +153,9 @@ class Comparer {
     if (entry->kind != FileKind::regular) return edited(path, *entry, {}), success();
     const auto bytes = reader_.read(path);
     if (!bytes) return bytes.failure();
-    if (unedited(path, *bytes))
-      found_.changes.removed.push_back(path);
-    else
-      edited(path, *entry, {});
+    if (!may_replace(path, *bytes)) return edited(path, *entry, {}), success();
+    found_.changes.removed.push_back(path);
+    found_.removed_digests[path] = sha256(*bytes);
     return success();
   }
 
@@ -165,9 +166,11 @@ class Comparer {
     found_.changes.foreign.push_back(directory ? path + "/" : path);
   }
 
-  bool unedited(const std::string& path, std::string_view bytes) const {
-    const auto* facts = facts_of(path);
-    return facts != nullptr && facts->size == bytes.size() && facts->sha256 == sha256(bytes);
+  /// Returns whether discarding `bytes` loses no manual edit. Records converted line endings.
+  bool may_replace(const std::string& path, std::string_view bytes) {
+    const auto origin = provenance(*found_.manifest, path, bytes);
+    if (origin == Provenance::converted) found_.changes.converted.insert(path);
+    return origin != Provenance::unknown;
   }
 
   void occupied(const std::string& path, const NewFile& file, const Entry& entry) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -22,6 +23,8 @@ struct Changes {
   std::vector<std::string> unchanged;
   std::vector<std::string>
       foreign;  ///< not herdc's: kept; a directory ends in `/` and stands for all below it
+  /// The files of `changed` and `removed` whose line endings were converted after herdc wrote them.
+  std::set<std::string> converted = {};
 
   bool nothing() const { return added.empty() && changed.empty() && modes.empty() && removed.empty(); }
 };
@@ -33,6 +36,8 @@ struct Comparison {
   std::shared_ptr<const Manifest> manifest = std::make_shared<Manifest>();
   /// Of all directories above any file of both manifests.
   Snapshot snapshot;
+  /// The digest that each file of `changes.removed` has on disk.
+  std::map<std::string, std::string> removed_digests;
 };
 
 /// What stops the build is reported: a file of herdc's that was edited, another one where a generated file

@@ -26,7 +26,7 @@ struct Content {
   Content(const Content&) = delete;
   Content& operator=(const Content&) = delete;
 
-  std::map<std::string, std::string> inputs;  ///< as the manifest lists them
+  Manifest manifest;
   std::string manifest_text;
   std::map<std::string, NewFile> files;
 };
@@ -34,6 +34,7 @@ struct Content {
 /// A file whose path cannot be, or that cannot stand beside another one, is a diagnostic. Touches no disk.
 void validate(const artifact::Tree& tree, Sink& sink);
 
+/// Fills `content` with the artifacts of `tree`, a `.gitattributes` file and the manifest of both.
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts);
 
 /// Those above any file of the old manifest or of what is to come.

@@ -31,7 +31,7 @@ std::vector<std::string> worth_linking(const Manifest& old, const Content& conte
     if (const auto* file = files.find(path);
         file != nullptr && file->sha256 == facts.sha256 && file->executable == facts.executable)
       paths.push_back(path);
-  const bool same = paths.size() == old.files.size() && old.facts.inputs == content.inputs;
+  const bool same = paths.size() == old.files.size() && paths.size() == content.manifest.files.size();
   if (same || paths.size() < many_files) paths.clear();
   return paths;
 }

@@ -140,8 +140,7 @@ class Draft {
     for (const auto* paths : {&changes.added, &changes.changed, &changes.modes})
       for (const auto& path : *paths)
         if (const auto status = stage_file(path); !status) return status.failure();
-    for (const auto& path : changes.removed)
-      journal_.removals[path] = work_.comparison.manifest->files.at(path).sha256;
+    journal_.removals = work_.comparison.removed_digests;
     return std::move(journal_);
   }
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "compiler/artifact/tree.h"
 #include "compiler/base/json.h"
 #include "compiler/base/text.h"
+#include "compiler/output/paths.h"
 
 namespace herdc::output {
 namespace {
@@ -36,14 +36,14 @@ bool is_number(const std::string& text) {
 
 std::string problem_of(const Journal& journal) {
   for (const auto& [path, write] : journal.writes) {
-    if (const auto why = artifact::path_problem(path); !why.empty()) return why;
+    if (const auto why = generated_path_problem(path); !why.empty()) return why;
     if (!is_number(write.staged) || write.sha256.empty())
       return fmt::format("the entry of `{}` is incomplete", path);
   }
   for (const auto& [path, digest] : journal.removals)
-    if (const auto why = artifact::path_problem(path); !why.empty()) return why;
+    if (const auto why = generated_path_problem(path); !why.empty()) return why;
   for (const auto& [path, staged] : journal.directories) {
-    if (const auto why = artifact::path_problem(path); !why.empty()) return why;
+    if (const auto why = generated_path_problem(path); !why.empty()) return why;
     if (!is_number(staged)) return fmt::format("the entry of `{}` is incomplete", path);
   }
   return "";

@@ -2,17 +2,19 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <numeric>
+#include <vector>
 
-#include "compiler/artifact/tree.h"
+#include "compiler/base/git_text.h"
+#include "compiler/base/hash.h"
 #include "compiler/base/json.h"
-#include "compiler/output/manifest_rows.h"
+#include "compiler/base/utf8.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
 namespace {
 
-constexpr std::int64_t format = 1;
 constexpr std::uint64_t max_bytes = 32u << 20;  // some 100,000 files
 
 using Object = json::Value::Object;
@@ -69,10 +71,13 @@ class Reader {
     return mode == "0755";
   }
   void path(const std::string& path) {
-    if (const auto why = artifact::path_problem(path); !why.empty())
+    if (const auto why = generated_path_problem(path); !why.empty())
       keep(fmt::format("`{}` is not a path of a generated file: {}", printable(path), why));
     else if (path == manifest_name)
       keep("it lists itself");
+  }
+  void keep(std::string text) {
+    if (problem.empty()) problem = std::move(text);
   }
 
  private:
@@ -80,33 +85,37 @@ class Reader {
     const auto whose = file.empty() ? "" : fmt::format(" of `{}`", printable(file));
     keep(fmt::format(sentence, std::string(what) + whose));
   }
-  void keep(std::string text) {
-    if (problem.empty()) problem = std::move(text);
-  }
 };
 
-FileFacts read_file(Reader& reader, const std::string& path, const json::Value& value) {
+void read_file(Reader& reader, const std::string& path, const json::Value& value, const std::string& owner,
+               Manifest& manifest) {
   reader.path(path);
   reader.file = path;
-  const auto& members = reader.object(&value, "the entry");
-  if (!reader.problem.empty()) return {};
-  if (members.size() != 4)
-    reader.problem = fmt::format("the entry of `{}` has other members than four known", path);
-  return {reader.executable(value.member("mode"), "the mode"),
-          static_cast<std::uint64_t>(reader.count(value.member("size"), "the size")),
-          reader.digest(value.member("sha256"), "the digest"),
-          reader.text(value.member("owner"), "the owner")};
+  reader.object(&value, "the entry");
+  FileFacts file{reader.executable(value.member("mode"), "the mode"),
+                 reader.digest(value.member("sha256"), "the digest"), owner};
+  if (!manifest.files.emplace(path, std::move(file)).second)
+    reader.keep(fmt::format("`{}` is listed twice", printable(path)));
+  reader.file = {};
 }
 
-ManifestFacts read_facts(Reader& reader, const json::Value& root) {
-  ManifestFacts facts;
-  facts.herdc_version = reader.text(root.member("herdc"), "the version of herdc");
+/// Reads `entry` and `files` of format 1, which listed every source and did not group the files.
+void read_format_1(Reader& reader, const json::Value& root, Manifest& manifest) {
+  auto& entry = manifest.facts.entry;
   for (const auto& [path, digest] : reader.object(root.member("inputs"), "`inputs`"))
-    facts.inputs[path] = reader.digest(&digest, "an input's digest");
-  for (const auto& [service, numbers] : reader.object(root.member("ordinals"), "`ordinals`"))
-    for (const auto& [host, number] : reader.object(&numbers, "an entry of `ordinals`"))
-      facts.ordinals[service][host] = reader.count(&number, "an ordinal");
-  return facts;
+    if (path == "cluster.herd" || (entry.empty() && path.ends_with(".herd") && path.find('/') == path.npos))
+      entry = path;
+  for (const auto& [path, file] : reader.object(root.member("files"), "`files`")) {
+    const auto* owner = file.member("owner");
+    read_file(reader, path, file, owner != nullptr ? reader.text(owner, "an owner") : "", manifest);
+  }
+}
+
+void read_format_2(Reader& reader, const json::Value& root, Manifest& manifest) {
+  manifest.facts.entry = reader.text(root.member("entry"), "`entry`");
+  for (const auto& [owner, files] : reader.object(root.member("files"), "`files`"))
+    for (const auto& [path, file] : reader.object(&files, "a member of `files`"))
+      read_file(reader, path, file, owner, manifest);
 }
 
 std::nullopt_t unreadable(const std::string& shown, std::string_view why, Sink& sink) {
@@ -121,7 +130,7 @@ std::nullopt_t unreadable(const std::string& shown, std::string_view why, Sink& 
 std::nullopt_t later_format(const json::Value& root, std::int64_t found, const std::string& shown,
                             Sink& sink) {
   const auto* version = root.member("herdc") == nullptr ? nullptr : root.member("herdc")->text();
-  sink.report(catalog::manifest_newer, {}, shown, found, format)
+  sink.report(catalog::manifest_newer, {}, shown, found, manifest_format)
       .with_hint(fmt::format("build with the herdc that wrote it{} or a later one",
                              version == nullptr ? "" : fmt::format(" ({})", *version)));
   return std::nullopt;
@@ -134,65 +143,111 @@ std::optional<Manifest> parse_as_json(std::string_view text, const std::string& 
   const auto found = reader.count(root->member("format"), "`format`");
   if (found == 0) reader.problem = "`format` is 0";
   if (!reader.problem.empty()) return unreadable(shown, reader.problem, sink);
-  if (found > format) return later_format(*root, found, shown, sink);
+  if (found > manifest_format) return later_format(*root, found, shown, sink);
   Manifest manifest;
-  manifest.facts = read_facts(reader, *root);
-  for (const auto& [path, value] : reader.object(root->member("files"), "`files`")) {
-    manifest.files.emplace_hint(manifest.files.end(), path, read_file(reader, path, value));
-    if (!reader.problem.empty()) break;
-  }
+  manifest.format = found;
+  manifest.facts.herdc_version = reader.text(root->member("herdc"), "the version of herdc");
+  for (const auto& [service, numbers] : reader.object(root->member("ordinals"), "`ordinals`"))
+    for (const auto& [host, number] : reader.object(&numbers, "an entry of `ordinals`"))
+      manifest.facts.ordinals[service][host] = reader.count(&number, "an ordinal");
+  (found == 1 ? read_format_1 : read_format_2)(reader, *root, manifest);
   if (!reader.problem.empty()) return unreadable(shown, reader.problem, sink);
   return manifest;
 }
 
-/// The rows at its beginning that are as herdc writes them, and the rest as JSON. Nothing when anything is
-/// wrong.
-std::optional<Manifest> parse_as_written(std::string_view text) {
-  if (!text.starts_with(before_rows)) return std::nullopt;
-  text.remove_prefix(before_rows.size());
-  std::map<std::string, FileFacts> files;
-  Reader reader;
-  for (std::size_t count = 1; auto row = take_row(text); ++count) {
-    const auto& [path, file] = *files.insert(files.end(), std::move(*row));
-    reader.path(path);
-    if (files.size() < count || !is_digest(file.sha256) || !reader.problem.empty()) return std::nullopt;
+/// Adds the other side of a conflict to `manifest`. Digests and ordinals that differ become undetermined.
+void add_side(Manifest& manifest, const Manifest& other) {
+  for (const auto& [path, file] : other.files) {
+    auto& known = manifest.files.try_emplace(path, file).first->second;
+    if (known.sha256 != file.sha256) known.sha256.clear();
   }
-  Sink unread;
-  auto rest = parse_as_json(std::string(before_rows).append(text), "", unread);
-  if (!rest || rest->files.empty()) return std::nullopt;  // no comma stands before a bracket
-  files.merge(rest->files);
-  if (!rest->files.empty()) return std::nullopt;  // a path stands twice
-  return Manifest{std::move(rest->facts), std::move(files)};
+  for (const auto& [service, numbers] : other.facts.ordinals)
+    for (const auto& [host, number] : numbers) {
+      auto& known = manifest.facts.ordinals[service];
+      if (known.try_emplace(host, number).first->second != number) known.erase(host);
+    }
+}
+
+void forget_digests(Manifest& manifest) {
+  for (auto& [path, file] : manifest.files) file.sha256.clear();
+}
+
+std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::string& shown, Sink& sink) {
+  Sink ours_errors, theirs_errors;
+  auto ours = parse_as_json(sides.ours, shown, ours_errors);
+  auto theirs = parse_as_json(sides.theirs, shown, theirs_errors);
+  const auto is_later = [](const Sink& errors) {
+    return errors.has_errors() && errors.sorted().front().code.number == catalog::manifest_newer.code.number;
+  };
+  if (is_later(theirs_errors)) return parse_as_json(sides.theirs, shown, sink);
+  if (is_later(ours_errors) || (!ours && !theirs)) return parse_as_json(sides.ours, shown, sink);
+  // When the sides have different formats, the lines that merged cleanly make the older side unreadable.
+  const bool both = ours && theirs;
+  auto manifest = std::move(ours ? *ours : *theirs);
+  if (both)
+    add_side(manifest, *theirs);
+  else
+    forget_digests(manifest);
+  manifest.conflicted = true;
+  return manifest;
+}
+
+/// Returns whether git may have followed a rename. It then merges changes to the missing file into another
+/// one, and the manifest does not say which.
+bool lacks_a_file(const Directory& tree, const Manifest& manifest) {
+  return std::any_of(manifest.files.begin(), manifest.files.end(), [&](const auto& file) {
+    const auto parent = tree.open_below(parent_of(file.first));
+    const auto entry = parent ? parent->entry(leaf_of(file.first)) : Result<Entry>(parent.failure());
+    return !entry || !entry->exists();
+  });
+}
+
+/// Renders the members of `files`. The general JSON writer would put the digest last, where adding the next
+/// entry touches it.
+std::string render_files(const Manifest& manifest) {
+  std::map<std::string_view, std::string> by_owner;
+  for (const auto& [path, file] : manifest.files) {
+    auto& entries = by_owner[file.owner];
+    json::append_quoted(entries.append(entries.empty() ? "\n      " : ",\n      "), path);
+    json::append_quoted(entries.append(": {\n        \"sha256\": "), file.sha256);
+    entries.append(",\n        \"mode\": ").append(file.executable ? "\"0755\"" : "\"0644\"");
+    entries.append("\n      }");
+  }
+  std::string text;
+  for (const auto& [owner, entries] : by_owner) {
+    text.append(text.empty() ? "\n    " : ",\n    ");
+    json::append_quoted(text, utf8::first_invalid(owner) ? std::string_view(printable(owner)) : owner);
+    text.append(": {").append(entries).append("\n    }");
+  }
+  return text.empty() ? text : text.append("\n  ");
 }
 
 }  // namespace
 
-std::string render(const std::vector<std::string>& rows, const ManifestFacts& facts) {
-  const auto frame = json::write(Object{{"files", Object{}},
-                                        {"format", format},
-                                        {"herdc", facts.herdc_version},
-                                        {"inputs", render_map(facts.inputs)},
-                                        {"ordinals", render_ordinals(facts)}});
-  constexpr std::string_view behind_rows = "\n  ";  // in place of the last comma
-  auto bytes = frame.size() + behind_rows.size();
-  for (const auto& piece : rows) bytes += piece.size();
-  std::string text(before_rows);
-  text.reserve(bytes);
-  for (const auto& piece : rows) text += piece;
-  if (text.ends_with(',')) text.pop_back(), text += behind_rows;
-  text.append(frame, before_rows.size());
-  return text;
+Provenance provenance(const Manifest& manifest, const std::string& path, std::string_view bytes) {
+  const auto file = manifest.files.find(path);
+  if (file == manifest.files.end()) return Provenance::unknown;
+  const auto& digest = file->second.sha256;
+  if (digest.empty() || sha256(bytes) == digest || split_conflict(bytes)) return Provenance::generated;
+  const auto with_lf = replace_all(bytes, "\r\n", "\n");
+  const bool converted = sha256(with_lf) == digest || sha256(replace_all(with_lf, "\n", "\r\n")) == digest;
+  return converted ? Provenance::converted : Provenance::unknown;
 }
 
 std::string render(const Manifest& manifest) {
-  std::vector<std::string> rows(1);
-  for (const auto& [path, file] : manifest.files) append_row(rows.front(), path, file);
-  return render(rows, manifest.facts);
+  auto text = json::write(Object{{"entry", manifest.facts.entry},
+                                 {"files", Object{}},
+                                 {"format", manifest_format},
+                                 {"herdc", manifest.facts.herdc_version},
+                                 {"ordinals", render_ordinals(manifest.facts)}});
+  constexpr std::string_view files_begin = "\n  \"files\": {";
+  text.insert(text.find(files_begin) + files_begin.size(), render_files(manifest));
+  return text;
 }
 
 std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, Sink& sink) {
-  if (auto manifest = parse_as_written(text)) return manifest;
-  return parse_as_json(text, shown, sink);
+  const auto sides = split_conflict(text);
+  return sides ? parse_conflict(*sides, shown, sink) : parse_as_json(text, shown, sink);
 }
 
 Result<std::optional<Manifest>> read_manifest(const Directory& tree, Sink& sink) {
@@ -204,7 +259,11 @@ Result<std::optional<Manifest>> read_manifest(const Directory& tree, Sink& sink)
   if (entry->kind != FileKind::regular)
     return std::optional<Manifest>(unreadable(shown, "it is not a regular file", sink));
   const auto bytes = tree.read(name, max_bytes);
-  if (bytes) return parse_manifest(*bytes, shown, sink);
+  if (bytes) {
+    auto manifest = parse_manifest(*bytes, shown, sink);
+    if (manifest && manifest->conflicted && lacks_a_file(tree, *manifest)) forget_digests(*manifest);
+    return manifest;
+  }
   if (bytes.failure().error_number != EFBIG) return bytes.failure();
   return std::optional<Manifest>(
       unreadable(shown, fmt::format("it is larger than {} bytes", max_bytes), sink));

@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
+#include <string_view>
 
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/sink.h"
@@ -12,19 +12,24 @@
 
 namespace herdc::output {
 
+/// The format that this herdc writes. It also reads format 1.
+inline constexpr std::int64_t manifest_format = 2;
+
 /// What the rest of the compiler wants written down beside the files.
 struct ManifestFacts {
   std::string herdc_version;
-  std::map<std::string, std::string> inputs;  ///< sha256 of every source that was read, by path
+  std::string entry;  ///< The source file that was compiled, such as `cluster.herd`.
   /// Numbers of the hosts (`host.ordinal`), by service and host.
   std::map<std::string, std::map<std::string, std::int64_t, NaturalLess>> ordinals;
+  /// Replacements for `Artifact::owner` where the emitted name differs from the name in the source:
+  /// `app site["shop"]` becomes `app shop`. Renaming only the declaration then leaves the manifest unchanged.
+  std::map<std::string, std::string> emitted_owners = {};
 };
 
 struct FileFacts {
   bool executable = false;  ///< mode 0755; else 0644
-  std::uint64_t size = 0;
-  std::string sha256;
-  std::string owner;  ///< "service zookeeper"
+  std::string sha256;       ///< Empty if a merge left the contents undetermined.
+  std::string owner;        ///< "service zookeeper"
 
   bool operator==(const FileFacts&) const = default;
 };
@@ -34,14 +39,31 @@ struct FileFacts {
 struct Manifest {
   ManifestFacts facts;
   std::map<std::string, FileFacts> files;  ///< by path
+  std::int64_t format = manifest_format;
+  bool conflicted = false;  ///< The text has conflict markers; `files` and `facts` combine both sides.
 };
 
-std::string render(const Manifest& manifest);
-/// The same of what `append_row` has written in several pieces, in the order of the paths.
-std::string render(const std::vector<std::string>& rows, const ManifestFacts& facts);
+/// How the contents of a file on disk relate to the manifest.
+enum class Provenance {
+  generated,  ///< herdc wrote them, or git produced them by merging generated files.
+  converted,  ///< They differ from what herdc wrote only in line endings.
+  unknown,    ///< The file was edited manually or is not listed. A build must not discard it.
+};
 
-/// Nothing in `text` is believed: a path that could not have been written by herdc, a digest that is none, a
-/// format of a later herdc is a diagnostic and no manifest. `shown` is its path in messages.
+/// Classifies `bytes`, the contents of the file at `path` in the directory that `manifest` describes.
+Provenance provenance(const Manifest& manifest, const std::string& path, std::string_view bytes);
+
+/// Renders a manifest as JSON, laid out so that git merges changes to different files without a conflict.
+///
+/// Git reports a conflict unless an unchanged line separates two changes. Each digest therefore has a stable
+/// line on both sides, and files are grouped by owner, so that new files of different owners are never
+/// inserted at the same position. See docs/decisions/output.md.
+std::string render(const Manifest& manifest);
+
+/// Parses a manifest of any known format, with or without conflict markers. `shown` is its path in messages.
+///
+/// Treats `text` as untrusted. Reports an error and returns std::nullopt for a path that herdc could not have
+/// written, an invalid digest or a later format.
 std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, Sink& sink);
 
 /// Of an open tree. No file of that name: an empty manifest (nothing in the tree is herdc's). A file that

@@ -2,9 +2,14 @@
 
 #include <algorithm>
 
+#include "compiler/artifact/tree.h"
 #include "compiler/base/text.h"
 
 namespace herdc::output {
+
+std::string generated_path_problem(std::string_view path) {
+  return path == attributes_name ? "" : artifact::path_problem(path);
+}
 
 std::string parent_of(std::string_view path) {
   const auto slash = path.rfind('/');

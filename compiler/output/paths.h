@@ -10,6 +10,7 @@
 namespace herdc::output {
 
 inline constexpr std::string_view manifest_name = "herd.manifest.json";
+inline constexpr std::string_view attributes_name = ".gitattributes";
 
 inline constexpr std::uint64_t max_file_bytes = 1u << 30;
 
@@ -19,6 +20,10 @@ inline constexpr std::size_t many_files = 1000;
 /// What scripts of a tree write into it. The manifest does not list it, and every build keeps it.
 inline constexpr std::string_view builds_name = "images/built.json";
 inline constexpr std::string_view bundle_directory = "images/bundle";
+
+/// Returns why herdc cannot have written a file at `path`, or "" if it can. Unlike a backend, the writer
+/// itself may create `.gitattributes`.
+std::string generated_path_problem(std::string_view path);
 
 std::string parent_of(std::string_view path);  ///< "a/b" of "a/b/c"; "" of "a"
 std::string leaf_of(std::string_view path);

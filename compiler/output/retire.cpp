@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "compiler/base/both.h"
-#include "compiler/base/hash.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
@@ -102,12 +101,11 @@ class Retirement {
 
   Result<bool> is_ours(const Directory& old, const std::string& name, const std::string& path,
                        const Entry& entry) const {
-    const auto facts = old_.files.find(path);
-    if (facts == old_.files.end() || entry.kind != FileKind::regular || entry.size != facts->second.size)
+    if (!old_.files.contains(path) || entry.kind != FileKind::regular || entry.size > max_file_bytes)
       return false;
-    const auto bytes = old.read(name, facts->second.size);
+    const auto bytes = old.read(name, max_file_bytes);
     if (!bytes) return bytes.failure();
-    return sha256(*bytes) == facts->second.sha256;
+    return provenance(old_, path, *bytes) != Provenance::unknown;
   }
 
   Status move_over(const Directory& old, const std::string& name, const std::string& path) const {

@@ -1,5 +1,7 @@
 #include "compiler/output/verify.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "compiler/base/hash.h"
@@ -51,10 +53,12 @@ class Verifier {
   }
 
   Status bytes(const std::string& path, const Entry& entry, const FileFacts& facts) {
-    if (entry.size == facts.size) {
+    if (entry.size <= max_file_bytes) {
       const auto text = reader_.read(path);
       if (!text) return text.failure();
       if (sha256(*text) == facts.sha256) return success();
+      if (provenance(manifest_, path, *text) == Provenance::converted)
+        return found_.push_back({"converted", path}), success();
     }
     found_.push_back({"changed", path, facts.owner});
     return success();
@@ -79,9 +83,23 @@ Status check_text(const Directory& tree, const Manifest& manifest, std::vector<D
   const std::string name(manifest_name);
   const auto text = tree.read(name, max_file_bytes);
   if (!text) return text.failure();
-  if (*text != render(manifest))
+  const auto expected = render(manifest);
+  if (manifest.format != manifest_format || *text == expected) return success();
+  if (replace_all(*text, "\r\n", "\n") == expected)
+    found.push_back({"converted", name});
+  else
     found.insert(found.begin(), {"changed", name, "", "herdc does not write it like this"});
   return success();
+}
+
+/// Replaces the deviations of all files with converted line endings by one that names the cause.
+void summarize_conversions(std::vector<Deviation>& found) {
+  const auto count = std::erase_if(found, [](const Deviation& one) { return one.kind == "converted"; });
+  if (count == 0) return;
+  found.insert(found.begin(), {"converted", "", "",
+                               fmt::format("the line endings of {} {} were converted, probably by git's "
+                                           "`core.autocrlf`; `herdc build` restores them",
+                                           count, count == 1 ? "file" : "files")});
 }
 
 }  // namespace
@@ -90,12 +108,17 @@ Result<std::optional<Verification>> verify(const Directory& tree, Sink& sink) {
   const auto manifest = read_manifest(tree, sink);
   if (!manifest) return manifest.failure();
   if (!*manifest) return std::optional<Verification>();
+  const auto files = (*manifest)->files.size() + 1;
+  if ((*manifest)->conflicted)
+    return std::optional(Verification{
+        files, {{"conflict", std::string(manifest_name), "", "`herdc build` resolves this merge conflict"}}});
   const auto snapshot = take_snapshot(tree, own_directories(**manifest, {}));
   if (!snapshot) return snapshot.failure();
   auto found = Verifier(tree, **manifest, *snapshot).run();
   if (!found) return found.failure();
   if (const auto status = check_text(tree, **manifest, *found); !status) return status.failure();
-  return std::optional(Verification{(*manifest)->files.size() + 1, std::move(*found)});
+  summarize_conversions(*found);
+  return std::optional(Verification{files, std::move(*found)});
 }
 
 bool has_manifest(const Directory& tree) {

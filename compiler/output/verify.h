@@ -11,7 +11,7 @@
 namespace herdc::output {
 
 struct Deviation {
-  std::string kind;        ///< "changed", "mode", "missing", "foreign"
+  std::string kind;        ///< "changed", "mode", "missing", "foreign", "converted", "conflict"
   std::string path;        ///< below the tree; a directory ends in `/` and stands for all below it
   std::string owner = "";  ///< "service zookeeper"; "" for what no manifest lists
   std::string what = "";   ///< "it is a symbolic link"; "" when the kind says all

@@ -16,6 +16,7 @@ set(subjects
     files
     fixes
     fmt
+    git_workflow
     graph
     hostile
     large_tree

@@ -261,7 +261,7 @@ service parts {
         self.assertEqual(self.herdc("blame", "core/web.sh:12").err, "")
         path = self.directory / "cluster.herd"
         path.write_text(path.read_text().replace("64MiB", "65MiB"))
-        self.assertIn("was built before cluster.herd changed", self.herdc("blame", "core/web.sh:12").err)
+        self.assertIn("generated/demo is out of date", self.herdc("blame", "core/web.sh:12").err)
 
     def test_a_whole_map_of_another_place(self):
         """`env = common`: another map there would be another environment."""

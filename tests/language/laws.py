@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Laws of the language on random programs: laws.py HERDC [PROGRAMS [SEED]].
 
-A program and its rewriting must come to the same model and the same tree, byte for byte, apart from what the manifest
-says of the sources, and the tree's own name. A broken law prints both programs and what differs.
+A program and its rewriting must come to the same model and the same tree, byte for byte, apart from
+the tree's own name. A broken law prints both programs and what differs.
 """
 import copy
 import difflib
@@ -39,8 +39,9 @@ def compiled(herdc, files, flags=()):
             tree[name] = text.replace("demo-staging\n", "demo\n", 1)
         if name.endswith("herd.manifest.json"):
             manifest = json.loads(text)
-            del manifest["files"]["RUNBOOK.md"]
-            tree[name] = json.dumps({key: value for key, value in manifest.items() if key not in ("sources", "inputs")})
+            for files in manifest["files"].values():
+                files.pop("RUNBOOK.md", None)
+            tree[name] = json.dumps(manifest)
     return tree | {"model": plain(model)}
 
 

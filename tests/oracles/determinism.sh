@@ -48,7 +48,7 @@ if command -v setarch >/dev/null; then
 fi
 variant "twice" bash -c '"$@" && rm -r generated && "$@" && "$@"' - "${build[@]}"
 
-# Declarations in another order. The manifest is left out of the comparison: it records the digest of the input.
+# Declarations in another order.
 shuffled() {
   local seed=$1 directory=$WORK/shuffled$1
   mkdir "$directory"
@@ -64,7 +64,7 @@ random.Random(int(sys.argv[2])).shuffle(pieces)
 print("\n".join(pieces))
 PYTHON
   "$HERDC" build "$directory/cluster.herd" >"$WORK/out" 2>&1 || fail "shuffled with seed $seed: $(cat "$WORK/out")"
-  diff -r --exclude=herd.manifest.json "$WORK/1/generated" "$directory/generated" ||
+  diff -r "$WORK/1/generated" "$directory/generated" ||
     fail "shuffled with seed $seed gives another tree"
 }
 for seed in 1 2 3 4 5; do shuffled "$seed"; done

@@ -74,8 +74,7 @@ int main(int argc, char** argv) {
     else
       files = std::atoi(argv[i]);
   }
-  const herdc::output::ManifestFacts facts{
-      "0.1.0", {{"cluster.herd", std::string(64, '0')}}, {{"zookeeper", {{"factual01", 1}}}}};
+  const herdc::output::ManifestFacts facts{"0.1.0", "cluster.herd", {{"zookeeper", {{"factual01", 1}}}}};
   const auto tree = make_tree(argv[2], files);
   herdc::Sink sink;
   const herdc::output::LockWait wait{flags.contains("--impatient") ? 2 : 300, 50};

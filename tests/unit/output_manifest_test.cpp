@@ -1,8 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/json.h"
+#include "compiler/base/hash.h"
 #include "compiler/output/manifest.h"
-#include "compiler/output/manifest_rows.h"
 
 using namespace herdc;
 using output::Manifest;
@@ -12,8 +11,8 @@ namespace {
 const std::string digest(64, 'a');
 
 Manifest small() {
-  return {{"0.1.0", {{"cluster.herd", digest}}, {{"zookeeper", {{"ops10", 2}, {"ops9", 1}}}}},
-          {{"core/a.sh", {true, 3, digest, "service a"}}, {"b", {false, 0, digest, "cluster \"é\""}}}};
+  return {{"0.1.0", "cluster.herd", {{"zookeeper", {{"ops10", 2}, {"ops9", 1}}}}},
+          {{"core/a.sh", {true, digest, "service a"}}, {"b", {false, digest, "cluster \"é\""}}}};
 }
 
 /// "HERD7024: message" of the only diagnostic, or "accepted".
@@ -26,12 +25,16 @@ std::string refusal(std::string_view text) {
 
 /// A manifest that is right but for one entry of `files`.
 std::string with_file(const std::string& path, const std::string& entry) {
-  return R"({"format": 1, "herdc": "1", "inputs": {}, "ordinals": {}, "files": {")" + path + R"(": )" +
-         entry + "}}";
+  return R"({"format": 2, "herdc": "1", "entry": "a.herd", "ordinals": {}, "files": {"o": {")" + path +
+         R"(": )" + entry + "}}}";
 }
 
-std::string entry(const std::string& mode, const std::string& size, const std::string& sha) {
-  return R"({"mode": ")" + mode + R"(", "size": )" + size + R"(, "sha256": ")" + sha + R"(", "owner": "o"})";
+std::string entry(const std::string& mode, const std::string& sha) {
+  return R"({"mode": ")" + mode + R"(", "sha256": ")" + sha + R"("})";
+}
+
+std::string conflict(const std::string& ours, const std::string& theirs) {
+  return "<<<<<<< HEAD\n" + ours + "\n||||||| base\nignored\n=======\n" + theirs + "\n>>>>>>> other\n";
 }
 
 }  // namespace
@@ -41,7 +44,7 @@ TEST_CASE("a manifest is read back as it was written") {
   const auto manifest = output::parse_manifest(render(small()), "m", sink);
   REQUIRE(manifest);
   CHECK(manifest->files == small().files);
-  CHECK(manifest->facts.inputs == small().facts.inputs);
+  CHECK(manifest->facts.entry == "cluster.herd");
   CHECK(manifest->facts.ordinals == small().facts.ordinals);
   CHECK(manifest->facts.herdc_version == "0.1.0");
   CHECK(render(*manifest) == render(small()));
@@ -49,31 +52,29 @@ TEST_CASE("a manifest is read back as it was written") {
 }
 
 TEST_CASE("a manifest is text that a reviewer can read") {
-  CHECK(render(Manifest{{"0.1.0", {{"a.herd", "d"}}, {}}, {{"core/a.sh", {true, 3, "e", "service a"}}}}) ==
-        R"({
+  CHECK(render(Manifest{{"0.1.0", "a.herd", {}}, {{"core/a.sh", {true, "e", "service a"}}}}) == R"({
+  "entry": "a.herd",
   "files": {
-    "core/a.sh": {
-      "mode": "0755",
-      "owner": "service a",
-      "sha256": "e",
-      "size": 3
+    "service a": {
+      "core/a.sh": {
+        "sha256": "e",
+        "mode": "0755"
+      }
     }
   },
-  "format": 1,
+  "format": 2,
   "herdc": "0.1.0",
-  "inputs": {
-    "a.herd": "d"
-  },
   "ordinals": {}
 }
 )");
 }
 
 TEST_CASE("no path of a manifest leads out of the tree") {
-  const auto good = entry("0644", "1", digest);
+  const auto good = entry("0644", digest);
   CHECK(refusal(with_file("core/a.sh", good)) == "accepted");
-  for (const std::string path : {"../../etc/passwd", "/etc/passwd", "a/../b", "", "a//b", ".", "a\\u0000b",
-                                 "a\\nb", ".git/config", "-rf", "herd.manifest.json", "caf\\u00e9"}) {
+  for (const std::string path :
+       {"../../etc/passwd", "/etc/passwd", "a/../b", "", "a//b", ".", "a\\u0000b", "a\\nb", ".git/config",
+        "a/.gitattributes", "-rf", "herd.manifest.json", "caf\\u00e9"}) {
     INFO(path);
     CHECK(refusal(with_file(path, good)).starts_with("HERD7024: "));
   }
@@ -84,26 +85,24 @@ TEST_CASE("nothing in a manifest is believed") {
   for (std::size_t length = 0; length + 2 < whole.size(); ++length)
     if (refusal(whole.substr(0, length)).substr(0, 8) != "HERD7024") FAIL("accepted when cut at " << length);
 
-  CHECK(refusal(with_file("a", entry("0777", "1", digest))).find("neither 0644 nor 0755") !=
-        std::string::npos);
-  CHECK(refusal(with_file("a", entry("0644", "-1", digest))).find("natural number") != std::string::npos);
-  CHECK(refusal(with_file("a", entry("0644", "1.5", digest))).starts_with("HERD7024"));
-  CHECK(refusal(with_file("a", entry("0644", "1", "abc"))).find("SHA-256") != std::string::npos);
-  CHECK(refusal(with_file("a", entry("0644", "1", std::string(64, 'A')))).find("SHA-256") !=
-        std::string::npos);
+  CHECK(refusal(with_file("a", entry("0777", digest))).find("neither 0644 nor 0755") != std::string::npos);
+  CHECK(refusal(with_file("a", entry("0644", digest) + R"(}, "p": {"a": )" + entry("0644", digest)))
+            .find("twice") != std::string::npos);
+  CHECK(refusal(with_file("a", entry("0644", "abc"))).find("SHA-256") != std::string::npos);
+  CHECK(refusal(with_file("a", entry("0644", std::string(64, 'A')))).find("SHA-256") != std::string::npos);
   CHECK(refusal(with_file("a", "[]")).find("not an object") != std::string::npos);
   CHECK(refusal(with_file("a", "{}")).starts_with("HERD7024"));
-  CHECK(refusal(with_file("a", entry("0644", "1", digest) + R"(, "a": )" + entry("0644", "1", digest)))
-            .find("twice") != std::string::npos);
+  CHECK(refusal(with_file("a", entry("0644", digest) + R"(, "a": )" + entry("0644", digest))).find("twice") !=
+        std::string::npos);
   CHECK(refusal(std::string(100000, '[')).starts_with("HERD7024"));
   CHECK(refusal("[]").starts_with("HERD7024"));
   CHECK(refusal("<<<<<<< HEAD").starts_with("HERD7024"));
 }
 
 TEST_CASE("a manifest of a later herdc is told from a broken one") {
-  CHECK(refusal(R"({"format": 2, "herdc": "9.0", "anything": [1]})") ==
-        "HERD7025: the manifest `generated/x/herd.manifest.json` has format 2; this herdc knows formats up "
-        "to 1");
+  CHECK(refusal(R"({"format": 3, "herdc": "9.0", "anything": [1]})") ==
+        "HERD7025: the manifest `generated/x/herd.manifest.json` has format 3; this herdc knows formats up "
+        "to 2");
   CHECK(refusal(R"({"format": 0})").starts_with("HERD7024"));
   CHECK(refusal(R"({"format": "2"})").starts_with("HERD7024"));
 }
@@ -121,41 +120,39 @@ TEST_CASE("whichever bit of a manifest flips, it is refused or says something el
     }
 }
 
-TEST_CASE("a row is taken as it was appended") {
-  std::string text;
-  for (const auto& [path, file] : small().files) output::append_row(text, path, file);
-  std::string_view rows = text;
-  CHECK_FALSE(output::take_row(rows));  // its owner has escapes
-  rows.remove_prefix(rows.find("},") + 2);
-  CHECK(output::take_row(rows).value().second == small().files.at("core/a.sh"));
-  CHECK(rows.empty());
+TEST_CASE("a conflicted manifest lists the files of both sides") {
+  auto theirs = small();
+  theirs.files["b"].sha256 = std::string(64, 'b');
+  theirs.files["c"] = {false, digest, "app c"};
+  theirs.facts.ordinals["zookeeper"] = {{"ops9", 1}, {"ops10", 3}, {"ops11", 2}};
+  Sink sink;
+  const auto manifest = output::parse_manifest(conflict(render(small()), render(theirs)), "m", sink);
+  REQUIRE(manifest);
+  CHECK(manifest->conflicted);
+  CHECK(manifest->files.at("core/a.sh").sha256 == digest);
+  CHECK(manifest->files.at("b").sha256.empty());
+  CHECK(manifest->files.at("c").sha256 == digest);
+  CHECK(manifest->facts.ordinals ==
+        decltype(theirs.facts.ordinals){{"zookeeper", {{"ops9", 1}, {"ops11", 2}}}});
 }
 
-TEST_CASE("rows are laid out as all JSON is") {
-  for (const auto& manifest : {small(), Manifest{}})
-    CHECK(json::write(*json::parse(render(manifest))) == render(manifest));
+TEST_CASE("the sides of a conflict are validated") {
+  const auto outside = with_file("../a", entry("0644", digest));
+  CHECK(refusal(conflict(outside, outside)).starts_with("HERD7024"));
+  CHECK(refusal(conflict(render(small()), R"({"format": 3})")).starts_with("HERD7025"));
+  Sink sink;
+  CHECK_FALSE(output::parse_manifest(conflict(outside, render(small())), "m", sink)->files.contains("../a"));
 }
 
-TEST_CASE("whatever is done to rows, they mean what they do to the reader of JSON") {
-  Manifest manifest;
-  for (const auto* path : {"a", "b", "c"}) manifest.files[path] = {false, 10, digest, "app a"};
-  const auto text = render(manifest);
-  const auto meaning = [](const std::string& spoilt) {
-    Sink sink;
-    const auto read = output::parse_manifest(spoilt, "m", sink);
-    return read ? render(*read) : "refused";
-  };
-  const auto check = [&](std::size_t at, std::size_t bytes, std::string_view other) {
-    const auto spoilt = std::string(text).replace(at, bytes, other);
-    CAPTURE(spoilt);
-    REQUIRE(meaning(spoilt) == meaning(" " + spoilt));  // behind a blank, nothing is as herdc writes it
-  };
-  const auto end = text.find("\n  },");
-  for (std::size_t at = 0; at < end; ++at) {
-    for (const auto* other :
-         {"", "a", "0", "-", "+", ".", "\"", "\\", ",", "\n", "\xff", "99999999999999999999"})
-      check(at, 1, other);
-    check(at, end - at, "");
-    check(at, text.size(), "");
-  }
+TEST_CASE("manual edits are distinguished from changes made by git") {
+  using output::Provenance;
+  const Manifest manifest{{},
+                          {{"lf", {false, sha256("a\nb\n"), ""}}, {"crlf", {false, sha256("a\r\n"), ""}}}};
+  CHECK(provenance(manifest, "lf", "a\nb\n") == Provenance::generated);
+  CHECK(provenance(manifest, "lf", conflict("a", "b")) == Provenance::generated);
+  CHECK(provenance(manifest, "lf", "a\r\nb\r\n") == Provenance::converted);
+  CHECK(provenance(manifest, "crlf", "a\n") == Provenance::converted);
+  CHECK(provenance(manifest, "lf", "a\r\nc\r\n") == Provenance::unknown);
+  CHECK(provenance(manifest, "lf", "<<<<<<< not closed\n") == Provenance::unknown);
+  CHECK(provenance(manifest, "unlisted", conflict("a", "b")) == Provenance::unknown);
 }

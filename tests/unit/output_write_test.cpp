@@ -109,7 +109,8 @@ TEST_CASE("a first build writes the tree, with its own modes") {
   const auto report = w.build();
   CHECK(report.wrote);
   CHECK(report.method == "exchange");
-  CHECK(report.changes.added == Paths{"core/a.sh", "core/b.conf", "herd.manifest.json", "top"});
+  CHECK(report.changes.added ==
+        Paths{".gitattributes", "core/a.sh", "core/b.conf", "herd.manifest.json", "top"});
   CHECK(w.read("core/a.sh") == "a\n");
   CHECK((w.status("core/a.sh").st_mode & 07777) == 0755);
   CHECK((w.status("core/b.conf").st_mode & 07777) == 0644);
@@ -125,7 +126,7 @@ TEST_CASE("a build that changes nothing touches nothing") {
   const auto report = w.build();
   CHECK_FALSE(report.wrote);
   CHECK(report.method == "nothing to do");
-  CHECK(report.changes.unchanged.size() == 4);
+  CHECK(report.changes.unchanged.size() == 5);
   CHECK(w.listing() == before);
 }
 
@@ -133,7 +134,7 @@ TEST_CASE("what was seen of a tree is not read again") {
   Writing w;
   w.build();
   auto seen = w.seen();
-  CHECK(seen.manifest->files.size() == 3);
+  CHECK(seen.manifest->files.size() == 4);
   seen.manifest = std::make_shared<output::Manifest>();  // which only shows that nobody looks
   w.put("top", "other\n");
   CHECK(w.refusals(seen).size() == 1);
@@ -172,7 +173,7 @@ TEST_CASE("a head start is of no use once a name is another file's") {
 
 TEST_CASE("a plan touches nothing and says what a build does") {
   Writing w;
-  CHECK(w.plan().changes.added.size() == 4);
+  CHECK(w.plan().changes.added.size() == 5);
   CHECK_FALSE(fs::exists(w.output()));
   w.build();
   w.put("top", "other\n");

@@ -1,0 +1,352 @@
+"""Tests generated files in real git repositories: merges, rebases, herd.lock conflicts and line endings."""
+import itertools
+import json
+import os
+import shutil
+import subprocess
+
+from herdc import ROOT, Case, main
+
+GIT_ENVIRONMENT = {**{key: value for key, value in os.environ.items() if not key.startswith("GIT_")},
+                   "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1", "GIT_EDITOR": "true"}
+
+
+class Repository(Case):
+    options = ()
+
+    def git(self, *words, check=True):
+        result = subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
+                                cwd=self.directory, env=GIT_ENVIRONMENT, capture_output=True, text=True)
+        if check:
+            self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+        return result
+
+    def build(self, *words):
+        result = self.herdc("build", *self.options, *words)
+        self.assert_code(result, 0)
+        return result
+
+    def commit(self):
+        self.git("add", "--all")
+        self.git("commit", "--quiet", "--allow-empty", "--message=change")
+
+    def start(self):
+        """Builds the project and commits it as the branch `base`."""
+        self.git("init", "--quiet", "--initial-branch=base")
+        self.build()
+        self.commit()
+
+    def replace(self, name, old, new):
+        text = (self.directory / name).read_text()
+        self.assertIn(old, text)
+        self.write(name, text.replace(old, new, 1))
+
+    def branch(self, name, *edits):
+        """Commits `edits`, each (file, old, new), and their output on a new branch of `base`."""
+        self.git("checkout", "--quiet", "-B", name, "base")
+        for edit in edits:
+            self.replace(*edit)
+        self.build()
+        self.commit()
+
+    def merge(self, ours, theirs, command="merge"):
+        """Merges two branches on a detached HEAD. Returns the names of the conflicted files."""
+        self.git("checkout", "--quiet", "--force", "--detach", ours)
+        result = self.git(command, theirs, check=False)
+        conflicts = self.git("diff", "--name-only", "--diff-filter=U").stdout.split()
+        self.assertEqual(result.returncode != 0, bool(conflicts), result.stderr)
+        return {os.path.basename(path) for path in conflicts}
+
+    def assert_pairs_merge_cleanly(self, edits):
+        for name, edit in edits.items():
+            self.branch(name, edit)
+        for pair in itertools.combinations(edits, 2):
+            with self.subTest(pair=pair):
+                self.assertEqual(self.merge(*pair), set())
+                self.build("--check")
+
+    def contents(self, directory="generated"):
+        root = self.directory / directory
+        return {str(path.relative_to(root)): path.read_bytes() for path in root.rglob("*") if path.is_file()}
+
+    def assert_build_resolves(self, foreign=()):
+        """Checks that a build leaves what a build from scratch writes, plus the `foreign` files."""
+        self.build()
+        self.build("--output", "fresh")
+        fresh, found = self.contents("fresh"), self.contents()
+        shutil.rmtree(self.directory / "fresh")
+        self.assertEqual(found.keys(), fresh.keys() | set(foreign))
+        self.assertEqual([path for path in fresh if found[path] != fresh[path]], [])
+
+
+def add_row(before, name, shape="web"):
+    return "apps.yml", f"\n{before}: ", f"\n{name}: {{ shape: {shape}, team: a, repository: https://example.com/a }}\n{before}: "
+
+
+def set_memory(app):
+    return "apps.yml", f"\n{app}: {{ ", f"\n{app}: {{ memory: 300MiB, "
+
+
+class Apps(Repository):
+    """Works on a copy of examples/apps."""
+    options = ("--env", "production")
+    tree = "generated/estate-production"
+
+    def setUp(self):
+        super().setUp()
+        shutil.copytree(ROOT / "examples/apps", self.directory, dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("generated"))
+        self.start()
+
+    def remove_row(self, app):
+        row, = (line for line in (self.directory / "apps.yml").open() if line.startswith(f"{app}: "))
+        return "apps.yml", row, ""
+
+
+class CleanMerges(Apps):
+    def test_independent_edits(self):
+        """`careers`, `cart` and `catalog` are neighbours in the manifest, and `cata` sorts between them."""
+        self.assert_pairs_merge_cleanly({
+            "careers": set_memory("careers"),
+            "cart": set_memory("cart"),
+            "catalog": set_memory("catalog"),
+            "new-app": add_row("news", "cata"),
+            "database": ("cluster.herd", "memory   = 4GiB", "memory   = 8GiB"),
+            "comment": ("cluster.herd", "# --- rules ---", "# --- policies ---"),
+            "zookeeper": ("platform.herd", "memory = 2GiB", "memory = 3GiB"),
+            "agents": ("platform.herd", "5min", "6min"),
+        })
+
+    def test_a_removed_app_between_edited_ones(self):
+        self.assert_pairs_merge_cleanly({"careers": set_memory("careers"), "cart": self.remove_row("cart"),
+                                         "catalog": set_memory("catalog")})
+
+    def test_edits_without_effect_change_no_generated_file(self):
+        self.branch("other", ("cluster.herd", "app consumer for", "# A comment.\napp queued for"))
+        self.assertEqual(self.git("diff", "--name-only", "base").stdout, "cluster.herd\n")
+
+
+class NewNeighbours(Repository):
+    def test_new_files_that_sort_next_to_each_other(self):
+        service = "service %s {\n  image = debian, on = ops, memory = 64MiB, cpus = 0.1\n  # %s\n}\n\n"
+        self.cluster(more=service % ("aa", "first") + service % ("cc", "second") + "# third\n")
+        self.write("x.conf", "x\n")
+        self.start()
+        config = 'config { files = ["x.conf"], to = "/etc/x" }'
+        self.assert_pairs_merge_cleanly({"a": ("cluster.herd", "# first", config), "c": ("cluster.herd", "# second", config),
+                                         "b": ("cluster.herd", "# third", service % ("bb", ""))})
+
+    def test_a_new_file_next_to_an_edited_one(self):
+        self.cluster(more='service aa {\n  image = debian, on = ops, memory = 64MiB, cpus = 0.1\n'
+                          '  config { files = ["x.conf"], to = "/etc/x" }\n}\n')
+        for name in "wxy":
+            self.write(f"{name}.conf", f"{name}\n")
+        self.start()
+        self.assert_pairs_merge_cleanly({"add": ("cluster.herd", '"x.conf"', '"w.conf", "x.conf", "y.conf"'),
+                                         "edit": ("x.conf", "x", "z")})
+
+
+class Conflicts(Apps):
+    def add_routes(self):
+        self.branch("ours", add_row("blog", "new1"), self.remove_row("help"))
+        self.branch("theirs", add_row("news", "new2"), self.remove_row("gifts"))
+
+    def test_both_sides_add_a_route(self):
+        self.add_routes()
+        self.write(f"{self.tree}/marathon/notes.txt", "<<<<<<< mine\n=======\n>>>>>>> mine\n")
+        for command, style in ("merge", "merge"), ("merge", "zdiff3"), ("rebase", "diff3"), ("cherry-pick", "merge"):
+            with self.subTest(command=command, style=style):
+                self.git("config", "merge.conflictStyle", style)
+                self.assertLessEqual({"herd.manifest.json", "edge.cfg"}, self.merge("ours", "theirs", command))
+                self.assert_code(self.herdc("build", "--check", *self.options), 1)
+                self.assertIn("`herdc build` resolves this merge conflict", self.herdc("verify").out)
+                self.assert_build_resolves(foreign=["estate-production/marathon/notes.txt"])
+                self.git("add", "--update")
+                self.git(command, "--continue")
+
+    def test_with_a_foreign_directory(self):
+        """A foreign directory makes the build write file by file."""
+        self.branch("ours", add_row("blog", "new1"), self.remove_row("help"))
+        self.branch("theirs", add_row("news", "new2"), ("cluster.herd", '"info"', '"warn"'))
+        self.merge("ours", "theirs")
+        self.write(f"{self.tree}/notes/today.txt", "mine")
+        self.assert_build_resolves(foreign=["estate-production/notes/today.txt"])
+
+    def test_stale_files_of_either_side(self):
+        self.add_routes()
+        self.merge("ours", "theirs")
+        self.git("checkout", "base", "--", "apps.yml")
+        self.assert_build_resolves()
+
+    def test_one_side_removes_or_renames_what_the_other_changes(self):
+        self.branch("all", ("cluster.herd", '"info"', '"warn"'))
+        self.branch("remove", self.remove_row("help"))
+        self.branch("rename", ("apps.yml", "\nhelp: ", "\nyelp: "), ("cluster.herd", "= 20s", "= 21s"))
+        for ours, theirs in ("all", "remove"), ("remove", "all"), ("all", "rename"), ("rename", "all"):
+            with self.subTest(ours=ours, theirs=theirs):
+                self.assertIn("herd.manifest.json", self.merge(ours, theirs))
+                self.assert_build_resolves()
+                self.commit()
+
+    def test_a_manual_edit_is_still_protected(self):
+        self.add_routes()
+        self.merge("ours", "theirs")
+        self.write(f"{self.tree}/core/zookeeper.sh", "mine\n")
+        self.assert_one(self.herdc("build", *self.options), "HERD7022")
+
+
+class Lock(Repository):
+    def setUp(self):
+        super().setUp()
+        self.cluster(on='[\n"ops2",\n"ops3",\n"ops4",\n]')
+        self.replace("cluster.herd", "ops[1..3]", "ops[1..9]")
+        self.start()
+
+    def add_hosts(self, ours, theirs):
+        self.branch("ours", ("cluster.herd", '"ops2",', f'{ours},\n"ops2",'))
+        self.branch("theirs", ("cluster.herd", '"ops4",', f'"ops4",\n{theirs},'))
+        return self.merge("ours", "theirs")
+
+    def assert_the_hint_resolves_the_clash(self):
+        result = self.herdc("build")
+        self.assert_one(result, "HERD7003")
+        self.assertIn("change the other's number to 5 in herd.lock", result.err)
+        self.replace("herd.lock", '"ops6": 4', '"ops6": 5')
+        self.assert_code(self.herdc("build", "--check"), 1)
+        self.assert_build_resolves()
+        self.assertEqual(sorted(self.ordinals().values()), [1, 2, 3, 4, 5])
+
+    def test_same_ordinal_with_conflict_markers(self):
+        self.assertIn("herd.lock", self.add_hosts('"ops5"', '"ops6"'))
+        self.assert_the_hint_resolves_the_clash()
+
+    def test_same_ordinal_without_conflict_markers(self):
+        self.assertNotIn("herd.lock", self.add_hosts('"ops1"', '"ops6"'))
+        self.assert_the_hint_resolves_the_clash()
+
+    def test_HERD7014_two_ordinals_for_one_host(self):
+        self.add_hosts('"ops5", "ops6"', '"ops6"')
+        self.git("checkout", "ours", "--", "cluster.herd")
+        result = self.herdc("build")
+        self.assert_one(result, "HERD7014")
+        self.assertIn("`ordinals.demo.web.ops6`", result.err)
+
+    def test_rows_of_both_sides_are_kept(self):
+        service = "service %s { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n"
+        self.branch("ours", ("cluster.herd", "cluster demo", service % "aa" + "cluster demo"))
+        self.branch("theirs", ("cluster.herd", "service web", service % "bb" + "service web"))
+        self.assertIn("herd.lock", self.merge("ours", "theirs"))
+        self.assert_one(self.herdc("build", "--locked"), "HERD7005")
+        self.assert_build_resolves()
+        self.assertEqual(list(json.loads((self.directory / "herd.lock").read_text())["ordinals"]["demo"]), ["aa", "bb", "web"])
+
+
+class Packages(Repository):
+    def test_updates_of_neighbouring_packages(self):
+        for name in "aa", "bb":
+            self.write(f"vendor/{name}/herd.package", json.dumps({"name": name, "version": "1"}))
+            self.write(f"vendor/{name}/main.herd", "let value = 1\n")
+        self.cluster(more='use "vendor/aa" as aa\nuse "vendor/bb" as bb\n')
+        self.assert_code(self.herdc("lock"), 0)
+        self.start()
+        for name in "aa", "bb":
+            self.git("checkout", "--quiet", "-B", name, "base")
+            self.write(f"vendor/{name}/main.herd", "let value = 2\n")
+            self.assert_code(self.herdc("lock", "--refresh", f"vendor/{name}"), 0)
+            self.build()
+            self.commit()
+        self.assertEqual(self.merge("aa", "bb"), set())
+        self.build("--check")
+
+
+class LineEndings(Repository):
+    def setUp(self):
+        super().setUp()
+        self.write("image/Dockerfile", "FROM debian\nCOPY start.sh data.bin /\n")
+        self.write("image/start.sh", "#!/bin/sh\necho one\n")
+        self.write("image/data.bin", b"\0\r\n")
+        self.write("web.conf", "one\ntwo\n")
+        self.write("mixed.conf", "one\r\ntwo\n")
+        self.write("data.yml", "motd: |\n  one\n  two\n")
+        self.write("vendor/aa/herd.package", '{"name": "aa", "version": "1"}\n')
+        self.write("vendor/aa/main.herd", 'let note = """\n  one\n  two\n  """\n')
+        self.cluster(more='use "vendor/aa" as aa\nimage own { dockerfile = "image/Dockerfile" }\n'
+                          'service user {\n  image = own, on = ops, memory = 64MiB, cpus = 0.1\n'
+                          '  config { files = ["web.conf", "mixed.conf"], to = "/etc/web" }\n'
+                          '  env { MOTD = yaml("data.yml").motd, NOTE = aa.note }\n}\n')
+        self.assert_code(self.herdc("lock"), 0)
+        self.start()
+        self.original = self.contents()
+
+    def clone_with_autocrlf(self):
+        self.git("clone", "--quiet", "--config=core.autocrlf=true", ".", "clone")
+        self.directory /= "clone"
+        self.assertIn(b"\r\n", (self.directory / "image/start.sh").read_bytes())
+
+    def test_a_clone_with_autocrlf(self):
+        self.clone_with_autocrlf()
+        self.assertEqual(self.contents(), self.original)
+        self.assertNotIn("HERD7029", self.build("--check").err)
+        self.assert_code(self.herdc("verify"), 0)
+        self.build()
+        self.assertEqual(self.git("status", "--porcelain").stdout, "")
+
+    def test_binary_and_mixed_files_are_copied_unchanged(self):
+        self.assertIn(b"\0\r\n", self.original.values())
+        self.assertIn(b"one\r\ntwo\n", self.original.values())
+
+    def test_files_are_marked_as_generated(self):
+        self.assertIn("linguist-generated: true", self.git("check-attr", "--all", "generated/demo/core/web.sh").stdout)
+
+    def test_HERD7029_one_message_for_converted_files(self):
+        self.git("rm", "--quiet", "generated/demo/.gitattributes")
+        self.commit()
+        self.clone_with_autocrlf()
+        result = self.herdc("build", "--check")
+        self.assert_one(result, "HERD7029")
+        self.assertIn("core.autocrlf", result.err)
+        self.assertNotIn("changed", result.out)
+        result = self.herdc("verify")
+        self.assert_code(result, 1)
+        self.assertEqual(result.out.count("core.autocrlf"), 1)
+        self.assertNotIn("changed  ", result.out)
+        self.assertEqual(self.build().err.count("[HERD7029]"), 1)
+        self.assertEqual(self.contents(), self.original)
+
+
+class Format1(Repository):
+    """Directories written before the manifest had format 2."""
+
+    def downgrade(self):
+        tree = self.directory / "generated/demo"
+        manifest = json.loads((tree / "herd.manifest.json").read_text())
+        (tree / ".gitattributes").unlink()
+        files = {path: {**entry, "owner": owner, "size": (tree / path).stat().st_size}
+                 for owner, entries in manifest["files"].items() for path, entry in entries.items() if path != ".gitattributes"}
+        old = {"files": files, "format": 1, "herdc": "0.1.0", "inputs": {"cluster.herd": "0" * 64}, "ordinals": manifest["ordinals"]}
+        self.write("generated/demo/herd.manifest.json", json.dumps(old, indent=2, sort_keys=True) + "\n")
+        self.commit()
+
+    def setUp(self):
+        super().setUp()
+        self.cluster()
+        self.start()
+        self.downgrade()
+
+    def test_a_build_upgrades(self):
+        self.assert_code(self.herdc("verify"), 0)
+        self.replace("cluster.herd", "service web", "service shop")
+        self.assert_build_resolves()
+
+    def test_merging_a_branch_that_was_not_upgraded(self):
+        self.branch("new", ("cluster.herd", "cluster demo", "# A comment.\ncluster demo"))
+        self.branch("old", ("cluster.herd", "64MiB", "65MiB"))
+        self.downgrade()
+        for ours, theirs in ("new", "old"), ("old", "new"):
+            self.assertIn("herd.manifest.json", self.merge(ours, theirs))
+            self.assert_build_resolves()
+            self.commit()
+
+
+if __name__ == "__main__":
+    main()
