@@ -12,6 +12,7 @@
 #include "compiler/plan/check_machines.h"
 #include "compiler/plan/check_ports.h"
 #include "compiler/plan/check_quorum.h"
+#include "compiler/plan/check_routes.h"
 #include "compiler/plan/check_zookeeper.h"
 #include "compiler/plan/plan.h"
 #include "compiler/plan/service_names.h"
@@ -155,6 +156,7 @@ void check(const Side& before, const Side& after, const std::vector<Step>& steps
   check_health(before, after, sink);
   check_app_ports(after, steps, sink);
   check_quorum(before, after, sink);
+  check_routes(before, after, sink);
 }
 
 }  // namespace herdc::plan

@@ -12,7 +12,7 @@ namespace {
 namespace field = schema::field;
 using Words = std::vector<std::string>;
 
-const model::Declaration* find(const model::Model& model, const Step& step) {
+const model::Declaration* declaration_of_step(const model::Model& model, const Step& step) {
   for (const auto& declaration : model.declarations) {
     const auto kind = declaration.kind;
     const bool has_contents =
@@ -107,8 +107,8 @@ Words words_of_image(const model::Model& model, const model::Declaration& image)
 
 std::string contents_of_new(const Side& before, const Side& after, const Step& step) {
   if (step.action != Action::add) return "";
-  const auto* declaration = find(after.model, step);
-  if (declaration == nullptr || find(before.model, step) != nullptr) return "";
+  const auto* declaration = declaration_of_step(after.model, step);
+  if (declaration == nullptr || declaration_of_step(before.model, step) != nullptr) return "";
   switch (declaration->kind) {
     case schema::Shape::app:
       return join(words_of_app(after.model, *declaration), ", ");

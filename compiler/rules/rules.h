@@ -41,6 +41,7 @@ void shared_data(const model::Model& model, Sink& sink);
 void hidden_files(const model::Model& model, Sink& sink);
 void kept_data(const model::Model& model, Sink& sink);
 void unguarded_disks(const model::Model& model, Sink& sink);
+void docker_bridge_overlap(const model::Model& model, Sink& sink);
 void dead_servers(const model::Model& model, Sink& sink);
 void published_everywhere(const model::Model& model, Sink& sink);
 void start_circles(const model::Model& model, Sink& sink);

@@ -77,7 +77,12 @@ class Ports(Plan):
         self.assertIn("HERD7044", plan.err)
 
     def test_a_port_of_another_name(self):
-        self.assertEqual(self.plan([UNNAMED_CHECK, BY_NUMBER], ("http = {}", "api = {}"), ("ports.http", "ports.api")).err, "")
+        plan = self.plan([UNNAMED_CHECK, BY_NUMBER], ("http = {}", "api = {}"), ("ports.http", "ports.api"))
+        self.assertIn("warning[HERD7046]: route `web.example.com` will be unavailable", plan.err)
+        self.assertEqual(plan.err.count("[HERD"), 1)
+
+    def test_a_new_port_does_not_change_the_proxy(self):
+        self.assertNotIn("edge", self.plan([], ("http = {}", "admin = {}, http = {}")).out)
 
 
 if __name__ == "__main__":

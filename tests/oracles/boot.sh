@@ -42,7 +42,7 @@ END
 After=$unit
 [Service]
 Type=oneshot
-ExecStart=/bin/sh -c 'systemctl show $unit -p Result -p ExecMainStatus >/var/log/result; systemctl poweroff --force'
+ExecStart=/bin/sh -c 'systemctl show $unit -p Result -p ExecMainStatus >/var/log/result; systemctl show $unit -p SubState >/var/log/state; systemctl poweroff --force'
 [Install]
 WantedBy=multi-user.target
 END
@@ -82,6 +82,30 @@ expected=$'docker\nedge with its disk\nzookeeper with its disk\nmesos-master wit
 [[ $(<"$machine/var/log/order") == "$expected" ]] || fail "started in this order: $(<"$machine/var/log/order")"
 [[ $(<"$machine/var/log/result") == $'Result=success\nExecMainStatus=3' ]] || fail "the unit ended so: $(<"$machine/var/log/result")"
 say "started after docker and the disk, in order"
+
+# The address is added only after the first attempt has failed.
+up=/var/lib/herd/tree/factual-mesosphere/core/ops-up.sh
+cp "$machine/etc/systemd/system/last.service" "$WORK/last.service"
+cat >"$machine/usr/local/bin/late-address" <<END
+#!/bin/sh
+until [ "\$(systemctl show $unit -p ExecMainStatus --value)" = 2 ]; do sleep 0.2; done
+ip address add 10.0.0.110/24 dev lo
+for _ in \$(seq 200); do
+  [ "\$(systemctl show $unit -p ActiveState --value)" = activating ] || break
+  sleep 0.2
+done
+END
+chmod +x "$machine/usr/local/bin/late-address"
+echo $'[Service]\nExecStartPre=/usr/local/bin/late-address' >>"$machine/etc/systemd/system/last.service"
+boot=${boot/ && ip address add 10.0.0.110\/24 dev lo/} boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
+[[ $(<"$machine/var/log/order") == "$expected" ]] || fail "with a late address, these started: $(<"$machine/var/log/order")"
+cp "$WORK/last.service" "$machine/etc/systemd/system/last.service"
+say "the unit retries until the address is there"
+
+printf '#!/bin/sh\necho failed >>/var/log/order\nexit 1\n' >"$machine$up"
+boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
+grep -qx SubState=failed "$machine/var/log/state" || fail "a failed deployment is retried: $(<"$machine/var/log/state")"
+say "a failed deployment is not retried"
 
 # Not a device that is missing: in a container systemd leaves devices out.
 boots "$machine" 'tmpfs /disk/ssd tmpfs size=broken,nofail'

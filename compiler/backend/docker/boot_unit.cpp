@@ -34,10 +34,16 @@ artifact::Lines boot_unit(const GroupUp& group) {
   lines.add(fmt::format("Description=Services of cluster {} on the machines {}", group.cluster, group.group));
   lines.add("Wants=docker.service network-online.target");
   lines.add("After=docker.service network-online.target");
+  lines.add("StartLimitIntervalSec=0");
   for (const auto& [path, origins] : group.disks) lines.add("RequiresMountsFor=" + unit_word(path), origins);
   lines.add("").add("[Service]").add("Type=oneshot");
   lines.add(fmt::format("ExecStart=/var/lib/herd/tree/{}/core/{}-up.sh", group.cluster, group.group));
   lines.add("# 3: it runs, and waits for other hosts.").add("SuccessExitStatus=3");
+  // systemd accepts `Restart` in a oneshot unit since version 244.
+  lines.add(
+      "# Retry while a precondition is missing (2), such as the host's address, but not a failed deployment "
+      "(1).");
+  lines.add("Restart=on-failure").add("RestartSec=10").add("RestartPreventExitStatus=1");
   lines.add("").add("[Install]").add("WantedBy=multi-user.target");
   auto places = places_of_only_service(group);
   places.insert(places.begin(), group.cluster_place);

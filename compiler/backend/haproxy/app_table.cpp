@@ -17,7 +17,7 @@ artifact::Lines app_table(const Proxy& proxy) {
     for (const auto& address : addresses)
       lines.add(fmt::format("marathon {} {}", name, address.text),
                 {address.span, address.machine, address.on, address.name, proxy.routes_span});
-  lines.add("").add("# app BACKEND MARATHON APP-ID PORT (the first is 0) SLOTS");
+  lines.add("").add("# app BACKEND MARATHON APP-ID PORT-NAME SLOTS");
   for (const auto& route : proxy.routes) {
     if (!route.slots) continue;
     auto origins = route.slots->spans;

@@ -14,8 +14,18 @@ void check(const model::Model& model, Sink& sink);
 namespace honoured {
 namespace field = schema::field;
 inline constexpr std::array fields = {
-    field::proxy::name,    field::proxy::on,   field::proxy::image, field::proxy::memory, field::proxy::cpus,
-    field::proxy::network, field::proxy::port, field::proxy::route, field::proxy::tls,    field::proxy::vip,
+    field::proxy::name,
+    field::proxy::on,
+    field::proxy::image,
+    field::proxy::memory,
+    field::proxy::cpus,
+    field::proxy::network,
+    field::proxy::port,
+    field::proxy::route,
+    field::proxy::tls,
+    field::proxy::vip,
+    field::proxy::trusted_proxies,
+    field::proxy::max_connections,
 };
 }  // namespace honoured
 

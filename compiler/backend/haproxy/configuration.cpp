@@ -7,6 +7,7 @@
 #include "compiler/backend/haproxy/text.h"
 #include "compiler/backend/haproxy/words.h"
 #include "compiler/base/hash.h"
+#include "compiler/base/text.h"
 #include "compiler/image/contexts.h"
 
 namespace herdc::haproxy {
@@ -33,7 +34,18 @@ std::vector<Span> origins_of(const Lines& rest, Span routes) {
 }
 
 void add_global(Lines& lines, const Proxy& proxy) {
-  lines.add(fmt::format("  maxconn {}", proxy.connections), proxy.memory_spans);
+  lines.add(fmt::format("  nbthread {}", proxy.threads), proxy.threads_span);
+  // At `maxconn` HAProxy stops accepting connections and logs nothing, so the real limit has to be lower.
+  const auto reserve = std::max<std::int64_t>(64, proxy.connections / 8);
+  lines.add(
+      fmt::format("  # The limit is {} client connections, {}.\n"
+                  "  # Another {} are accepted so that they can be answered with a 503 and logged.\n"
+                  "  maxconn {}",
+                  proxy.connections,
+                  proxy.connections_from_memory ? "derived from `memory`; set `max_connections` to change it"
+                                                : "set by `max_connections`",
+                  reserve, proxy.connections + reserve),
+      proxy.memory_spans);
   if (proxy.buffer != Proxy{}.buffer) {
     lines.add("  # A check sees no more of an answer, and masters before 0.27 write `elected_time` late.",
               proxy.memory_spans);
@@ -67,6 +79,7 @@ void add_defaults(Lines& lines) {
         "  timeout client 5m",
         "  timeout server 5m",
         "  timeout tunnel 1h",
+        "  timeout client-fin 30s",
         "  timeout http-request 10s",
         "  timeout http-keep-alive 10s",
         "  timeout queue 30s",
@@ -90,18 +103,75 @@ void add_tls(Lines& lines, const Tls& tls) {
   lines.add(text + " alpn h2,http/1.1", origins);
 }
 
+/// Adds rules that reject an ambiguous host or request target, and that rewrite the request so that the
+/// server receives exactly the host name that selected the route. Source: RFC 9112, section 3.2.
+void add_host_rules(Lines& lines) {
+  constexpr std::string_view name = R"([a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*\.?)";
+  constexpr std::string_view port = "[0-5]?[0-9]{1,4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]";
+  lines.add("  # Accept exactly one host name with an optional port, and forward it in normalized form.");
+  lines.add("  acl valid_host req.fhdr(host) -i -m reg " + word(fmt::format("^{}(:({}))?$", name, port)));
+  lines.add(R"(  http-request deny deny_status 400 if !valid_host || !{ req.fhdr_cnt(host) eq 1 }
+  http-request deny deny_status 400 if { req.fhdr(host),field(1,:),rtrim(.),length gt 253 }
+  http-request replace-uri '^[Hh][Tt][Tt][Pp][Ss]?://[^/?]*/?(.*)' '/\1'
+  http-request deny deny_status 400 if METH_CONNECT || !HTTP_URL_SLASH !HTTP_URL_STAR
+  http-request set-header Host '%[req.fhdr(host),lower,regsub([.]:,:),rtrim(.)]'
+  http-request set-var(txn.host) req.fhdr(host),field(1,:)
+  # An upgrade to HTTP/2 would open a tunnel in which the client can request any host.
+  http-request del-header Upgrade if { req.hdr(upgrade) -i -m beg h2 })");
+}
+
+/// Adds rules that remove the forwarding headers of senders outside `trusted_proxies`, and that set
+/// X-Forwarded-Proto. `option forwardfor` appends X-Forwarded-For after these rules have run.
+void add_forwarding_rules(Lines& lines, const Proxy& proxy) {
+  // HAProxy lowercases header names. CGI and WSGI servers treat `_` in a name as `-`.
+  constexpr std::array patterns = {
+      "^(x-)?(original-)?forwarded",
+      "^(x-|true-|x-cluster-|fastly-|(wl-)?proxy-)?client-ip$",
+      "^(x-real-ip|x-originating-ip|x-remote-(ip|addr)|cf-connecting-ip(v6)?|x-envoy-external-address)$",
+      "^(x-host|x-original-(host|ur[il])|x-rewrite-url|x-(url-)?scheme|front-end-https|cf-visitor)$",
+  };
+  const auto origin = proxy.trusted_proxies_span;
+  const bool trusts = !proxy.trusted_proxies.empty();
+  lines.add("  # Replace the forwarding headers of senders that are not in `trusted_proxies`.");
+  for (const auto& network : proxy.trusted_proxies)
+    lines.add("  acl trusted_proxy src " + word(network.text), network.span);
+  for (const auto* pattern : patterns)
+    lines.add(fmt::format("  http-request del-header {} -m reg{}", word(replace_all(pattern, "-", "[-_]")),
+                          trusts ? " unless trusted_proxy" : ""),
+              origin);
+  lines.add("  acl has_proto req.fhdr(x-forwarded-proto) -m found");
+  if (proxy.tls)
+    lines.add("  http-request set-header X-Forwarded-Proto https if !has_proto { ssl_fc }", proxy.tls->span);
+  lines.add("  http-request set-header X-Forwarded-Proto http if !has_proto");
+}
+
+/// Adds the rules that enforce the connection limit. The name of their backend appears in the access log.
+void add_limit_rules(Lines& lines, const Proxy& proxy) {
+  lines.add("  # WebSockets are refused at 90% of the limit, so that idle ones cannot block other requests.");
+  lines.add(
+      fmt::format(
+          "  use_backend limit:max_connections if {{ fe_conn gt {} }} {{ req.fhdr(upgrade) -m found }}\n"
+          "  use_backend limit:max_connections if {{ fe_conn gt {} }}",
+          proxy.connections - proxy.connections / 10, proxy.connections),
+      proxy.memory_spans);
+}
+
 void add_frontend(Lines& lines, const Proxy& proxy) {
   lines.add("").add("frontend routes");
   lines.add(fmt::format("  bind :{}", proxy.port), proxy.port_span);
   if (proxy.tls) add_tls(lines, *proxy.tls);
-  lines.add("  http-request set-var(txn.host) req.hdr(host),field(1,:),lower,rtrim(.)");
-  lines.add("  http-request set-header X-Forwarded-Proto http");
-  if (proxy.tls)
-    lines.add("  http-request set-header X-Forwarded-Proto https if { ssl_fc }", proxy.tls->span);
+  add_host_rules(lines);
+  add_forwarding_rules(lines, proxy);
+  add_limit_rules(lines, proxy);
   for (const auto& route : proxy.routes)
     lines.add(fmt::format("  use_backend {0} if {{ var(txn.host) -m str {0} }}", word(route.domain)),
               route.span);
   lines.add("  default_backend unknown:host");
+  lines.add("").add("backend limit:max_connections");
+  lines.add(
+      "  http-request deny deny_status 503 content-type text/plain string \"The proxy has too many "
+      "connections.\""
+      " hdr Connection close");
   lines.add("").add("backend unknown:host");
   lines.add(
       "  http-request return status 404 content-type text/plain string \"No route has this host name.\"");
@@ -114,9 +184,11 @@ void add_access(Lines& lines, const Proxy& proxy, const Route& route) {
     lines.add("  http-request deny deny_status 403 unless allowed", route.allowed.front().span);
   if (proxy.tls && proxy.tls->redirect) {
     const auto port = proxy.tls->port == 443 ? "" : fmt::format(":{}", proxy.tls->port);
-    lines.add(fmt::format("  http-request redirect prefix https://{}{} code 308 unless {{ ssl_fc }}",
-                          word(route.domain), port),
-              {proxy.tls->span, route.span});
+    // A trusted proxy that terminates TLS forwards plain HTTP; redirecting that would loop.
+    const auto* is_https = proxy.trusted_proxies.empty() ? "ssl_fc" : "req.hdr(x-forwarded-proto,1) -i https";
+    lines.add(fmt::format("  http-request redirect prefix https://{}{} code 308 unless {{ {} }}",
+                          word(route.domain), port, is_https),
+              {proxy.tls->span, route.span, proxy.trusted_proxies_span});
   }
   if (!route.users) return;
   lines.add(fmt::format("  http-request auth realm {} unless {{ http_auth({}) }}", word(route.domain),

@@ -42,6 +42,12 @@ constexpr std::int64_t large_buffer = 262'144;
 // KiB.
 constexpr std::int64_t rest_of_connection = 49'152;
 
+// HAProxy needs two file descriptors per connection and does not start without them. Containers inherit
+// systemd's hard limit of 524288 unless the Docker daemon is configured with another one.
+constexpr std::int64_t most_connections = 200'000;
+// MAX_THREADS in the output of `haproxy -vv`.
+constexpr std::int64_t most_threads = 64;
+
 // HAProxy takes lines of 2048 bytes and 64 words.
 constexpr std::size_t most_certificates = 24;
 
@@ -137,15 +143,47 @@ const Route* reader_of_large_answers(const model::Model& model, const Proxy& pro
   return large && found != proxy.routes.end() ? &*found : nullptr;
 }
 
-/// Half of the memory is for connections, so that the other half holds certificates and the process itself.
-void decide_memory(const model::Model& model, const Declaration& declaration, Proxy& proxy) {
+void decide_buffer(const model::Model& model, Proxy& proxy) {
+  proxy.memory_spans = {model::place(model[model.cluster], field::cluster::targets)};
   const auto* reader = reader_of_large_answers(model, proxy);
-  if (reader != nullptr) proxy.buffer = large_buffer;
+  if (reader == nullptr) return;
+  proxy.buffer = large_buffer;
+  proxy.memory_spans.push_back(reader->check.span);
+}
+
+/// Sets the connection limit to `max_connections`, or to the number of busy connections that fit into half of
+/// `memory`. The other half is left for certificates and for the previous process during a reload.
+///
+/// Reports a `max_connections` that is out of range or does not fit into `memory`.
+void decide_connections(const Declaration& declaration, Proxy& proxy, Sink& sink) {
   const auto memory = model::bytes(declaration, field::proxy::memory).count;
-  proxy.connections = std::max<std::int64_t>(64, memory / 2 / (2 * proxy.buffer + rest_of_connection));
-  proxy.memory_spans = {model::place(declaration, field::proxy::memory),
-                        model::place(model[model.cluster], field::cluster::targets)};
-  if (reader != nullptr) proxy.memory_spans.push_back(reader->check.span);
+  const auto memory_span = model::place(declaration, field::proxy::memory);
+  const auto per_connection = 2 * proxy.buffer + rest_of_connection;
+  const auto* configured = declaration.find(field::proxy::max_connections);
+  proxy.connections_from_memory = configured == nullptr;
+  if (configured == nullptr) {
+    proxy.connections = std::clamp<std::int64_t>(memory / 2 / per_connection, 64, most_connections);
+    proxy.memory_spans.insert(proxy.memory_spans.begin(), memory_span);
+    return;
+  }
+  const auto limit = proxy.connections = *configured->get<std::int64_t>();
+  proxy.memory_spans.insert(proxy.memory_spans.begin(), configured->span);
+  if (limit < 1 || limit > most_connections)
+    sink.report(catalog::haproxy_limit, configured->span, "max_connections", std::to_string(limit),
+                fmt::format("1 to {}", most_connections))
+        .with_hint("remove `max_connections` to derive the limit from `memory`");
+  else if (limit * per_connection > memory)
+    sink.report(catalog::connections_exceed_memory, configured->span, limit,
+                ((limit * per_connection - 1) >> 20) + 1, declaration.name, memory >> 20)
+        .with_hint(fmt::format("raise `memory`, or lower `max_connections` to {}", memory / per_connection));
+}
+
+/// Sets the number of threads to `cpus`, rounded up. HAProxy's default is one thread per core of the host,
+/// regardless of the container's CPU quota.
+void decide_threads(const Declaration& declaration, Proxy& proxy) {
+  const auto cpus = model::number(declaration, field::proxy::cpus);
+  proxy.threads = std::clamp<std::int64_t>(cpus.floor() + (cpus.is_integer() ? 0 : 1), 1, most_threads);
+  proxy.threads_span = model::place(declaration, field::proxy::cpus);
 }
 
 /// keepalived adds the address to one machine and takes it from the others.
@@ -195,7 +233,13 @@ Proxy decide(const model::Model& model, model::DeclId id, Sink& sink) {
     decide_route(
         {model, declaration, *value.get<model::Record>(), value.span, proxy.routes.back(), proxy, sink});
   }
-  decide_memory(model, declaration, proxy);
+  for (const auto& cidr : model::list(declaration, field::proxy::trusted_proxies))
+    proxy.trusted_proxies.push_back({*cidr.get<std::string>(), cidr.span});
+  if (const auto* list = declaration.find(field::proxy::trusted_proxies))
+    proxy.trusted_proxies_span = list->span;
+  decide_threads(declaration, proxy);
+  decide_buffer(model, proxy);
+  decide_connections(declaration, proxy, sink);
   check_version(model, proxy, sink);
   check_shared_address(model, declaration, sink);
   return proxy;

@@ -71,6 +71,15 @@ void add_hosts(Draft& draft) {
     }
 }
 
+/// Returns the word by which the refresher finds the port `name` of `app`: the name itself, or `@INDEX` for
+/// Marathon before 1.1, whose app definitions have no port names.
+std::string port_selector(const Draft& draft, const model::Declaration& app, const std::string& name) {
+  if (target_version(draft.model, field::targets::marathon) >= Version{1, 1}) return name;
+  const auto ports = model::in_written_order(model::map(app, field::app::ports));
+  const auto found = std::ranges::find(ports, name, [](const auto* entry) { return entry->first; });
+  return fmt::format("@{}", found - ports.begin());
+}
+
 std::int64_t count_of(const Draft& draft, const model::Declaration& app) {
   if (const auto* slots = draft.find<std::int64_t>(field::route::slots)) return *slots;
   return std::max(least_slots, 2 * model::integer(app, field::app::instances));
@@ -97,17 +106,15 @@ void decide_slots(Draft& draft) {
   const auto& app = draft.model[port.owner];
   const auto marathon = marathon_of(draft, app);
   if (!marathon) return;
-  const auto ports = model::in_written_order(model::map(app, field::app::ports));
-  const auto place = static_cast<std::size_t>(
-      std::ranges::find(ports, port.key, [](const auto* entry) { return entry->first; }) - ports.begin());
   draft.route.slots = Slots{count_of(draft, app),
                             draft.model[*marathon].name,
                             model::app_id(app),
-                            place,
+                            port_selector(draft, app, port.key),
                             {draft.place(field::route::to), app.span, model::place(app, field::app::group),
                              model::place(app, field::app::instances), draft.place(field::route::slots),
                              model::place(app, field::app::ports), model::place(app, field::app::on),
-                             model::place(draft.model[*marathon], field::service::name)}};
+                             model::place(draft.model[*marathon], field::service::name),
+                             model::place(draft.model[draft.model.cluster], field::cluster::targets)}};
   check_count(draft, app);
   add_marathon(draft, *marathon);
   add_hosts(draft);

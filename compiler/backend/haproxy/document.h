@@ -47,7 +47,7 @@ struct Slots {
   std::int64_t count = 0;
   std::string marathon;  ///< name of the service that launches the app
   std::string app;       ///< id in Marathon
-  std::size_t port = 0;  ///< place among the app's ports
+  std::string port;      ///< The port's name, or `@INDEX` if the target Marathon has no port names.
   std::vector<Span> spans;
 };
 
@@ -79,8 +79,13 @@ struct Proxy {
   Span span;
   std::int64_t port = 80;
   Span port_span;
-  std::int64_t connections = 0;
-  std::int64_t buffer = 16384;  ///< bytes; a check sees no more of an answer
+  std::int64_t threads = 1;
+  Span threads_span;
+  std::vector<Placed> trusted_proxies;  ///< Networks whose forwarding headers are kept.
+  Span trusted_proxies_span;
+  std::int64_t connections = 0;         ///< Client connections above which requests get a 503.
+  bool connections_from_memory = true;  ///< Whether `connections` was derived instead of configured.
+  std::int64_t buffer = 16384;          ///< bytes; a check sees no more of an answer
   std::vector<Span> memory_spans;
   std::optional<Tls> tls;
   std::vector<Route> routes;

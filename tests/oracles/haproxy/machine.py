@@ -1,4 +1,4 @@
-"""Inside the machine of haproxy.sh: stand-ins, the two proxies of cluster.herd, and one test after the other.
+"""Inside the machine of haproxy.sh: stand-ins, the proxies of cluster.herd, and one test after the other.
 
   machine.py WORK [TEST…]
 """
@@ -7,9 +7,11 @@ import sys
 import time
 from pathlib import Path
 
+import frontend
 import leader
 import routes
 import slots
+import versions
 from client import Failure
 from proxy import Proxy
 from standins import Marathon, Masters, Server, named
@@ -44,11 +46,14 @@ def main():
     context["plain"] = Proxy("plain", work)
     context["edge"] = Proxy("edge", work, {"first": work / "first.pem", "second": work / "second.pem",
                                            "people": routes.users(work)})
+    context["guarded"] = Proxy("guarded", work)
+    context["origin"] = Server("127.0.6.1", 18300, frontend.origin_answer)
+    try_start(context, "guarded")
     try_start(context, "edge")
     context["started"] = time.monotonic()
     try_start(context, "plain")
     failed = 0
-    for test in leader.ALL[:1] + routes.ALL + leader.ALL[1:] + slots.ALL:
+    for test in leader.ALL[:1] + routes.ALL + leader.ALL[1:] + frontend.ALL + versions.ALL + slots.ALL:
         if sys.argv[2:] and test.__name__ not in sys.argv[2:]:
             continue
         start = time.monotonic()
@@ -58,7 +63,7 @@ def main():
         except Exception as error:  # whatever it is, the test did not hold
             failed += 1
             print(f"FAIL {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}: {type(error).__name__} {error}", flush=True)
-    for name in ("edge", "plain"):
+    for name in ("edge", "plain", "guarded"):
         if context[name].process.poll() is None:
             context[name].process.terminate()
         if failed:

@@ -5,6 +5,8 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+VERSION = "2024-06-01T00:00:00.000Z"
+
 
 class Server(ThreadingHTTPServer):
     """`answer(handler)` writes the answer; `seen` has the line and headers of every request."""
@@ -32,7 +34,7 @@ class Handler(BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
 
     def do_GET(self):
-        headers = {name.lower(): value for name, value in self.headers.items()}
+        headers = {name.lower(): ", ".join(self.headers.get_all(name)) for name in self.headers}
         self.server.seen.append((self.command, self.path, headers))
         self.server.answer(self)
 
@@ -74,6 +76,7 @@ class Marathon:
 
     def __init__(self, address, port):
         self.apps, self.tasks = [], []
+        self.versions = {}  # Earlier app definitions, by the path that AppVersionsResource serves them at.
         self.raw = None
         self.server = Server(address, port, self.answer)
 
@@ -86,17 +89,21 @@ class Marathon:
             handler.reply(200, json.dumps({"apps": self.apps}))
         elif handler.path == "/v2/tasks":
             handler.reply(200, json.dumps({"tasks": self.tasks}))
+        elif handler.path in self.versions:
+            handler.reply(200, json.dumps(self.versions[handler.path]))
         else:
             handler.reply(404)
 
     def app(self, name, running, checks=1):
-        self.apps = [{"id": name, "tasksRunning": running, "healthChecks": [{"protocol": "HTTP"}] * checks},
+        self.apps = [{"id": name, "tasksRunning": running, "healthChecks": [{"protocol": "HTTP"}] * checks,
+                      "version": VERSION, "portDefinitions": [{"name": "admin"}, {"name": "http"}]},
                      {"id": "/other", "tasksRunning": 1, "healthChecks": []}]
 
     @staticmethod
     def task(app, host, ports, alive=True, state="TASK_RUNNING"):
         results = [] if alive is None else [{"alive": alive}]
-        return {"appId": app, "host": host, "ports": ports, "state": state, "healthCheckResults": results}
+        return {"appId": app, "host": host, "ports": ports, "state": state, "healthCheckResults": results,
+                "version": VERSION}
 
 
 def named(text):

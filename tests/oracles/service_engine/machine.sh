@@ -97,6 +97,14 @@ PATH=/tmp/full:$PATH "$tree/core/other.sh" >"$WORK/out" 2>&1 || code=$?
   fail "a full disk: the container is another one, or has lost its restart policy"
 run 0 "keep"
 
+say "a port on an address that is not there yet: exit status 2, which the boot unit retries"
+sed 's/--pids-limit=.*/& --publish=10.99.0.1:9999:9999/' "$script" >"$tree/core/other.sh"
+"$docker" rm --force web >/dev/null
+script=$tree/core/other.sh run 2 "an address that this host does not have"
+ip address add 10.99.0.1/32 dev lo
+script=$tree/core/other.sh run 0 "works"
+run 0 "works"
+
 say "data: another disk, somebody else's, none"
 "$docker" stop web >/dev/null
 umount /disk

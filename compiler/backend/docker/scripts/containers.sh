@@ -29,6 +29,7 @@ settle_seconds=3 # a container without a health command must have been up for so
 image_id=''
 wanted_digest=''
 stopped_old='' # set while the container that is being replaced stands aside
+give_up_status='' # overrides the exit status of give_up
 
 say() { line "$host $service: $*"; }
 
@@ -408,7 +409,7 @@ give_up() {
   unadopt "$1"
   [[ $action != restart ]] || ! has_inputs || quietly restart "$service"
   if [[ $1 == interrupted ]]; then pass_turn back; else pass_turn failed; fi
-  exit "$failed"
+  exit "${give_up_status:-$failed}"
 }
 
 # However else a run ends half-way, such as on a full disk. One that waits has left everything in its place.

@@ -8,6 +8,11 @@ start_container() { # NAME
   local answer
   answer=$(docker start "$1" 2>&1 >/dev/null) && return 0 # said, since in a trap a bare `return` gives the code from before the trap
   cat -v <<<"$answer" >&2
+  # The boot unit retries this exit status. A failed replacement is rolled back and is not retried.
+  if [[ $answer == *'cannot assign requested address'* && -z $stopped_old$adopted ]]; then
+    give_up_status=$could_not_run
+    stop_with "$could_not_run" "container $1 publishes a port on an address that this host does not have"
+  fi
   [[ $answer =~ :([0-9]+)' failed: port is already allocated' ]] || return 1
   ! is_published "${BASH_REMATCH[1]}" && restart_docker "${BASH_REMATCH[1]}" && quietly start "$1"
 }

@@ -20,7 +20,7 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'haproxy registry.east.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a'
+  'haproxy registry.east.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18'
   'mesos-java registry.east.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158'
   'marathon registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658'
   'mesos registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e'

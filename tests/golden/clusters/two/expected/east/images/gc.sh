@@ -12,7 +12,7 @@ cluster=east
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  registry.east.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+  registry.east.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
   registry.east.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158
   registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658
   registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=edge-test
 service=edge
-image=edge-test/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+image=edge-test/haproxy:468371674b22d2d575a3b69594f75d18
 hosts=(edge1)
 ready_port=18000
 

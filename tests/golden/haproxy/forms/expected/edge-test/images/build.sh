@@ -20,7 +20,7 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'haproxy edge-test/haproxy:d0314ef96f74bc2f731f1e1bd787f62a'
+  'haproxy edge-test/haproxy:468371674b22d2d575a3b69594f75d18'
 )
 
 build_main "$@"

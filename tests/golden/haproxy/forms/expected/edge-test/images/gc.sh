@@ -12,7 +12,7 @@ cluster=edge-test
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  edge-test/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+  edge-test/haproxy:468371674b22d2d575a3b69594f75d18
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=inside
-image=demo/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+image=demo/haproxy:468371674b22d2d575a3b69594f75d18
 hosts=(edge1 edge2 edge3)
 ready_port=8000
 

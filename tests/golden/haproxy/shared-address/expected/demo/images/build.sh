@@ -19,7 +19,7 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'haproxy demo/haproxy:d0314ef96f74bc2f731f1e1bd787f62a'
+  'haproxy demo/haproxy:468371674b22d2d575a3b69594f75d18'
   'keepalived demo/keepalived:b43a84e89ced9d07df90660e5dfbbc55'
 )
 

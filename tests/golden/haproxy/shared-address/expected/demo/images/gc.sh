@@ -12,7 +12,7 @@ cluster=demo
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  demo/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+  demo/haproxy:468371674b22d2d575a3b69594f75d18
   demo/keepalived:b43a84e89ced9d07df90660e5dfbbc55
 )
 

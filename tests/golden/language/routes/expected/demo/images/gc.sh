@@ -13,7 +13,7 @@ cluster=demo
 # What the images of this cluster are called, and what they are now.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+  registry.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
 )
 
 gc_main "$@"

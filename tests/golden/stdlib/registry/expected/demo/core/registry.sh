@@ -42,6 +42,7 @@ definition() {
     --add-host=ops1:10.0.0.1
     --publish="$address":5000:5000/tcp
     --mount='type=bind,source=/disk/registry,target=/data'
+    --env=GOMAXPROCS=1
   )
 }
 
