@@ -3,6 +3,8 @@ find_package(Catch2 2 REQUIRED)
 # Catch2's main takes 16 s to compile, so once for all.
 add_library(catch_main STATIC unit/catch_main.cpp)
 target_link_libraries(catch_main PUBLIC Catch2::Catch2)
+# Optimizing Catch2's macros takes far longer than running the unit tests. The code under test keeps its flags.
+target_compile_options(catch_main PUBLIC -O0)
 
 foreach(layer base diagnostics syntax format schema analysis graph picture artifact image docker mesos marathon haproxy runbook plan output driver)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${layer}_*test.cpp)

@@ -1,37 +1,22 @@
 #!/usr/bin/env bash
 # Configures and builds one CMake preset:  tests/build.sh PRESET [TARGET]
-# Quiet when there is nothing to do; a failing step shows everything it printed.
+# Exits with status 2 if a step fails.
 set -euo pipefail
 
 preset=$1
 target=${2:-all}
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 directory=build/$preset
-mkdir -p "$directory"
-log=$directory/build.log
 
-step() {
-  local name=$1
-  shift
-  if ! "$@" >"$log" 2>&1; then
-    cat "$log" >&2
-    printf '%s failed: %s\n' "$name" "$*" >&2
+# Only the first run configures. After that, ninja reruns CMake when a CMake file has changed.
+if [[ ! -f $directory/build.ninja ]]; then
+  printf 'configuring %s\n' "$directory"
+  if ! log=$(cmake --preset "$preset" 2>&1); then
+    printf '%s\nfailed: cmake --preset %s\n' "$log" "$preset" >&2
     exit 2
   fi
-}
-
-# Configured again only when there is no build yet: ninja itself does it when a CMake file has changed.
-if [[ ! -f $directory/build.ninja ]]; then
-  printf 'configuring build/%s\n' "$preset"
-  step configuring cmake --preset "$preset"
 fi
 
-# On a terminal ninja's own progress line is worth showing; into a pipe it would be hundreds of lines.
-if [[ -t 1 ]]; then
-  cmake --build "$directory" --target "$target" || exit 2
-elif cmake --build "$directory" --target "$target" -- -n | grep -q 'no work to do'; then
-  :
-else
-  printf 'building build/%s (%s)\n' "$preset" "$target"
-  step building cmake --build "$directory" --target "$target" -- -k 0 # all that is wrong in one run
-fi
+# ninja updates one status line on a terminal and prints one line per step into a pipe. `-k 0` reports every error.
+printf 'building %s (%s)\n' "$directory" "$target"
+cmake --build "$directory" --target "$target" --parallel "$(nproc)" -- -k 0 || exit 2

@@ -8,7 +8,7 @@
 #   tests/fresh.sh --run COMMAND     another command in the clone instead, for a look
 #   tests/fresh.sh --package FILE    no clone: installs this .deb, then writes and builds a cluster with it
 #   tests/fresh.sh --keep            leave the directory for a look (its path is printed)
-#   tests/fresh.sh … -- ARGUMENT…    arguments for the last command, as in `-- --quick`
+#   tests/fresh.sh … -- ARGUMENT…    arguments for the last command, as in `-- --all`
 #
 # What is cloned is the last commit of this checkout. Needs root. Everything happens in mount, process and host-name
 # namespaces of its own, so that whatever is started there ends with this script, however that ends.

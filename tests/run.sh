@@ -1,16 +1,21 @@
 #!/usr/bin/env bash
-# Installs what is missing, builds herdc and passes the whole test suite.
+# Installs missing packages, builds herdc and runs one tier of tests.
 #
-#   tests/run.sh                  release build, every test
-#   tests/run.sh --quick          without the tests that take longer than seconds (label "slow")
-#   tests/run.sh --e2e            the days of tests/e2e instead: three machines with real engines, many minutes
-#   tests/run.sh --preset asan    another build: dev, release, asan
-#   tests/run.sh -R REGEX         only tests whose name matches; -L LABEL, -E REGEX, -j N as in ctest
-#   tests/run.sh --no-packages    leave the machine's packages alone
+#   tests/run.sh                  The compiler's tests and quick checks by real consumers
+#   tests/run.sh --integration    Tests with real daemons, and the slow fault-injection loops
+#   tests/run.sh --e2e            Scenarios on several machines with real Docker engines
+#   tests/run.sh --all            All three tiers
+#   tests/run.sh --smoke          The subset of --integration and --e2e that CI runs
 #
-# An oracle whose real consumer is missing on this machine is skipped, counted and named with its reason.
-# With CI=true a skipped test is a failure. The last line is "N passed, N failed, N skipped".
-# Exit codes: 0 all passed, 1 some test failed, 2 could not run.
+#   -R REGEX, -L LABEL            Select tests as in ctest; from all tiers, unless a tier is given
+#   -E REGEX, -LE LABEL           Exclude tests as in ctest
+#   -j N                          Run N tests at a time (default: the number of CPUs)
+#   --preset NAME                 Use another build: dev, release (default) or asan
+#   --no-packages                 Do not install packages
+#
+# A test whose real consumer is not installed is skipped and listed with the reason; with CI=true it fails.
+# The last line is "N passed, N failed, N skipped".
+# Exit status: 0 if all tests passed, 1 if a test failed, 2 if the tests could not run.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -18,24 +23,36 @@ preset=release
 packages=true
 jobs=$(nproc)
 selection=()
-excluded='^e2e$'
+tier=''
+all=false
+selected=false
+excluded='^$'
 
 usage() { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' tests/run.sh; }
 
 while (($#)); do
   case $1 in
-    --quick) excluded+='|^slow$' ;;
-    --e2e) excluded='^$' selection+=(-L '^e2e$') ;;
+    --integration | --e2e | --smoke) tier+="|${1#--}" ;;
+    --all) all=true ;;
     --preset) preset=${2:?--preset needs a name} && shift ;;
     --no-packages) packages=false ;;
     -LE) excluded+="|${2:?-LE needs a value}" && shift ;;
-    -R | -E | -L) selection+=("$1" "${2:?$1 needs a value}") && shift ;;
+    -R | -L) selection+=("$1" "${2:?$1 needs a value}") && selected=true && shift ;;
+    -E) selection+=("$1" "${2:?$1 needs a value}") && shift ;;
     -j) jobs=${2:?-j needs a number} && shift ;;
     -h | --help) usage && exit 0 ;;
     *) printf 'tests/run.sh: unknown option %s (try --help)\n' "$1" >&2 && exit 2 ;;
   esac
   shift
 done
+
+if $all; then
+  :
+elif [[ -n $tier ]]; then
+  selection+=(-L "^(${tier#|})$")
+elif ! $selected; then
+  excluded+='|^(integration|e2e)$'
+fi
 
 if $packages; then tests/packages.sh build test; fi
 tests/build.sh "$preset"

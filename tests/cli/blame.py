@@ -1,5 +1,6 @@
 """`herdc blame`: why a generated line is there, what a line of the sources reaches, and paths as people have them."""
 import json
+import shutil
 
 from herdc import ROOT, Case, main
 
@@ -306,7 +307,10 @@ service parts {
 
 class Examples(Case):
     def test_a_tree_says_its_environment(self):
-        path = str(ROOT / "examples/apps/generated/estate-staging/marathon/shop.json")
+        project = self.directory / "apps"
+        shutil.copytree(ROOT / "examples/apps", project, ignore=shutil.ignore_patterns("generated"))
+        self.assert_code(self.herdc("build", "--env=staging", str(project / "cluster.herd")), 0)
+        path = str(project / "generated/estate-staging/marathon/shop.json")
         result = self.herdc("blame", path)
         self.assert_code(result, 0)
         self.assertEqual(result.out, self.herdc("blame", path, "--env=staging").out)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What lies in examples/*/generated is what this compiler writes: every byte and every mode, and nothing else.
+# Every example compiles, a second build writes nothing, and the committed generated directories are up to date.
 set -euo pipefail
 # shellcheck source=tests/oracles/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -15,6 +15,7 @@ tree() {
     done)
 }
 
+committed=(factual one-machine) # also listed in .gitignore
 status=0
 count=0
 for herd in "$root"/examples/*/cluster.herd; do
@@ -25,25 +26,24 @@ for herd in "$root"/examples/*/cluster.herd; do
   if ! "$root/examples/build.sh" "$HERDC" "$WORK/$name" --locked >"$WORK/out" 2>&1; then
     printf '%s does not compile: %s\n' "$name" "$(cat "$WORK/out")"
     status=1
-  elif [[ ! -d $example/generated ]]; then
-    printf 'examples/%s/generated is missing\n' "$name"
-    status=1
-  elif ! diff <(tree "$example/generated") <(tree "$WORK/$name/generated"); then
-    printf 'examples/%s/generated is not what the compiler writes now\n' "$name"
-    status=1
+    continue
   fi
-  # A second build over what is committed has nothing to do, and says so by writing nothing.
-  if [[ -d $example/generated ]]; then
+  if [[ " ${committed[*]} " == *" $name "* ]]; then
+    if ! diff <(tree "$example/generated") <(tree "$WORK/$name/generated"); then
+      printf 'examples/%s/generated is out of date; run examples/run.sh %s\n' "$name" "$name"
+      status=1
+      continue
+    fi
     rm -rf "$WORK/$name/generated"
     cp -r --preserve=mode,timestamps "$example/generated" "$WORK/$name/generated"
-    before=$(cd "$WORK/$name" && find . -printf '%p %i %T@\n' | LC_ALL=C sort)
-    "$root/examples/build.sh" "$HERDC" "$WORK/$name" --locked >"$WORK/out" 2>&1 || true
-    after=$(cd "$WORK/$name" && find . -printf '%p %i %T@\n' | LC_ALL=C sort)
-    if [[ $before != "$after" ]]; then
-      printf '%s: a second build wrote something:\n' "$name"
-      diff <(echo "$before") <(echo "$after") || true
-      status=1
-    fi
+  fi
+  before=$(cd "$WORK/$name" && find . -printf '%p %i %T@\n' | LC_ALL=C sort)
+  "$root/examples/build.sh" "$HERDC" "$WORK/$name" --locked >"$WORK/out" 2>&1 || status=1
+  after=$(cd "$WORK/$name" && find . -printf '%p %i %T@\n' | LC_ALL=C sort)
+  if [[ $before != "$after" ]]; then
+    printf '%s: a second build wrote something:\n' "$name"
+    diff <(echo "$before") <(echo "$after") || true
+    status=1
   fi
   count=$((count + 1))
 done

@@ -16,12 +16,13 @@ cp "$here/haproxy/cluster.herd" "$here/haproxy/herd.lock" "$WORK/project/"
 cp -r "$WORK/project/generated/edge-test" "$WORK/tree"
 
 # Every configuration of the examples and the golden cases, and those of this test.
+build_projects "$WORK" "$root"/examples/*/
 mkdir "$WORK/all"
 number=0
 while IFS= read -r file; do
   number=$((number + 1))
   cp "$file" "$WORK/all/$number.cfg"
-done < <(find "$root/examples" "$root/tests/golden" "$WORK/tree" -path '*/haproxy/*.cfg' | sort)
+done < <(find "$WORK/$root/examples" "$root/tests/golden" "$WORK/tree" -path '*/haproxy/*.cfg' | sort)
 ((number > 1)) || fail "no configuration was found"
 
 "$here/machine.sh" --name edge1 --address 10.88.0.1/24 --work "$WORK" -- "$here/haproxy/machine.sh" "$WORK"

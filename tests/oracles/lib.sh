@@ -90,6 +90,16 @@ work_directory() {
   trap 'exit 143' TERM HUP
 }
 
+# build_projects OUTPUT PROJECT…: compiles each project directory into OUTPUT/PROJECT.
+build_projects() {
+  local output=$1 project log
+  shift
+  for project in "$@"; do
+    log=$("$root/examples/build.sh" "$HERDC" "${project%/}" --locked --output "$output/$project" 2>&1) ||
+      fail "$project does not compile: $log"
+  done
+}
+
 # start NAME COMMAND…: in the background, output in $WORK/NAME.log; sets $started.
 start() {
   local name=$1

@@ -11,9 +11,10 @@ need jq python3
 work_directory
 export HERDC
 status=0
-mapfile -t documents < <(cd "$root" && find examples/*/generated tests/golden/*/*/expected -path '*/marathon/*.json' | LC_ALL=C sort)
-((${#documents[@]})) || fail "no app was found"
 cd "$root"
+build_projects "$WORK" examples/*/
+mapfile -t documents < <(find "$WORK/examples" tests/golden/*/*/expected -path '*/marathon/*.json' | LC_ALL=C sort)
+((${#documents[@]})) || fail "no app was found"
 for document in "${documents[@]}"; do
   # Two spaces, sorted keys, a final line feed: the form that jq writes is the form that herdc writes.
   jq -S . "$document" | cmp -s - "$document" || { printf '%s is not in normal form\n' "$document"; status=1; }

@@ -4,13 +4,17 @@ set -euo pipefail
 # shellcheck source=tests/oracles/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
+need_herdc
 need bash shellcheck
+work_directory
 cd "$root"
+build_projects "$WORK" examples/*/ tests/golden/*/*/
 
-# Scripts by their first line: some have no ending in .sh, such as what a context copies into an image.
+# Scripts are recognized by their first line, because some have no .sh suffix. Identical copies are checked once.
 mapfile -t scripts < <(
-  find examples/*/generated tests/golden/*/*/expected stdlib -type f -print0 2>/dev/null |
-    xargs -0 --no-run-if-empty grep -lE -m 1 '^#!.*\b(ba|da)?sh\b|^# shellcheck shell=' | LC_ALL=C sort
+  find "$WORK" stdlib -type f -print0 |
+    xargs -0 --no-run-if-empty grep -lZE -m 1 '^#!.*\b(ba|da)?sh\b|^# shellcheck shell=' |
+    xargs -0 --no-run-if-empty sha256sum | LC_ALL=C sort | uniq -w 64 | cut -c 67-
 )
 ((${#scripts[@]})) || fail "no generated script was found"
 status=0
@@ -28,7 +32,7 @@ perl "$here/ensemble.pl" || status=1
 while IFS= read -r script; do
   printf '%s begins with #! and is not executable\n' "$script"
   status=1
-done < <(find examples/*/generated -path '*/core/*.sh' -o -path '*/images/build.sh' -o -name prepare.sh 2>/dev/null |
+done < <(find "$WORK" -path '*/core/*.sh' -o -path '*/images/build.sh' -o -name prepare.sh 2>/dev/null |
   while IFS= read -r file; do
     if head -c 2 "$file" | grep -q '#!' && [[ ! -x $file ]]; then printf '%s\n' "$file"; fi
   done)
