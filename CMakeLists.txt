@@ -7,8 +7,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(HERDC_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
-option(HERDC_UNITY "Compile each folder as a few translation units" ON)
-set(HERDC_UNITY_BATCH 30 CACHE STRING "Maximum number of sources in one unity translation unit")
+option(HERDC_UNITY "Compile each folder as one translation unit" ON)
 
 include(cmake/ccache.cmake)
 include(cmake/layer.cmake)

@@ -2,9 +2,14 @@
 # (docs/architecture.md, "Who may include whom"). A library named after FENCE is visible to this folder only.
 add_library(herdc_options INTERFACE)
 target_compile_options(herdc_options INTERFACE -Wall -Wextra -Wpedantic -Werror)
-if(HERDC_UNITY)
-  # GCC treats every included source as a header, where it warns about members whose types are in anonymous namespaces.
-  target_compile_options(herdc_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # GCC 12 reports false positives in std::optional, std::variant and <regex> (bugs 80635 and 105562). They depend on
+  # inlining, so in a unity build an edit of one file would break another. -Wuninitialized stays on.
+  target_compile_options(herdc_options INTERFACE -Wno-maybe-uninitialized)
+  if(HERDC_UNITY)
+    # GCC treats an included source as a header, where it warns about member types from anonymous namespaces.
+    target_compile_options(herdc_options INTERFACE -Wno-subobject-linkage)
+  endif()
 endif()
 # The tests start herdc thousands of times. Half of each start was relocations and zones around constants, so: no PIE, no
 # such zones, and no second check of what AddressSanitizer sees itself (null, an object that is too small). The standard
@@ -13,14 +18,12 @@ if(HERDC_SANITIZE)
   target_compile_options(
     herdc_options INTERFACE -fsanitize=address,undefined -fno-sanitize=null,object-size,alignment,vptr
                             -fno-sanitize-recover=all -fno-omit-frame-pointer --param asan-globals=0)
-  # With sanitizers, GCC 12 reports false positives inside <regex> (GCC bug 105562). Other builds keep the warning.
-  target_compile_options(herdc_options INTERFACE -Wno-maybe-uninitialized)
   target_compile_definitions(herdc_options INTERFACE _GLIBCXX_ASSERTIONS)
   target_link_options(herdc_options INTERFACE -fsanitize=address,undefined -no-pie)
 endif()
 
-# herdc_sources(TARGET FILE…): adds sources to TARGET. With HERDC_UNITY they are compiled as a few translation units, so
-# that headers are parsed and templates are instantiated once per batch. File-local names must then be unique in TARGET.
+# herdc_sources(TARGET FILE…): adds sources to TARGET. With HERDC_UNITY they are compiled as one translation unit, so
+# that headers are parsed and templates are instantiated only once. File-local names must then be unique in TARGET.
 #
 # CMake's own UNITY_BUILD writes absolute paths (before CMake 4.0), which keeps two checkouts from sharing ccache entries.
 function(herdc_sources target)
@@ -28,21 +31,14 @@ function(herdc_sources target)
     target_sources(${target} PRIVATE ${ARGN})
     return()
   endif()
-  list(LENGTH ARGN count)
-  math(EXPR batches "(${count} + ${HERDC_UNITY_BATCH} - 1) / ${HERDC_UNITY_BATCH}")
-  set(index 0)
+  set(includes "")
   foreach(source IN LISTS ARGN)
-    math(EXPR batch "${index} * ${batches} / ${count}")
-    math(EXPR index "${index} + 1")
     cmake_path(ABSOLUTE_PATH source)
     cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
-    string(APPEND includes_${batch} "#include \"${source}\"\n")
+    string(APPEND includes "#include \"${source}\"\n")
   endforeach()
-  foreach(last RANGE ${batch})
-    set(unit ${CMAKE_BINARY_DIR}/unity/${target}_${last}.cpp)
-    file(CONFIGURE OUTPUT ${unit} CONTENT "${includes_${last}}" @ONLY)
-    target_sources(${target} PRIVATE ${unit})
-  endforeach()
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/unity/${target}.cpp CONTENT "${includes}" @ONLY)
+  target_sources(${target} PRIVATE ${CMAKE_BINARY_DIR}/unity/${target}.cpp)
   target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
 endfunction()
 

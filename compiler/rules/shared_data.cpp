@@ -16,7 +16,7 @@ Span place_of(const Model& model, const Mounted& mounted, bool same_volume) {
   return same_volume ? mounted.span : model::place(model[mounted.volume], schema::field::volume::host_path);
 }
 
-void report(const Model& model, const Mounted& one, const Mounted& other, Sink& sink) {
+void report_shared_data(const Model& model, const Mounted& one, const Mounted& other, Sink& sink) {
   const bool same = one.volume == other.volume;
   const auto &path = one.path.size() < other.path.size() ? other.path : one.path,
              &name = model[one.service].path;
@@ -61,7 +61,7 @@ void shared_data(const Model& model, Sink& sink) {
         if (!overlap(one, other) || !reported.emplace(one.service, other.service).second) continue;
         const bool in_order = place_of(model, one, false) < place_of(model, other, false) ||
                               (one.volume == other.volume && one.span < other.span);
-        const auto tell = one.service != other.service ? report
+        const auto tell = one.service != other.service ? report_shared_data
                           : one.volume == other.volume ? report_twice
                                                        : report_copy;
         tell(model, in_order ? one : other, in_order ? other : one, sink);
