@@ -240,7 +240,7 @@ Maybe Evaluator::map_element(const model::Map& map, const std::string& key, Span
   const bool data = files_.is_data(key_place);  // which of the two is misspelt, nobody knows
   auto& diagnostic = report(frame, catalog::no_such_element, place, "this map", fmt::format("`{}`", key));
   if (data) diagnostic.with_note(key_place, "it has this one");
-  diagnostic.with_hint(data ? Suggestion(near.text) : diagnostics::unsure(std::move(near)))
+  diagnostic.with_hint(data ? Suggestion(near.text) : near)
       .with_hint("`get(map, key, default)` takes another value when it is missing");
   return std::nullopt;
 }

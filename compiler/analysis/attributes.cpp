@@ -14,13 +14,6 @@ using schema::Shape;
 
 namespace {
 
-/// `http` for `https`: both are words, so either may have been meant.
-Suggestion named_by_author(const std::string& word, const std::vector<std::string>& names) {
-  auto near = suggest(word, names, "there are");
-  const bool plural = near.right + "s" == word || near.right == word + "s";
-  return plural ? diagnostics::unsure(std::move(near)) : near;
-}
-
 /// `HTTP` among the ports: reported, and perhaps what is looked for.
 bool has_bad_key(const model::Map& keys, schema::Scalar type) {
   return is_text_type(type) && std::any_of(keys.begin(), keys.end(), [&](const auto& entry) {
@@ -92,7 +85,7 @@ Maybe Evaluator::entity_entry(DeclId id, const schema::Field& row, const std::st
     for (const auto& [name, unused] : *keys) names.push_back(name);
     report(frame, catalog::no_such_element, place, fmt::format("`{}` of the {}", row.name, title_of(id)),
            fmt::format("`{}`", key))
-        .with_hint(names.empty() ? "" : named_by_author(key, names));
+        .with_hint(names.empty() ? "" : suggest(key, names, "there are"));
     return std::nullopt;
   };
   if (id == frame.entity) return read();

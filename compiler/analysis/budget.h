@@ -15,11 +15,15 @@ class Budget {
 
   const Limits& limits() const { return limits_; }
   bool is_exhausted() const { return exhausted_; }
-  bool spend_step(Span place);
+  bool spend_step(Span place, std::size_t count = 1);
+  /// Counts edges of the dependency graph before they are stored. Reports HERD4003 and returns false if there
+  /// are too many.
+  bool spend_edges(std::size_t count, Span place);
   bool spend_bytes(std::size_t bytes, Span place);
   struct Spent {
     std::size_t steps = 0;
     std::size_t bytes = 0;
+    std::size_t edges = 0;
   };
   const Spent& spent() const { return spent_; }
   /// Whether what somebody else spent may count here, too, and all limits stay far away.

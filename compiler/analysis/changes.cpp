@@ -209,7 +209,7 @@ void Evaluator::check_removed_field(DeclId id, std::size_t layer, const Removal&
   }
   const auto title = target.entry.empty() ? target.field : fmt::format("{}.{}", target.field, target.entry);
   report({body.home, &body, id, nullptr}, catalog::nothing_to_remove, removal.span, title)
-      .with_hint(!keys.empty() ? diagnostics::unsure(suggest(target.entry, keys, "its entries are")) : "")
+      .with_hint(!keys.empty() ? suggest(target.entry, keys, "its entries are") : "")
       .with_fix(diagnostics::leaving_out(removal.span));
 }
 

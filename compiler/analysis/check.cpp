@@ -14,6 +14,7 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/refusals.h"
+#include "compiler/model/replication.h"
 
 namespace herdc::analysis {
 namespace {
@@ -54,7 +55,7 @@ void check_image(const Declaration& image, Sink& sink) {
     for (const auto& entry : image.fields)
       if (entry.field != field::image::dockerfile && entry.field != field::image::name &&
           entry.field != field::image::base && entry.field != field::image::reads &&
-          entry.field != field::image::keeps && !entry.is_default)
+          entry.field != field::image::keeps && entry.field != field::image::replication && !entry.is_default)
         sink.report(catalog::image_form, entry.value.span,
                     fmt::format("a `dockerfile` and `{}`", schema::info(entry.field).name))
             .with_hint("write it into the Dockerfile");
@@ -239,10 +240,19 @@ void check_pool(const Model& model, model::DeclId id, Sink& sink) {
                 "one host at least", "none");
 }
 
+/// Warns about a service on one host. Advises more hosts only if the service is known to support them.
 void check_single_host(const Model& model, model::DeclId id, Sink& sink) {
-  if (model.hosts_of(id).size() == 1)
-    sink.report(catalog::single_host, model::place(model[id], field::service::on), model[id].name)
-        .with_hint("a second host keeps it running while the first one is repaired");
+  using enum model::Replication::Mode;
+  if (model.hosts_of(id).size() != 1) return;
+  const auto mode = model::replication_of(model, model[id]).mode;
+  if (mode == single) return;
+  sink.report(catalog::single_host, model::place(model[id], field::service::on), model[id].name)
+      .with_hint(
+          mode == stateless ? "a second host keeps it running while the first one is repaired"
+          : mode == replicated
+              ? "it replicates its state, so add hosts; a quorum needs three to survive the loss of one"
+              : "set `replication` to \"single\" if only one instance may run, or to \"stateless\" or "
+                "\"replicated\" before you add hosts");
 }
 
 void report_one_address(const Model& model, const model::Host& first, const model::Host& second, Sink& sink) {

@@ -6,12 +6,6 @@
 
 namespace herdc::analysis {
 
-namespace {
-
-constexpr std::size_t most = 100;  // who asks for a name among thousands may well ask for none of them
-
-}  // namespace
-
 void ComparedTexts::see(const ast::Expr& written, const std::string& found) {
   const auto* text = std::get_if<ast::Text>(&written.node);
   if (text == nullptr || text->constant() == nullptr) return;
@@ -19,7 +13,7 @@ void ComparedTexts::see(const ast::Expr& written, const std::string& found) {
   if (comparison.ever_equal) return;
   comparison.span = written.span;
   comparison.written = *text->constant();
-  comparison.ever_equal = comparison.written == found || comparison.found.size() == most;
+  comparison.ever_equal = comparison.written == found;
   comparison.found.insert(found);
 }
 
@@ -29,7 +23,7 @@ void ComparedTexts::add(const ComparedTexts& others) {
     if (fresh) continue;
     auto& comparison = known->second;
     comparison.found.insert(other.found.begin(), other.found.end());
-    comparison.ever_equal |= other.ever_equal || comparison.found.size() >= most;
+    comparison.ever_equal |= other.ever_equal;
   }
 }
 

@@ -69,8 +69,7 @@ Suggestion meant_by(const std::string& path, const std::vector<std::string>& com
   std::copy_if(components.begin(), components.end(), std::back_inserter(beside),
                [&](const std::string& name) { return !module.empty() && name.starts_with(module); });
   if (beside.size() == 1 && did_you_mean(path, components).empty())
-    return diagnostics::unsure(
-        diagnostics::replacing(fmt::format("its component is `{}`", beside[0]), path, beside[0]));
+    return diagnostics::replacing(fmt::format("its component is `{}`", beside[0]), path, beside[0]);
   return suggest(path, components, "the components are");
 }
 

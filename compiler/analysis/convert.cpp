@@ -61,6 +61,13 @@ Maybe Conversion::wrong_type(const Value& value, std::string_view wanted) {
 
 namespace {
 
+/// Counts the copy of a string that is defined outside `place`, since many declarations can share one list or
+/// map. Returns false if the byte limit is exceeded.
+bool charge_copy(Budget& budget, const Value& item, Span place) {
+  const auto* text = item.get<std::string>();
+  return text == nullptr || is_inside(item.span, place) || budget.spend_bytes(text->size(), place);
+}
+
 /// `["hostname", "UNIQUE"]` where `[["hostname", "UNIQUE"]]` is meant.
 bool is_one_of_the_lists(const model::List& list, const Type& type) {
   return type.element.front().form == Type::Form::list && !list.empty() &&
@@ -86,7 +93,7 @@ diagnostics::Fix as_list(const std::string* text, std::string_view written, Span
                         : words ? handed_to_shell(written)
                                 : std::string(written);
   if (elements.empty()) return {};
-  return {fmt::format("write `[{}]`", elements), !words, {{place, fmt::format("[{}]", elements)}}};
+  return {fmt::format("write `[{}]`", elements), false, {{place, fmt::format("[{}]", elements)}}};
 }
 
 }  // namespace
@@ -120,6 +127,7 @@ Maybe Conversion::convert_list(const Value& value, const Type& type) {
       failed = true;
       continue;
     }
+    if (!charge_copy(evaluator_.budget(), item, place_)) return std::nullopt;
     auto converted = at(what_, item_place).convert(item, type.element.front());
     failed |= !converted;
     if (converted) result.push_back(std::move(*converted));
@@ -164,6 +172,7 @@ Maybe Conversion::convert_map(const Value& value, const Type& type) {
   bool failed = false;
   for (const auto& [key, item] : *map) {
     if (item.is_none()) continue;
+    if (!charge_copy(evaluator_.budget(), item, place_)) return std::nullopt;
     const auto item_place = item.span.known() ? item.span : place_;
     auto converted = key_fits(evaluator_, key, type.key, item.key.known() ? item.key : item_place, frame_)
                          ? at(key, item_place).convert(item, type.element.front())
@@ -208,7 +217,7 @@ Suggestion near_key(const std::string& key, Scalar scalar, std::string_view prob
         problem.find('`') != std::string_view::npos && problem.find(near) == std::string_view::npos;
     if (near != key && text_type_problem(scalar, near).empty() &&
         !(scalar == Scalar::marathon_field && other_way))
-      return diagnostics::replacing(fmt::format("write `{}`", near), key, near, false);
+      return diagnostics::replacing(fmt::format("write `{}`", near), key, near);
   }
   return "";
 }

@@ -43,6 +43,8 @@ Maybe Conversion::convert_endpoint(const Value& value) {
 bool Conversion::is_open_value(const Value& value) {
   // A list that is shared is walked each time that it is there.
   if (!evaluator_.budget().spend_step(place_)) return false;
+  if (const auto* text = value.get<std::string>())
+    return evaluator_.budget().spend_bytes(text->size(), place_);
   const auto here = value.span.known() ? value.span : place_;
   if (const auto* list = value.get<model::List>())
     return std::all_of(list->begin(), list->end(),

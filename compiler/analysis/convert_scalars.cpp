@@ -59,18 +59,11 @@ std::string port_of_number(const Maybe& ports, const Value& number) {
 Suggestion meant_by(std::string_view text, Scalar scalar) {
   const auto literal = literal_in(text, scalar);
   if (literal.empty()) return "";
-  return replacing(fmt::format("{}`{}`", literal == text ? "write it without quotes: " : "write ", literal),
-                   fmt::format("\"{}\"", text), literal);
-}
-
-/// Whether the parser complained of something inside `place` already (codes below 2000), an escape of a text,
-/// say.
-bool is_misspelt(Span place, const Sink& sink) {
-  const auto list = sink.sorted();
-  return std::any_of(list.begin(), list.end(), [&](const auto& d) {
-    return d.code.number < 2000 && d.span.file == place.file && d.span.begin >= place.begin &&
-           d.span.end <= place.end;
-  });
+  const bool may_be_octal = text.size() > 1 && text[0] == '0' && is_digit(text[1]);
+  return diagnostics::safe_if(
+      literal == text && !may_be_octal,
+      replacing(fmt::format("{}`{}`", literal == text ? "write it without quotes: " : "write ", literal),
+                fmt::format("\"{}\"", text), literal));
 }
 
 }  // namespace
@@ -109,7 +102,7 @@ void Conversion::wrong_scalar(const Value& value, Scalar scalar) {
   const bool few = integer == nullptr || *integer < 64;
   if ((scalar == Scalar::size_limit || scalar == Scalar::count_limit) && integer != nullptr && *integer == -1)
     diagnostic.with_hint("without a limit it is \"unlimited\"")
-        .with_fix("write `\"unlimited\"`", "\"unlimited\"");
+        .with_safe_fix("write `\"unlimited\"`", place, "\"unlimited\"", written == "-1");
   else if ((scalar == Scalar::bytes || scalar == Scalar::size_limit) && number)
     diagnostic.with_hint("numbers of bytes carry a unit: B, KiB, MiB, GiB, TiB")
         .with_fix(literal ? diagnostics::perhaps({place.file, place.end, place.end}, few ? "GiB" : "MiB")
@@ -135,7 +128,8 @@ void Conversion::wrong_scalar(const Value& value, Scalar scalar) {
     const bool param = frame_.entity.valid() && find_below(*evaluator_.entity(frame_.entity).blueprint, what_,
                                                            NameEntry::Kind::param) != nullptr;
     diagnostic.with_hint("write it in quotes")
-        .with_fix({"write it in quotes", !param, {{diagnostic.span, fmt::format("\"{}\"", written)}}});
+        .with_fix(
+            {"write it in quotes", literal && !param, {{diagnostic.span, fmt::format("\"{}\"", written)}}});
   }
 }
 
@@ -224,7 +218,7 @@ Maybe Conversion::convert_text(const std::string& text, Scalar scalar) {
   if (!is_text_type(scalar)) return wrong_text(text, scalar);
   const auto problem = text_type_problem(scalar, text);
   if (problem.empty()) return Value{text, place_};
-  if (is_misspelt(place_, evaluator_.sink())) return std::nullopt;
+  if (evaluator_.sink().has_syntax_error_in(place_)) return std::nullopt;
   auto& diagnostic = report(catalog::bad_text, place_, text, text_type_title(scalar), problem)
                          .with_hint(foreign_interpolation(text));
   if (scalar == Scalar::path && !text.empty() && is_letter(text.front()))

@@ -17,7 +17,7 @@ using schema::Shape;
 
 class EdgeFinder {
  public:
-  EdgeFinder(const Evaluator& evaluator, Model& model) : evaluator_(evaluator), model_(model) {}
+  EdgeFinder(Evaluator& evaluator, Model& model) : evaluator_(evaluator), model_(model) {}
 
   void run() {
     for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) add_reads(DeclId{i});
@@ -114,12 +114,16 @@ class EdgeFinder {
   }
 
   void add_starts(DeclId service, DeclId used) {
+    if (evaluator_.budget().is_exhausted()) return;
+    const auto before = model_.edges.size();
     for (auto [read, last] = services_read_.equal_range(used); read != last; ++read)
       if (read->second.target != service)
         add(service, read->second.target, EdgeKind::starts, read->second.span, used);
+    if (!model_[service].library)
+      evaluator_.budget().spend_edges(model_.edges.size() - before, model_[service].span);
   }
 
-  const Evaluator& evaluator_;
+  Evaluator& evaluator_;
   Model& model_;
   std::set<std::tuple<DeclId, DeclId, EdgeKind>> known_;
   std::multimap<DeclId, Read> services_read_;  ///< by everything, with the reads that ask for an order
@@ -136,8 +140,18 @@ void sort_edges(Model& model) {
                    [&](const Edge& a, const Edge& b) { return key(a) < key(b); });
 }
 
-void add_edges(const Evaluator& evaluator, Model& model) {
-  EdgeFinder(evaluator, model).run();
+std::size_t count_dependencies(const Evaluator& evaluator, DeclId id) {
+  std::vector<DeclId> targets;
+  for (const auto& [field, read] : evaluator.reads_of(id))
+    if (read.target != id && evaluator.entity(read.target).blueprint->kind != Shape::cluster)
+      targets.push_back(read.target);
+  std::sort(targets.begin(), targets.end());
+  return static_cast<std::size_t>(std::unique(targets.begin(), targets.end()) - targets.begin());
+}
+
+void add_edges(Evaluator& evaluator, Model& model) {
+  if (!evaluator.budget().is_exhausted()) EdgeFinder(evaluator, model).run();
+  if (evaluator.budget().is_exhausted()) model.edges = {};  // compilation has failed; do not sort them
 }
 
 }  // namespace herdc::analysis

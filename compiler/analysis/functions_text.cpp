@@ -16,7 +16,7 @@ bool report_turned_round(const Given& given) {
       .report(given.frame, catalog::wrong_argument, separator, "join", "a list",
               given.evaluator.describe(given[0]))
       .with_hint(fmt::format("the list stands first: `join({}, {})`", first, second))
-      .with_fix({"turn them round", true, {{separator, first}, {list, second}}});
+      .with_fix({"turn them round", false, {{separator, first}, {list, second}}});
   return true;
 }
 

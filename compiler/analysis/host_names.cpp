@@ -73,8 +73,7 @@ std::optional<HostId> find_host(Evaluator& evaluator, const std::string& name, S
   if (evaluator.outline().program->broken || evaluator.outline().project->lacks_hosts)
     return std::nullopt;  // it may be one of those
   std::vector<std::string> names;
-  for (const auto& [known, id] : hosts.by_name())
-    if (names.size() < 1000) names.push_back(known);
+  for (const auto& [known, id] : hosts.by_name()) names.push_back(known);
   const bool declared = evaluator.visible_member(name, frame) != nullptr;
   const auto last = listed ? last_like(name, names) : "";
   const auto near = last.empty() ? did_you_mean(name, names) : Suggestion(last);

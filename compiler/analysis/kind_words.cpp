@@ -36,7 +36,9 @@ std::string familiar_kind(std::string_view word) {
                                  "a pattern for blocks")},
       std::pair{std::string_view("container"), std::string_view("did you mean `service`?")},
       std::pair{std::string_view("deployment"), std::string_view("did you mean `app`?")},
-      std::pair{std::string_view("job"), std::string_view("did you mean `app`?")},
+      std::pair{
+          std::string_view("job"),
+          std::string_view("one-off jobs are not supported: Marathon restarts an `app` whenever it exits")},
       std::pair{std::string_view("task"), std::string_view("did you mean `app`?")},
       std::pair{std::string_view("host"), std::string_view("did you mean `machines`?")},
       std::pair{std::string_view("node"), std::string_view("did you mean `machines`?")},

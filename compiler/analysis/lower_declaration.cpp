@@ -1,4 +1,5 @@
 #include "compiler/analysis/lower_declaration.h"
+#include "compiler/analysis/edges.h"
 
 #include <fmt/format.h>
 
@@ -46,6 +47,8 @@ Declaration DeclarationLowering::lower(DeclId id) {
   if (!declaration.sound) sink_.left_out(declaration.span);
   evaluator_.evaluate_params(id);
   add_outputs(id, declaration);
+  if (!declaration.library)
+    evaluator_.budget().spend_edges(count_dependencies(evaluator_, id), declaration.span);
   for (auto& diagnostic : sink_.take_since(mark)) {
     evaluator_.note_instance(id, diagnostic.span, diagnostic);
     sink_.add(std::move(diagnostic));

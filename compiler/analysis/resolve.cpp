@@ -335,14 +335,16 @@ class Resolver {
       return std::string(sentence);
     if (const auto familiar = familiar_word(word); familiar && schema::find_field(blueprint.kind, *familiar))
       return diagnostics::replacing(fmt::format("did you mean `{}`?", *familiar), word,
-                                    std::string(*familiar), !is_written(*familiar, *blueprint.body));
+                                    std::string(*familiar));
     if (const auto instead = schema::instead_of(blueprint.kind, word))
       return diagnostics::replacing(fmt::format("it is written `{}` here", *instead), word,
-                                    instead->find(' ') == std::string::npos ? *instead : "",
-                                    !is_written(*instead, *blueprint.body));
+                                    instead->find(' ') == std::string::npos ? *instead : "");
     const auto near = did_you_mean(word, names);
     if (near.empty()) return std::nullopt;
-    return is_written(near.right, *blueprint.body) ? diagnostics::unsure(near) : near;
+    return diagnostics::safe_if(near.sure && has_same_letters(word, near.right) &&
+                                    schema::find_field(blueprint.kind, near.right) &&
+                                    !is_written(near.right, *blueprint.body),
+                                near);
   }
 
   void expr(const ast::Expr& e, const Scope& scope) { expressions_.resolve(e, scope); }

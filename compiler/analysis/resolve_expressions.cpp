@@ -199,16 +199,7 @@ void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Sco
 }
 
 void ExpressionResolver::visit(const ast::List& list, Span, const Scope& scope) {
-  const auto* around = std::exchange(list_, &list);
   for (const auto& item : list.items) resolve(item, scope);
-  list_ = around;
-}
-
-bool ExpressionResolver::is_listed(const std::string& name) const {
-  return list_ != nullptr && std::any_of(list_->items.begin(), list_->items.end(), [&](const auto& item) {
-           const auto* other = std::get_if<ast::NameRef>(&item.node);
-           return other != nullptr && other->name == name;
-         });
 }
 
 void ExpressionResolver::visit(const ast::Map& map, Span, const Scope& scope) {
@@ -322,8 +313,8 @@ bool has_output(const Blueprint& blueprint, const std::string& name) {
 Suggestion ExpressionResolver::meant_by(const std::string& name, const Quotable& whole,
                                         const Scope& scope) const {
   if (whole.text == name && takes_word(scope.wanted, name))
-    return diagnostics::replacing(fmt::format("text is quoted: \"{}\"", name), name,
-                                  fmt::format("\"{}\"", name));
+    return diagnostics::safe_if(true, diagnostics::replacing(fmt::format("text is quoted: \"{}\"", name),
+                                                             name, fmt::format("\"{}\"", name)));
   if (const auto word = our_word(name))
     return diagnostics::replacing(fmt::format("write `{}`", *word), name, std::string(*word));
   if (scope.home != nullptr && is_written_host(name, *scope.home))
@@ -339,15 +330,14 @@ Suggestion ExpressionResolver::meant_by(const std::string& name, const Quotable&
     collect_names(scope, names);
   else
     collect_names(scope.wanting(nullptr), names, whole.member);
-  if (const auto near = did_you_mean(name, names); !near.empty())
-    return is_listed(near.right) ? diagnostics::unsure(near) : near;
+  if (const auto near = did_you_mean(name, names); !near.empty()) return near;
   if (name.find('-') != std::string::npos && subtraction(name, scope))
     return "subtraction takes spaces around `-`";
   if (scope.blueprint != nullptr && schema::find_field(scope.blueprint->kind, name))
     return fmt::format("fields are read through `self`: `self.{}`", name);
   if (schema::find_field(schema::Shape::cluster, name))
-    return diagnostics::replacing(fmt::format("the cluster's is `cluster.{}`", name), name, "cluster." + name,
-                                  false);
+    return diagnostics::replacing(fmt::format("the cluster's is `cluster.{}`", name), name,
+                                  "cluster." + name);
   if (!whole.text.empty() && kinds == nullptr) return "";
   const auto kind = schema::info(kinds == nullptr ? schema::Shape::service : kinds->front()).name;
   return fmt::format("declare it: `{} {} {{ … }}`{}", kind, name, kinds == nullptr ? ", say" : "");
@@ -361,7 +351,9 @@ void ExpressionResolver::unknown_name(const std::string& name, const Quotable& w
     return;
   }
   const auto quoted = fmt::format("\"{}\"", whole.text);
-  const bool is_port = whole.text.find('/') != std::string::npos;  // nothing else is meant by `53/udp`
+  const bool is_port =
+      whole.text.find_first_not_of("0123456789") == whole.text.size() - 4 &&
+      (whole.text.ends_with("/tcp") || whole.text.ends_with("/udp"));  // nothing else is meant by `53/udp`
   diagnostic.with_hint(fmt::format("a bare word names something declared; text is quoted: {}", quoted))
       .with_fix({"write " + quoted, is_port, {{whole.span, quoted}}});
 }

@@ -51,8 +51,6 @@ class ExpressionResolver {
   void name(const std::string& name, const Quotable& whole, Span span, const Scope& scope);
   Suggestion meant_by(const std::string& name, const Quotable& whole, const Scope& scope) const;
   void unknown_name(const std::string& name, const Quotable& whole, Span span, const Scope& scope);
-  /// Somebody who lists `cert-a` and `cert-b` does not mean `cert-a` twice.
-  bool is_listed(const std::string& name) const;
   /// `environment.name == "stagin"` would never hold.
   void compare_environment(const ast::Expr& one, const ast::Expr& other, const Scope& scope);
   void unknown_function(const ast::Name& name);
@@ -60,7 +58,6 @@ class ExpressionResolver {
   const Outline& outline_;
   Sink& sink_;
   Mentions mentions_;
-  const ast::List* list_ = nullptr;  ///< the innermost one around
 };
 
 }  // namespace herdc::analysis

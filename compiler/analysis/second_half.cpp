@@ -43,7 +43,7 @@ void SecondHalf::run() {
       apps_.emplace_back(id, lowering.lower(id));
   complete_ = is_silent();
   const auto& after = evaluator_.budget().spent();
-  spent_ = {after.steps - before.steps, after.bytes - before.bytes};
+  spent_ = {after.steps - before.steps, after.bytes - before.bytes, after.edges - before.edges};
 }
 
 SecondHalf::Apps SecondHalf::take(Evaluator& first) {

@@ -76,6 +76,8 @@ Maybe Evaluator::constant(DeclId id, SlotKey key, SlotName name, Span place,
 
 /// Who reads a value depends on what that was made from.
 void Evaluator::pass_on(const std::vector<Read>& reads) {
+  // Copying costs a step for each read, so that the step limit also limits this memory.
+  if (reads.empty() || !budget_.spend_step(reads.front().span, reads.size())) return;
   for (auto read : reads) {
     read.unordered |= context_.unordered;
     context_.slot->reads.push_back(read);
@@ -93,7 +95,8 @@ Maybe Evaluator::without_reading(const std::function<Maybe()>& compute) {
 /// What another declaration's value was made from in turn is that one's own business, but for the services
 /// and machines among it: a value of theirs has come here by way of it.
 void Evaluator::pass_on_order(const std::vector<Read>& reads) {
-  if (context_.slot == nullptr) return;
+  if (context_.slot == nullptr || reads.empty() || !budget_.spend_step(reads.front().span, reads.size()))
+    return;
   for (auto read : reads) {
     if (!read.target.valid()) continue;
     const auto kind = entity(read.target).blueprint->kind;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "compiler/analysis/declared_names.h"
 #include "compiler/analysis/scope.h"
 #include "compiler/analysis/wording.h"
 #include "compiler/base/spelling.h"
@@ -122,9 +121,7 @@ class TargetFinder {
     if (is_field(name.text, owner)) return refuse_field(name);
     auto& diagnostic = sink_.report(catalog::no_such_target, name.span, name.text, verb_);
     if (names.empty()) return diagnostic.with_hint("nothing is declared that could be meant"), false;
-    auto near = suggest(name.text, names, "there are");
-    near.sure = near.right == good_declared_name(name.text);  // `my_web` can be no other one than `my-web`
-    diagnostic.with_hint(near);
+    diagnostic.with_hint(suggest(name.text, names, "there are"));
     return false;
   }
 

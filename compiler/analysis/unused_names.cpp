@@ -60,9 +60,7 @@ bool is_forgotten(const NameEntry& entry, Sink& sink) {
 
 void report_literal_names(const Mentions& mentions, Sink& sink) {
   for (const auto& [text, written] : mentions.literals()) {
-    const auto hint = foreign_interpolation(written);
-    const bool sure = written.find('.') != std::string_view::npos;  // no variable of a shell has a dot
-    sink.report(catalog::literal_name, text, written).with_hint(sure ? hint : diagnostics::unsure(hint));
+    sink.report(catalog::literal_name, text, written).with_hint(foreign_interpolation(written));
   }
 }
 

@@ -66,7 +66,10 @@ std::optional<std::string_view> familiar_word(std::string_view word) {
 Suggestion record_field_hint(schema::Shape owner, const std::string& word) {
   if (const auto sentence = schema::told_apart(owner, word); !sentence.empty()) return std::string(sentence);
   if (const auto ours = schema::same_field(owner, word))
-    return diagnostics::replacing(fmt::format("it is written `{}` here", *ours), word, std::string(*ours));
+    // `container_port` and `max_file` have one meaning, but `port`, `host` and `test` have several.
+    return diagnostics::safe_if(
+        schema::snake_case(word).find('_') != std::string::npos,
+        diagnostics::replacing(fmt::format("it is written `{}` here", *ours), word, std::string(*ours)));
   return suggest(word, schema::field_names(owner), "its fields are");
 }
 

@@ -57,6 +57,17 @@ std::string place_list(std::span<const Span> origins, const SourceMap& sources) 
 
 }  // namespace
 
+void Tree::add(Artifact file) {
+  auto [stored, is_new] = artifacts.try_emplace(file.path);
+  size = size - stored->second.bytes.size() + file.bytes.size();
+  if (!is_too_large())
+    stored->second = std::move(file);
+  else if (is_new)
+    artifacts.erase(stored);
+  else
+    size += stored->second.bytes.size();  // the earlier file stays
+}
+
 std::string path_problem(std::string_view path) {
   if (path.size() > max_path) return fmt::format("it is longer than {} bytes", max_path);
   for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/')) {

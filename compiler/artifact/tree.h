@@ -1,5 +1,6 @@
 #pragma once
 
+#include <limits>
 #include <map>
 #include <string>
 #include <string_view>
@@ -24,6 +25,12 @@ struct Artifact {
 struct Tree {
   std::string name;  ///< directory below the output directory: the cluster's name
   std::map<std::string, Artifact> artifacts;
+  std::size_t size = 0;  ///< bytes of all files passed to `add`
+  std::size_t max_size = std::numeric_limits<std::size_t>::max();
+
+  /// Adds or replaces a file. Once `max_size` is exceeded, files are counted but not stored.
+  void add(Artifact file);
+  bool is_too_large() const { return size > max_size; }
 };
 
 /// Why `path` must not be written below a tree, or "" when it may: components of `[A-Za-z0-9._+-]` that do

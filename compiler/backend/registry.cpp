@@ -45,6 +45,7 @@ std::span<const Backend> all() {
 artifact::Tree emit(const Input& input, Sink& sink) {
   artifact::Tree tree;
   tree.name = input.tree;
+  tree.max_size = input.max_size;
   for (const auto& shape : schema::all_shapes())
     for (const auto id : input.model.of_kind(shape.shape)) report_dropped(input.model[id], sink);
   for (const auto& backend : backends) backend.emit(input, tree, sink);

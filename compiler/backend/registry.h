@@ -20,6 +20,7 @@ struct Input {
   const image::Contexts& images;
   const SourceMap& sources;
   std::string tree = {};  ///< its name, which has that of the environment in it
+  std::size_t max_size = std::numeric_limits<std::size_t>::max();  ///< of all generated files, in bytes
 };
 
 /// One target. `emit` adds artifacts to the tree and reports what it cannot represent. Each backend says

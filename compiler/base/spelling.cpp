@@ -97,6 +97,14 @@ std::optional<std::string> nearest(std::string_view word, const std::vector<std:
   return best;
 }
 
+bool has_same_letters(std::string_view word, std::string_view right) {
+  const auto letters = [](std::string_view text) {
+    return replace_all(replace_all(to_lower(text), "-", ""), "_", "");
+  };
+  const auto a = letters(word), b = letters(right);
+  return edit_distance(a, b, 1) <= 1 && std::is_permutation(a.begin(), a.end(), b.begin(), b.end());
+}
+
 Suggestion did_you_mean(std::string_view word, const std::vector<std::string>& candidates) {
   auto found = nearest(word, candidates);
   if (!found) found = nearest(to_lower(word), candidates);
@@ -114,7 +122,13 @@ Suggestion did_you_mean(std::string_view word, const std::vector<std::string>& c
 
 Suggestion suggest(std::string_view word, const std::vector<std::string>& candidates, std::string_view all) {
   auto near = did_you_mean(word, candidates);
-  return near.empty() && !candidates.empty() ? fmt::format("{} {}", all, enumerate(candidates)) : near;
+  if (!near.empty() || candidates.empty()) return near;
+  constexpr std::size_t max_listed = 60;
+  std::vector listed(candidates.begin(),
+                     candidates.begin() + std::min<std::ptrdiff_t>(std::ssize(candidates), max_listed));
+  if (candidates.size() > max_listed)
+    listed.push_back(fmt::format("{} more", candidates.size() - max_listed));
+  return fmt::format("{} {}", all, enumerate(listed));
 }
 
 }  // namespace herdc

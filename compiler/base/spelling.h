@@ -13,6 +13,7 @@ struct Suggestion {
   std::string wrong = "";  ///< the word that was written, and what it should be; "" when that is not known
   std::string right = "";
   bool sure = false;  ///< no other candidate is nearly as near
+  bool safe = false;  ///< `right` is another notation for `wrong`, so `--fix` may apply it
 
   Suggestion(std::string sentence) : text(std::move(sentence)) {}
   Suggestion(const char* sentence) : text(sentence) {}
@@ -22,6 +23,10 @@ struct Suggestion {
 /// The candidate that `word` was probably meant to be: fewest edits (a swap of neighbours is one), at most a
 /// third of the word's length; the first of several equally near ones in the order given.
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& candidates);
+
+/// Returns whether `word` differs from `right` only in letter case, in `-` and `_`, or in one pair of swapped
+/// neighboring letters.
+bool has_same_letters(std::string_view word, std::string_view right);
 
 /// "did you mean `service`?", or nothing.
 Suggestion did_you_mean(std::string_view word, const std::vector<std::string>& candidates);

@@ -22,11 +22,13 @@ struct Edit {
   Form form = Form::replace;
 };
 
-/// What would make a diagnostic go away. A safe one is what its author meant, as far as anybody can tell; any
-/// other one is a proposal.
+/// Describes edits that remove a diagnostic.
+///
+/// `herdc check --fix` applies only safe fixes. A fix is safe if it rewrites notation that has exactly one
+/// reading. A fix that chooses a name, a kind, a value or a structure is a guess, and is only suggested.
 struct Fix {
   std::string title;  ///< "write `memory`"
-  bool safe = true;
+  bool safe = false;
   std::vector<Edit> edits;
 };
 

@@ -218,8 +218,25 @@ std::string render_closing(const std::vector<Diagnostic>& list, std::size_t allo
 std::string render_text(const std::vector<Diagnostic>& list, const SourceMap& sources, const TextStyle& style,
                         std::size_t allowed) {
   std::string text;
-  for (const auto& diagnostic : list) text += render_text(diagnostic, sources, style) + "\n";
-  return text + render_closing(list, allowed);
+  Quota quota(style.per_code);
+  for (const auto& diagnostic : list)
+    if (quota.admit(diagnostic)) text += render_text(diagnostic, sources, style) + "\n";
+  return text + quota.summary() + render_closing(list, allowed);
+}
+
+std::size_t Quota::omitted() const {
+  std::size_t total = 0;
+  for (const auto& [code, count] : counts_) total += count - std::min(count, per_code_);
+  return total;
+}
+
+std::string Quota::summary() const {
+  std::string text;
+  for (const auto& [code, count] : counts_)
+    if (count > per_code_)
+      text +=
+          fmt::format("{} more of {} not shown; `--limit mistakes=N` shows more\n", count - per_code_, code);
+  return text;
 }
 
 }  // namespace herdc::diagnostics

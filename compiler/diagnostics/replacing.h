@@ -8,17 +8,16 @@ namespace herdc::diagnostics {
 
 /// A hint that knows what to write: `right` where `wrong` stands in the place of the diagnostic. The sentence
 /// may be empty, when the message says it already.
-inline Suggestion replacing(std::string sentence, std::string wrong, std::string right, bool sure = true) {
+inline Suggestion replacing(std::string sentence, std::string wrong, std::string right) {
   Suggestion suggestion(std::move(sentence));
   suggestion.wrong = std::move(wrong);
   suggestion.right = std::move(right);
-  suggestion.sure = sure;
   return suggestion;
 }
 
-/// Only a proposal: it decides something, or the word may stand in another file.
-inline Suggestion unsure(Suggestion suggestion) {
-  suggestion.sure = false;
+/// Marks the replacement as one that `--fix` applies, if `condition` holds. See `Fix` for the criterion.
+inline Suggestion safe_if(bool condition, Suggestion suggestion) {
+  suggestion.safe = condition;
   return suggestion;
 }
 

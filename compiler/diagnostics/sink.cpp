@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "compiler/base/text.h"
+#include "compiler/base/utf8.h"
 
 namespace herdc::diagnostics {
 
@@ -93,6 +94,22 @@ Diagnostic with_way_out(Diagnostic diagnostic) {
   return diagnostic;
 }
 
+/// Shortens the parts of a diagnostic that can grow with the project, such as the steps of a cycle.
+Diagnostic abridged(Diagnostic diagnostic) {
+  constexpr std::size_t max_notes = 50, max_characters = 2000;
+  const auto shorten = [&](std::string& text) {
+    if (text.size() > max_characters) text = utf8::shortened(text, max_characters);
+  };
+  if (const auto count = diagnostic.notes.size(); count > max_notes) {
+    diagnostic.notes.resize(max_notes);
+    diagnostic.with_note({}, fmt::format("{} more notes are not shown", count - max_notes));
+  }
+  shorten(diagnostic.message);
+  for (auto& note : diagnostic.notes) shorten(note.text);
+  for (auto& hint : diagnostic.hints) shorten(hint);
+  return diagnostic;
+}
+
 }  // namespace
 
 Diagnostic& Diagnostic::with_label(std::string text) {
@@ -109,7 +126,7 @@ Diagnostic& Diagnostic::with_hint(const Suggestion& suggestion) {
   if (!suggestion.empty()) hints.push_back(suggestion.text);
   if (suggestion.right.empty()) return *this;
   return with_fix({fmt::format("write `{}`", suggestion.right),
-                   suggestion.sure,
+                   suggestion.safe,
                    {{span, suggestion.right, suggestion.wrong}}});
 }
 
@@ -118,7 +135,11 @@ Diagnostic& Diagnostic::with_fix(std::string title, std::string text) {
 }
 
 Diagnostic& Diagnostic::with_fix(std::string title, Span place, std::string text) {
-  return with_fix({std::move(title), true, {{place, std::move(text)}}});
+  return with_safe_fix(std::move(title), place, std::move(text), false);
+}
+
+Diagnostic& Diagnostic::with_safe_fix(std::string title, Span place, std::string text, bool safe) {
+  return with_fix({std::move(title), safe, {{place, std::move(text)}}});
 }
 
 Diagnostic& Diagnostic::with_fix(Fix fix) {
@@ -147,6 +168,12 @@ Diagnostic* Sink::find(const Code& code, Span place) {
            !is_allowed(diagnostic);
   });
   return found == list_.end() ? nullptr : &*found;
+}
+
+bool Sink::has_syntax_error_in(Span place) const {
+  return std::any_of(list_.begin(), list_.end(), [&](const Diagnostic& diagnostic) {
+    return is_syntax_error(diagnostic.code) && is_inside(diagnostic.span, place);
+  });
 }
 
 std::size_t Sink::errors() const {
@@ -187,7 +214,9 @@ std::vector<Diagnostic> Sink::sorted() const {
   for (const auto& diagnostic : list_)
     if (!is_allowed(diagnostic)) result.push_back(with_way_out(diagnostic));
   sort_once(result);
-  return joined(std::move(result));
+  result = joined(std::move(result));
+  for (auto& diagnostic : result) diagnostic = abridged(std::move(diagnostic));
+  return result;
 }
 
 std::size_t Sink::allowed() const {

@@ -48,13 +48,20 @@ struct Diagnostic {
   Diagnostic& with_note(Span place, std::string text);
   /// An empty hint (no near name was found, say) is left out. A near name is offered as a fix, too.
   Diagnostic& with_hint(const Suggestion& suggestion);
-  /// `text` in place of what the diagnostic is about, or of another place.
+  /// Suggests replacing the diagnostic's span, or `place`, with `text`. The fix is not safe (see `Fix`).
   Diagnostic& with_fix(std::string title, std::string text);
   Diagnostic& with_fix(std::string title, Span place, std::string text);
   Diagnostic& with_fix(Fix fix);
+  /// Adds a fix that replaces `place` with `text`, and that `--fix` applies if `safe` is true.
+  Diagnostic& with_safe_fix(std::string title, Span place, std::string text, bool safe = true);
   Diagnostic& about(Span the_block);
   Diagnostic& with_part(std::string text, std::string value);
 };
+
+/// Returns whether `code` is reported by the scanner or the parser (HERD1000 to HERD1999).
+inline bool is_syntax_error(const Code& code) {
+  return code.number / 1000 == 1;
+}
 
 /// `allow HERD4110 because "…" until "2027-01-01"`: no warning of this code about anything inside `region`.
 struct Allowance {
@@ -84,6 +91,8 @@ class Sink {
   /// The first one of this code, for what turns out to be the same mistake; at `place` only when that is
   /// known. Null when there is none that is shown.
   Diagnostic* find(const Code& code, Span place = {});
+  /// Returns whether a syntax error was reported inside `place`.
+  bool has_syntax_error_in(Span place) const;
   /// Numbers of codes that nobody wants to hear of: nothing may be said by way of them only.
   void hide(std::set<int> numbers) { hidden_ = std::move(numbers); }
 

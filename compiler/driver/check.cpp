@@ -49,10 +49,13 @@ class Flattener {
 
 class Check {
  public:
-  Check(const Options& options, Environment& environment) : options_(options), environment_(environment) {}
+  Check(const Options& options, Environment& environment)
+      : options_(options), environment_(environment), quota_(options.limits.mistakes) {}
 
   int run(const std::vector<std::string>& files) {
     for (const auto& file : files) check(file);
+    report_.omitted = quota_.omitted();
+    environment_.err << quota_.summary();
     options_.format == "text" ? close() : print();
     return code_;
   }
@@ -83,15 +86,16 @@ class Check {
     const auto& [diagnostic, run] = found;
     const bool counts = ends_badly(diagnostic, selection);
     if (counts) end_with(exit_findings);
+    told_.push_back(diagnostic);
+    raised_ += counts && !is_error(diagnostic.code.severity) ? 1 : 0;
+    fixable_ += is_fixable(found) ? 1 : 0;
+    if (!quota_.admit(diagnostic)) return;
     if (options_.format == "text")
       environment_.err << diagnostics::render_text(diagnostic, run->compilation.sources,
                                                    text_style(options_, environment_, run->root))
                        << (options_.fix ? proposals(found) : "") << "\n";
     else
       report_.findings.push_back(Flattener(*run, file).finding(diagnostic, counts));
-    told_.push_back(diagnostic);
-    raised_ += counts && !is_error(diagnostic.code.severity) ? 1 : 0;
-    fixable_ += is_fixable(found) ? 1 : 0;
   }
 
   void hide(const Diagnostic& diagnostic) { hidden_ += is_error(diagnostic.code.severity) ? 1 : 0; }
@@ -127,6 +131,7 @@ class Check {
 
   const Options& options_;
   Environment& environment_;
+  diagnostics::Quota quota_;
   Report report_;
   std::vector<Diagnostic> told_;
   std::size_t hidden_ = 0;  ///< errors

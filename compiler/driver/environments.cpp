@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "compiler/base/text.h"
@@ -32,11 +33,45 @@ std::vector<std::string> environments_of(const analysis::Program& program) {
   return names;
 }
 
+/// Returns whether a double quote both precedes and follows `span` on its line. The span may then belong to a
+/// string with unescaped quotes, as `&&` does in `"echo "a && b" done"`.
+bool is_between_quotes(Span span, const SourceMap& sources) {
+  const std::string_view text = sources[span.file].text;
+  const auto before = text.substr(0, span.begin).find_last_of("\"\n");
+  const auto after = text.find_first_of("\"\n", span.end);
+  return before != text.npos && text[before] == '"' && after != text.npos && text[after] == '"';
+}
+
+/// Turns safe fixes into suggestions where the parser may have misread the source: on a line with a syntax
+/// error that has no safe fix, and in a file with an unterminated string or in another language. Code and
+/// string contents cannot be told apart there.
+std::vector<Diagnostic> without_unreliable_fixes(std::vector<Diagnostic> list, const SourceMap& sources) {
+  constexpr std::uint32_t whole_file = 0;
+  std::set<std::pair<FileId, std::uint32_t>> unreliable;  // file and line
+  for (const auto& d : list) {
+    const auto number = d.code.number;
+    if (!is_syntax_error(d.code) || !d.span.known() || number == catalog::unknown_unit.code.number ||
+        std::ranges::any_of(d.fixes, &diagnostics::Fix::safe))
+      continue;
+    const bool spreads = number == catalog::unterminated_text.code.number ||
+                         number == catalog::unterminated_block_text.code.number ||
+                         number == catalog::unterminated_interpolation.code.number ||
+                         number == catalog::other_language.code.number;
+    unreliable.emplace(d.span.file, spreads ? whole_file : sources.start(d.span).line);
+  }
+  for (auto& d : list)
+    if (d.span.known() && (unreliable.contains({d.span.file, whole_file}) ||
+                           unreliable.contains({d.span.file, sources.start(d.span).line}) ||
+                           (is_syntax_error(d.code) && is_between_quotes(d.span, sources))))
+      for (auto& fix : d.fixes) fix.safe = false;
+  return list;
+}
+
 /// Diagnostics of several compilations, in the order of the first that has them.
 class Merger {
  public:
   void add(const Run& run, const std::string& environment) {
-    for (auto& diagnostic : run.sink.sorted()) {
+    for (auto& diagnostic : without_unreliable_fixes(run.sink.sorted(), run.compilation.sources)) {
       const auto& span = diagnostic.span;
       const auto path = span.known() ? run.compilation.sources[span.file].path : "";
       const Key key{path, span.begin, span.end, diagnostic.code.number, diagnostic.message};

@@ -45,6 +45,7 @@ struct Report {
   std::vector<Finding> findings;
   std::vector<std::string> projects;  ///< the files that were compiled
   std::size_t allowed = 0;
+  std::size_t omitted = 0;  ///< findings beyond `--limit mistakes`
 };
 
 /// `error` or `warning`.

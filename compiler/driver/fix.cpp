@@ -93,7 +93,7 @@ class Turn {
 
   void take(const Edit& edit, const SourceMap& sources) {
     auto& file = files_[sources[edit.span.file].path];
-    file.text = sources[edit.span.file].text;
+    if (file.edits.empty()) file.text = sources[edit.span.file].text;
     file.edits.insert(edit);
   }
 
@@ -140,9 +140,14 @@ Status apply_fixes(Project& project, const Selection& selection, const Options& 
 }
 
 bool is_fixable(const Found& found) {
-  Turn turn;
-  turn.add(found);
-  return !turn.done.empty();
+  const auto& own = found.run->compilation.program.files;
+  const auto is_own = [&](const Edit& edit) {
+    return std::ranges::any_of(own, [&](const auto& file) { return file.id == edit.span.file; });
+  };
+  return std::ranges::any_of(found.diagnostic.fixes, [&](const Fix& fix) {
+    const auto edits = fix.safe ? found.run->edits_of(fix) : std::nullopt;
+    return edits && std::ranges::all_of(*edits, is_own);
+  });
 }
 
 std::string proposals(const Found& found) {

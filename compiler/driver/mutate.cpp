@@ -113,8 +113,10 @@ int mutate(const Project& project, const Options& options, Environment& environm
       sink.report(catalog::unnoticed_change, all[i].span).with_label(shown(all[i]));
   }
   if (environment.terminal) environment.err << "\r\x1b[K";
+  diagnostics::Quota quota(Limits{}.mistakes);
   for (const auto& diagnostic : sink.sorted())
-    environment.out << diagnostics::render_text(diagnostic, sources, {}) << "\n";
+    if (quota.admit(diagnostic)) environment.out << diagnostics::render_text(diagnostic, sources, {}) << "\n";
+  environment.out << quota.summary();
   environment.out << summary(outcomes);
   return outcomes.contains(Outcome::unnoticed) ? exit_findings : exit_fine;
 }

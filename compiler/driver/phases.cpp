@@ -42,17 +42,16 @@ analysis::Lock read_lock(const Inputs& inputs, SourceMap& sources, Sink& sink) {
   return analysis::parse_lock(sources[file].text, file, sink);
 }
 
+/// Checks the exact number of edges. Evaluation has already stopped if its lower estimate was too high.
 void check_edges(const model::Model& model, const Limits& limits, Sink& sink) {
   if (model.edges.size() <= limits.edges || !model.cluster.valid()) return;
-  sink.report(catalog::too_many_edges, model[model.cluster].span, model.edges.size(), limits.edges)
+  sink.report(catalog::too_many_edges, model[model.cluster].span, limits.edges)
       .with_hint("`--limit edges=N` allows more, if that is meant");
 }
 
-void check_output(const model::Model& model, const artifact::Tree& tree, const Limits& limits, Sink& sink) {
-  std::size_t bytes = 0;
-  for (const auto& [path, file] : tree.artifacts) bytes += file.bytes.size();
+void check_output(const model::Model& model, std::size_t bytes, const Limits& limits, Sink& sink) {
   if (bytes <= limits.output || !model.cluster.valid()) return;
-  sink.report(catalog::tree_too_large, model[model.cluster].span, bytes, limits.output)
+  sink.report(catalog::tree_too_large, model[model.cluster].span, limits.output)
       .with_hint("`--limit output=N` allows more, if that is meant");
 }
 
@@ -80,9 +79,10 @@ void emit(Emission e, const SourceMap& sources, const Inputs& inputs, Sink& sink
     ended("check what would be emitted");
     return;
   }
-  e.images = image::build_contexts(e.model, e.graph, sources, sink);
-  e.tree = backend::emit({e.model, e.graph, e.images, sources, e.tree_name}, sink);
-  check_output(e.model, e.tree, inputs.limits, sink);
+  e.images = image::build_contexts(e.model, e.graph, sources, sink, inputs.limits.output);
+  if (e.images.size <= inputs.limits.output)
+    e.tree = backend::emit({e.model, e.graph, e.images, sources, e.tree_name, inputs.limits.output}, sink);
+  check_output(e.model, std::max(e.images.size, e.tree.size), inputs.limits, sink);
   ended("emit");
 }
 

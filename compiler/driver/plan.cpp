@@ -344,10 +344,13 @@ std::vector<plan::Finding> all_findings(const Run& before, const Run& now) {
 }
 
 void show_found(const Run& run, const Options& options, Environment& environment) {
+  diagnostics::Quota quota(options.limits.mistakes);
   for (const auto& one : found_by_plan(run))  // none of them can be allowed in the source
-    environment.err << diagnostics::render_text(one, run.compilation.sources,
-                                                text_style(options, environment, run.root))
-                    << fmt::format("`herdc explain {}` says more\n\n", code_text(one.code));
+    if (quota.admit(one))
+      environment.err << diagnostics::render_text(one, run.compilation.sources,
+                                                  text_style(options, environment, run.root))
+                      << fmt::format("`herdc explain {}` says more\n\n", code_text(one.code));
+  environment.err << quota.summary();
 }
 
 /// The two know nothing of each other.

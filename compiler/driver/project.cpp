@@ -108,7 +108,7 @@ std::unique_ptr<Run> compile_project(const Project& project, const Options& opti
 }
 
 diagnostics::TextStyle text_style(const Options& options, const Environment& environment, std::string root) {
-  return {use_color(options, environment), 80, std::move(root)};
+  return {use_color(options, environment), 80, std::move(root), options.limits.mistakes};
 }
 
 int exit_code_of(const Run& run) {

@@ -54,6 +54,7 @@ std::string report_json(const Report& report) {
   return json::write(Object{{"version", 1},
                             {"projects", Array(report.projects.begin(), report.projects.end())},
                             {"findings", rows},
+                            {"omitted", static_cast<std::int64_t>(report.omitted)},
                             {"allowed", static_cast<std::int64_t>(report.allowed)}});
 }
 

@@ -49,10 +49,14 @@ bool could_run(const analysis::TestBlock& test, const std::vector<Diagnostic>& r
 }
 
 void add_errors(const std::vector<Diagnostic>& reported, const SourceMap& sources, std::string& errors) {
+  diagnostics::Quota quota(Limits{}.mistakes);
+  const auto add = [&](const std::string& text) {
+    if (errors.find(text) == std::string::npos) errors += (errors.empty() ? "" : "\n") + text;
+  };
   for (const auto& diagnostic : reported)
-    if (const auto text = diagnostics::render_text(diagnostic, sources, {});
-        is_error(diagnostic.code.severity) && errors.find(text) == std::string::npos)
-      errors += (errors.empty() ? "" : "\n") + text;
+    if (is_error(diagnostic.code.severity) && quota.admit(diagnostic))
+      add(diagnostics::render_text(diagnostic, sources, {}));
+  if (quota.omitted() > 0) add(fmt::format("{} more errors not shown; run `herdc check`\n", quota.omitted()));
 }
 
 TestResult result_of(const analysis::TestBlock& test, const std::vector<Diagnostic>& wrong,

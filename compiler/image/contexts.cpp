@@ -28,10 +28,10 @@ class Builder {
   Builder(const model::Model& model, const SourceMap& sources, Sink& sink)
       : model_(model), sources_(sources), sink_(sink) {}
 
-  Contexts run(const std::vector<DeclId>& order) {
+  Contexts run(const std::vector<DeclId>& order, std::size_t max_size) {
     for (const auto id : model_.of_kind(schema::Shape::base)) add_base(id);
     for (const auto id : order)
-      if (model_[id].kind == schema::Shape::image) add_image(id);
+      if (model_[id].kind == schema::Shape::image && result_.size <= max_size) add_image(id);
     return std::move(result_);
   }
 
@@ -67,6 +67,7 @@ class Builder {
     if (build != model_.builds.end() && build->second.reference == context.reference)
       context.build = build->second;
     result_.references[id] = context.reference;
+    for (const auto& file : context.files) result_.size += file.bytes.size();
     result_.contexts[id] = std::move(context);
   }
 
@@ -192,8 +193,8 @@ class Builder {
 }  // namespace
 
 Contexts build_contexts(const model::Model& model, const graph::DependencyGraph& graph,
-                        const SourceMap& sources, Sink& sink) {
-  return Builder(model, sources, sink).run(graph.build_order);
+                        const SourceMap& sources, Sink& sink, std::size_t max_size) {
+  return Builder(model, sources, sink).run(graph.build_order, max_size);
 }
 
 void check(const model::Model& model, const SourceMap& sources, Sink& sink) {

@@ -39,12 +39,14 @@ struct Context {
 struct Contexts {
   std::map<model::DeclId, Context> contexts;
   std::map<model::DeclId, std::string> references;
+  std::size_t size = 0;  ///< bytes of all files in `contexts`
 };
 
 /// Renders each image's Dockerfile and context in build order (a child's FROM names its parent's content),
-/// and holds the Dockerfile-only rule against Dockerfiles of the user's own.
+/// and holds the Dockerfile-only rule against Dockerfiles of the user's own. Stops as soon as the contexts
+/// are larger than `max_size` bytes.
 Contexts build_contexts(const model::Model& model, const graph::DependencyGraph& graph,
-                        const SourceMap& sources, Sink& sink);
+                        const SourceMap& sources, Sink& sink, std::size_t max_size = SIZE_MAX);
 
 /// What `build_contexts` would report of the sound images, where errors elsewhere keep it from being run.
 void check(const model::Model& model, const SourceMap& sources, Sink& sink);

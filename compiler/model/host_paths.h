@@ -8,4 +8,10 @@ namespace herdc::model {
 /// that writes there commands the machine. `..` in a path can lead anywhere.
 bool is_system_path(std::string_view path);
 
+/// Returns whether many programs keep files in `path`, as in /tmp, so that no single program may clean it.
+bool is_shared_directory(std::string_view path);
+
+/// Returns whether `path` is a subdirectory of /run or /var/run that no known system service owns.
+bool is_private_runtime_directory(std::string_view path);
+
 }  // namespace herdc::model

@@ -76,7 +76,7 @@ void advertised_addresses(const model::Model& model, Sink& sink) {
           .with_hint(is_of_image(model, service, value)
                          ? "the service may say it better: `\\(host.address)` is the machine that it runs on"
                          : diagnostics::replacing("`\\(host.address)` is the machine that it runs on", found,
-                                                  "\\(host.address)", false));
+                                                  "\\(host.address)"));
     });
   }
 }

@@ -67,7 +67,7 @@ diagnostics::Diagnostic& report(const Server& server, const std::set<std::int64_
   return sink.report(catalog::dead_server, value.span, reader, server.text)
       .with_hint(fmt::format("open on that machine: {}", enumerate(words_of(ports))))
       .with_hint(near ? diagnostics::replacing(fmt::format("did you mean `{}`?", right),
-                                               std::string(server.text), right, false)
+                                               std::string(server.text), right)
                       : Suggestion(""));
 }
 

@@ -56,9 +56,12 @@ class Order {
   std::set<DeclId> since(DeclId service) const { return reached(service, later_); }
   /// Without entries of `after` that no machine runs both services of: all of those may go at once.
   const std::set<DeclId>& until_anyway(DeclId service) {
-    const auto [known, is_first] = known_.try_emplace(service);
-    if (is_first) known->second = reached(service, anyway_);
-    return known->second;
+    if (const auto known = known_.find(service); known != known_.end()) return known->second;
+    constexpr std::size_t max_cached = 1'000'000;  // limits memory only; results do not depend on it
+    if (cached_ > max_cached) known_.clear(), cached_ = 0;
+    const auto& result = known_[service] = reached(service, anyway_);
+    cached_ += result.size();
+    return result;
   }
 
  private:
@@ -78,25 +81,21 @@ class Order {
 
   Steps earlier_, later_, anyway_;
   std::map<DeclId, std::set<DeclId>> known_;
+  std::size_t cached_ = 0;  ///< total size of the sets in `known_`
 };
-
-/// Pairs of services that are looked at for one entry. Among more it is taken to have an effect.
-constexpr std::size_t most_pairs = 400;
 
 /// Whether a machine starts anything later because of it: the two, or others that stand before and behind
 /// them and have no other reason for their order.
 bool has_effect(const Model& model, Order& order, const Entry& entry) {
   if (model::share_a_machine(model, entry.from, entry.to)) return true;
   const auto until = order.until(entry.to), since = order.since(entry.from);
-  const bool are_few = until.size() * since.size() <= most_pairs;
   std::multimap<model::HostId, DeclId> early;
   for (const auto id : until)
     for (const auto host : model.hosts_of(id)) early.emplace(host, id);
   const auto waits = [&](DeclId late, model::HostId host) {
     const auto [first, last] = early.equal_range(host);
-    return std::any_of(first, last, [&](const auto& row) {
-      return !are_few || !order.until_anyway(late).contains(row.second);
-    });
+    return std::any_of(first, last,
+                       [&](const auto& row) { return !order.until_anyway(late).contains(row.second); });
   };
   return std::any_of(since.begin(), since.end(), [&](DeclId late) {
     const auto hosts = model.hosts_of(late);

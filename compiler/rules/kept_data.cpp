@@ -1,3 +1,5 @@
+#include "compiler/rules/kept_data.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -76,6 +78,10 @@ void check_mounts(const Model& model, const Declaration& owner, const ContainerF
 }
 
 }  // namespace
+
+bool keeps_data(const Model& model, const model::Value* image) {
+  return !kept_by(model, image).empty();
+}
 
 /// What a container writes beside its volumes goes away with it, at each change of the service.
 void kept_data(const Model& model, Sink& sink) {

@@ -134,8 +134,8 @@ class Addresses {
     sink_.report(catalog::own_address, value.span, service.path, number)
         .about(service.span)
         .with_note(port.second.span, std::move(note))
-        .with_hint(diagnostics::unsure(diagnostics::replacing(
-            fmt::format("inside it is port {}", listen), std::to_string(number), std::to_string(listen))));
+        .with_hint(diagnostics::replacing(fmt::format("inside it is port {}", listen), std::to_string(number),
+                                          std::to_string(listen)));
   }
 
   const Model& model_;

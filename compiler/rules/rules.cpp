@@ -45,7 +45,8 @@ constexpr std::array rules = {host_networking,
                               unrunnable_files,
                               absent_secrets,
                               missing_programs,
-                              docker_bridge_overlap};
+                              docker_bridge_overlap,
+                              replicas};
 /// Half of the time. They look at nothing that others have found, and no other at what they find.
 constexpr std::array rules_apart = {literal_secrets, zookeeper_paths, unexpanded_variables, service_names};
 

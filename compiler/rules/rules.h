@@ -40,6 +40,7 @@ void launch_timeouts(const model::Model& model, Sink& sink);
 void shared_data(const model::Model& model, Sink& sink);
 void hidden_files(const model::Model& model, Sink& sink);
 void kept_data(const model::Model& model, Sink& sink);
+void replicas(const model::Model& model, Sink& sink);
 void unguarded_disks(const model::Model& model, Sink& sink);
 void docker_bridge_overlap(const model::Model& model, Sink& sink);
 void dead_servers(const model::Model& model, Sink& sink);

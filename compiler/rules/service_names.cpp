@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <set>
+#include <unordered_map>
 
 #include "compiler/base/numbered_name.h"
 #include "compiler/base/text.h"
@@ -53,14 +54,29 @@ bool is_address(std::string_view before, std::string_view behind, const std::set
          (before.ends_with('@') && before.find("://") != std::string_view::npos);
 }
 
+bool is_name_character(char c) {
+  return is_letter(c) || is_digit(c) || c == '-' || c == '.' || c == '_';
+}
+
+/// Returns the distinct words of `text` that could be host names.
+std::set<std::string_view> possible_names(std::string_view text) {
+  std::set<std::string_view> names;
+  for (auto at = text.begin(); (at = std::find_if(at, text.end(), is_name_character)) != text.end();) {
+    const auto end = std::find_if_not(at, text.end(), is_name_character);
+    names.emplace(at, end);
+    at = end;
+  }
+  return names;
+}
+
 bool names_service(std::string_view variable, std::string_view text, const Declaration& service) {
   const auto& name = service.name;
   if (text == name) return asks_for_host(variable);
-  const auto is_part = [](char c) { return is_letter(c) || is_digit(c) || c == '-' || c == '.' || c == '_'; };
-  const auto ports = text.find(name) == std::string_view::npos ? std::set<std::int64_t>{} : ports_of(service);
+  const auto ports = ports_of(service);
   for (auto at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
     const auto before = text.substr(0, at), behind = text.substr(at + name.size());
-    const bool whole = (before.empty() || !is_part(before.back())) && (behind.empty() || !is_part(behind[0]));
+    const bool whole = (before.empty() || !is_name_character(before.back())) &&
+                       (behind.empty() || !is_name_character(behind[0]));
     if (whole && is_address(before, behind, ports)) return true;
   }
   return false;
@@ -112,22 +128,24 @@ void service_names(const Model& model, Sink& sink) {
   std::set<std::string> machines;
   for (const auto& host : model.hosts) machines.insert(host.name);
   if (!machines.empty()) check_numbers(model, machines, sink);
-  std::vector<model::DeclId> named;
+  std::unordered_map<std::string_view, std::vector<model::DeclId>> named;
   for (const auto kind : {schema::Shape::service, schema::Shape::app})
     for (const auto id : model.of_kind(kind))
-      if (!machines.contains(model[id].name)) named.push_back(id);
-  constexpr std::size_t many = 300;  // each text is held against each name
-  if (named.size() > many) return;
+      if (!machines.contains(model[id].name)) named[model[id].name].push_back(id);
   each_container(model, [&](const Declaration& declaration, const ContainerFields&) {
     each_text(declaration,
               [&](std::string_view variable, const std::string& text, const model::Value& value) {
-                for (const auto id : named)
-                  if ((text != declaration.name || &declaration != &model[id]) &&  // it may say who it is
-                      names_service(variable, text, model[id]))
-                    sink.report(catalog::service_as_host, value.span, model[id].name,
-                                model[id].kind == schema::Shape::app ? "an app" : "a service")
-                        .with_note(model[id].span, "this one")
-                        .with_hint(way_out(model[id], text));
+                for (const auto word : possible_names(text)) {
+                  const auto found = named.find(word);
+                  if (found == named.end()) continue;
+                  for (const auto id : found->second)
+                    if ((text != declaration.name || &declaration != &model[id]) &&  // it may say who it is
+                        names_service(variable, text, model[id]))
+                      sink.report(catalog::service_as_host, value.span, model[id].name,
+                                  model[id].kind == schema::Shape::app ? "an app" : "a service")
+                          .with_note(model[id].span, "this one")
+                          .with_hint(way_out(model[id], text));
+                }
               });
   });
 }

@@ -34,10 +34,11 @@ void add_attributes(const Value& value, Slave& slave) {
 
 /// What Java and C++ read alike, and match in no time: no groups, and two repetitions at most.
 bool is_common(std::string_view expression) {
+  constexpr std::size_t longest = 1024;  // the Marathon backend rejects longer expressions
   constexpr std::string_view signs = "-_.|[]*+?";
   const auto repeats = std::count_if(expression.begin(), expression.end(),
                                      [](char c) { return c == '*' || c == '+' || c == '?'; });
-  return repeats <= 2 && expression.size() <= 200 &&
+  return repeats <= 2 && expression.size() <= longest &&
          std::all_of(expression.begin(), expression.end(), [&](char c) {
            return is_letter(c) || is_digit(c) || signs.find(c) != std::string_view::npos;
          });

@@ -53,10 +53,7 @@ void check_env(const Model& model, const Declaration& declaration, const Contain
                        .with_note(declaration.span, "given by this one")
                        .with_note(model::place(*image, field::image::reads), "the image lists what it reads")
                        .with_hint(near.text);
-    if (!near.right.empty())
-      report.with_fix({fmt::format("write `{}`", near.right),
-                       near.sure && !model::map(declaration, fields.env).contains(near.right),
-                       {{value.key_place(), near.right}}});
+    if (!near.right.empty()) report.with_fix(diagnostics::perhaps(value.key_place(), near.right));
   }
 }
 

@@ -81,7 +81,7 @@ void report(Reporter& reporter, const BracketMistake& mistake) {
     case BracketMistake::fields_in_list:
       reporter.report(catalog::fields_in_list, at)
           .with_hint("fields stand between `{` and `}`")
-          .with_fix({"write `{ }`", true, {{reporter.span(at), "{"}, {reporter.span(other), "}"}}});
+          .with_fix({"write `{ }`", false, {{reporter.span(at), "{"}, {reporter.span(other), "}"}}});
       break;
     case BracketMistake::stray:
       reporter.report(catalog::stray_bracket, at, reporter.text(at))

@@ -36,7 +36,7 @@ bool report_missing_from(const Site& site, std::uint32_t first, std::uint32_t en
       .with_hint(
           fmt::format("what a block is made from stands behind `from`: `{} from {} {{ … }}`", head, path))
       .with_fix({fmt::format("write `{}`", missing.substr(0, missing.size() - 1)),
-                 missing == "from ",
+                 false,
                  {{site.reporter.span(begin, begin), missing}}});
   return true;
 }

@@ -142,9 +142,10 @@ diagnostics::Fix equals_instead(const Site& site) {
   const auto word = unquoted_key(site);
   const bool glued = site.previous().end == site.token().begin;
   if (site.after() == K::newline || site.after() == K::end) return {};  // YAML's `services:`
-  if (word.empty()) return {"write `=`", true, {{site.reporter.span(site.token()), glued ? " =" : "="}}};
+  const bool safe = site.here() == K::colon;  // `a == b` can be a `require` without its keyword
+  if (word.empty()) return {"write `=`", safe, {{site.reporter.span(site.token()), glued ? " =" : "="}}};
   const auto place = site.reporter.span(site.previous().begin, site.token().end);
-  return {fmt::format("write `{} =`", word), true, {{place, fmt::format("{} =", word)}}};
+  return {fmt::format("write `{} =`", word), safe, {{place, fmt::format("{} =", word)}}};
 }
 
 bool explain_sign(const Site& site) {
@@ -189,7 +190,7 @@ bool explain_lonely(const Site& site) {
 bool report_missing_equals(const Site& site, std::uint32_t value) {
   const auto begin = site.tokens[value].begin;
   site.reporter.report(catalog::missing_equals, site.tokens[value], site.text(site.item))
-      .with_fix("write `=`", site.reporter.span(begin, begin), "= ")
+      .with_safe_fix("write `=`", site.reporter.span(begin, begin), "= ", site.kind(value) == K::number)
       .with_hint(one_of(site.text(site.item), {"assert", "check", "ensure", "expect", "must"})
                      ? "what has to hold is `require CONDITION : \"why\"`"
                      : fmt::format("write `{} = …`", site.text(site.item)));
@@ -263,14 +264,13 @@ bool explain_foreign_declaration(const Site& site) {
   if (site.after() == K::brace_open) {
     site.reporter.report(catalog::block_with_equals, site.token())
         .with_hint(fmt::format("write `{} {} {{`", kind, name))
-        .with_fix("leave out the `=`", site.reporter.span(site.token().begin, site.tokens[site.at + 1].begin),
-                  "");
+        .with_safe_fix("leave out the `=`",
+                       site.reporter.span(site.token().begin, site.tokens[site.at + 1].begin), "");
     return true;
   }
   const bool names_value = one_of(kind, {"var", "const", "set", "val", "def", "local", "define"});
   site.reporter.report(catalog::foreign_declaration, site.tokens[site.item], kind)
-      .with_fix(
-          diagnostics::Fix{"write `let`", names_value, {{site.reporter.span(site.tokens[site.item]), "let"}}})
+      .with_fix(diagnostics::Fix{"write `let`", false, {{site.reporter.span(site.tokens[site.item]), "let"}}})
       .with_hint(names_value ? fmt::format("a value gets a name with `let {} = …`", name)
                  : name.starts_with('"')
                      ? fmt::format("a block has its fields in braces: `{} {} {{ … }}`", kind, name)

@@ -198,7 +198,9 @@ bool explain_number(const Site& site) {
       .report(catalog::not_a_number, site.token().begin, site.tokens[site.at + 1].end,
               fmt::format(".{}", site.text(site.at + 1)))
       .with_hint(fmt::format("write `0.{}`", site.text(site.at + 1)))
-      .with_fix("a digit before the point", fmt::format("0.{}", site.text(site.at + 1)));
+      .with_safe_fix("a digit before the point",
+                     site.reporter.span(site.token().begin, site.tokens[site.at + 1].end),
+                     fmt::format("0.{}", site.text(site.at + 1)));
   return true;
 }
 
@@ -209,9 +211,7 @@ bool explain_comma(const Site& site) {
       .with_hint(site.text(site.item) == "require" && site.here() == K::text
                      ? "the reason stands behind a colon: `require CONDITION : \"why\"`"
                      : "put a `,` or an operator between them")
-      .with_fix({"write `,`",
-                 site.in({Rule::list, Rule::elements, Rule::call}),
-                 {{site.reporter.span(site.previous().end, site.previous().end), ","}}});
+      .with_fix({"write `,`", false, {{site.reporter.span(site.previous().end, site.previous().end), ","}}});
   return true;
 }
 
@@ -229,7 +229,7 @@ bool explain_lists_side_by_side(const Site& site) {
   const auto end = site.tokens[open - 1].end;
   site.reporter.report(catalog::missing_comma, site.tokens[open], site.text(open))
       .with_hint("put a `,` between the two lists")
-      .with_fix({"write `,`", true, {{site.reporter.span(end, end), ","}}});
+      .with_fix({"write `,`", false, {{site.reporter.span(end, end), ","}}});
   return true;
 }
 
@@ -238,7 +238,7 @@ bool explain_empty_element(const Site& site) {
   if (!list || site.here() != K::comma) return false;
   site.reporter.report(catalog::missing_value, site.previous(), site.text(site.at - 1))
       .with_hint("leave out one of the commas, or write the element between them")
-      .with_fix({"leave one out", site.before() == K::comma, {{site.reporter.span(site.token()), ""}}});
+      .with_fix({"leave one out", false, {{site.reporter.span(site.token()), ""}}});
   return true;
 }
 

@@ -6,11 +6,11 @@ namespace {
 using K = TokenKind;
 
 constexpr ForeignOperator operators[] = {
-    {"===", K::equal, "==", "equality is written `==`"},
-    {"!==", K::not_equal, "!=", "inequality is written `!=`"},
-    {"&&", K::and_, "and", "write `and`"},
-    {"||", K::or_, "or", "write `or`"},
-    {"<>", K::not_equal, "!=", "inequality is written `!=`"},
+    {"===", K::equal, "==", "equality is written `==`", true},
+    {"!==", K::not_equal, "!=", "inequality is written `!=`", true},
+    {"&&", K::and_, "and", "write `and`", true},
+    {"||", K::or_, "or", "write `or`", true},
+    {"<>", K::not_equal, "!=", "inequality is written `!=`", true},
     {"=>", K::equals, "=", "a field or an entry is set with `=`"},
     {"->", K::equals, "=", "a field or an entry is set with `=`"},
     {":=", K::equals, "=", "a field or an entry is set with `=`"},

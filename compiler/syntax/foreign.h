@@ -13,6 +13,7 @@ struct ForeignOperator {
   TokenKind meant;        ///< `bad` when it has no counterpart
   std::string_view ours;  ///< "" like that
   std::string_view hint;
+  bool equivalent = false;  ///< `ours` always has the same meaning and precedence
 };
 /// Longer ones first.
 std::span<const ForeignOperator> foreign_operators();

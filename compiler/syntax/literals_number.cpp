@@ -63,6 +63,12 @@ bool is_amount(const Token& token, const Reporter& reporter) {
          line.find("swap") != std::string_view::npos;
 }
 
+/// Returns whether `written` can only mean `unit`. `MB` is 1,000,000 bytes to some tools and 1 MiB to others.
+bool is_same_unit(std::string_view written, std::string_view unit) {
+  if (written.size() == 1) return false;
+  return !unit.ends_with("iB") || to_lower(unit).starts_with(to_lower(written));
+}
+
 /// Goes on with the unit that was meant when there is only one.
 std::optional<ast::Number> replace_unit(const Token& token, const Parts& parts, Reporter& reporter) {
   const auto meant = intended_units(parts.unit);
@@ -84,7 +90,7 @@ std::optional<ast::Number> replace_unit(const Token& token, const Parts& parts, 
   diagnostic.with_hint(choice);
   const auto unit = meant.size() > 1 && is_amount(token, reporter) ? meant[1] : meant[0];
   diagnostic.with_fix({fmt::format("write `{}`", unit),
-                       meant.size() == 1 && parts.unit.size() > 1,
+                       is_same_unit(parts.unit, unit),
                        {{diagnostic.span, std::string(unit)}}});
   if (meant.size() > 1) return std::nullopt;
   return ast::Number{std::string(parts.digits), std::string(meant[0])};

@@ -32,7 +32,7 @@ std::string hint_for_escape(char c) {
 diagnostics::Fix fix_for_escape(char c, Span backslash) {
   if (c == 'x' || c == 'U' || c == 'u' || c == '0' || c == '\0' || is_line_end(c)) return {};
   const bool itself = c == '$' || c == '{' || c == '}' || c == '%' || c == '\'' || c == '#';
-  return {itself ? "leave out the `\\`" : "write `\\\\`", true, {{backslash, itself ? "" : "\\\\"}}};
+  return {itself ? "leave out the `\\`" : "write `\\\\`", false, {{backslash, itself ? "" : "\\\\"}}};
 }
 
 /// Reads the text of one piece, line by line where its indentation is taken off.
@@ -124,7 +124,7 @@ class PieceReader {
     const auto begin = static_cast<std::uint32_t>(at_);
     const auto end = begin + static_cast<std::uint32_t>(name.size()) + 3;
     const auto right = fmt::format("\\({})", name);
-    return {fmt::format("write `{}`", right), true, {{reporter_.span(begin, end), right}}};
+    return {fmt::format("write `{}`", right), false, {{reporter_.span(begin, end), right}}};
   }
 
   /// Once for a text: a path with backslashes is one mistake.

@@ -128,7 +128,7 @@ bool Scanner::joins_number(std::string_view word) {
   if (is_unit(word))  // a wrong one is reported with its right spelling when the number is read
     reporter_.report(catalog::space_before_unit, offset(at_ - word.size()), offset(at_), word)
         .with_hint(fmt::format("write `{}{}`", digits, word))
-        .with_fix(fmt::format("write `{}{}`", digits, word), gap, "");
+        .with_safe_fix(fmt::format("write `{}{}`", digits, word), gap, "");
   return true;
 }
 

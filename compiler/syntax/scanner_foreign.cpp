@@ -46,7 +46,7 @@ void Scanner::scan_wide() {
         .report(catalog::misleading_character, offset(at_), offset(at_ + size),
                 fmt::format("U+{:04X} (a space of another kind)", static_cast<std::uint32_t>(code_point)))
         .with_hint("replace it by a plain space")
-        .with_fix("a plain space", " ");
+        .with_safe_fix("a plain space", reporter_.span(offset(at_), offset(at_ + size)), " ");
     at_ += size;
   } else {
     scan_foreign_word(at_);
@@ -91,7 +91,7 @@ void Scanner::scan_foreign_quotes(char32_t open, std::size_t size) {
                                  open == '\'' ? "single quotes" : "typographic quotes")
                          .with_hint("text stands between double quotes: `\"…\"`");
   const auto quoted = closed ? plainly_quoted(text_.substr(begin, at_ - begin), size) : std::nullopt;
-  if (quoted) diagnostic.with_fix("double quotes", *quoted);
+  if (quoted) diagnostic.with_safe_fix("double quotes", diagnostic.span, *quoted);
   push(closed ? K::text : K::bad, begin);
   list_.tokens.back().took_line = !closed;
 }
@@ -103,7 +103,8 @@ void Scanner::scan_foreign_comment() {
       reporter_.report(catalog::foreign_comment, offset(begin), offset(begin + 2), text_.substr(begin, 2));
   const bool apart =
       begin == 0 || text_[begin - 1] == ' ' || text_[begin - 1] == '\t' || text_[begin - 1] == '\n';
-  if (peek(1) == '/' && apart) diagnostic.with_fix("write `#`", "#");
+  // After a value, `//` can also be integer division.
+  if (peek(1) == '/' && apart) diagnostic.with_safe_fix("write `#`", diagnostic.span, "#", line_start_);
   diagnostic.with_hint(peek(1) == '*'
                            ? "a comment goes from `#` to the end of its line; put `#` before each line"
                            : "a comment goes from `#` to the end of its line");
@@ -120,7 +121,8 @@ bool Scanner::scan_foreign_operator() {
                                    offset(at_ + foreign.spelling.size()), foreign.spelling)
                            .with_hint(std::string(foreign.hint));
     if (!foreign.ours.empty())
-      diagnostic.with_fix(fmt::format("write `{}`", foreign.ours), spelling_in_place(foreign, text_, at_));
+      diagnostic.with_safe_fix(fmt::format("write `{}`", foreign.ours), diagnostic.span,
+                               spelling_in_place(foreign, text_, at_), foreign.equivalent);
     push_next(foreign.meant, foreign.spelling.size());
     return true;
   }

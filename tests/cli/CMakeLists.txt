@@ -11,6 +11,7 @@ set(subjects
     completion
     contexts
     corpus
+    dangerous_values
     editors
     evil
     files
@@ -43,7 +44,10 @@ set(subjects
     reads
     reference
     repeated_fields
+    replication
+    safe_fixes
     secrets
+    sizes
     survive
     tests
     unchanged

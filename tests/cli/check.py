@@ -153,7 +153,7 @@ class Fix(Check):
     def test_safe_ones_are_applied(self):
         """All at once, in turns, once on the disk; the rest is as it was."""
         text = (self.directory / "cluster.herd").read_text()
-        self.write("cluster.herd", text.replace("memory = 64MiB", "memroy = 64 MB").replace("cpus   = 0.1", "cpus: '0.1'"))
+        self.write("cluster.herd", text.replace("memory = 64MiB", "memroy = 64 Mi").replace("cpus   = 0.1", "cpus: '0.1'"))
         result = self.herdc("check", "--fix")
         self.assert_code(result, 0)
         self.assertIn("fixed cluster.herd:7: write `memory` (HERD3001)", result.err)
@@ -188,7 +188,7 @@ class Fix(Check):
             self.assertEqual(self.fixed(line, more), line)
         more = 'secret first { file = "/etc/a" }\n'
         self.assertEqual(self.fixed("  secrets = [first, frist]", more), "  secrets = [first, frist]")
-        self.assertEqual(self.fixed("  secrets = [frist]", more), "  secrets = [first]")
+        self.assertEqual(self.fixed("  secrets = [frist]", more), "  secrets = [frist]")
 
     def test_words_of_docker(self):
         for written, right in (

@@ -121,7 +121,7 @@ class ManyApps(Case):
     def rows_of_data(self, count, **teams):
         """examples/apps, with more rows than its own: `count`, and one of each name and team."""
         shutil.copytree(ROOT / "examples/apps", self.directory, dirs_exist_ok=True)
-        shutil.rmtree(self.directory / "generated")
+        shutil.rmtree(self.directory / "generated", ignore_errors=True)
         teams |= {f"more-{n}": f"t{n % 7}" for n in range(count)}
         rows = "".join(f"{name}: {{ shape: web, team: {team}, repository: https://example.com/{name} }}\n"
                        for name, team in teams.items())

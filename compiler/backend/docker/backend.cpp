@@ -43,7 +43,7 @@ class Emission {
  private:
   void put(const artifact::Lines& lines, const std::string& path, const std::string& owner,
            bool executable = true) {
-    tree_.artifacts[path] = lines.finish(path, owner, executable);
+    tree_.add(lines.finish(path, owner, executable));
   }
 
   /// For a file whose name the source chose: it must not be another one's.
@@ -87,8 +87,7 @@ class Emission {
   void add_context(const std::string& directory, const image::Context& context) {
     for (auto file : context.files) {
       file.path = directory + file.path;
-      const auto path = file.path;
-      tree_.artifacts[path] = std::move(file);
+      tree_.add(std::move(file));
     }
   }
 
@@ -102,6 +101,7 @@ class Emission {
     if (!services.empty() || !model_.of_kind(schema::Shape::machines).empty())
       put(library(cluster_.span), "core/lib.sh", cluster_owner(), false);
     for (const auto id : services) {
+      if (tree_.is_too_large()) return;
       const auto& service = model_[id];
       const auto container = decide(model_, images_, id, sink_);
       const auto owner = "service " + service.path;
@@ -109,8 +109,7 @@ class Emission {
       if (container.gate && !container.gate->members.empty())
         put_named(members_script(container), "core/" + service.name + "-members.sh", owner, service.span);
       for (const auto& file : container.copies)
-        tree_.artifacts[file.path] =
-            artifact::copy(file.path, owner, file.executable, sources_, file.source, file.named);
+        tree_.add(artifact::copy(file.path, owner, file.executable, sources_, file.source, file.named));
     }
   }
 
@@ -122,6 +121,7 @@ class Emission {
   }
 
   void add_machines(DeclId id) {
+    if (tree_.is_too_large()) return;
     const auto& machines = model_[id];
     const auto owner = std::string(schema::info(machines.kind).name) + " " + machines.path;
     const auto directory = "machines/" + machines.name + "/";

@@ -30,7 +30,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink) {
     const auto proxy = decide(input.model, id, sink);
     const auto owner = "proxy " + input.model[id].path;
     const auto put = [&](const artifact::Lines& lines, const std::string& path) {
-      tree.artifacts[path] = lines.finish(path, owner, false);
+      tree.add(lines.finish(path, owner, false));
     };
     put(configuration(proxy), "haproxy/" + proxy.name + ".cfg");
     if (has_apps(proxy)) put(app_table(proxy), "haproxy/" + proxy.name + ".apps");

@@ -1,6 +1,7 @@
 #include "compiler/backend/marathon/backend.h"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include "compiler/backend/marathon/decide.h"
@@ -45,6 +46,7 @@ class Emission {
     const auto& order = input_.graph.launch_order;
     auto parts = in_pieces(order, [&](auto begin, auto end) { return decide_all(begin, end); });
     if (order.empty()) return;
+    if (json_size_ > input_.max_size) tree_.size += json_size_;  // `decide_all` has discarded files
     launch_.apps.reserve(order.size());
     artifact::Artifact script;
     const auto launch = [&] {
@@ -69,7 +71,10 @@ class Emission {
     Part part;
     part.apps.reserve(static_cast<std::size_t>(std::distance(begin, end)));
     artifact::Lines text({});
-    for (auto id = begin; id != end; ++id) part.apps.push_back(decide_one(*id, text, part.sink));
+    for (auto id = begin; id != end; ++id) {
+      auto& file = part.apps.emplace_back(decide_one(*id, text, part.sink)).file;
+      if ((json_size_ += file.bytes.size()) > input_.max_size) file = {};
+    }
     return part;
   }
 
@@ -111,10 +116,7 @@ class Emission {
     for (auto& app : part.apps) add_file(std::move(app.file));
   }
 
-  void add_file(artifact::Artifact&& file) {
-    auto path = file.path;
-    tree_.artifacts.emplace(std::move(path), std::move(file));
-  }
+  void add_file(artifact::Artifact&& file) { tree_.add(std::move(file)); }
 
   artifact::Artifact launch_file() {
     const auto& cluster = model_[model_.cluster];
@@ -132,6 +134,7 @@ class Emission {
   Sink& sink_;
   Together together_;
   Launch launch_;
+  mutable std::atomic<std::size_t> json_size_ = 0;  ///< bytes of the app definitions generated so far
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "compiler/backend/marathon/rules.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
+#include "compiler/model/replication.h"
 
 namespace herdc::marathon {
 namespace {
@@ -37,6 +38,47 @@ void check_single(const Draft& draft, const Json& document) {
            share(*strategy, "minimumHealthCapacity") + share(*strategy, "maximumOverCapacity") > 0)
     refuse_check(draft, strategy->span,
                  "the label MARATHON_SINGLE_INSTANCE_APP is \"true\", so both shares of `upgrade` are 0");
+}
+
+/// Warns if a deployment of a single-instance app starts the new task while the old one still runs.
+/// Any `minimumHealthCapacity` above 0 has that effect, unless the app has a persistent volume.
+/// Source: Marathon, `TaskReplaceActor.computeRestartStrategy`.
+void check_overlap(const Draft& draft, const Json& document) {
+  const auto replication = model::replication_of(draft.surroundings().model, draft.app());
+  if (replication.mode != model::Replication::Mode::single || persistent_volume(document) != nullptr ||
+      document.text_at("labels.MARATHON_SINGLE_INSTANCE_APP") == "true" ||
+      integer_of(*document.find("instances")) > 1)  // HERD4108 covers this
+    return;
+  const auto* strategy = document.find("upgradeStrategy");
+  if (strategy != nullptr && share(*strategy, "minimumHealthCapacity") == 0 &&
+      share(*strategy, "maximumOverCapacity") < 1)
+    return;
+  draft.sink()
+      .report(catalog::overlapping_upgrade, strategy == nullptr ? draft.app().span : strategy->span,
+              draft.app().path)
+      .about(draft.app().span)
+      .with_note(replication.span, "it must run as a single instance")
+      .with_hint("set `upgrade { minimum_health_capacity = 0, maximum_over_capacity = 0 }`");
+}
+
+/// Refuses line breaks in the HAPROXY_* labels of `owner`, which is the app or one of its ports.
+/// marathon-lb pastes their values into haproxy.cfg unescaped. Source: marathon-lb, `Longhelp.md`.
+void check_load_balancer_labels(const Draft& draft, const Json& owner) {
+  const auto* labels = owner.find("labels");
+  if (labels == nullptr || labels->members() == nullptr) return;
+  for (const auto& [name, value] : *labels->members()) {
+    if (!name.starts_with("HAPROXY_") || value.string() == nullptr ||
+        value.string()->find_first_of("\r\n") == std::string::npos)
+      continue;
+    auto& refusal =
+        draft.sink()
+            .report(catalog::multiline_haproxy_label, value.span, printable(name))
+            .with_hint(
+                "marathon-lb copies the value into haproxy.cfg, where each further line is a directive for "
+                "the shared load balancer; keep the value on one line");
+    // The note lets an `allow` in the app cover a value that is defined elsewhere.
+    if (!is_inside(value.span, labels->span)) refusal.with_note(draft.app().span, "this app uses it");
+  }
 }
 
 void check_resident(const Draft& draft, const Json& document) {
@@ -164,6 +206,7 @@ const Json::Items& ports_of(const Json& document) {
 void check_upgrades(const Draft& draft) {
   const auto& document = draft.document;
   check_single(draft, document);
+  check_overlap(draft, document);
   check_migration(draft, document);
   check_resident(draft, document);
   check_unreachable(draft, document);
@@ -196,6 +239,8 @@ void check_rules(const Draft& draft) {
   check_upgrades(draft);
   check_limits(draft);
   check_fetches(draft);
+  check_load_balancer_labels(draft, draft.document);
+  for (const auto& port : ports_of(draft.document)) check_load_balancer_labels(draft, port);
 }
 
 }  // namespace herdc::marathon

@@ -46,14 +46,31 @@ std::string ranges_text(std::string_view text) {
   return text.starts_with('[') ? to_text(parse_ranges(text)) : std::string(text);
 }
 
+/// Refuses a string that Mesos would parse as ranges or as a number, because attributes have no quoting.
+/// Returns the diagnostic, or null. Source: Mesos 1.11, `values::parse` in `src/common/values.cpp`.
+diagnostics::Diagnostic* refuse_other_type(const Spelling& s, std::string_view name, const Value& value,
+                                           std::string_view text) {
+  const bool ranges = text.starts_with('[');
+  if (!ranges && !is_number(text)) return nullptr;
+  auto& refusal =
+      s.sink()
+          .report(catalog::attribute_changes_type, s.place(value), name, ranges ? "a range" : "a number")
+          .with_hint(
+              ranges ? "remove the brackets to keep it a string"
+                     : "add a prefix such as `r` to keep it a string, or write a number without quotes in "
+                       "`attributes { … }`");
+  // The note lets an `allow` in the `slaves` block cover a value that is defined elsewhere.
+  if (const auto flag = s.place(Value{}); !is_inside(s.place(value), flag))
+    refusal.with_note(flag, "it is used here");
+  return &refusal;
+}
+
 Word text_value(const Spelling& s, const std::string& name, const Value& value, const std::string& text) {
   if (const auto problem = value_problem(text); !problem.empty())
     return s.bad(value, fmt::format("`{}`: {}", name, problem));
-  if (is_number(text))
-    s.sink()
-        .report(catalog::attribute_becomes_number, s.place(value), name)
-        .with_hint("write the number without quotes, or something that is no number, such as `r1`")
-        .with_fix(diagnostics::perhaps(s.place(value), text));
+  auto* refusal = refuse_other_type(s, name, value, text);
+  if (const auto number = Decimal::parse(text); refusal != nullptr && number && number->to_text() == text)
+    refusal->with_fix(diagnostics::perhaps(s.place(value), text));
   return ranges_text(text);
 }
 
@@ -91,6 +108,7 @@ Word spell_text(const Spelling& s, const Value& value, const std::string& text) 
     auto problem = name_problem(token.substr(0, colon));
     if (problem.empty()) problem = value_problem(token.substr(colon + 1));
     if (!problem.empty()) return s.bad(value, fmt::format("`{}`: {}", token, problem));
+    refuse_other_type(s, token.substr(0, colon), value, token.substr(colon + 1));
   }
   return s.checked(value, text, argument_problem(text));
 }

@@ -26,7 +26,7 @@ class Emission {
 
  private:
   void put(const std::string& path, const artifact::Lines& lines, bool executable) {
-    tree_.artifacts[path] = lines.finish(path, owner_, executable);
+    tree_.add(lines.finish(path, owner_, executable));
   }
 
   void add_setting(const std::string& where, const Setting& setting) {
@@ -37,8 +37,7 @@ class Emission {
 
   void add_key(const Package& package) {
     const auto path = directory_ + package.key_file;
-    tree_.artifacts[path] =
-        artifact::copy(path, owner_, false, sources_, package.key->source, package.key_span);
+    tree_.add(artifact::copy(path, owner_, false, sources_, package.key->source, package.key_span));
   }
 
   const Agents& agents_;

@@ -7,6 +7,7 @@
 #include "compiler/backend/mesos/grammar.h"
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
+#include "compiler/model/host_paths.h"
 
 namespace herdc::mesos {
 namespace {
@@ -88,6 +89,35 @@ void check_socket(const std::vector<SetFlag>& flags, Sink& sink) {
     sink.report(catalog::bad_flag_value, set->place, set->flag->name, "it is 107 bytes long at most");
 }
 
+/// A flag that names a directory in which the agent, running as root, creates and deletes files.
+/// Source: Mesos 1.11, `src/slave/flags.cpp`.
+struct OwnedDirectory {
+  std::string_view flag;
+  bool is_runtime_state = false;  ///< the default is below /var/run
+};
+constexpr auto owned_directories = std::to_array<OwnedDirectory>({
+    {"appc_store_dir"},
+    {"docker_store_dir"},
+    {"docker_volume_checkpoint_dir", true},
+    {"fetcher_cache_dir"},
+    {"runtime_dir", true},
+    {"work_dir"},
+});
+
+void check_owned_directory(const std::vector<SetFlag>& flags, const OwnedDirectory& owned, Sink& sink) {
+  const auto* set = find(flags, owned.flag);
+  if (set == nullptr) return;
+  const auto path = std::ranges::find_if(set->texts, [&](const std::string& text) {
+    if (owned.is_runtime_state && model::is_private_runtime_directory(text)) return false;
+    return model::is_system_path(text) || model::is_shared_directory(text);
+  });
+  if (path == set->texts.end()) return;
+  sink.report(catalog::dangerous_path, set->place, *path)
+      .with_hint(fmt::format(
+          "the agent creates and deletes files in `{}` as root; use a dedicated directory, such as {}",
+          owned.flag, owned.is_runtime_state ? "/var/run/mesos" : "one below /var/lib or /srv"));
+}
+
 Suggestion hint_for_unknown(const std::string& name, const Target& target) {
   if (name.starts_with("no_") && find_flag(name.substr(3)) != nullptr)
     return fmt::format("write `{} = false`", name.substr(3));
@@ -140,6 +170,7 @@ void check_together(const std::vector<SetFlag>& flags, Sink& sink) {
   for (const auto& pair : exclusive) check_pair(flags, pair, sink);
   for (const auto& limit : limits) check_limit(flags, limit, sink);
   check_socket(flags, sink);
+  for (const auto& owned : owned_directories) check_owned_directory(flags, owned, sink);
 }
 
 }  // namespace herdc::mesos

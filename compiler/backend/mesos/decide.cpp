@@ -8,6 +8,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog.h"
 #include "compiler/model/made_for_hosts.h"
+#include "compiler/model/refusals.h"
 
 namespace herdc::mesos {
 namespace {
@@ -323,7 +324,10 @@ class Decision {
 }  // namespace
 
 Agents decide(const model::Model& model, model::DeclId pool, Sink& sink) {
-  return Decision(model, pool, sink).run();
+  const auto mark = sink.mark();
+  auto agents = Decision(model, pool, sink).run();
+  model::say_whose(model[pool], mark, sink);
+  return agents;
 }
 
 }  // namespace herdc::mesos

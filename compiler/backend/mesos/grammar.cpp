@@ -204,7 +204,10 @@ bool is_count(std::string_view text) {
 bool is_number(std::string_view text) {
   auto rest = to_lower(text);
   if (rest.starts_with('-') || rest.starts_with('+')) rest.erase(0, 1);
-  if (rest == "inf" || rest == "infinity" || rest == "nan" || rest.starts_with("0x")) return true;
+  if (rest == "inf" || rest == "infinity" || rest == "nan") return true;
+  // stout's `numify` accepts hexadecimal integers if the C++ library parses them.
+  if (rest.starts_with("0x"))
+    return rest.size() > 2 && rest.find_first_not_of("0123456789abcdef", 2) == std::string::npos;
   if (rest.starts_with("nan(") && rest.ends_with(')')) return true;
   const auto whole = std::min(rest.find_first_not_of("0123456789"), rest.size());
   rest.erase(0, whole);

@@ -21,7 +21,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, Sink&) {
   add_start_order(lines, input);
   add_data(lines, input.model);
   add_procedures(lines, input.model);
-  tree.artifacts["RUNBOOK.md"] = lines.finish("RUNBOOK.md", "cluster " + cluster.name, false);
+  tree.add(lines.finish("RUNBOOK.md", "cluster " + cluster.name, false));
 }
 
 }  // namespace herdc::runbook

@@ -1,0 +1,56 @@
+"""Advice and warnings about the number of instances follow from `replication`."""
+import json
+
+from herdc import Case, main
+
+REGISTRY = """
+volume data {{ host_path = "/srv/registry" }}
+service registry from std.registry.server {{
+  on = {}, memory = 256MiB, cpus = 0.1
+  mounts {{ "/data" = data }}
+  {}
+}}
+"""
+SERVICE = 'service one {{ image = own, on = {}, memory = 64MiB, cpus = 0.1 }}\n'
+APP = 'app one {{ cmd = "true", cpus = 1, memory = 64MiB, replication = "single", {} }}\n'
+
+
+class Replication(Case):
+    def findings(self, source):
+        self.cluster(more=source)
+        return json.loads(self.herdc("check", "--format=json").out)["findings"]
+
+    def codes(self, source):
+        return [finding["code"] for finding in self.findings(source)]
+
+    def test_a_registry_is_a_single_instance(self):
+        self.assertEqual(self.codes(REGISTRY.format('"ops1"', "")), [])
+        self.assertEqual(self.codes(REGISTRY.format("ops", "")), ["HERD4108"])
+
+    def test_override_and_suppression(self):
+        self.assertEqual(self.codes(REGISTRY.format("ops", 'replication = "stateless"')), [])
+        self.assertEqual(self.codes(REGISTRY.format("ops", 'allow HERD4108 because "one mirror for each host"')), [])
+
+    def test_images_inherit_it(self):
+        for base in "std.postgres.image", "upstream":
+            source = f"image own {{ base = {base}, keeps = [] }}\n" + SERVICE.format("ops")
+            if base == "upstream":
+                source += ('base upstream { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim", '
+                           'replication = "single" }\n')
+            self.assertEqual(self.codes(source), ["HERD4108"], base)
+
+    def test_advice_for_one_host(self):
+        for value, advice in ('"stateless"', "a second host"), ('"replicated"', "three"), ("none", "set `replication`"):
+            [finding] = self.findings(f"image own {{ base = debian, replication = {value} }}\n" + SERVICE.format('"ops1"'))
+            self.assertEqual(finding["code"], "HERD4101")
+            self.assertIn(advice, finding["help"][0])
+
+    def test_apps(self):
+        stop_first = "upgrade { minimum_health_capacity = 0, maximum_over_capacity = 0 }"
+        self.assertEqual(self.codes(APP.format(stop_first)), [])
+        self.assertEqual(self.codes(APP.format("instances = 2")), ["HERD4108"])
+        self.assertEqual(self.codes(APP.format("instances = 1")), ["HERD6363"])
+        self.assertEqual(self.codes(APP.format("upgrade { maximum_over_capacity = 0 }")), ["HERD6363"])
+
+
+main()
