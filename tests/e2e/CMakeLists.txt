@@ -14,4 +14,4 @@ foreach(file ${days})
 endforeach()
 # HERDC_MINUTES says how long it plays.
 set_tests_properties(e2e/25-any-order PROPERTIES TIMEOUT 10800)
-set_property(TEST e2e/01-all-at-once e2e/05-broken-image APPEND PROPERTY LABELS smoke)
+set_property(TEST e2e/01-all-at-once APPEND PROPERTY LABELS smoke)

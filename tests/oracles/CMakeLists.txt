@@ -1,9 +1,8 @@
 # Oracles: the real consumers of what herdc writes. Each is a script that exits 0 (holds), 77 (its consumer is missing
 # here: a counted skip) or else (does not hold), with the compiler under test in $HERDC.
 #
-# Labels: `slow` takes more than seconds (tests/run.sh --quick leaves it out); `script` tests what generated scripts do,
-# which one build of the compiler shows as well as another (CI runs it in release only). Tests elsewhere have these labels,
-# too, and `thorough`: thousands of inputs, in release only as well.
+# Labels: `integration` selects the tier (see tests/run.sh --help), `smoke` marks those that CI runs, and `script` marks
+# tests of generated scripts rather than of the compiler.
 
 function(herdc_oracle name seconds labels)
   add_test(NAME oracles/${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh)
@@ -23,7 +22,7 @@ herdc_oracle(docker_client 1200 "integration;script")
 herdc_oracle(engine 1800 "integration;script")
 herdc_oracle(examples 1200 compiler)
 herdc_oracle(graph 1200 compiler)
-herdc_oracle(haproxy 1200 "integration;script")
+herdc_oracle(haproxy 1200 "integration;smoke;script")
 herdc_oracle(haproxy_engine 1800 "integration;script")
 herdc_oracle(hostile 1200 compiler)
 herdc_oracle(hostile_image 1200 "integration;script")
@@ -40,5 +39,5 @@ herdc_oracle(plan 1800 "integration;script")
 herdc_oracle(prepare 1200 "integration;script")
 herdc_oracle(registry 1200 "integration;script")
 herdc_oracle(scripts 1200 script)
-herdc_oracle(service_engine 1200 "integration;script")
+herdc_oracle(service_engine 1200 "integration;smoke;script")
 herdc_oracle(stdlib 1200 "integration;script")

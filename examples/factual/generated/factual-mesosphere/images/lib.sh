@@ -185,14 +185,18 @@ plan=''
 push=''
 bundle='' # all, or names of images with a blank on both sides
 build_flags=()
+declare -A built=() # image IDs by reference: images that this script built, or fetched for herd.lock
+builds_file=$images_directory/built.json
+builds_changed=''
 
 build_usage() {
   cat <<END
 Usage: ${0##*/} [--plan] [--network NAME] [--push] [--bundle[=IMAGE]]
 
 Builds the images of cluster $cluster on this machine's docker, each after those that it is built on. An image's tag
-is made from what goes into it, so one that is here already is not built again; and one that herd.lock knows is fetched,
-since building it again would make another image. What there is now is written to built.json, for \`herdc lock --built\`.
+is made from what goes into it. An image that herd.lock records is fetched, since building it again would make another image.
+The ID of each image is written to built.json, for \`herdc lock --built\`. An image is reused only if built.json has its ID:
+an image that merely carries the tag, such as the result of \`docker commit\`, is replaced by a new build.
 
   --plan            only say what would be done
   --network NAME    network of the steps that run during a build, such as host
@@ -218,19 +222,29 @@ fetch_bases() {
   done
 }
 
-# build DIRECTORY REFERENCE DOCKERFILE. The context is copied, since a checkout has the modes of somebody's umask, and
-# they would become part of the image.
+# The classic builder reads only .dockerignore, so it receives the patterns of DOCKERFILE.dockerignore under that name.
+apply_ignore_file() { # CONTEXT DOCKERFILE
+  local file=$1/$2.dockerignore
+  [[ -f $file ]] || return 0
+  [[ -e $1/.dockerignore ]] || printf '\n.dockerignore\n' >>"$file" || return
+  cp -- "$file" "$1/.dockerignore"
+}
+
+# build DIRECTORY REFERENCE DOCKERFILE [FLAG]: builds an image and sets `found_id` to the ID that the builder reports.
+# The context is copied, because the file modes of a checkout depend on the umask and would become part of the image.
 build() {
-  local context
-  local -a flags=("${build_flags[@]}" --label "org.herdc.built-for=$cluster")
-  [[ " ${again[*]} " != *" $1 "* ]] || flags+=(--no-cache)
-  context=$(mktemp -d) || return
+  local work context
+  local -a flags=("${build_flags[@]}" --label "org.herdc.built-for=$cluster" "${@:4}")
+  work=$(mktemp -d) || return
   # shellcheck disable=SC2064 # this directory, not a later one
-  trap "rm -rf -- '$context'" EXIT
+  trap "rm -rf -- '$work'" EXIT
+  context=$work/context
   cp -R -- "$images_directory/$1/." "$context/" || return
   chmod -R u=rwX,go=rX -- "$context" || return
-  docker build "${flags[@]}" --file "$context/$3" --tag "$2" "$context" 2>&1 | cat -v || return
-  rm -rf -- "$context"
+  apply_ignore_file "$context" "$3" || return
+  docker build "${flags[@]}" --iidfile "$work/id" --file "$context/$3" --tag "$2" "$context" 2>&1 | cat -v || return
+  is_here "$(<"$work/id")" || return
+  rm -rf -- "$work"
 }
 
 # Of the image at hand: a row of the table, and of what herd.lock knows.
@@ -247,17 +261,34 @@ build_images() {
   done
 }
 
+# Images are looked up by ID only, because any user of the engine can move a tag.
 provide_image() {
-  if is_here "$reference" "$id" "$digest"; then
+  local known=${id:-${built[$reference]-}}
+  if [[ -n $known ]] && is_here "$reference" "$known" "$digest"; then
     say "already built ($reference)"
   elif [[ -n $id ]]; then
     fetch_image
   else
-    say "build ($reference)"
-    [[ -n $plan ]] || build "$directory" "$reference" "${dockerfile:-Dockerfile}" ||
-      stop_with "$failed" "image $directory was not built (docker's reason is above); those before it are here"
+    build_image
   fi
-  [[ -n $plan || -z $id ]] || put_tag
+  [[ -z $plan ]] || return 0
+  put_tag
+  if [[ ${built[$reference]-} != "$found_id" ]]; then
+    built[$reference]=$found_id
+    write_builds # now, so that the build is not forgotten if a later step fails
+  fi
+}
+
+build_image() {
+  local -a flags=()
+  [[ " ${again[*]} " != *" $directory "* ]] || flags=(--no-cache)
+  if is_here "$reference"; then
+    say "ignoring $found_id: it has the tag, but built.json has no record that this script built it"
+    flags=(--no-cache) # the classic builder can take a committed container for a cached step
+  fi
+  say "build ($reference)"
+  [[ -n $plan ]] || build "$directory" "$reference" "${dockerfile:-Dockerfile}" "${flags[@]}" ||
+    stop_with "$failed" "image $directory was not built (docker's reason is above); those before it are here"
 }
 
 fetch_image() {
@@ -286,7 +317,7 @@ push_image() {
 bundle_image() {
   local file sum
   file=$(bundle_of "$reference")
-  is_here "$reference" || true # with --plan it may not be built yet
+  is_here "${built[$reference]:-$id}" || true # with --plan it may not be built yet
   if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$found_id $reference" ]] && is_whole "$file"; then
     say "already in $file"
     return
@@ -304,12 +335,27 @@ bundle_image() {
 
 # --- built.json ------------------------------------------------------------------------------------------------
 
+# Loads `built` from the file that describe_builds wrote, in which each ID precedes its reference.
+read_builds() {
+  local text last=''
+  [[ -f $builds_file ]] || return 0
+  while read -r text; do
+    if [[ $text =~ ^\"id\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
+      last=${BASH_REMATCH[1]}
+    elif [[ $text =~ ^\"reference\":\ \"([^\"]+)\" ]]; then
+      built[${BASH_REMATCH[1]}]=$last
+      last=''
+    fi
+  done <"$builds_file"
+}
+
 describe_builds() {
   local row comma='' names
   printf '{\n  "images": {'
   for row in "${images[@]}"; do
     read -r directory reference _ <<<"$row"
-    is_here "$reference" || stop_with "$failed" "$reference is gone again: somebody removed it meanwhile"
+    [[ -n ${built[$reference]-} ]] || continue
+    is_here "${built[$reference]}" || continue
     names=$(docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' "$found_id")
     digest=$(grep -m 1 -F -- "${reference%:*}@" <<<"$names") || digest='' # not pushed
     printf '%s\n    "%s": {\n' "$comma" "$directory"
@@ -322,13 +368,13 @@ describe_builds() {
 
 # Written whole or not at all, and only when it says something new.
 write_builds() {
-  local file=$images_directory/built.json text
+  local file=$builds_file text
   text=$(describe_builds) || exit "$failed"
   [[ ! -f $file || $text != "$(<"$file")" ]] || return 0
   if ! { printf '%s\n' "$text" >"$file.herd-new" && mv -T -- "$file.herd-new" "$file"; }; then
     stop_with "$failed" "the images are built, and $file could not be written"
   fi
-  line "wrote $file: \`herdc lock --built\` takes it into herd.lock"
+  builds_changed=yes
 }
 
 # --- the command -----------------------------------------------------------------------------------------------
@@ -361,8 +407,10 @@ build_main() {
   fi
   require_docker
   fetch_bases
+  read_builds
   build_images
   [[ -n $plan || ${#images[@]} == 0 ]] || write_builds
+  [[ -z $builds_changed ]] || line "wrote $builds_file: \`herdc lock --built\` takes it into herd.lock"
 }
 
 # --- removing images ---------------------------------------------------------------------------------------
