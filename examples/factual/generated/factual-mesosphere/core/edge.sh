@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=edge
-image=registry.prod.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a
+image=registry.prod.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
 hosts=(ops100 ops110 ops120)
 ready_port=80
 

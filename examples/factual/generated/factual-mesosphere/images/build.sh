@@ -21,7 +21,7 @@ bases=(
 images=(
   'mesos-java registry.prod.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158'
   'chronos registry.prod.example.com:5000/chronos:a7058e98762cc3c2c711c9feee38643e'
-  'haproxy registry.prod.example.com:5000/haproxy:d0314ef96f74bc2f731f1e1bd787f62a'
+  'haproxy registry.prod.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18'
   'marathon registry.prod.example.com:5000/marathon:46972439a7f86aeeeced67476fe1b51b'
   'mesos registry.prod.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e'
   'zookeeper registry.prod.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'

@@ -335,6 +335,7 @@ settle_seconds=3 # a container without a health command must have been up for so
 image_id=''
 wanted_digest=''
 stopped_old='' # set while the container that is being replaced stands aside
+give_up_status='' # overrides the exit status of give_up
 
 say() { line "$host $service: $*"; }
 
@@ -714,7 +715,7 @@ give_up() {
   unadopt "$1"
   [[ $action != restart ]] || ! has_inputs || quietly restart "$service"
   if [[ $1 == interrupted ]]; then pass_turn back; else pass_turn failed; fi
-  exit "$failed"
+  exit "${give_up_status:-$failed}"
 }
 
 # However else a run ends half-way, such as on a full disk. One that waits has left everything in its place.
@@ -898,6 +899,11 @@ start_container() { # NAME
   local answer
   answer=$(docker start "$1" 2>&1 >/dev/null) && return 0 # said, since in a trap a bare `return` gives the code from before the trap
   cat -v <<<"$answer" >&2
+  # The boot unit retries this exit status. A failed replacement is rolled back and is not retried.
+  if [[ $answer == *'cannot assign requested address'* && -z $stopped_old$adopted ]]; then
+    give_up_status=$could_not_run
+    stop_with "$could_not_run" "container $1 publishes a port on an address that this host does not have"
+  fi
   [[ $answer =~ :([0-9]+)' failed: port is already allocated' ]] || return 1
   ! is_published "${BASH_REMATCH[1]}" && restart_docker "${BASH_REMATCH[1]}" && quietly start "$1"
 }

@@ -43,7 +43,7 @@ read_table() {
       marathon) marathons[$first]="${marathons[$first]-}${marathons[$first]+ }$second" ;;
       host) address_of[$first]=$second ;;
       app)
-        [[ $rest =~ ^/[a-z0-9./-]+\ [0-9]+\ [0-9]+$ ]] || bad_table "$number"
+        [[ $rest =~ ^/[a-z0-9./-]+\ [^\ ]+\ [0-9]+$ ]] || bad_table "$number"
         apps+=("$first ${rest##* }")
         ;;
       *) bad_table "$number" ;;
@@ -72,15 +72,51 @@ fetch() { # ADDRESS PATH FILE
     --header 'Accept: application/json' --output "$3" "http://$1$2"
 }
 
-# Sets `answer` to what tasks.jq makes of the first Marathon that answers with sense.
+# Definitions of app versions other than the current one, as JSON, by "MARATHON APP-ID VERSION". A version never changes.
+declare -A definitions=()
+
+# Runs tasks.jq on the fetched apps and tasks and on the cached definitions, and sets `answer` to its output.
 answer=''
+select_tasks() { # NAME
+  local key
+  for key in "${!definitions[@]}"; do
+    [[ $key != "$1 "* ]] || printf '%s\n' "${definitions[$key]}"
+  done >"$scratch/versions"
+  answer=$(jq -rn --arg marathon "$1" --rawfile table "$table" --slurpfile apps "$scratch/apps" \
+    --slurpfile tasks "$scratch/tasks" --slurpfile versions "$scratch/versions" \
+    -f "$library/haproxy-tasks.jq" 2>/dev/null)
+}
+
+# Fetches the definitions that `answer` lists and the cache lacks, updates `answer`, and drops unused definitions.
+fetch_versions() { # NAME ADDRESS
+  local word id version key json fetched=''
+  local -A used=()
+  while read -r word id version; do
+    key="$1 $id $version"
+    [[ $word == @version && -z ${used[$key]-} ]] || continue
+    used[$key]=yes
+    [[ -z ${definitions[$key]-} ]] || continue
+    if fetch "$2" "/v2/apps$id/versions/$version" "$scratch/version" &&
+      json=$(jq -ce --arg id "$id" --arg version "$version" 'select(.id == $id) | .version = $version' \
+        "$scratch/version" 2>/dev/null); then
+      definitions[$key]=$json fetched=yes
+    else
+      note "$id $version" "cannot fetch the definition of this version; its tasks are not added"
+    fi
+  done <<<"$answer"
+  for key in "${!definitions[@]}"; do
+    [[ $key != "$1 "* || -n ${used[$key]-} ]] || unset 'definitions[$key]'
+  done
+  [[ -z $fetched ]] || select_tasks "$1"
+}
+
+# Sets `answer` to what tasks.jq makes of the first Marathon that answers with sense.
 ask_marathon() { # NAME
   local address
   for address in ${marathons[$1]}; do
     rm -f "$scratch/apps" "$scratch/tasks"
     if fetch "$address" /v2/apps "$scratch/apps" && fetch "$address" /v2/tasks "$scratch/tasks" &&
-      answer=$(jq -rn --arg marathon "$1" --rawfile table "$table" --slurpfile apps "$scratch/apps" \
-        --slurpfile tasks "$scratch/tasks" -f "$library/haproxy-tasks.jq" 2>/dev/null); then
+      select_tasks "$1" && fetch_versions "$1" "$address"; then
       answered "$1" "$address"
       note "$1" "$address answers"
       return 0
@@ -159,6 +195,7 @@ keep_placed() { # BACKEND
   for name in $(slot_names); do
     address=${slot_address[$name]}
     [[ ${slot_state[$name]} != maint && -n ${wanted[$address]-} && -z ${placed[$address]-} ]] || continue
+    [[ ${slot_state[$name]} == ready || ${wanted[$address]} == ready ]] || continue
     placed[$address]=$name
     if [[ ${slot_state[$name]} == drain ]]; then change "$1" "$name" "state ready" "$address is back"; fi
   done
@@ -261,6 +298,7 @@ read_wanted() { # BACKEND
           lost=yes
         fi
         ;;
+      lacks) note "$1 $host" "tasks of this version have no reachable port $port and get no requests" ;;
       is) lost=${lost:-no} ;;
     esac
   done <<<"$answer"

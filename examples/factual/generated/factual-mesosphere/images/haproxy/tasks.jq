@@ -6,6 +6,10 @@
 #   BACKEND task HOST PORT ready
 #   BACKEND task HOST PORT unknown   not checked yet, as after another Marathon took over: stays if it is there, and
 #                                    is not added
+#   BACKEND lacks VERSION PORT    a task of this version has no reachable port of that name
+#   @version APP-ID VERSION       a task needs this definition, which the caller should supply in $versions
+#
+# A task lists port numbers without names, so the name is looked up in the definition of the task's own version.
 #
 # Fails when the answers are not what Marathon says.
 
@@ -13,7 +17,8 @@ def one($list; $name):
   if ($list | length) == 1 and ($list[0] | type) == "object" and ($list[0][$name] | type) == "array"
   then $list[0][$name] else error("no list of " + $name) end;
 
-def is_host: type == "string" and test("^[A-Za-z0-9]([A-Za-z0-9.-]{0,252})$");
+def is_host: type == "string" and test("\\A[A-Za-z0-9][A-Za-z0-9.-]{0,252}\\z");
+def is_version: type == "string" and test("\\A[A-Za-z0-9][A-Za-z0-9:.+-]{0,63}\\z");
 def is_port: type == "number" and . == floor and . >= 1 and . <= 65535;
 
 # A task of an app without checks is as good as it says it is running.
@@ -24,23 +29,58 @@ def health($checks):
     elif ($results | length) < $checks then "unknown"
     else "ready" end;
 
-def usable($id; $port):
-  select(type == "object" and .appId == $id and (.state == null or .state == "TASK_RUNNING"))
-  | select((.host | is_host) and (.ports | type) == "array" and (.ports[$port] | is_port));
+def is_running($id):
+  type == "object" and .appId == $id and (.state == null or .state == "TASK_RUNNING")
+  and (.host | is_host) and (.ports // [] | type) == "array";
+
+# Tests whether a task runs the configuration of $app. Scaling creates a version without changing the configuration.
+def is_current($app):
+  $app != null
+  and (.version == $app.version
+       or (($app.versionInfo.lastConfigChangeAt // $app.version) <= .version and .version <= $app.version));
+
+# Lists the ports of an app definition. In a container network, a mapping without `hostPort` has no port on the agent.
+# Marathon before 1.5 has the mappings under `docker`, and before 1.1 it has only unnamed `ports`.
+def declared_ports:
+  (.container.portMappings // .container.docker.portMappings // []) as $mappings
+  | if ($mappings | length) > 0 then $mappings | map({name, on_host: (.hostPort != null), number: .containerPort})
+    elif (.ipAddress.discovery.ports | length) > 0 then .ipAddress.discovery.ports | map({name, number})
+    else .portDefinitions // (.ports // [] | map({})) | map({name, on_host: true}) end;
+
+# Returns "HOST PORT" for the port of a task that $selector (a name, or @INDEX) denotes, or null if there is none.
+# `ports` of a task has one entry for each declared port that has a host port. Any other port is reached at the task's
+# own address. Source: Marathon 1.11, NetworkInfo.computePortAssignments.
+def endpoint($definition; $selector):
+  ($definition | declared_ports) as $declared
+  | (if $selector | startswith("@") then $selector[1:] | tonumber else $declared | map(.name) | index($selector) end) as $at
+  | if $at == null or $at >= ($declared | length) or (.ports | length) != ($declared | map(select(.on_host)) | length)
+    then []
+    elif $declared[$at].on_host then [.host, .ports[$declared[:$at] | map(select(.on_host)) | length]]
+    else [first(.ipAddresses[]?.ipAddress? | select(is_host)) // null, $declared[$at].number] end
+  | if (.[0] | is_host) and (.[1] | is_port) then "\(.[0]) \(.[1])" else null end;
+
+def task_lines($backend; $app; $selector):
+  . as $task
+  | (.version | if is_version then . else null end) as $version
+  | (if is_current($app) then $app
+     else first($versions[] | select(.id == $task.appId and .version == $version)) // null end) as $definition
+  | (select($version != null and (is_current($app) | not)) | "@version \(.appId) \($version)"),
+    (health(($definition // $app).healthChecks // [] | length) as $health
+     | if $health == "bad" then empty
+       # Without the definition, the port that is already in use stays in use and no other one is guessed.
+       elif $definition == null then .ports[]? | select(is_port) | "\($backend) task \($task.host) \(.) unknown"
+       else endpoint($definition; $selector)
+         | if . == null then "\($backend) lacks \($version) \($selector)" else "\($backend) task \(.) \($health)" end
+       end);
 
 def lines($row; $all_apps; $all_tasks):
-  ($row[1]) as $backend | ($row[3]) as $id | ($row[4] | tonumber) as $port
+  ($row[1]) as $backend | ($row[3]) as $id
   | [$all_apps[] | select(type == "object" and .id == $id)][0] as $app
-  | [$all_tasks[] | usable($id; $port)] as $tasks
+  | [$all_tasks[] | select(is_running($id))] as $tasks
   | if ($all_apps | length) == 0 then "\($backend) keep Marathon knows no app at all"
     elif $app != null and ($app.tasksRunning // 0 | type == "number" and . > 0) and ($tasks | length) == 0
     then "\($backend) keep Marathon says that tasks run and lists none"
-    else
-      "\($backend) is",
-      ($app.healthChecks // [] | length) as $checks
-      | $tasks[] | . as $task | health($checks)
-      | select(. != "bad") | "\($backend) task \($task.host) \($task.ports[$port]) \(.)"
-    end;
+    else "\($backend) is", ($tasks[] | task_lines($backend; $app; $row[4])) end;
 
 one($apps; "apps") as $all_apps
 | one($tasks; "tasks") as $all_tasks

@@ -293,7 +293,7 @@ name_skew() {
 
 # --- what runs at boot ---
 #
-# dockerd starts the containers by itself. The unit runs the up script once behind it, which mends what a power cut left
+# dockerd starts the containers by itself. The unit runs the up script after it, which mends what a power cut left
 # half done and says in the journal what does not work. It finds the tree by a link, so the tree may move.
 
 boot_unit='' # name of the unit beside this script; empty when these machines run no services
