@@ -95,8 +95,11 @@ build_projects() {
   local output=$1 project log
   shift
   for project in "$@"; do
-    log=$("$root/examples/build.sh" "$HERDC" "${project%/}" --locked --output "$output/$project" 2>&1) ||
+    mkdir -p "$output/$project"
+    cp -r "$project" "$output/source" # a build may update herd.lock
+    log=$("$root/examples/build.sh" "$HERDC" "$output/source" --output "$output/$project" 2>&1) ||
       fail "$project does not compile: $log"
+    rm -rf "$output/source"
   done
 }
 
