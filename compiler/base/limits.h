@@ -6,7 +6,7 @@
 
 namespace herdc {
 
-/// Published limits of a compilation (docs/language.md), each tested at N and N + 1.
+/// Published limits of a compilation (docs/reference/language.md), each tested at N and N + 1.
 struct Limits {
 #define LIMIT(name, value, most, doc) std::size_t name = value;
 #include "compiler/base/limits.def"

@@ -77,7 +77,8 @@ void add_limits(CLI::App& app, Options& options) {
          [&options](const std::vector<std::string>& words) {
            for (const auto& word : words) set_limit(word, options.limits);
          },
-         "another limit than the published one: `--limit instances=500000`; docs/language.md has the names")
+         "another limit than the published one: `--limit instances=500000`; docs/reference/language.md has "
+         "the names")
       ->type_name("NAME=N")
       ->allow_extra_args(false);
 }
@@ -301,7 +302,8 @@ void add_graph(CLI::App& app, Options& options) {
 void add_reference(CLI::App& app, Options& options) {
   app.add_option("KIND", options.words, "a kind or record, or a field: `service.memory`; none lists all")
       ->type_name("KIND[.FIELD]");
-  auto* markdown = app.add_flag("--markdown", options.markdown, "the whole as a page: docs/reference.md");
+  auto* markdown =
+      app.add_flag("--markdown", options.markdown, "the whole as a page: docs/reference/fields.md");
   app.add_flag("--json", options.json, "the whole for programs, with keywords, functions, types and units")
       ->excludes(markdown);
 }

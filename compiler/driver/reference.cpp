@@ -11,7 +11,7 @@
 #include "compiler/driver/reference_json.h"
 #include "compiler/schema/schema.h"
 
-/// `herdc reference`: the schema's table as text, for a terminal or as docs/reference.md.
+/// `herdc reference`: the schema's table as text, for a terminal or as docs/reference/fields.md.
 namespace herdc::driver {
 namespace {
 
@@ -21,7 +21,7 @@ using schema::Type;
 
 constexpr std::string_view page_head = R"(# Reference of kinds and fields
 
-Written by `herdc reference --markdown` from `compiler/schema/blocks.def`; `docs/language.md` is the manual. "Per host"
+Written by `herdc reference --markdown` from `compiler/schema/blocks.def`; `docs/reference/language.md` is the manual. "Per host"
 marks fields whose values may read `host`; in a map it is the values, not the keys. `image | base` is the name of a
 declaration of one of these kinds. Every declaration has a computed `name`; a service and a proxy have `hosts`, a port of
 a service has `endpoints`. On a terminal: `herdc reference service.memory`.

@@ -3,7 +3,7 @@
 #include "compiler/base/json.h"
 #include "compiler/driver/findings.h"
 
-/// `--format json`; docs/ci.md has the form.
+/// `--format json`; docs/how-to/ci.md has the form.
 namespace herdc::driver {
 namespace {
 

@@ -14,7 +14,8 @@ struct Formatted {
   bool sound = true;
 };
 
-/// The canonical form of a file (docs/fmt.md). Nothing when the file has mistakes; they are in `sink`.
+/// The canonical form of a file (docs/reference/formatting.md). Nothing when the file has mistakes; they are
+/// in `sink`.
 std::optional<Formatted> format(const SourceMap& sources, FileId file, Sink& sink, syntax::Shapes& shapes);
 
 }  // namespace herdc::format

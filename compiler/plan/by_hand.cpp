@@ -137,9 +137,9 @@ bool is_renamed_agent(const model::Model& after, const Renamed& renamed, const s
          });
 }
 
-/// Which script runs where, and in which order, as docs/operations.md has it for each change of members. When
-/// too few stay, no order would do (HERD7041). A machine of another name is a new member; where it has
-/// the address of the old one, nobody is left to leave.
+/// Which script runs where, and in which order, as docs/reference/scripts.md has it for each change of
+/// members. When too few stay, no order would do (HERD7041). A machine of another name is a new member; where
+/// it has the address of the old one, nobody is left to leave.
 void add_turns(const Turnover& members, const Renamed& renamed, Step& step) {
   const auto& [comes, goes, stays] = members;
   if (stays.empty() || (comes.empty() && goes.empty()) || begins_empty(members, renamed)) return;

@@ -6,7 +6,7 @@
 
 namespace herdc::syntax {
 
-/// Published limits of the front end (docs/language.md); each is tested at N and N+1.
+/// Published limits of the front end (docs/reference/language.md); each is tested at N and N+1.
 inline constexpr std::uint64_t max_file_bytes = 16u << 20;
 inline constexpr std::size_t max_tokens = 5'000'000;
 

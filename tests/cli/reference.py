@@ -1,9 +1,9 @@
-"""`herdc reference`, and docs/reference.md, which it writes."""
+"""`herdc reference`, and docs/reference/fields.md, which it writes."""
 import os
 
 from herdc import ROOT, Case, main
 
-PAGE = ROOT / "docs/reference.md"
+PAGE = ROOT / "docs/reference/fields.md"
 
 
 class Reference(Case):
@@ -12,7 +12,7 @@ class Reference(Case):
         self.assert_code(result, 0)
         if os.environ.get("HERDC_UPDATE") == "1":
             PAGE.write_text(result.out)
-        self.assertEqual(PAGE.read_text(), result.out, "HERDC_UPDATE=1 writes docs/reference.md anew")
+        self.assertEqual(PAGE.read_text(), result.out, "HERDC_UPDATE=1 writes docs/reference/fields.md anew")
 
     def test_all(self):
         result = self.herdc("reference")

@@ -26,7 +26,7 @@ herdc_case_runner(page_case)
 herdc_case_runner(catalog_coverage)
 herdc_case_runner(every_cluster)
 herdc_case_runner(manual_case)
-add_test(NAME diagnostics/manual COMMAND manual_case ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/docs/language.md)
+add_test(NAME diagnostics/manual COMMAND manual_case ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/docs/reference/language.md)
 set_tests_properties(diagnostics/manual PROPERTIES LABELS diagnostics)
 
 file(GLOB explained CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)

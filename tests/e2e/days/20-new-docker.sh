@@ -1,5 +1,5 @@
 # A newer docker.io comes out: no machine gets it by itself, then one after the other does, by the steps of
-# docs/operations.md. It is Debian's own package under a higher version.
+# docs/reference/scripts.md. It is Debian's own package under a higher version.
 guard "containers live on while dockerd restarts" machines/ops/prepare.sh 's/want_setting live-restore true/want_setting live-restore false/'
 
 # As dpkg-repack does: the files of the installed package, its scripts, and what dpkg knows of it. With the options that
