@@ -17,7 +17,7 @@ foreach(layer base diagnostics syntax format schema analysis graph picture artif
   endif()
 endforeach()
 
-foreach(topic support output blame oracles golden diagnostics language cli architecture e2e)
+foreach(topic support output blame integration golden diagnostics language cli architecture scenarios)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${topic}/CMakeLists.txt)
     add_subdirectory(${topic})
   endif()

@@ -51,7 +51,7 @@ class Builds(Case):
         return dict(row.strip().strip("'").split(" ")[:2] for row in rows.splitlines())
 
     def built(self, tool="a", web="b", pushed="d"):
-        """What images/build.sh writes; tests/oracles/images.sh has the real one."""
+        """What images/build.sh writes; tests/integration/images.sh has the real one."""
         ids = {"tool": digest(tool), "web": digest(web)}
         rows = {name: {"id": ids[name], "reference": reference, **({"digest": digest(pushed)} if pushed else {})}
                 for name, reference in self.references().items()}

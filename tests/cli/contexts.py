@@ -1,4 +1,4 @@
-"""Which files of a directory reach a build context. tests/oracles/contexts.sh compares this with Docker."""
+"""Which files of a directory reach a build context. tests/integration/contexts.sh compares this with Docker."""
 import base64
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""Every row of tests/oracles/evil.tsv ends as it says, through every field of the schema that takes such a text.
+"""Every row of tests/integration/evil.tsv ends as it says, through every field of the schema that takes such a text.
 
 A field is known by its row in compiler/schema/blocks.def: a new one is tested as soon as it stands there."""
 import json
@@ -12,7 +12,7 @@ import unittest
 
 from herdc import BASES, ROOT, Case, main
 
-sys.path.insert(0, str(ROOT / "tests/oracles"))
+sys.path.insert(0, str(ROOT / "tests/integration"))
 from hostile import evil_rows, literal  # noqa: E402
 
 FIELD = re.compile(r'^FIELD\((\w+), (\w+), "((?:[^"\\]|\\.)*)", "(?:[^"\\]|\\.)*", ([\w |]+), ')
@@ -133,7 +133,7 @@ def shown(text):
     return re.sub(r"[\x00-\x1f\x7f]", lambda c: "\\u{%x}" % ord(c[0]), quoted)
 
 
-ROWS = list(evil_rows(ROOT / "tests/oracles/evil.tsv"))
+ROWS = list(evil_rows(ROOT / "tests/integration/evil.tsv"))
 
 
 class Evil(Case):

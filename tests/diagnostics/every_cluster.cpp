@@ -30,7 +30,7 @@ bool compiles(const std::string& repository, const fs::path& directory, const an
 
 int check(const std::string& repository) {
   int failed = 0;
-  for (const std::string folder : {"/examples", "/tests/golden", "/tests/oracles"})
+  for (const std::string folder : {"/examples", "/tests/golden", "/tests/integration"})
     for (const auto& entry : fs::recursive_directory_iterator(repository + folder))
       if (entry.path().filename() == "cluster.herd")
         for (const auto& choices : all_choices_of(read_file(entry.path().string())))

@@ -93,7 +93,7 @@ void add_empty_machine(artifact::Lines& lines, const Model& model, const std::ve
   add_step(last);
 }
 
-/// Tried with a real ZooKeeper: tests/e2e/days/09-other-name.sh.
+/// Tried with a real ZooKeeper: tests/scenarios/cases/replace-host-new-name.sh.
 void add_other_name(artifact::Lines& lines, const Model& model, const std::vector<Ensemble>& found) {
   for (const auto& ensemble : found) {
     const auto& service = model[ensemble.service];
@@ -112,7 +112,7 @@ void add_other_name(artifact::Lines& lines, const Model& model, const std::vecto
   }
 }
 
-/// Tried with a real ZooKeeper: tests/e2e/days/23-lost-majority.sh.
+/// Tried with a real ZooKeeper: tests/scenarios/cases/quorum-loss.sh.
 void add_lost_majority(artifact::Lines& lines, const Model& model, const std::vector<Ensemble>& found) {
   for (const auto& ensemble : found) {
     const auto& service = model[ensemble.service];

@@ -1,0 +1,45 @@
+#!/usr/bin/python3
+"""mesos_master.py ADDRESS ELECTED: a web server that answers with its address, as something behind a proxy.
+
+It is the elected Mesos master while the file ELECTED has its address. A connection that asks for it (`Upgrade: echo`)
+gets each line back, as a websocket would, for as long as it lives.
+"""
+import json
+import pathlib
+import sys
+import threading
+
+from proxy_backends import Server
+
+address, elected = sys.argv[1], pathlib.Path(sys.argv[2])
+
+
+def state(handler):
+    leader = elected.read_text().strip()
+    if leader == address:
+        handler.reply(200, json.dumps({"version": "1.11.0", "elected_time": 1.5}))
+    else:
+        handler.reply(307, Location=f"//{leader}/master/state")
+
+
+def echo(handler):
+    handler.send_response(101)
+    handler.send_header("Connection", "Upgrade")
+    handler.send_header("Upgrade", "echo")
+    handler.end_headers()
+    handler.close_connection = True
+    for line in handler.rfile:
+        handler.wfile.write(line)
+
+
+def answer(handler):
+    if "Upgrade" in handler.headers:
+        echo(handler)
+    elif handler.path == "/master/state":
+        state(handler)
+    else:
+        handler.reply(200, address)
+
+
+Server(address, 80, answer)
+threading.Event().wait()

@@ -1,0 +1,43 @@
+# Oracles: the real consumers of what herdc writes. Each is a script that exits 0 (holds), 77 (its consumer is missing
+# here: a counted skip) or else (does not hold), with the compiler under test in $HERDC.
+#
+# Labels: `integration` selects the tier (see tests/run.sh --help), `smoke` marks those that CI runs, and `script` marks
+# tests of generated scripts rather than of the compiler.
+
+function(herdc_integration_test name seconds labels)
+  add_test(NAME integration/${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh)
+  set_tests_properties(
+    integration/${name}
+    PROPERTIES SKIP_RETURN_CODE 77
+               TIMEOUT ${seconds}
+               LABELS "${labels}"
+               ENVIRONMENT "HERDC=$<TARGET_FILE:herdc>")
+endfunction()
+
+herdc_integration_test(faults 1200 "integration;script")
+herdc_integration_test(boot 1800 "integration;script")
+herdc_integration_test(contexts 1200 "integration;script")
+herdc_integration_test(determinism 1200 compiler)
+herdc_integration_test(docker_client 1200 "integration;script")
+herdc_integration_test(engine 1800 "integration;script")
+herdc_integration_test(examples 1200 compiler)
+herdc_integration_test(graph 1200 compiler)
+herdc_integration_test(haproxy 1200 "integration;smoke;script")
+herdc_integration_test(haproxy_engine 1800 "integration;script")
+herdc_integration_test(hostile 1200 compiler)
+herdc_integration_test(hostile_image 1200 "integration;script")
+herdc_integration_test(images 1800 "integration;script")
+herdc_integration_test(interrupted 2400 "integration;script")
+herdc_integration_test(launch 1200 "integration;script")
+herdc_integration_test(lock 1200 compiler)
+herdc_integration_test(mesos_slave 1200 "integration;script")
+herdc_integration_test(mesos_slave_interrupted 1800 "integration;script")
+herdc_integration_test(marathon 1200 compiler)
+herdc_integration_test(own_scripts 1200 script)
+herdc_integration_test(package 1200 script)
+herdc_integration_test(plan 1800 "integration;script")
+herdc_integration_test(prepare 1200 "integration;script")
+herdc_integration_test(registry 1200 "integration;script")
+herdc_integration_test(scripts 1200 script)
+herdc_integration_test(service_engine 1200 "integration;smoke;script")
+herdc_integration_test(stdlib 1200 "integration;script")

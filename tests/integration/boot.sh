@@ -1,0 +1,113 @@
+#!/usr/bin/env bash
+# A machine's systemd starts: the generated boot unit runs the services once docker is up and the disks of their volumes
+# are mounted, and not at all without such a disk. Docker and the scripts of the services are stand-ins here that write
+# down when they are called; other tests play them for real.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
+
+need_herdc
+need debootstrap unshare
+contained "$@"
+
+unit=herd-factual-mesosphere-ops.service
+
+make_boot_tree() {
+  machine_packages=(systemd systemd-sysv iproute2)
+  make_machine_tree "$1"
+}
+
+# The parts of the machine that the unit speaks of.
+furnish() {
+  local machine=$1 tree=$1/var/lib/herd/tree service
+  mkdir -p "$tree"
+  cp -r "$WORK/generated/factual-mesosphere" "$tree/"
+  cp "$tree/factual-mesosphere/machines/ops/$unit" "$machine/etc/systemd/system/"
+  for service in edge zookeeper mesos-master marathon; do
+    # shellcheck disable=SC2016 # for the machine
+    printf '#!/bin/sh\nmountpoint -q /disk/ssd && disk=" with its disk"\necho "%s$disk" >>/var/log/order\nexit 3\n' "$service" |
+      install -m 0755 /dev/stdin "$tree/factual-mesosphere/core/$service.sh"
+  done
+  ln -s true "$machine/usr/bin/docker"
+  cat >"$machine/etc/systemd/system/docker.service" <<'END'
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/sh -c 'sleep 1; echo docker >>/var/log/order'
+END
+  cat >"$machine/etc/systemd/system/last.service" <<END
+[Unit]
+After=$unit
+[Service]
+Type=oneshot
+ExecStart=/bin/sh -c 'systemctl show $unit -p Result -p ExecMainStatus >/var/log/result; systemctl show $unit -p SubState >/var/log/state; systemctl poweroff --force'
+[Install]
+WantedBy=multi-user.target
+END
+  chroot "$machine" systemctl --quiet enable "$unit" last.service
+}
+
+# shellcheck disable=SC2016 # the inner shell expands these
+boot='
+  mount --bind "$1" "$1" && cd "$1"
+  mount -t proc proc proc && mount -t sysfs -o ro sysfs sys && mount -t cgroup2 cgroup2 sys/fs/cgroup
+  mount -t tmpfs tmpfs run && mount -t tmpfs tmpfs dev && mkdir dev/shm dev/pts
+  for device in null zero full random urandom; do touch dev/$device && mount --bind /dev/$device dev/$device; done
+  hostname ops110
+  ip link set lo up && ip address add 10.0.0.110/24 dev lo
+  pivot_root . mnt && umount --lazy /mnt
+  exec env -i container=other PATH=/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=null --show-status=no'
+
+# boots MACHINE DISK: with this line for the disk in its fstab.
+boots() {
+  printf '%s\n' "$2" >"$1/etc/fstab"
+  rm -f "$1"/var/log/{order,result}
+  timeout --kill-after=5 120 unshare --mount --pid --uts --ipc --net --cgroup --fork --kill-child --propagation private \
+    sh -ec "$boot" sh "$1" >"$WORK/boot.log" 2>&1 || true
+  [[ -s $1/var/log/result ]] || fail "the machine did not boot: $(tail -n 20 "$WORK/boot.log")"
+}
+
+"$HERDC" build --quiet --locked --output "$WORK/generated" "$root/examples/factual/cluster.herd"
+mkdir -p "$cache"
+debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
+kept boot "$(stat -c '%s %Y' "$debian" | key_of)" make_boot_tree
+machine=$WORK/machine
+cp -a "$kept" "$machine"
+furnish "$machine"
+
+boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
+expected=$'docker\nedge with its disk\nzookeeper with its disk\nmesos-master with its disk\nmarathon with its disk'
+[[ $(<"$machine/var/log/order") == "$expected" ]] || fail "started in this order: $(<"$machine/var/log/order")"
+[[ $(<"$machine/var/log/result") == $'Result=success\nExecMainStatus=3' ]] || fail "the unit ended so: $(<"$machine/var/log/result")"
+say "started after docker and the disk, in order"
+
+# The address is added only after the first attempt has failed.
+up=/var/lib/herd/tree/factual-mesosphere/core/ops-up.sh
+cp "$machine/etc/systemd/system/last.service" "$WORK/last.service"
+cat >"$machine/usr/local/bin/late-address" <<END
+#!/bin/sh
+until [ "\$(systemctl show $unit -p ExecMainStatus --value)" = 2 ]; do sleep 0.2; done
+ip address add 10.0.0.110/24 dev lo
+for _ in \$(seq 200); do
+  [ "\$(systemctl show $unit -p ActiveState --value)" = activating ] || break
+  sleep 0.2
+done
+END
+chmod +x "$machine/usr/local/bin/late-address"
+echo $'[Service]\nExecStartPre=/usr/local/bin/late-address' >>"$machine/etc/systemd/system/last.service"
+boot=${boot/ && ip address add 10.0.0.110\/24 dev lo/} boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
+[[ $(<"$machine/var/log/order") == "$expected" ]] || fail "with a late address, these started: $(<"$machine/var/log/order")"
+cp "$WORK/last.service" "$machine/etc/systemd/system/last.service"
+say "the unit retries until the address is there"
+
+printf '#!/bin/sh\necho failed >>/var/log/order\nexit 1\n' >"$machine$up"
+boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
+grep -qx SubState=failed "$machine/var/log/state" || fail "a failed deployment is retried: $(<"$machine/var/log/state")"
+say "a failed deployment is not retried"
+
+# Not a device that is missing: in a container systemd leaves devices out.
+boots "$machine" 'tmpfs /disk/ssd tmpfs size=broken,nofail'
+[[ ! -s $machine/var/log/order ]] || fail "started without a disk: $(<"$machine/var/log/order")"
+say "nothing is started without the disk"

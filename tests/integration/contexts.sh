@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Compares build contexts with a real engine. For each ignore file, `COPY . /` must copy the same files from the source
+# directory (plain `docker build`) as herdc generates, and as images/build.sh then puts into the image.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+need_herdc
+need "$docker" dockerd
+contained "$@"
+
+export PATH=${docker%/*}:$PATH # images/build.sh must use the same client
+export HOME=$WORK/home DOCKER_CONFIG=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock
+start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
+  --host "$DOCKER_HOST" --bridge=none --iptables=false --ip-forward=false --ip-masq=false
+trap 'stop "$started"' EXIT
+until_true 60 "dockerd" "$docker" version
+
+app=$WORK/project/app
+images=$WORK/project/generated/demo/images
+mkdir -p "$app"/{docs/deep,src/docs,temp1,tempAB}
+touch "$app"/{README.md,a.md,amd,.hidden,docs/{b.md,keep.txt,deep/c.md},src/{main.go,docs/d.md},temp1/x,tempAB/x}
+printf 'FROM scratch\nCOPY . /context/\n' >"$app/Dockerfile"
+cat >"$WORK/project/cluster.herd" <<'HERD'
+cluster demo { domain = "test.example.com" }
+image app { dockerfile = "app/Dockerfile" }
+HERD
+
+files_of_image() {
+  local container
+  container=$("$docker" create "$1" none)
+  "$docker" export "$container" | tar -t | sed -n '/\/$/d; s|^context/||p' | sort
+}
+without_build_files() { grep -vxE 'Dockerfile|(Dockerfile)?\.dockerignore' || true; }
+
+# compare BUILDKIT: BUILDKIT selects the builder that provides the expected result.
+compare() {
+  local expected found builder
+  DOCKER_BUILDKIT=$1 "$docker" build --quiet --tag expected "$app" >"$WORK/out" 2>&1 || fail "$(cat "$WORK/out")"
+  expected=$(files_of_image expected)
+  "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/out" 2>&1 || fail "$(cat "$WORK/out")"
+  found=$(find "$images/app" -type f -printf '%P\n' | sort | without_build_files)
+  diff <(without_build_files <<<"$expected") - <<<"$found" || fail "the generated context differs from Docker's"
+  for builder in $(seq 0 "$1"); do
+    rm -f "$images/built.json"
+    DOCKER_BUILDKIT=$builder "$images/build.sh" >"$WORK/out" 2>&1 || fail "$(cat "$WORK/out")"
+    found=$(files_of_image "$(grep -o 'sha256:[0-9a-f]*' "$images/built.json")")
+    diff <(echo "$expected") - <<<"$found" || fail "the image differs from Docker's (DOCKER_BUILDKIT=$builder)"
+  done
+}
+
+while IFS= read -r patterns; do
+  say "$patterns"
+  printf '%b' "$patterns" >"$app/.dockerignore"
+  compare 0
+done <<'PATTERNS'
+*.md\n!README.md
+!README.md\n*.md
+**/*.md\n!docs/b.md
+docs\n!docs/keep.txt
+*\n!src\nsrc/docs
+*/*.md\ntemp?
+**/docs
+docs/**\n!docs/deep/**
+docs/**/*.md
+/docs/\n./src/../a.md\n../amd\n.
+\xef\xbb\xbfa.md\r\n# amd\r\n  README.md  \r\n\r\ndocs\r\n! /docs/deep\r\n
+[a-c].md\ntemp[^0-9]*\nREADME\\.md
+Dockerfile\n.*
+PATTERNS
+
+say "Dockerfile.dockerignore replaces .dockerignore, as in BuildKit"
+printf 'docs\n' >"$app/.dockerignore"
+printf 'src\nDockerfile*\n' >"$app/Dockerfile.dockerignore"
+compare 1
+rm "$app/.dockerignore"
+compare 1

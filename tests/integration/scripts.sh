@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Every generated script of every example and golden case: accepted by bash, and clean for shellcheck.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+need_herdc
+need bash shellcheck
+work_directory
+cd "$root"
+build_projects "$WORK" examples/*/ tests/golden/*/*/
+
+# Scripts are recognized by their first line, because some have no .sh suffix. Identical copies are checked once.
+mapfile -t scripts < <(
+  find "$WORK" stdlib -type f -print0 |
+    xargs -0 --no-run-if-empty grep -lZE -m 1 '^#!.*\b(ba|da)?sh\b|^# shellcheck shell=' |
+    xargs -0 --no-run-if-empty sha256sum | LC_ALL=C sort | uniq -w 64 | cut -c 67-
+)
+((${#scripts[@]})) || fail "no generated script was found"
+status=0
+for script in "${scripts[@]}"; do
+  bash -n "$script" || status=1
+done
+# No configuration file of this repository: the scripts stand alone in somebody else's. SC2016 wonders whether a `$` in
+# single quotes was meant to expand; in data it never is.
+shellcheck --norc --exclude=SC2016 "${scripts[@]}" || status=1
+for script in stdlib/*/*.pl; do
+  perl -c "$script" 2>/dev/null || { perl -c "$script" || status=1; }
+done
+perl "$here/ensemble.pl" || status=1
+# A script that is meant to be run has to be executable.
+while IFS= read -r script; do
+  printf '%s begins with #! and is not executable\n' "$script"
+  status=1
+done < <(find "$WORK" -path '*/core/*.sh' -o -path '*/images/build.sh' -o -name prepare.sh 2>/dev/null |
+  while IFS= read -r file; do
+    if head -c 2 "$file" | grep -q '#!' && [[ ! -x $file ]]; then printf '%s\n' "$file"; fi
+  done)
+printf '%d scripts\n' "${#scripts[@]}"
+exit "$status"

@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# Inside the machine of service_engine.sh.
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+WORK=$1
+# shellcheck source=tests/integration/lib.sh
+source "$here/lib.sh"
+trap 'exit 143' TERM
+
+tree=$WORK/project/generated/options
+script=$tree/core/web.sh
+configuration=$tree/core/web/web.conf
+
+# run CODE SAYS OPTION…: the script ends with CODE, and says SAYS.
+run() {
+  local code=0
+  "$script" "${@:3}" >"$WORK/out" 2>&1 || code=$?
+  [[ $code == "$1" && $(<"$WORK/out") == *"$2"* ]] ||
+    fail "web.sh ${*:3}: exit code $code, expected $1 and \`$2\`: $(cat "$WORK/out")"
+}
+container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' web; }
+inside() { "$docker" exec web bash -c "$1" 2>&1 || true; }
+holds() { [[ $(inside "$1") == "$2" ]] || fail "inside, \`$1\` says \`$(inside "$1")\`, expected \`$2\`"; }
+
+start dockerd dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
+dockerd=$started
+trap '"$docker" rm --force web >/dev/null 2>&1 || true; stop "$dockerd"' EXIT
+until_true 60 "dockerd" "$docker" version
+"$docker" import "$(<"$WORK/debian")" "$(sed -n 's/^image=//p' "$script")" >/dev/null
+
+say "no disk, no service"
+run 2 "no disk is mounted at /disk" --plan
+run 2 "no disk is mounted at /disk"
+[[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] || fail "something was made on a disk that is not there"
+
+say "what holds in the container"
+mkdir -p /disk
+mount -t tmpfs first /disk
+run 0 "add: the directory /disk/web/pages" --plan
+run 0 "works"
+[[ $(stat -c '%u:%g %a' /disk/web/pages) == "33:33 750" ]] || fail "the directory belongs to $(stat -c %u:%g /disk/web/pages)"
+# What the service has: runc before 1.1.13 gives a process of `docker exec` the hard limit for both.
+# shellcheck disable=SC2016 # the shell in the container expands it
+holds 'read -r _ _ _ soft hard _ < <(grep "^Max open files" /proc/1/limits); echo "$soft $hard"' "100 200"
+holds 'cat /proc/sys/net/core/somaxconn' 77
+holds 'grep CapBnd /proc/self/status | tr -d "[:space:]"' CapBnd:0000000000000001
+holds 'touch /x && echo written' "touch: cannot touch '/x': Read-only file system"
+holds 'touch /run/x && echo written' written
+holds 'cp /bin/true /var/tmp/ && /var/tmp/true && echo ran' ran
+holds 'cp /bin/true /run/ && /run/true 2>/dev/null || echo refused' refused
+holds 'df --output=size /dev/shm | tail -n 1 | tr -d " "' 8192
+holds 'tr -d "\0" </proc/1/comm' docker-init
+before=$(container)
+run 0 "keep"
+
+say "what somebody changed is mended in place"
+"$docker" update --memory 128m --memory-swap 256m web >/dev/null
+run 0 "memory-swap: 268435456 -> 100663296"
+[[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}' web) == "67108864 100663296" ]] ||
+  fail "the memory is not what is written"
+
+say "configuration: read again, refused, put back"
+echo workers=two >"$configuration"
+run 0 "reload" --plan
+run 0 "reload"
+[[ $(</disk/web/pages/now) == two ]] || fail "the process did not read its new file"
+echo nonsense >"$configuration"
+run 1 "nothing was touched"
+[[ $(inside 'cat /etc/web/web.conf') == workers=two ]] || fail "an invalid file arrived"
+[[ $(container) == "$before" ]] || fail "a reload restarted the container"
+echo workers=crash >"$configuration"
+run 1 "putting the earlier files back"
+until_true 20 "the earlier configuration" grep -qx two /disk/web/pages/now
+[[ $("$docker" inspect --format '{{.State.Running}}' web) == true ]] || fail "the service does not run"
+echo workers=two >"$configuration"
+run 0 "works"
+
+say "a container with a link to ours, which docker lists under two names"
+image=$("$docker" inspect --format '{{.Image}}' web)
+"$docker" run --detach --name debug --link web:m "$image" sleep 600 >/dev/null
+[[ $("$docker" ps --no-trunc --format '{{.Names}}') == *debug/m* ]] || fail "docker does not list the name of the link"
+run 0 "keep"
+"$docker" rm --force debug >/dev/null
+
+say "the disk is full when ours is stopped already: the earlier container is back"
+before=$("$docker" inspect --format '{{.Id}}' web)
+mkdir /tmp/full
+printf '#!/bin/sh\necho "cp: No space left on device" >&2\nexit 1\n' >/tmp/full/cp
+chmod +x /tmp/full/cp
+sed 's/--pids-limit=.*/--pids-limit=99/' "$script" >"$tree/core/other.sh"
+chmod +x "$tree/core/other.sh"
+code=0
+PATH=/tmp/full:$PATH "$tree/core/other.sh" >"$WORK/out" 2>&1 || code=$?
+[[ $code == 1 && $("$docker" ps --all --format '{{.Names}} {{.State}}') == 'web running' ]] ||
+  fail "a full disk: exit code $code: $("$docker" ps --all) $(cat "$WORK/out")"
+[[ $("$docker" inspect --format '{{.Id}} {{.HostConfig.RestartPolicy.Name}}' web) == "$before always" ]] ||
+  fail "a full disk: the container is another one, or has lost its restart policy"
+run 0 "keep"
+
+say "a port on an address that is not there yet: exit status 2, which the boot unit retries"
+sed 's/--pids-limit=.*/& --publish=10.99.0.1:9999:9999/' "$script" >"$tree/core/other.sh"
+"$docker" rm --force web >/dev/null
+script=$tree/core/other.sh run 2 "an address that this host does not have"
+ip address add 10.99.0.1/32 dev lo
+script=$tree/core/other.sh run 0 "works"
+run 0 "works"
+
+say "data: another disk, somebody else's, none"
+"$docker" stop web >/dev/null
+umount /disk
+run 2 "no disk is mounted at /disk"
+mount -t tmpfs second /disk
+run 2 "web has had data in /disk/web/pages" --plan
+run 2 "web has had data in /disk/web/pages"
+[[ ! -e /disk/web ]] || fail "something was made on the wrong disk"
+mkdir /disk/web
+echo "options web box8" >/disk/web/.pages.herd-volume
+run 2 "holds data of service web on box8" --init-volume
+rm -r /disk/web
+run 0 "made the directory /disk/web/pages" --init-volume
+run 0 "keep"

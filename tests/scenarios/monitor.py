@@ -1,0 +1,149 @@
+#!/usr/bin/python3
+"""Writes to the ensemble twice a second, watches its members, and says at the end what was lost.
+
+  monitor.py watch DIRECTORY            until it is ended; DIRECTORY/addresses has the members, and may grow
+  monitor.py judge DIRECTORY ADDRESS…   the members that have to have every acknowledged write
+
+DIRECTORY/acknowledged has a line `seconds counter` for each write that a member confirmed, DIRECTORY/members a line
+`seconds address mode seconds` whenever a member began to answer differently: leader, follower, observer, electing, or - for
+nobody there; and when it was last asked and still answered as before.
+"""
+import itertools
+import pathlib
+import sys
+import threading
+import time
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "integration"))
+from zookeeper_client import NODE_EXISTS, Session, ZooKeeperError, four_letters  # noqa: E402
+
+PORT = 2181
+NOBODY = "-"
+TICK = 2  # seconds: so long a leader whose cable is back may not know yet that others have a new one
+
+
+def record(file, *words):
+    print(f"{time.time():.3f}", *words, file=file, flush=True)
+
+
+def write(session, path):
+    """A write whose answer was lost is there the second time: then it counts as well."""
+    try:
+        session.create(path, "")
+    except ZooKeeperError as refusal:
+        if refusal.error != NODE_EXISTS:
+            raise
+
+
+def addresses(directory):
+    return (directory / "addresses").read_text().split()
+
+
+def write_forever(directory, file):
+    counter, session, turn = 0, None, 0
+    while True:
+        try:
+            if not session:
+                members_now = addresses(directory)
+                session = Session(members_now[turn % len(members_now)], PORT, timeout=3)
+                write(session, "/writes")
+            write(session, f"/writes/{counter:08d}")
+            record(file, counter)
+            counter += 1
+            time.sleep(0.5)
+        except (OSError, SystemExit):
+            session, turn = None, turn + 1
+            time.sleep(0.1)
+
+
+def mode(address):
+    try:
+        answer = four_letters(address, PORT, "srvr", timeout=2)
+    except OSError:
+        return NOBODY
+    return next((line.split()[1] for line in answer.splitlines() if line.startswith("Mode:")), "electing")
+
+
+def watch_forever(address, file):
+    before, last_asked = None, 0
+    while True:
+        asked, now = time.time(), mode(address)
+        if now != before:
+            record(file, address, now, f"{last_asked:.3f}")
+        before, last_asked = now, asked
+        time.sleep(0.2)
+
+
+def watch_all(directory, file):
+    watched = set()
+    while True:
+        for address in set(addresses(directory)) - watched:
+            threading.Thread(target=watch_forever, args=(address, file), daemon=True).start()
+            watched.add(address)
+        time.sleep(1)
+
+
+def watch(directory):
+    with open(directory / "acknowledged", "a") as writes, open(directory / "members", "a") as members:
+        threading.Thread(target=watch_all, args=(directory, members), daemon=True).start()
+        write_forever(directory, writes)
+
+
+def rows(file):
+    return [line.split() for line in file.read_text().splitlines()]
+
+
+def members(directory):
+    """Once as many as ever were there: the least number that was up at one time, and the longest time without a leader."""
+    modes, history = {}, []
+    for when, address, now, _ in rows(directory / "members"):
+        modes[address] = now
+        history.append((float(when), sum(mode != NOBODY for mode in modes.values()), "leader" in modes.values()))
+    most = max((up for _, up, led in history if led), default=0)
+    complete = next((i for i, (_, up, led) in enumerate(history) if led and up == most), len(history))
+    least, leaderless, gone = most, 0, None
+    for when, up, led in history[complete:]:
+        least = min(up, least)
+        if not led:
+            gone = gone or when
+        elif gone:
+            leaderless, gone = max(leaderless, when - gone), None
+    return least, leaderless
+
+
+def leaders_at_once(directory):
+    """Pairs of members that led at the same time: both said so before it, and both after it."""
+    began, reigns = {}, []
+    for when, address, now, last_asked in rows(directory / "members"):
+        if address in began:
+            reigns.append((began.pop(address), float(last_asked), address))
+        if now == "leader":
+            began[address] = float(when)
+    reigns += [(since, time.time(), address) for address, since in began.items()]
+    return [(one[2], other[2], max(one[0], other[0])) for one, other in itertools.combinations(reigns, 2)
+            if min(one[1], other[1]) - max(one[0], other[0]) > TICK]
+
+
+def judge(directory, *addresses):
+    writes = rows(directory / "acknowledged")
+    times = [float(when) for when, _ in writes] + [time.time()]
+    gap = max(later - earlier for earlier, later in zip(times, times[1:]))
+    wanted = {f"{int(counter):08d}" for _, counter in writes}
+    lost = 0
+    for address in addresses:
+        missing = sorted(wanted - set(Session(address, PORT).children("/writes")))
+        if missing:
+            print(f"{address} lost {len(missing)} acknowledged writes, the first is {missing[0]}")
+        lost += len(missing)
+    two = leaders_at_once(directory)
+    for one, other, when in two:
+        print(f"{one} and {other} both led the ensemble at {when:.3f}")
+    least, leaderless = members(directory)
+    print(f"{len(writes)} writes, {lost} lost, longest gap {gap:.1f} s; never fewer than {least} members, "
+          f"a new leader after {leaderless:.1f} s")
+    return 1 if lost or two or not writes else 0
+
+
+if __name__ == "__main__":
+    what, where, *members_at = sys.argv[1:]
+    sys.exit({"watch": watch, "judge": judge}[what](pathlib.Path(where), *members_at))
