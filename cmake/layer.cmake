@@ -55,7 +55,8 @@ endfunction()
 
 function(herdc_layer name)
   cmake_parse_arguments(LAYER "" "" "INCLUDES;FENCE" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
+  list(FILTER sources EXCLUDE REGEX "/syntax/antlr/[^/]*$") # a library of its own
   add_library(herdc_${name} STATIC)
   herdc_sources(herdc_${name} ${sources})
   target_include_directories(herdc_${name} PUBLIC ${CMAKE_SOURCE_DIR})

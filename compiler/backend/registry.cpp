@@ -26,13 +26,13 @@ bool is_honoured(schema::FieldId field) {
 }
 
 /// Nothing is dropped in silence.
-void report_dropped(const model::Declaration& declaration, Sink& sink) {
+void report_dropped(const model::Declaration& declaration, DiagnosticSink& sink) {
   for (const auto& entry : declaration.fields) {
     const auto& row = schema::info(entry.field);
     if (entry.is_default || row.is(schema::compiled) || is_honoured(entry.field)) continue;
     sink.report(catalog::not_honoured, entry.value.span, row.name, declaration.name)
         .with_hint("leave it out, or make sure that it is not needed")
-        .with_fix(diagnostics::leaving_out(entry.value.span));
+        .with_fix(diagnostics::removal_fix(entry.value.span));
   }
 }
 
@@ -42,11 +42,11 @@ std::span<const Backend> all() {
   return backends;
 }
 
-artifact::Tree emit(const Input& input, Sink& sink) {
+artifact::Tree emit(const Input& input, DiagnosticSink& sink) {
   artifact::Tree tree;
   tree.name = input.tree;
   tree.max_size = input.max_size;
-  for (const auto& shape : schema::all_shapes())
+  for (const auto& shape : schema::all_block_types())
     for (const auto id : input.model.of_kind(shape.shape)) report_dropped(input.model[id], sink);
   for (const auto& backend : backends) backend.emit(input, tree, sink);
   return tree;
@@ -59,7 +59,7 @@ State state(const Input& input, const Compared& compared) {
   return all;
 }
 
-void check(const model::Model& model, Sink& sink) {
+void check(const model::Model& model, DiagnosticSink& sink) {
   if (!model.cluster.valid()) return;
   for (const auto& backend : backends)
     if (backend.check != nullptr) backend.check(model, sink);

@@ -30,9 +30,9 @@ struct Backend {
   std::string_view name;
   std::string_view summary;
   std::span<const schema::FieldId> honours;
-  void (*emit)(const Input& input, artifact::Tree& tree, Sink& sink);
+  void (*emit)(const Input& input, artifact::Tree& tree, DiagnosticSink& sink);
   /// What `emit` would report of declarations that are sound with all that they use, while others are not.
-  void (*check)(const model::Model& model, Sink& sink) = nullptr;
+  void (*check)(const model::Model& model, DiagnosticSink& sink) = nullptr;
   /// What its scripts bring about on machines, for `herdc plan`. Null when nothing of it runs by itself.
   void (*state)(const Input& input, const Compared& compared, State& state) = nullptr;
 };
@@ -41,12 +41,12 @@ struct Backend {
 std::span<const Backend> all();
 
 /// Phase 7: every backend's artifacts. (Their paths are checked where trees are written.)
-artifact::Tree emit(const Input& input, Sink& sink);
+artifact::Tree emit(const Input& input, DiagnosticSink& sink);
 
 /// What all backends bring about.
 State state(const Input& input, const Compared& compared);
 
 /// In place of `emit` where there were errors: what every backend has to say of the sound declarations.
-void check(const model::Model& model, Sink& sink);
+void check(const model::Model& model, DiagnosticSink& sink);
 
 }  // namespace herdc::backend

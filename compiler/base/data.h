@@ -33,7 +33,7 @@ struct Node::Entry {
   Node value;
 };
 
-struct Mistake {
+struct ParseError {
   enum class Kind : std::uint8_t {
     malformed,      ///< `what` is the reason
     duplicate_key,  ///< `what` is the key, `other` the first one
@@ -48,7 +48,7 @@ struct Mistake {
 
 struct Document {
   Node root;
-  std::vector<Mistake> mistakes;  ///< `root` is of use only without any
+  std::vector<ParseError> mistakes;  ///< `root` is of use only without any
 };
 
 /// Nesting, and the values that aliases may make by copying.

@@ -34,7 +34,8 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
     const auto [first, fresh] = top.keys.emplace(top.key, top.key_range);
     top.repeated = !fresh;
     if (!fresh)
-      document_.mistakes.push_back({Mistake::Kind::duplicate_key, top.key_range, top.key, "", first->second});
+      document_.mistakes.push_back(
+          {ParseError::Kind::duplicate_key, top.key_range, top.key, "", first->second});
     return true;
   }
 
@@ -62,7 +63,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
   };
 
   bool stop(Range range, std::string what) {
-    document_.mistakes.push_back({Mistake::Kind::malformed, range, std::move(what)});
+    document_.mistakes.push_back({ParseError::Kind::malformed, range, std::move(what)});
     return false;
   }
 

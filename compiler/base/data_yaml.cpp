@@ -141,7 +141,7 @@ class YamlBuilder : public YAML::EventHandler {
   };
 
   [[noreturn]] void stop(Range range, std::string what, std::string hint) {
-    document_.mistakes.push_back({Mistake::Kind::malformed, range, std::move(what), std::move(hint)});
+    document_.mistakes.push_back({ParseError::Kind::malformed, range, std::move(what), std::move(hint)});
     throw Stop{};
   }
 
@@ -182,7 +182,7 @@ class YamlBuilder : public YAML::EventHandler {
     if (is_whole(value) || is_decimal(value)) return Node::Number{value};
     if (is_twisted_word(value) || is_twisted_number(value))
       document_.mistakes.push_back(
-          {Mistake::Kind::ambiguous, range, value, hint_for(value), {}, meant_by(value)});
+          {ParseError::Kind::ambiguous, range, value, hint_for(value), {}, meant_by(value)});
     return value;
   }
 
@@ -247,7 +247,7 @@ class YamlBuilder : public YAML::EventHandler {
     auto key = key_text(key_node);
     const auto [first, fresh] = top.keys.emplace(key, key_node.range);
     if (!fresh)
-      document_.mistakes.push_back({Mistake::Kind::duplicate_key, key_node.range, key, "", first->second});
+      document_.mistakes.push_back({ParseError::Kind::duplicate_key, key_node.range, key, "", first->second});
     else
       std::get<Node::Map>(top.node.data).push_back({std::move(key), key_node.range, std::move(value)});
   }
@@ -256,7 +256,7 @@ class YamlBuilder : public YAML::EventHandler {
     if (const auto* number = std::get_if<Node::Number>(&key.data)) return number->digits;
     if (const auto* truth = std::get_if<bool>(&key.data)) {
       const std::string word = *truth ? "true" : "false";
-      document_.mistakes.push_back({Mistake::Kind::ambiguous,
+      document_.mistakes.push_back({ParseError::Kind::ambiguous,
                                     key.range,
                                     word,
                                     fmt::format("write \"{}\": a key is a text", word),
@@ -281,12 +281,12 @@ class YamlBuilder : public YAML::EventHandler {
   std::uint32_t last_end_ = 0;
 };
 
-Mistake malformed(std::string_view text, const YAML::Exception& problem) {
+ParseError malformed(std::string_view text, const YAML::Exception& problem) {
   const auto begin = std::min(static_cast<std::size_t>(std::max(problem.mark.pos, 0)), text.size());
   const auto line = begin == 0 ? 0 : text.rfind('\n', begin - 1) + 1;  // npos + 1 is 0
   const auto indentation = text.substr(line, text.find_first_not_of(" \t", line) - line);
   const auto from = static_cast<std::uint32_t>(begin);
-  return {Mistake::Kind::malformed,
+  return {ParseError::Kind::malformed,
           {from, std::min(from + 1, static_cast<std::uint32_t>(text.size()))},
           problem.msg,
           indentation.find('\t') != std::string_view::npos

@@ -6,7 +6,7 @@ namespace herdc {
 
 /// The files below one directory of the real disk, opened once: later renames above it do not matter, and no
 /// path can leave it (openat2 with RESOLVE_BENEATH and RESOLVE_NO_SYMLINKS; Linux 5.6).
-class Disk : public ReadFiles {
+class Disk : public FileSystem {
  public:
   static Result<Disk> open(const std::string& root);
   Disk(Disk&& other) noexcept;

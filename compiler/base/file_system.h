@@ -20,9 +20,9 @@ struct FileStatus {
 /// without
 /// `.` and `..` components; the root itself is "". No symbolic link is followed: one is reported as a link by
 /// `status` and refused by `read`, so that nothing outside the root can be named.
-class ReadFiles {
+class FileSystem {
  public:
-  virtual ~ReadFiles() = default;
+  virtual ~FileSystem() = default;
   virtual FileStatus status(const std::string& path) const = 0;
   /// Regular files of at most `max_bytes`; anything else is a failure (a FIFO never blocks).
   virtual Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const = 0;

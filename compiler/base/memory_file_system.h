@@ -7,7 +7,7 @@
 namespace herdc {
 
 /// Files of a test, or of the embedded standard library: path → contents.
-class MemoryFileSystem : public ReadFiles {
+class MemoryFileSystem : public FileSystem {
  public:
   struct File {
     std::string bytes;

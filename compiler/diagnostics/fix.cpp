@@ -4,16 +4,16 @@
 
 namespace herdc::diagnostics {
 
-Fix leaving_out(Span place, std::string title) {
+Fix removal_fix(Span place, std::string title) {
   return {std::move(title), false, {{place, "", "", Edit::Form::take_out}}};
 }
 
-Fix putting_into(Span block, std::string item) {
+Fix insertion_fix(Span block, std::string item) {
   auto title = fmt::format("write `{}`", item);
   return {std::move(title), false, {{block, std::move(item), "", Edit::Form::put_into}}};
 }
 
-Fix perhaps(Span place, std::string text) {
+Fix replacement_fix(Span place, std::string text) {
   auto title = fmt::format("write `{}`", text);
   return {std::move(title), false, {{place, std::move(text)}}};
 }

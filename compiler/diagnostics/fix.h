@@ -33,10 +33,10 @@ struct Fix {
 };
 
 /// Proposals of the two other forms.
-Fix leaving_out(Span place, std::string title = "leave it out");
-Fix putting_into(Span block, std::string item);
+Fix removal_fix(Span place, std::string title = "leave it out");
+Fix insertion_fix(Span block, std::string item);
 /// `text` for the place.
-Fix perhaps(Span place, std::string text);
+Fix replacement_fix(Span place, std::string text);
 
 /// `text` of one file with edits of it that are in order and do not overlap.
 std::string edited(std::string_view text, const std::vector<Edit>& edits);

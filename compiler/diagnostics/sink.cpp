@@ -20,7 +20,7 @@ bool lies_in(Span place, Span region) {
 
 /// One of its places is enough: the mistake may stand in a component, and the block use that. What is said of
 /// the exception itself is none of its matters.
-bool covers(const Allowance& allowance, const Diagnostic& diagnostic) {
+bool covers(const Suppression& allowance, const Diagnostic& diagnostic) {
   return diagnostic.code.number == allowance.code.number && diagnostic.span != allowance.place &&
          (lies_in(diagnostic.span, allowance.region) ||
           std::any_of(diagnostic.notes.begin(), diagnostic.notes.end(),
@@ -157,11 +157,11 @@ Diagnostic& Diagnostic::with_part(std::string text, std::string value) {
   return *this;
 }
 
-Diagnostic& Sink::add(Diagnostic diagnostic) {
+Diagnostic& DiagnosticSink::add(Diagnostic diagnostic) {
   return list_.emplace_back(std::move(diagnostic));
 }
 
-Diagnostic* Sink::find(const Code& code, Span place) {
+Diagnostic* DiagnosticSink::find(const Code& code, Span place) {
   if (hidden_.contains(code.number)) return nullptr;
   const auto found = std::find_if(list_.begin(), list_.end(), [&](const Diagnostic& diagnostic) {
     return diagnostic.code.number == code.number && (!place.known() || diagnostic.span == place) &&
@@ -170,38 +170,38 @@ Diagnostic* Sink::find(const Code& code, Span place) {
   return found == list_.end() ? nullptr : &*found;
 }
 
-bool Sink::has_syntax_error_in(Span place) const {
+bool DiagnosticSink::has_syntax_error_in(Span place) const {
   return std::any_of(list_.begin(), list_.end(), [&](const Diagnostic& diagnostic) {
     return is_syntax_error(diagnostic.code) && is_inside(diagnostic.span, place);
   });
 }
 
-std::size_t Sink::errors() const {
+std::size_t DiagnosticSink::errors() const {
   return static_cast<std::size_t>(std::count_if(list_.begin(), list_.end(), [&](const Diagnostic& d) {
     return is_error(d.code.severity) && !is_allowed(d);
   }));
 }
 
 /// Dates of one form are in the order of their text.
-bool Sink::is_expired(const Allowance& allowance) const {
+bool DiagnosticSink::is_expired(const Suppression& allowance) const {
   return !today_.empty() && !allowance.until.empty() && allowance.until < today_;
 }
 
-bool Sink::is_allowed(const Diagnostic& diagnostic) const {
-  return std::any_of(allowances_.begin(), allowances_.end(), [&](const Allowance& allowance) {
+bool DiagnosticSink::is_allowed(const Diagnostic& diagnostic) const {
+  return std::any_of(allowances_.begin(), allowances_.end(), [&](const Suppression& allowance) {
     return !is_expired(allowance) && covers(allowance, diagnostic);
   });
 }
 
-std::vector<Allowance> Sink::expired_allowances() const {
-  std::vector<Allowance> result;
+std::vector<Suppression> DiagnosticSink::expired_allowances() const {
+  std::vector<Suppression> result;
   std::copy_if(allowances_.begin(), allowances_.end(), std::back_inserter(result),
-               [&](const Allowance& allowance) { return is_expired(allowance); });
+               [&](const Suppression& allowance) { return is_expired(allowance); });
   return result;
 }
 
-std::vector<Allowance> Sink::unused_allowances() const {
-  std::vector<Allowance> result;
+std::vector<Suppression> DiagnosticSink::unused_allowances() const {
+  std::vector<Suppression> result;
   for (const auto& allowance : allowances_)
     if (!is_expired(allowance) &&
         std::none_of(list_.begin(), list_.end(), [&](const auto& d) { return covers(allowance, d); }))
@@ -209,7 +209,7 @@ std::vector<Allowance> Sink::unused_allowances() const {
   return result;
 }
 
-std::vector<Diagnostic> Sink::sorted() const {
+std::vector<Diagnostic> DiagnosticSink::sorted() const {
   std::vector<Diagnostic> result;
   for (const auto& diagnostic : list_)
     if (!is_allowed(diagnostic)) result.push_back(with_way_out(diagnostic));
@@ -219,7 +219,7 @@ std::vector<Diagnostic> Sink::sorted() const {
   return result;
 }
 
-std::size_t Sink::allowed() const {
+std::size_t DiagnosticSink::allowed() const {
   std::vector<Diagnostic> result;
   for (const auto& diagnostic : list_)
     if (is_allowed(diagnostic)) result.push_back(diagnostic);
@@ -227,7 +227,7 @@ std::size_t Sink::allowed() const {
   return result.size();
 }
 
-std::vector<Diagnostic> Sink::take_since(std::size_t mark) {
+std::vector<Diagnostic> DiagnosticSink::take_since(std::size_t mark) {
   const auto first = list_.begin() + static_cast<std::ptrdiff_t>(mark);
   std::vector<Diagnostic> taken(std::make_move_iterator(first), std::make_move_iterator(list_.end()));
   list_.erase(first, list_.end());

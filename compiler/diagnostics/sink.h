@@ -64,7 +64,7 @@ inline bool is_syntax_error(const Code& code) {
 }
 
 /// `allow HERD4110 because "…" until "2027-01-01"`: no warning of this code about anything inside `region`.
-struct Allowance {
+struct Suppression {
   Code code;
   Span region;
   Span place;              ///< of the code
@@ -73,7 +73,7 @@ struct Allowance {
 
 /// Collects what the phases find. A diagnostic with the code, place and message of an earlier one is dropped
 /// when the list is taken.
-class Sink {
+class DiagnosticSink {
  public:
   /// The reference stays good as long as the sink.
   template <class... Args>
@@ -104,13 +104,13 @@ class Sink {
   }
   /// The first of them when no mistake is reported at all: then the compiler is wrong, not its input.
   std::optional<Span> unexplained() const { return has_errors() ? std::nullopt : left_out_; }
-  void allow(Allowance allowance) { allowances_.push_back(std::move(allowance)); }
+  void allow(Suppression allowance) { allowances_.push_back(std::move(allowance)); }
   /// As 2026-11-25. Until it is said, no allowance expires.
   void set_today(std::string today) { today_ = std::move(today); }
   const std::string& today() const { return today_; }
-  std::vector<Allowance> expired_allowances() const;
+  std::vector<Suppression> expired_allowances() const;
   /// Those that keep nothing from being shown.
-  std::vector<Allowance> unused_allowances() const;
+  std::vector<Suppression> unused_allowances() const;
   /// Ordered by file (in order of the map), place and code; without what is allowed.
   std::vector<Diagnostic> sorted() const;
   /// How many are not in `sorted` because they are allowed.
@@ -122,11 +122,11 @@ class Sink {
   std::vector<Diagnostic> take_since(std::size_t mark);
 
  private:
-  bool is_expired(const Allowance& allowance) const;
+  bool is_expired(const Suppression& allowance) const;
   bool is_allowed(const Diagnostic& diagnostic) const;
 
   std::deque<Diagnostic> list_;
-  std::vector<Allowance> allowances_;
+  std::vector<Suppression> allowances_;
   std::set<int> hidden_;
   std::string today_;
   std::optional<Span> left_out_;
@@ -136,5 +136,5 @@ class Sink {
 
 namespace herdc {
 namespace catalog = diagnostics::catalog;
-using diagnostics::Sink;
+using diagnostics::DiagnosticSink;
 }  // namespace herdc

@@ -9,8 +9,8 @@
 namespace herdc::driver {
 namespace {
 
-using diagnostics::Allowance;
 using diagnostics::Diagnostic;
+using diagnostics::Suppression;
 
 bool is_about(const Diagnostic& diagnostic, Span region) {
   const auto inside = [&](Span place) { return place.known() && is_inside(place, region); };
@@ -33,11 +33,11 @@ std::optional<Diagnostic> meant_in(Span region, const std::vector<Diagnostic>& r
 void offer(const Diagnostic& meant, Diagnostic& diagnostic) {
   const auto code = diagnostics::code_text(meant.code);
   diagnostic.with_hint(fmt::format("what is reported here is {}: {}", code, meant.message))
-      .with_fix(diagnostics::perhaps(diagnostic.span, code));
+      .with_fix(diagnostics::replacement_fix(diagnostic.span, code));
 }
 
 /// One mistake, one message: the hint tells the rest.
-void leave_out(const Diagnostic& meant, Span region, Sink& sink) {
+void leave_out(const Diagnostic& meant, Span region, DiagnosticSink& sink) {
   for (auto& diagnostic : sink.take_since(0))
     if (diagnostic.code.number != meant.code.number || !is_about(diagnostic, region))
       sink.add(std::move(diagnostic));
@@ -59,8 +59,8 @@ Span whole_allowance(Span code, const SourceMap& sources) {
   return {code.file, static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end)};
 }
 
-void report_unused_allowance(const Allowance& allowance, const std::vector<Diagnostic>& reported,
-                             const SourceMap& sources, Sink& sink) {
+void report_unused_allowance(const Suppression& allowance, const std::vector<Diagnostic>& reported,
+                             const SourceMap& sources, DiagnosticSink& sink) {
   auto& diagnostic =
       sink.report(catalog::unused_allow, allowance.place, diagnostics::code_text(allowance.code));
   if (const auto meant = meant_in(allowance.region, reported)) offer(*meant, diagnostic);
@@ -70,7 +70,7 @@ void report_unused_allowance(const Allowance& allowance, const std::vector<Diagn
 
 }  // namespace
 
-void report_expired_allowances(Sink& sink) {
+void report_expired_allowances(DiagnosticSink& sink) {
   for (const auto& allowance : sink.expired_allowances())
     sink.report(catalog::expired_allow, allowance.place, diagnostics::code_text(allowance.code),
                 allowance.until)
@@ -78,7 +78,7 @@ void report_expired_allowances(Sink& sink) {
 }
 
 /// Not before all is known: one message says what was to be allowed, too.
-void report_unknown_codes(const SourceMap& sources, Sink& sink) {
+void report_unknown_codes(const SourceMap& sources, DiagnosticSink& sink) {
   for (const auto& allowance : sink.unused_allowances()) {
     if (allowance.code.number != 0) continue;
     const auto meant = meant_in(allowance.region, sink.sorted());
@@ -88,12 +88,12 @@ void report_unknown_codes(const SourceMap& sources, Sink& sink) {
       offer(*meant, diagnostic);
     else
       diagnostic.with_hint("the code stands in front of the message: HERD4110, say")
-          .with_fix(diagnostics::leaving_out(allowance.place));
+          .with_fix(diagnostics::removal_fix(allowance.place));
   }
 }
 
-void report_unused_allowances(const SourceMap& sources, Sink& sink) {
-  const auto allows_this = [](const diagnostics::Allowance& allowance) {
+void report_unused_allowances(const SourceMap& sources, DiagnosticSink& sink) {
+  const auto allows_this = [](const diagnostics::Suppression& allowance) {
     return allowance.code.number == catalog::unused_allow.code.number;
   };
   if (sink.unused_allowances().empty()) return;

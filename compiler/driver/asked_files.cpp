@@ -20,7 +20,7 @@ std::string text_of(const Result<std::vector<std::string>>& names) {
 
 }  // namespace
 
-std::string answer(const ReadFiles& files, const Question& question) {
+std::string answer(const FileSystem& files, const Question& question) {
   switch (question.about) {
     case Question::About::status:
       return text_of(files.status(question.path));

@@ -18,13 +18,13 @@ struct Question {
 };
 
 /// Asks `files` once more. Equal answers are equal texts, and a failure is an answer, too.
-std::string answer(const ReadFiles& files, const Question& question);
+std::string answer(const FileSystem& files, const Question& question);
 
 /// Passes every question on and keeps it with its answer. Who gets the same answers to all of them a second
 /// time, compiles the same.
-class AskedFiles : public ReadFiles {
+class AskedFiles : public FileSystem {
  public:
-  explicit AskedFiles(std::unique_ptr<ReadFiles> files) : files_(std::move(files)) {}
+  explicit AskedFiles(std::unique_ptr<FileSystem> files) : files_(std::move(files)) {}
 
   FileStatus status(const std::string& path) const override;
   Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override;
@@ -33,7 +33,7 @@ class AskedFiles : public ReadFiles {
   const std::map<Question, std::string>& answers() const { return answers_; }
 
  private:
-  std::unique_ptr<ReadFiles> files_;
+  std::unique_ptr<FileSystem> files_;
   mutable std::map<Question, std::string> answers_;  ///< the first ones, should a file change meanwhile
 };
 

@@ -37,18 +37,18 @@ bool names(std::string_view text, std::string_view words) {
 
 /// What the files of a declaration are written for.
 struct Target {
-  schema::Shape kind;
+  schema::BlockType kind;
   schema::FieldId program;
 };
 constexpr std::array targets{
-    Target{schema::Shape::app, field::targets::marathon},
-    Target{schema::Shape::proxy, field::targets::haproxy},
-    Target{schema::Shape::proxy, field::targets::mesos},  // whose leader it looks for
-    Target{schema::Shape::slaves, field::targets::mesos},
-    Target{schema::Shape::slaves, field::targets::layout},
+    Target{schema::BlockType::app, field::targets::marathon},
+    Target{schema::BlockType::proxy, field::targets::haproxy},
+    Target{schema::BlockType::proxy, field::targets::mesos},  // whose leader it looks for
+    Target{schema::BlockType::slaves, field::targets::mesos},
+    Target{schema::BlockType::slaves, field::targets::layout},
 };
 
-std::vector<Span> places_of_targets(const model::Declaration& cluster, schema::Shape kind) {
+std::vector<Span> places_of_targets(const model::Declaration& cluster, schema::BlockType kind) {
   const auto* record = model::record(cluster, field::cluster::targets);
   std::vector<Span> places;
   for (const auto& target : targets)
@@ -109,7 +109,7 @@ void Attribution::add_lock(const Compilation& compilation) {
     const auto begin = static_cast<std::uint32_t>(at);
     recorded_[std::string(text.substr(at, size))].push_back(Span{*file, begin, begin + size});
   }
-  for (const auto& [row, place] : analysis::ordinal_places(text, *file)) {
+  for (const auto& [row, place] : sema::ordinal_places(text, *file)) {
     const auto& [tree, service, host] = row;
     const auto numbers = output_.model.ordinals.find(service);
     if (numbers == output_.model.ordinals.end() || !numbers->second.contains(host)) continue;

@@ -42,7 +42,7 @@ class Chain {
                         trimmed(sources_.line(place.file, line))});
   }
 
-  const analysis::Program& program_;
+  const sema::Program& program_;
   const SourceMap& sources_;
   const Origins& origins_;
   std::set<Span> seen_;

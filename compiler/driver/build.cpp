@@ -15,7 +15,7 @@ namespace {
 
 /// What the tree that is there says of one host's number: its own row, or another host that had it.
 void compare_ordinal(const model::Ordinals& before, const std::string& service, const std::string& host,
-                     std::int64_t number, Span place, Sink& sink) {
+                     std::int64_t number, Span place, DiagnosticSink& sink) {
   const auto way_out =
       "a number lies on a disk (a ZooKeeper's myid): take herd.lock back from git, or correct its rows";
   // A number that two hosts share comes from a merge, and one of them must give it up.
@@ -33,7 +33,7 @@ void compare_ordinal(const model::Ordinals& before, const std::string& service, 
 
 /// A lost or edited herd.lock must not renumber what runs.
 void compare_ordinals(const Compilation& c, const Output& output, const std::string& output_directory,
-                      Sink& sink) {
+                      DiagnosticSink& sink) {
   if (output.model.ordinals.empty()) return;
   const auto manifest = output::read_manifest(output_directory, output.tree.name, sink);
   if (!manifest || !*manifest) return;
@@ -65,7 +65,7 @@ std::string stale_in_lock(const Compilation& c) {
   std::vector<std::string> services;
   for (const auto& output : outputs(c))
     for (const auto& [service, numbers] : output.model.ordinals) {
-      const auto rows_of = [&, &service = service](const analysis::Lock& lock) {
+      const auto rows_of = [&, &service = service](const sema::Lock& lock) {
         const auto* rows = lock.find(output.tree.name, service);
         return rows != nullptr ? *rows : model::Ordinals{};
       };
@@ -102,7 +102,7 @@ void show_report(const output::Report& report, const std::string& tree, const Op
 
 /// Whether each tree can be written as it stands; the reason when the disk says no.
 Status plan_all(const Project& project, const Compilation& c, const std::string& directory,
-                const output::SeenTrees& seen, Sink& sink) {
+                const output::SeenTrees& seen, DiagnosticSink& sink) {
   for (const auto& output : outputs(c))
     if (const auto plan = output::plan_tree(output.tree, facts_of(project, output), directory, sink,
                                             seen.of(output.tree.name));
@@ -121,7 +121,7 @@ bool is_forsaken(const std::string& tree, const std::string& entry, const std::s
     return tree == cluster || tree.starts_with(cluster + "-");
   });
   if (!is_called_so || c.lowered.trees.contains(tree)) return false;
-  Sink unread;  // it is only asked whether the tree is of this project
+  DiagnosticSink unread;  // it is only asked whether the tree is of this project
   const auto manifest = output::read_manifest(directory, tree, unread);
   return manifest && *manifest && (*manifest)->facts.entry == entry;
 }
@@ -144,7 +144,7 @@ bool show_forsaken(const Project& project, const Compilation& c, const std::stri
 using Reports = std::vector<std::pair<std::string, output::Report>>;  // by the name of the tree
 
 /// Reports one warning for all generated files whose line endings were converted.
-void report_conversions(const Reports& reports, const Options& options, Sink& sink) {
+void report_conversions(const Reports& reports, const Options& options, DiagnosticSink& sink) {
   std::size_t count = 0;
   for (const auto& [tree, report] : reports) count += report.changes.converted.size();
   if (count == 0) return;
@@ -204,7 +204,7 @@ int write(const Project& project, Run& run, const std::string& directory, const 
     if (run.sink.has_errors()) return show_diagnostics(run, options, environment);
   }
   if (lock_changed) {
-    const auto replaced = replace_file(path_in(project, lock_file), analysis::write_lock(c.lowered.lock));
+    const auto replaced = replace_file(path_in(project, lock_file), sema::write_lock(c.lowered.lock));
     if (!replaced) return could_not_run(replaced.failure().message, environment);
   }
   return write_trees(project, run, directory, seen, files, options, environment);

@@ -7,11 +7,11 @@
 #include <array>
 #include <memory>
 
-#include "compiler/analysis/text_types.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/driver/commands.h"
 #include "compiler/driver/usage.h"
+#include "compiler/types/text_types.h"
 
 namespace herdc::driver {
 namespace {
@@ -40,7 +40,7 @@ void add_color(CLI::App& app, Options& options) {
 }
 
 std::string is_date(const std::string& text) {
-  return analysis::text_type_problem(schema::Scalar::date, text);
+  return sema::text_type_problem(schema::Scalar::date, text);
 }
 
 void add_today(CLI::App& app, Options& options) {

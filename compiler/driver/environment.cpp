@@ -21,10 +21,10 @@ std::optional<std::string> variable(const std::string& name) {
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-Result<std::unique_ptr<ReadFiles>> open(const std::string& root) {
+Result<std::unique_ptr<FileSystem>> open(const std::string& root) {
   auto disk = Disk::open(root);
   if (!disk) return disk.failure();
-  return std::unique_ptr<ReadFiles>(std::make_unique<Disk>(std::move(*disk)));
+  return std::unique_ptr<FileSystem>(std::make_unique<Disk>(std::move(*disk)));
 }
 
 double seconds() {

@@ -24,7 +24,7 @@ struct Environment {
   std::ostream& err;
   bool terminal = false;  ///< whether `err` is one
   std::function<std::optional<std::string>(const std::string& name)> variable;
-  std::function<Result<std::unique_ptr<ReadFiles>>(const std::string& root)> open;
+  std::function<Result<std::unique_ptr<FileSystem>>(const std::string& root)> open;
   std::function<ProgramResult(const std::vector<std::string>& words)> run;
   std::function<double()> seconds;  ///< a clock for --timings; never reaches an output
   /// What a build depends on beside its words and files: which herdc this is, the directory it runs in. Empty

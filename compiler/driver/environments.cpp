@@ -22,7 +22,7 @@ bool needs_environment(const Run& run) {
   });
 }
 
-std::vector<std::string> environments_of(const analysis::Program& program) {
+std::vector<std::string> environments_of(const sema::Program& program) {
   std::vector<std::string> names;
   for (const auto& file : program.files)
     for (const auto& item : file.items) {

@@ -21,9 +21,9 @@ using Texts = std::map<std::string, std::string>;  // of changed files, by path
 constexpr int most_turns = 50;
 
 /// A project with some texts that are not on the disk yet.
-class Draft : public ReadFiles {
+class Draft : public FileSystem {
  public:
-  explicit Draft(std::unique_ptr<ReadFiles> files) : files_(std::move(files)) {}
+  explicit Draft(std::unique_ptr<FileSystem> files) : files_(std::move(files)) {}
 
   FileStatus status(const std::string& path) const override {
     auto status = files_->status(path);
@@ -39,7 +39,7 @@ class Draft : public ReadFiles {
   Texts texts;
 
  private:
-  std::unique_ptr<ReadFiles> files_;
+  std::unique_ptr<FileSystem> files_;
 };
 
 /// One turn: every safe fix that does not touch the place of an earlier one.

@@ -140,7 +140,7 @@ std::optional<Edit> into_block(const Edit& edit, const std::vector<Token>& token
 const std::vector<Token>& FixPlaces::tokens(FileId file) const {
   auto& known = tokens_[file];
   if (!known.empty()) return known;
-  Sink unheard;  // the parser has said it
+  DiagnosticSink unheard;  // the parser has said it
   syntax::Reporter reporter(sources_, file, unheard);
   if (auto list = syntax::scan(reporter)) known = std::move(list->tokens);
   if (known.empty()) known.emplace_back();

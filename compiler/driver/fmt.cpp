@@ -52,7 +52,7 @@ class Formatter {
     auto text = read(path, environment_);
     if (!text) return fail(text.failure());
     SourceMap sources;
-    Sink sink;
+    DiagnosticSink sink;
     const auto file = sources.add(path == standard_input ? "standard input" : path, std::move(*text));
     const auto formatted = format::format(sources, file, sink, shapes_);
     environment_.err << diagnostics::render_text(sink.sorted(), sources, text_style(options_, environment_));
@@ -61,7 +61,7 @@ class Formatter {
       end_with(exit_findings);
       return put(path, before, before);
     }
-    if (!formatted->sound)
+    if (!formatted->valid)
       return fail(
           {fmt::format("`{}` is left as it is: its new form would not mean the same. That is a defect "
                        "of herdc; please report it with the file",
@@ -83,7 +83,7 @@ class Formatter {
 
   const Options& options_;
   Environment& environment_;
-  syntax::Shapes shapes_;
+  syntax::ParseCache shapes_;
   int exit_code_ = exit_fine;
 };
 

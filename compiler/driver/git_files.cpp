@@ -50,9 +50,9 @@ struct Tree {
   bool is_whole;  ///< and not the part of it that is below the directory
 };
 
-class Revision : public ReadFiles {
+class Revision : public FileSystem {
  public:
-  Revision(std::string revision, std::unique_ptr<ReadFiles> checkout, std::vector<std::string>& notes,
+  Revision(std::string revision, std::unique_ptr<FileSystem> checkout, std::vector<std::string>& notes,
            Environment& environment)
       : revision_(std::move(revision)),
         checkout_(std::move(checkout)),
@@ -156,7 +156,7 @@ class Revision : public ReadFiles {
   }
 
   const std::string revision_;
-  const std::unique_ptr<ReadFiles> checkout_;  ///< null when there is none
+  const std::unique_ptr<FileSystem> checkout_;  ///< null when there is none
   std::vector<std::string>& notes_;
   Environment& environment_;
   std::map<std::string, Entry> files_;
@@ -172,7 +172,7 @@ ProgramResult find_commit(const std::string& directory, const std::string& revis
 }
 
 /// What is there now; null when it cannot be read.
-std::unique_ptr<ReadFiles> checkout(const std::string& directory, Environment& environment) {
+std::unique_ptr<FileSystem> checkout(const std::string& directory, Environment& environment) {
   auto files = environment.open(directory);
   return files ? std::move(*files) : nullptr;
 }
@@ -183,8 +183,8 @@ bool is_revision(const std::string& directory, const std::string& revision, Envi
   return find_commit(directory, revision, environment).exit_code == 0;
 }
 
-Result<std::unique_ptr<ReadFiles>> open_revision(const std::string& directory, const std::string& revision,
-                                                 std::vector<std::string>& notes, Environment& environment) {
+Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,
+                                                  std::vector<std::string>& notes, Environment& environment) {
   const auto commit = find_commit(directory, revision, environment);
   if (commit.exit_code == 127) return Failure{"git is not installed, and --from names a revision"};
   if (commit.exit_code != 0) {
@@ -198,7 +198,7 @@ Result<std::unique_ptr<ReadFiles>> open_revision(const std::string& directory, c
   auto files = std::make_unique<Revision>(revision, checkout(directory, environment), notes, environment);
   if (const auto error = files->add({directory, id, id + ":./", false}))
     return Failure{fmt::format("git did not list {}: {}", revision, *error)};
-  return std::unique_ptr<ReadFiles>(std::move(files));
+  return std::unique_ptr<FileSystem>(std::move(files));
 }
 
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,

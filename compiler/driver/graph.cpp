@@ -59,7 +59,7 @@ bool keep_around(picture::Pictures& all, const std::string& name) {
 /// What the source calls it that machines and Marathon know by this name.
 std::string as_written(const Compilation& c, const std::string& name) {
   for (const auto& output : outputs(c))
-    for (const auto kind : {schema::Shape::service, schema::Shape::app})
+    for (const auto kind : {schema::BlockType::service, schema::BlockType::app})
       for (const auto id : output.model.of_kind(kind))
         if (output.model[id].name == name) return output.model[id].path;
   return name;

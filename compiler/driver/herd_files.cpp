@@ -4,7 +4,7 @@
 
 #include <cerrno>
 
-#include "compiler/analysis/packages.h"
+#include "compiler/load/packages.h"
 
 namespace herdc::driver {
 namespace {
@@ -13,12 +13,12 @@ std::string beneath(const std::string& directory, std::string_view name) {
   return directory.empty() ? std::string(name) : fmt::format("{}/{}", directory, name);
 }
 
-bool is_package(const ReadFiles& files, const std::string& directory) {
-  return files.status(beneath(directory, analysis::package_file)).kind == FileKind::regular;
+bool is_package(const FileSystem& files, const std::string& directory) {
+  return files.status(beneath(directory, sema::package_file)).kind == FileKind::regular;
 }
 
 /// A directory that cannot be listed is a failure: it may hold files that were meant.
-Status collect(const ReadFiles& files, const std::string& directory, std::vector<std::string>& found) {
+Status collect(const FileSystem& files, const std::string& directory, std::vector<std::string>& found) {
   const auto names = files.list(directory);
   if (!names) return names.failure();
   for (const auto& name : *names) {

@@ -14,10 +14,10 @@ namespace {
 /// The example's digests without the numbers of its hosts, which the user will rename.
 std::string first_bytes(std::string_view path, std::string_view bytes) {
   if (path != lock_file) return std::string(bytes);
-  Sink sink;
-  auto lock = analysis::parse_lock(bytes, FileId{}, sink);
+  DiagnosticSink sink;
+  auto lock = sema::parse_lock(bytes, FileId{}, sink);
   lock.ordinals.clear();
-  return analysis::write_lock(lock);
+  return sema::write_lock(lock);
 }
 
 }  // namespace

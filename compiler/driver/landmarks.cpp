@@ -66,7 +66,7 @@ class Walk {
 
 }  // namespace
 
-std::string landmark(const analysis::Program& program, const SourceMap& sources, Span place) {
+std::string landmark(const sema::Program& program, const SourceMap& sources, Span place) {
   const auto& path = sources[place.file].path;
   if (path.starts_with("std:defaults/")) return "default";
   const auto look = [&](const ast::File& file) { return Walk(place).in(file.items, ""); };

@@ -88,7 +88,7 @@ LastBuild parse(std::string_view text) {
 
 }  // namespace
 
-std::optional<LastBuild> find_last_build(const ReadFiles& files, const std::string& output_directory,
+std::optional<LastBuild> find_last_build(const FileSystem& files, const std::string& output_directory,
                                          const Options& options, const Environment& environment) {
   const auto directory = cache_directory(environment);
   if (environment.surroundings.empty() || directory.empty()) return std::nullopt;

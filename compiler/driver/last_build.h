@@ -21,7 +21,7 @@ struct LastBuild {
 };
 
 /// Nothing when there was none, or when it would be another one today.
-std::optional<LastBuild> find_last_build(const ReadFiles& files, const std::string& output_directory,
+std::optional<LastBuild> find_last_build(const FileSystem& files, const std::string& output_directory,
                                          const Options& options, const Environment& environment);
 
 /// Only of a build that had no diagnostic; the next one would not show it again.

@@ -1,15 +1,15 @@
 #include <ostream>
 
-#include "compiler/analysis/session.h"
 #include "compiler/driver/commands.h"
 #include "compiler/driver/project.h"
+#include "compiler/lower/session.h"
 
 namespace herdc::driver {
 
 int print_layers(const Project& project, const Options& options, Environment& environment) {
   Run run;
   std::optional<Result<std::string>> text;
-  const auto finish = [&](analysis::Session& session, const Compilation& c) {
+  const auto finish = [&](sema::Session& session, const Compilation& c) {
     if (!run.sink.has_errors()) text = session.layers(options.layers, c.lowered.model);
   };
   const Inputs inputs{*project.files, standard_library(), project.entry, options.choices, options.limits};

@@ -40,10 +40,10 @@ bool wants_refresh(const Options& options, const std::string& base) {
 std::vector<std::string> bases_of(const model::Model& model) {
   using namespace schema::field;
   std::vector<std::string> names;
-  for (const auto id : model.of_kind(schema::Shape::base))
+  for (const auto id : model.of_kind(schema::BlockType::base))
     if (model::find_text(model[id], base::repository) != nullptr &&
         model::find_text(model[id], base::tag) != nullptr)
-      names.push_back(analysis::lock_name(model[id]));
+      names.push_back(sema::lock_name(model[id]));
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;
@@ -51,12 +51,12 @@ std::vector<std::string> bases_of(const model::Model& model) {
 
 std::vector<std::string> images_of(const model::Model& model) {
   std::vector<std::string> names;
-  for (const auto id : model.of_kind(schema::Shape::image)) names.push_back(model[id].name);
+  for (const auto id : model.of_kind(schema::BlockType::image)) names.push_back(model[id].name);
   return names;
 }
 
 /// The same source gets another tag, and with it all that is built on it: no earlier build counts any more.
-void build_again(const std::vector<std::string>& images, const Options& options, analysis::Lock& lock,
+void build_again(const std::vector<std::string>& images, const Options& options, sema::Lock& lock,
                  Environment& environment) {
   for (const auto& image : images) {
     if (std::find(options.refresh.begin(), options.refresh.end(), image) == options.refresh.end()) continue;
@@ -70,7 +70,7 @@ void build_again(const std::vector<std::string>& images, const Options& options,
 }
 
 /// By root, with their digests. What lies in a package is a part of it.
-std::map<std::string, std::string> packages_of(const analysis::Program& program) {
+std::map<std::string, std::string> packages_of(const sema::Program& program) {
   std::map<std::string, std::string> digests;
   for (const auto& [root, package] : program.packages)
     if (!package.inner) digests[root] = package.digest;
@@ -107,7 +107,7 @@ std::optional<std::string> unknown_refresh(const Options& options, std::vector<s
   return std::nullopt;
 }
 
-void say_packages(const analysis::Lock& before, const std::map<std::string, std::string>& packages,
+void say_packages(const sema::Lock& before, const std::map<std::string, std::string>& packages,
                   Environment& environment) {
   for (const auto& [root, digest] : packages) {
     const auto known = before.packages.find(root);
@@ -148,7 +148,7 @@ int lock(const Options& options, Environment& environment) {
   const auto path = path_in(*project, lock_file);
   const bool current = lock == run->compilation.lock;
   if (!current)
-    if (const auto replaced = replace_file(path, analysis::write_lock(lock)); !replaced)
+    if (const auto replaced = replace_file(path, sema::write_lock(lock)); !replaced)
       return could_not_run(replaced.failure().message, environment);
   if (!options.quiet)
     environment.out << fmt::format("{} {}\n", current ? "nothing to change in" : "wrote", path);

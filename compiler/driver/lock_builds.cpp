@@ -17,7 +17,7 @@ using Builds = std::map<std::string, model::Build>;
 /// Takes what was built of one tree's images into herd.lock, or says why not.
 class Taker {
  public:
-  Taker(const Compilation& c, std::string path, const Builds& built, Sink& sink)
+  Taker(const Compilation& c, std::string path, const Builds& built, DiagnosticSink& sink)
       : place_(c.sources.find(std::string(lock_file)) ? Span{*c.sources.find(std::string(lock_file)), 0, 0}
                                                       : Span{}),
         path_(std::move(path)),
@@ -61,7 +61,7 @@ class Taker {
   Span place_;
   std::string path_;
   const Builds& built_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
 };
 
 void show(const Builds& builds, const Builds& before, Environment& environment) {
@@ -95,7 +95,7 @@ int lock_builds(const Options& options, Environment& environment) {
     any = true;
     const auto text = (*trees)->read(name, max_builds_bytes);
     if (!text) return could_not_run(text.failure().message, environment);
-    const auto built = analysis::parse_builds(*text);
+    const auto built = sema::parse_builds(*text);
     if (!built) {
       run->sink.report(catalog::bad_builds, Span{}, path, built.failure().message)
           .with_hint("images/build.sh writes it anew");
@@ -114,7 +114,7 @@ int lock_builds(const Options& options, Environment& environment) {
   const auto path = path_in(*project, lock_file);
   const bool current = lock == c.lock;
   if (!current)
-    if (const auto replaced = replace_file(path, analysis::write_lock(lock)); !replaced)
+    if (const auto replaced = replace_file(path, sema::write_lock(lock)); !replaced)
       return could_not_run(replaced.failure().message, environment);
   if (!options.quiet)
     environment.out << fmt::format("{} {}\n", current ? "nothing to change in" : "wrote", path);

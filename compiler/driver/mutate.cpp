@@ -15,9 +15,9 @@ namespace herdc::driver {
 namespace {
 
 /// A project in which one file reads differently.
-class Edited : public ReadFiles {
+class Edited : public FileSystem {
  public:
-  Edited(const ReadFiles& files, std::string path, std::string text)
+  Edited(const FileSystem& files, std::string path, std::string text)
       : files_(files), path_(std::move(path)), text_(std::move(text)) {}
   FileStatus status(const std::string& path) const override { return files_.status(path); }
   Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
@@ -27,7 +27,7 @@ class Edited : public ReadFiles {
   Result<std::vector<std::string>> list(const std::string& path) const override { return files_.list(path); }
 
  private:
-  const ReadFiles& files_;
+  const FileSystem& files_;
   std::string path_, text_;
 };
 
@@ -95,9 +95,9 @@ int mutate(const Project& project, const Options& options, Environment& environm
   if (std::any_of(before.results.begin(), before.results.end(), fails))
     return could_not_run("a test fails as it is; `herdc test` shows it", environment);
   SourceMap sources;
-  Sink sink;
+  DiagnosticSink sink;
   const auto program =
-      analysis::load(project.entry, *project.files, standard_library(), sources, sink, options.limits);
+      sema::load(project.entry, *project.files, standard_library(), sources, sink, options.limits);
   if (sink.has_errors())
     return could_not_run("the cluster has errors; `herdc check` shows them", environment);
   const auto all = mutations(program, sources);

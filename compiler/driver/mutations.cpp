@@ -212,7 +212,7 @@ class Finder {
 
 }  // namespace
 
-std::vector<Mutation> mutations(const analysis::Program& program, const SourceMap& sources) {
+std::vector<Mutation> mutations(const sema::Program& program, const SourceMap& sources) {
   std::vector<Mutation> found;
   Finder finder(sources, found);
   for (const auto& file : program.files) finder.items(file.items);

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/analysis/program.h"
+#include "compiler/load/program.h"
 
 namespace herdc::driver {
 
@@ -20,7 +20,7 @@ struct Mutation {
 
 /// All that can be tried: a host less, ports swapped, a number lowered, a mount removed. In the project's own
 /// files, and neither in tests nor in what they and other rules require.
-std::vector<Mutation> mutations(const analysis::Program& program, const SourceMap& sources);
+std::vector<Mutation> mutations(const sema::Program& program, const SourceMap& sources);
 
 /// The text of a file with the edits of one mutation.
 std::string apply(const Mutation& mutation, std::string text);

@@ -23,7 +23,7 @@ struct Options {
   std::string output;  ///< -o; "" means `generated` beside the file
   std::optional<Phase> print;
   std::string layers;         ///< --print=layers: NAME.FIELD
-  analysis::Choices choices;  ///< --env, --param
+  sema::BuildConfig choices;  ///< --env, --param
   Limits limits;              ///< --limit
   Color color = Color::automatic;
   bool quiet = false;

@@ -6,14 +6,14 @@
 #include <array>
 #include <utility>
 
-#include "compiler/analysis/check.h"
-#include "compiler/analysis/instances.h"
-#include "compiler/analysis/session.h"
 #include "compiler/backend/registry.h"
 #include "compiler/base/memory_file_system.h"
 #include "compiler/base/text.h"
+#include "compiler/checks/rules.h"
+#include "compiler/checks/validate.h"
 #include "compiler/driver/allowances.h"
-#include "compiler/rules/rules.h"
+#include "compiler/lower/session.h"
+#include "compiler/model/instances.h"
 #include "compiler/syntax/dump.h"
 #include "herdc/embedded_standard_library.h"
 
@@ -30,7 +30,7 @@ constexpr std::array phase_table = {PhaseName{Phase::ast, "ast"}, PhaseName{Phas
                                     PhaseName{Phase::model, "model"}, PhaseName{Phase::graph, "graph"},
                                     PhaseName{Phase::artifacts, "artifacts"}};
 
-analysis::Lock read_lock(const Inputs& inputs, SourceMap& sources, Sink& sink) {
+sema::Lock read_lock(const Inputs& inputs, SourceMap& sources, DiagnosticSink& sink) {
   const std::string path(lock_file);
   if (inputs.project.status(path).kind == FileKind::missing) return {};
   auto text = inputs.project.read(path, max_lock_bytes);
@@ -39,24 +39,24 @@ analysis::Lock read_lock(const Inputs& inputs, SourceMap& sources, Sink& sink) {
     return {.usable = false};
   }
   const auto file = sources.add(path, std::move(*text));
-  return analysis::parse_lock(sources[file].text, file, sink);
+  return sema::parse_lock(sources[file].text, file, sink);
 }
 
 /// Checks the exact number of edges. Evaluation has already stopped if its lower estimate was too high.
-void check_edges(const model::Model& model, const Limits& limits, Sink& sink) {
+void check_edges(const model::Model& model, const Limits& limits, DiagnosticSink& sink) {
   if (model.edges.size() <= limits.edges || !model.cluster.valid()) return;
   sink.report(catalog::too_many_edges, model[model.cluster].span, limits.edges)
       .with_hint("`--limit edges=N` allows more, if that is meant");
 }
 
-void check_output(const model::Model& model, std::size_t bytes, const Limits& limits, Sink& sink) {
+void check_output(const model::Model& model, std::size_t bytes, const Limits& limits, DiagnosticSink& sink) {
   if (bytes <= limits.output || !model.cluster.valid()) return;
   sink.report(catalog::tree_too_large, model[model.cluster].span, limits.output)
       .with_hint("`--limit output=N` allows more, if that is meant");
 }
 
 /// Nothing is written, and nobody is told that all is well, when something is missing for no known reason.
-void refuse_unexplained(Sink& sink) {
+void refuse_unexplained(DiagnosticSink& sink) {
   if (const auto place = sink.unexplained())
     sink.report(catalog::unexplained, *place)
         .with_hint("nothing was written; please report it with the lines that it is about");
@@ -72,7 +72,8 @@ struct Emission {
 };
 
 /// After an error, only as far as it finds others.
-void emit(Emission e, const SourceMap& sources, const Inputs& inputs, Sink& sink, const Watch& ended) {
+void emit(Emission e, const SourceMap& sources, const Inputs& inputs, DiagnosticSink& sink,
+          const Watch& ended) {
   if (sink.has_errors()) {
     image::check(e.model, sources, sink);
     backend::check(e.model, sink);
@@ -86,16 +87,16 @@ void emit(Emission e, const SourceMap& sources, const Inputs& inputs, Sink& sink
   ended("emit");
 }
 
-void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inputs& inputs, Sink& sink,
-                    const Watch& ended) {
+void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inputs& inputs,
+                    DiagnosticSink& sink, const Watch& ended) {
   // Before anybody asks for errors: a block may allow what was found in its component.
   auto name_instances = [&, mark = sink.mark()]() mutable {
-    analysis::name_instances(e.model, std::exchange(mark, sink.mark()), sink);
+    model::name_instances(e.model, std::exchange(mark, sink.mark()), sink);
   };
   model::index_kinds(e.model);
-  for (const auto id : analysis::check(e.model, sink)) e.model.declarations[id].sound = false;
+  for (const auto id : checks::validate(e.model, sink)) e.model.declarations[id].valid = false;
   name_instances();
-  if (!sink.has_errors()) rules::check(e.model, inputs.selected, sink);
+  if (!sink.has_errors()) checks::check(e.model, inputs.selected, sink);
   name_instances();
   refuse_unexplained(sink);
   ended("check");
@@ -112,7 +113,8 @@ void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inpu
 }
 
 /// The one cluster, or each of several.
-void check_and_emit(Compilation& c, Phase last, const Inputs& inputs, Sink& sink, const Watch& ended) {
+void check_and_emit(Compilation& c, Phase last, const Inputs& inputs, DiagnosticSink& sink,
+                    const Watch& ended) {
   if (c.lowered.views.empty())
     check_and_emit({c.lowered.model, c.lowered.tree, c.graph, c.images, c.tree}, c.sources, last, inputs,
                    sink, ended);
@@ -126,7 +128,7 @@ void check_and_emit(Compilation& c, Phase last, const Inputs& inputs, Sink& sink
 }
 
 /// For who reads them, a place is a part of the source and nothing else.
-void make_places_plain(const Origins& origins, Sink& sink) {
+void make_places_plain(const Origins& origins, DiagnosticSink& sink) {
   for (auto& found : sink.take_since(0)) {
     found.span = origins.plain(found.span);
     for (auto& note : found.notes) note.span = origins.plain(note.span);
@@ -151,18 +153,19 @@ void forget_earlier_builds(Compilation& c) {
 
 }  // namespace
 
-Compilation compile(const Inputs& inputs, Phase last, Sink& sink, const Watch& watch, const Finish& finish) {
+Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, const Watch& watch,
+                    const Finish& finish) {
   const auto ended = [&](std::string_view phase) {
     if (watch) watch(phase);
   };
   Compilation c;
-  c.program = analysis::load(inputs.entry, inputs.project, inputs.standard, c.sources, sink, inputs.limits);
+  c.program = sema::load(inputs.entry, inputs.project, inputs.standard, c.sources, sink, inputs.limits);
   ended("read, parse, load");
   if (last <= Phase::program || c.program.files.empty()) return c;
 
   c.lock = read_lock(inputs, c.sources, sink);
-  const auto kept = std::make_shared<analysis::Session>(c.program, inputs.choices, c.lock, inputs.project,
-                                                        inputs.standard, c.sources, sink, inputs.limits);
+  const auto kept = std::make_shared<sema::Session>(c.program, inputs.choices, c.lock, inputs.project,
+                                                    inputs.standard, c.sources, sink, inputs.limits);
   c.left_over = kept;
   auto& session = *kept;
   if (inputs.origins != nullptr) session.keep_origins(*inputs.origins);
@@ -231,9 +234,9 @@ std::string print(const Compilation& c, Phase phase) {
       for (const auto& file : c.program.files) text += syntax::dump(file);
       return text;
     case Phase::program:
-      return analysis::dump(c.program, c.sources);
+      return sema::dump(c.program, c.sources);
     case Phase::model:
-      return analysis::dump(c.lowered.model);
+      return sema::dump(c.lowered.model);
     case Phase::graph:
       return graphs(c);
     case Phase::artifacts:
@@ -242,7 +245,7 @@ std::string print(const Compilation& c, Phase phase) {
   return text;
 }
 
-const ReadFiles& standard_library() {
+const FileSystem& standard_library() {
   static const MemoryFileSystem files = [] {
     MemoryFileSystem library;
     for (const auto& file : embedded::standard_library)

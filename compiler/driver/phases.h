@@ -5,13 +5,13 @@
 #include <set>
 #include <string>
 
-#include "compiler/analysis/lower.h"
 #include "compiler/artifact/tree.h"
 #include "compiler/graph/dependency_graph.h"
 #include "compiler/image/contexts.h"
+#include "compiler/lower/lower.h"
 #include "compiler/source/origins.h"
 
-namespace herdc::analysis {
+namespace herdc::sema {
 class Session;
 }
 
@@ -23,10 +23,10 @@ std::optional<Phase> find_phase(std::string_view name);
 std::vector<std::string> phase_names();
 
 struct Inputs {
-  const ReadFiles& project;
-  const ReadFiles& standard;
+  const FileSystem& project;
+  const FileSystem& standard;
   std::string entry;  ///< relative to the project's root
-  analysis::Choices choices{};
+  sema::BuildConfig choices{};
   Limits limits{};
   Origins* origins = nullptr;  ///< where places remember what they come from; null: they do not
   std::set<int> selected{};    ///< numbers of optional diagnostics that are wanted
@@ -35,9 +35,9 @@ struct Inputs {
 /// All that one run made; phases that were not reached left nothing.
 struct Compilation {
   SourceMap sources;
-  analysis::Program program;
-  analysis::Lock lock;        ///< as herd.lock says
-  analysis::Lowered lowered;  ///< the model, and herd.lock as it should be
+  sema::Program program;
+  sema::Lock lock;        ///< as herd.lock says
+  sema::Lowered lowered;  ///< the model, and herd.lock as it should be
   graph::DependencyGraph graph;
   image::Contexts images;
   artifact::Tree tree;
@@ -65,17 +65,17 @@ std::vector<Output> outputs(const Compilation& compilation);
 using Watch = std::function<void(std::string_view phase)>;
 
 /// Called at the end, while expressions can still be evaluated over the model.
-using Finish = std::function<void(analysis::Session& session, const Compilation& compilation)>;
+using Finish = std::function<void(sema::Session& session, const Compilation& compilation)>;
 
 /// The whole compiler: phases 1 to 7, in memory.
-Compilation compile(const Inputs& inputs, Phase last, Sink& sink, const Watch& watch = {},
+Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, const Watch& watch = {},
                     const Finish& finish = {});
 
 /// The dump of one phase.
 std::string print(const Compilation& compilation, Phase phase);
 
 /// The standard library that is compiled in.
-const ReadFiles& standard_library();
+const FileSystem& standard_library();
 
 inline constexpr std::string_view lock_file = "herd.lock";
 

@@ -7,12 +7,12 @@
 #include <set>
 #include <utility>
 
-#include "compiler/analysis/file_trees.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/driver/commands.h"
 #include "compiler/driver/git_files.h"
 #include "compiler/driver/project.h"
+#include "compiler/load/file_trees.h"
 #include "compiler/plan/groups.h"
 #include "compiler/syntax/own_stack.h"
 
@@ -31,7 +31,7 @@ std::string item_name(const ast::Item& item) {
   return name == nullptr ? "" : "environment " + name->text;
 }
 
-std::map<std::string, Span> names_of(const analysis::Program& program) {
+std::map<std::string, Span> names_of(const sema::Program& program) {
   std::map<std::string, Span> names;
   for (const auto& file : program.files)
     for (const auto& item : file.items)
@@ -44,7 +44,7 @@ void add_layers(const std::vector<ast::Item>& items, plan::Side& side) {
   for (const auto& item : items) {
     if (const auto* use = std::get_if<ast::Use>(&item.node);
         use != nullptr && use->path.constant() != nullptr)
-      if (const auto path = analysis::beside(side.sources[item.span.file].path, *use->path.constant()))
+      if (const auto path = sema::beside(side.sources[item.span.file].path, *use->path.constant()))
         side.uses[*path] = item.span;
     if (const auto* remove = std::get_if<ast::Remove>(&item.node))
       side.removals.push_back(remove->target.span);
@@ -183,7 +183,7 @@ class Comparison {
   const Nothing nothing_;
 };
 
-bool declares_param(const analysis::Program& program, const std::string& name) {
+bool declares_param(const sema::Program& program, const std::string& name) {
   return std::any_of(program.files.begin(), program.files.end(), [&](const ast::File& file) {
     return std::any_of(file.items.begin(), file.items.end(), [&](const ast::Item& item) {
       const auto* param = std::get_if<ast::Param>(&item.node);

@@ -13,7 +13,7 @@ namespace herdc::driver {
 struct Project {
   std::string root;  ///< "." when FILE names no directory
   std::string entry;
-  std::unique_ptr<ReadFiles> files;
+  std::unique_ptr<FileSystem> files;
 };
 
 /// Says why and gives nothing when the directory cannot be opened.
@@ -24,7 +24,7 @@ std::string path_in(const Project& project, std::string_view name);
 /// One compilation as a command does it: timed when asked, its diagnostics shown.
 struct Run {
   Compilation compilation;
-  Sink sink;
+  DiagnosticSink sink;
   std::string root = "";  ///< of the project, before its paths in messages: "", or "east/"
   FixPlaces edits_of{compilation.sources};
 };

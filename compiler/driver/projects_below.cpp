@@ -10,7 +10,7 @@ namespace {
 
 using output::joined;
 
-Status look_into(const ReadFiles& files, const std::string& directory, std::vector<std::string>& found) {
+Status look_into(const FileSystem& files, const std::string& directory, std::vector<std::string>& found) {
   if (const auto entry = joined(directory, usual_entry); files.status(entry).kind == FileKind::regular)
     return found.push_back(entry), success();
   if (files.status(joined(directory, output::manifest_name)).kind != FileKind::missing) return success();

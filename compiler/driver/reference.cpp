@@ -3,20 +3,20 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/analysis/wording.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/driver/commands.h"
 #include "compiler/driver/project.h"
 #include "compiler/driver/reference_json.h"
 #include "compiler/schema/schema.h"
+#include "compiler/types/wording.h"
 
 /// `herdc reference`: the schema's table as text, for a terminal or as docs/reference/fields.md.
 namespace herdc::driver {
 namespace {
 
+using schema::BlockTypeInfo;
 using schema::Field;
-using schema::ShapeInfo;
 using schema::Type;
 
 constexpr std::string_view page_head = R"(# Reference of kinds and fields
@@ -31,17 +31,17 @@ std::string sentence(std::string_view doc) {
   return to_upper(doc.substr(0, 1)) + std::string(doc.substr(1)) + ".";
 }
 
-std::string about(const ShapeInfo& shape) {
+std::string about(const BlockTypeInfo& shape) {
   auto text = sentence(shape.doc);
   if (!shape.short_form.empty()) text += fmt::format(" A bare value stands for `{}`.", shape.short_form);
   return text;
 }
 
 /// Kinds before records, each in the table's order.
-std::vector<const ShapeInfo*> in_order() {
-  std::vector<const ShapeInfo*> shapes;
+std::vector<const BlockTypeInfo*> in_order() {
+  std::vector<const BlockTypeInfo*> shapes;
   for (const bool declares : {true, false})
-    for (const auto& shape : schema::all_shapes())
+    for (const auto& shape : schema::all_block_types())
       if (shape.declares == declares) shapes.push_back(&shape);
   return shapes;
 }
@@ -56,7 +56,7 @@ std::string row(const Field& field) {
                      fallback, field.is(schema::varies) ? "yes" : "", field.doc);
 }
 
-std::string section(const ShapeInfo& shape) {
+std::string section(const BlockTypeInfo& shape) {
   auto text = fmt::format("\n## {}`{}`\n\n{}\n\n", shape.declares ? "" : "record ", shape.name, about(shape));
   if (shape.fields.empty()) return text + "It has no fields.\n";
   text += "| field | type | default | per host | meaning |\n|---|---|---|---|---|\n";
@@ -81,7 +81,7 @@ std::string list() {
          "one\n";
 }
 
-std::string whole(const ShapeInfo& shape) {
+std::string whole(const BlockTypeInfo& shape) {
   auto text = fmt::format("{}: {}\n\n", shape.name, about(shape));
   for (const auto id : shape.fields) {
     const auto& field = schema::info(id);
@@ -99,15 +99,15 @@ std::string looks(const Type& type) {
   if (type.form == Type::Form::record)
     return fmt::format("`herdc reference {0}` lists the fields of a {0}",
                        schema::info(type.shapes.front()).name);
-  return analysis::type_title(type);
+  return sema::type_title(type);
 }
 
-std::string whole(const ShapeInfo& shape, const Field& field) {
+std::string whole(const BlockTypeInfo& shape, const Field& field) {
   auto text =
       fmt::format("{}.{}: {}\n\n  type      {}\n", shape.name, field.name, field.doc, field.type_text);
   text += fmt::format("  values    {}\n", looks(field.type));
   if (field.type.form == Type::Form::map)
-    text += fmt::format("  keys      {}\n", analysis::scalar_title(field.type.key));
+    text += fmt::format("  keys      {}\n", sema::scalar_title(field.type.key));
   if (!field.fallback.empty()) text += fmt::format("  default   {}\n", field.fallback);
   text += fmt::format("  required  {}\n", field.is(schema::required) ? "yes" : "no");
   text +=

@@ -1,11 +1,11 @@
 #include "compiler/driver/reference_json.h"
 
-#include "compiler/analysis/declared_names.h"
-#include "compiler/analysis/functions.h"
 #include "compiler/base/json.h"
+#include "compiler/eval/builtins/functions.h"
 #include "compiler/schema/schema.h"
 #include "compiler/syntax/tokens.h"
 #include "compiler/syntax/units.h"
+#include "compiler/types/declared_names.h"
 
 namespace herdc::driver {
 namespace {
@@ -27,7 +27,7 @@ Value describe(const schema::Field& field) {
                        {"varies", field.is(schema::varies)}};
 }
 
-Value describe(const schema::ShapeInfo& shape) {
+Value describe(const schema::BlockTypeInfo& shape) {
   Value::Object fields;
   for (const auto id : shape.fields) {
     const auto& field = schema::info(id);
@@ -38,7 +38,7 @@ Value describe(const schema::ShapeInfo& shape) {
 
 Value describe_all(bool kinds) {
   Value::Object shapes;
-  for (const auto& shape : schema::all_shapes())
+  for (const auto& shape : schema::all_block_types())
     if (shape.declares == kinds) shapes.emplace(shape.name, describe(shape));
   return shapes;
 }
@@ -46,11 +46,11 @@ Value describe_all(bool kinds) {
 }  // namespace
 
 std::string reference_json() {
-  return json::write(Value::Object{{"functions", list(analysis::function_names())},
+  return json::write(Value::Object{{"functions", list(sema::function_names())},
                                    {"keywords", list(syntax::all_keywords())},
                                    {"kinds", describe_all(true)},
                                    {"records", describe_all(false)},
-                                   {"roots", list(analysis::root_names())},
+                                   {"roots", list(sema::root_names())},
                                    {"types", list(schema::type_names())},
                                    {"units", list(syntax::all_units())}});
 }

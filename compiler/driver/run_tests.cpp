@@ -14,8 +14,8 @@ namespace {
 using diagnostics::Diagnostic;
 
 /// By their paths in the tree; of several trees, behind the tree's name.
-analysis::Emitted emitted_files(const Compilation& c) {
-  analysis::Emitted files;
+sema::Emitted emitted_files(const Compilation& c) {
+  sema::Emitted files;
   for (const auto& output : outputs(c))
     for (const auto& [path, file] : output.tree.artifacts)
       files[c.parts.empty() ? path : output.tree.name + "/" + path] = {file.bytes, file.executable};
@@ -24,8 +24,8 @@ analysis::Emitted emitted_files(const Compilation& c) {
 
 /// What the compilation reported that the test does not expect, and what it expects that did not come. A test
 /// that names no codes bears the project's warnings.
-std::vector<Diagnostic> compare(const analysis::TestBlock& test, const std::vector<Diagnostic>& reported,
-                                Sink& sink) {
+std::vector<Diagnostic> compare(const sema::TestBlock& test, const std::vector<Diagnostic>& reported,
+                                DiagnosticSink& sink) {
   std::set<int> expected, came;
   for (const auto& code : test.diagnostics) expected.insert(code.number);
   const auto mark = sink.mark();
@@ -43,7 +43,7 @@ std::vector<Diagnostic> compare(const analysis::TestBlock& test, const std::vect
 }
 
 /// Errors of the project are not the test's own, unless it is about diagnostics.
-bool could_run(const analysis::TestBlock& test, const std::vector<Diagnostic>& reported) {
+bool could_run(const sema::TestBlock& test, const std::vector<Diagnostic>& reported) {
   return !test.diagnostics.empty() || std::none_of(reported.begin(), reported.end(),
                                                    [](const auto& d) { return is_error(d.code.severity); });
 }
@@ -59,7 +59,7 @@ void add_errors(const std::vector<Diagnostic>& reported, const SourceMap& source
   if (quota.omitted() > 0) add(fmt::format("{} more errors not shown; run `herdc check`\n", quota.omitted()));
 }
 
-TestResult result_of(const analysis::TestBlock& test, const std::vector<Diagnostic>& wrong,
+TestResult result_of(const sema::TestBlock& test, const std::vector<Diagnostic>& wrong,
                      const SourceMap& sources) {
   TestResult result{test.name, sources[test.span.file].path, {}, {}, true};
   for (const auto& diagnostic : wrong) {
@@ -71,15 +71,15 @@ TestResult result_of(const analysis::TestBlock& test, const std::vector<Diagnost
 }
 
 /// What stands in the files, before anything is chosen.
-std::vector<analysis::TestBlock> find_tests(const ReadFiles& files, const std::string& entry,
-                                            const Options& options) {
+std::vector<sema::TestBlock> find_tests(const FileSystem& files, const std::string& entry,
+                                        const Options& options) {
   SourceMap sources;
-  Sink unheard;  // said again by the compilation
-  const auto program = analysis::load(entry, files, standard_library(), sources, unheard, options.limits);
-  return analysis::outline(program, unheard).project->tests;
+  DiagnosticSink unheard;  // said again by the compilation
+  const auto program = sema::load(entry, files, standard_library(), sources, unheard, options.limits);
+  return sema::outline(program, unheard).project->tests;
 }
 
-analysis::Choices choices_of(const analysis::TestBlock& test, const analysis::Choices& given) {
+sema::BuildConfig choices_of(const sema::TestBlock& test, const sema::BuildConfig& given) {
   auto choices = given;
   if (test.environment) choices.environment = *test.environment;
   for (const auto& [name, text] : test.params) {
@@ -90,23 +90,23 @@ analysis::Choices choices_of(const analysis::TestBlock& test, const analysis::Ch
   return choices;
 }
 
-bool same(const analysis::Choices& a, const analysis::Choices& b) {
+bool same(const sema::BuildConfig& a, const sema::BuildConfig& b) {
   return a.environment == b.environment && a.params == b.params;
 }
 
-Tried& of_choices(std::vector<Tried>& tried, analysis::Choices choices) {
+Tried& of_choices(std::vector<Tried>& tried, sema::BuildConfig choices) {
   const auto known =
       std::find_if(tried.begin(), tried.end(), [&](const Tried& t) { return same(t.choices, choices); });
   return known != tried.end() ? *known : tried.emplace_back(Tried{std::move(choices), {}, {}, {}});
 }
 
 /// Compiles once. Where there is no model to ask, what was reported is each test's result.
-void compile(Tried& tried, const Inputs& inputs, const std::vector<analysis::TestBlock>& tests,
+void compile(Tried& tried, const Inputs& inputs, const std::vector<sema::TestBlock>& tests,
              std::string_view today, TestRun& run) {
-  Sink sink;
+  DiagnosticSink sink;
   sink.set_today(std::string(today));
   std::vector<std::vector<Diagnostic>> wrong(tried.tests.size());
-  const auto finish = [&](analysis::Session& session, const Compilation& c) {
+  const auto finish = [&](sema::Session& session, const Compilation& c) {
     const auto files = emitted_files(c);
     for (const auto& [path, file] : files) tried.files[path] = std::string(file.text);
     for (std::size_t i = 0; i < tried.tests.size(); ++i)
@@ -129,7 +129,7 @@ void compile(Tried& tried, const Inputs& inputs, const std::vector<analysis::Tes
 
 }  // namespace
 
-TestRun run_tests(const ReadFiles& files, const std::string& entry, const Options& options, bool plain) {
+TestRun run_tests(const FileSystem& files, const std::string& entry, const Options& options, bool plain) {
   const auto tests = find_tests(files, entry, options);
   TestRun run;
   run.results.resize(tests.size());

@@ -2,15 +2,15 @@
 
 #include <map>
 
-#include "compiler/analysis/session.h"
 #include "compiler/driver/junit.h"
 #include "compiler/driver/options.h"
+#include "compiler/lower/session.h"
 
 namespace herdc::driver {
 
 /// What became of a project for one choice of environment and params.
 struct Tried {
-  analysis::Choices choices;
+  sema::BuildConfig choices;
   std::vector<std::size_t> tests;  ///< that asked for it, by their place in the project
   std::vector<diagnostics::Diagnostic> reported;
   std::map<std::string, std::string> files;  ///< all that would be written
@@ -24,7 +24,7 @@ struct TestRun {
 
 /// Compiles the project once for each choice that its tests make, and looks at the tests. With `plain`, also
 /// for what the command line chose, whether or not a test asks for it.
-TestRun run_tests(const ReadFiles& files, const std::string& entry, const Options& options,
+TestRun run_tests(const FileSystem& files, const std::string& entry, const Options& options,
                   bool plain = false);
 
 }  // namespace herdc::driver

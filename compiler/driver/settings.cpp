@@ -126,7 +126,7 @@ Result<Selection> parse_settings(std::string_view text) {
   return Parser(text).run();
 }
 
-Result<Selection> read_settings(const ReadFiles& project) {
+Result<Selection> read_settings(const FileSystem& project) {
   const std::string path(settings_file);
   if (project.status(path).kind == FileKind::missing) return Selection{};
   const auto text = project.read(path, max_bytes);

@@ -7,14 +7,14 @@
 
 #include "compiler/base/json.h"
 #include "compiler/base/text.h"
+#include "compiler/checks/survival.h"
 #include "compiler/driver/commands.h"
 #include "compiler/driver/project.h"
-#include "compiler/rules/survival.h"
 
 namespace herdc::driver {
 namespace {
 
-using rules::Loss;
+using checks::Loss;
 using Names = std::vector<std::string>;
 
 json::Value texts(const Names& names) {
@@ -123,7 +123,7 @@ std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
 int show_table(const Run& run, std::size_t most, Environment& environment) {
   std::string text;
   for (const auto& output : outputs(run.compilation)) {
-    const auto losses = rules::losses(output.model, most);
+    const auto losses = checks::losses(output.model, most);
     if (!losses) return could_not_run(losses.failure().message, environment);
     if (!text.empty()) text += "\n";
     if (!run.compilation.parts.empty()) text += output.tree.name + "\n\n";
@@ -136,7 +136,7 @@ int show_table(const Run& run, std::size_t most, Environment& environment) {
 int show_json(const Run& run, std::size_t most, Environment& environment) {
   json::Value::Array clusters;
   for (const auto& output : outputs(run.compilation)) {
-    const auto losses = rules::losses(output.model, most);
+    const auto losses = checks::losses(output.model, most);
     if (!losses) return could_not_run(losses.failure().message, environment);
     clusters.push_back(object(output.tree.name, *losses));
   }

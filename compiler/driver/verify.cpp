@@ -82,7 +82,7 @@ class VerifyCommand {
   }
 
   void verify(const Directory& tree) {
-    Sink sink;
+    DiagnosticSink sink;
     const auto result = output::verify(tree, sink);
     if (!result) return fail(result.failure().message);
     if (!*result) {

@@ -27,9 +27,9 @@ bool same_comments(const ast::File& before, const SourceMap& sources, const ast:
 
 /// Whoever reads the new text reads the same file.
 bool means_the_same(const ast::File& before, const SourceMap& sources, const std::string& text,
-                    syntax::Shapes& shapes) {
+                    syntax::ParseCache& shapes) {
   SourceMap new_sources;
-  Sink sink;
+  DiagnosticSink sink;
   const auto after = syntax::parse(new_sources, new_sources.add("formatted", text), sink, {}, shapes);
   return !sink.has_errors() && syntax::dump(before) == syntax::dump(after) &&
          same_comments(before, sources, after, new_sources);
@@ -37,11 +37,12 @@ bool means_the_same(const ast::File& before, const SourceMap& sources, const std
 
 }  // namespace
 
-std::optional<Formatted> format(const SourceMap& sources, FileId file, Sink& sink, syntax::Shapes& shapes) {
+std::optional<Formatted> format(const SourceMap& sources, FileId file, DiagnosticSink& sink,
+                                syntax::ParseCache& shapes) {
   const auto parsed = syntax::parse(sources, file, sink, {}, shapes);
   if (parsed.broken || sink.has_errors()) return std::nullopt;
   Formatted result{lay_out_anew(sources, file)};
-  result.sound = result.text == sources[file].text || means_the_same(parsed, sources, result.text, shapes);
+  result.valid = result.text == sources[file].text || means_the_same(parsed, sources, result.text, shapes);
   return result;
 }
 

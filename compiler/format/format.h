@@ -11,7 +11,7 @@ namespace herdc::format {
 struct Formatted {
   std::string text;
   /// False when `text` would not mean the same or lacks a comment: a defect of herdc.
-  bool sound = true;
+  bool valid = true;
 };
 
 /// The canonical form of a file (docs/reference/formatting.md). Nothing when the file has mistakes; they are

@@ -186,7 +186,7 @@ class PieceReader {
 }  // namespace
 
 Pieces read_pieces(const SourceMap& sources, FileId file) {
-  Sink unused;
+  DiagnosticSink unused;
   syntax::Reporter reporter(sources, file, unused);
   const auto tokens = syntax::scan(reporter);
   PieceReader reader(reporter.text(), tokens->comments);

@@ -83,7 +83,7 @@ std::string_view way_out_of(const std::vector<const model::Edge*>& cycle) {
   return "`unordered(x)` reads a value without waiting for the other service to start";
 }
 
-void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, Sink& sink) {
+void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, DiagnosticSink& sink) {
   std::vector<std::string> names;
   for (const auto* edge : cycle) names.push_back(fmt::format("`{}`", model[edge->from].path));
   if (names.size() == 1) names.emplace_back("itself");
@@ -94,11 +94,11 @@ void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, Sin
         fmt::format("`{}` needs `{}` here{}", model[edge->from].path, model[edge->to].path,
                     edge->through.valid() ? fmt::format(", by way of `{}`", model[edge->through].path) : ""));
   if (cycle.front()->kind == EdgeKind::starts) diagnostic.with_hint(std::string(way_out_of(cycle)));
-  if (cycle.front()->named_in_after) diagnostic.with_fix(diagnostics::leaving_out(cycle.front()->span));
+  if (cycle.front()->named_in_after) diagnostic.with_fix(diagnostics::removal_fix(cycle.front()->span));
 }
 
 /// One report per group of declarations that depend on each other.
-bool report_cycles(const Model& model, const Part& part, Sink& sink) {
+bool report_cycles(const Model& model, const Part& part, DiagnosticSink& sink) {
   std::vector<int> component(part.vertices.size());
   if (component.empty()) return false;
   boost::strong_components(
@@ -115,7 +115,8 @@ bool report_cycles(const Model& model, const Part& part, Sink& sink) {
   return found;
 }
 
-std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind, Sink& sink) {
+std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind,
+                          DiagnosticSink& sink) {
   const Part part(std::move(vertices), model.edges, kind);
   if (part.arcs.empty()) return part.vertices;
   if (report_cycles(model, part, sink)) return {};
@@ -127,9 +128,9 @@ std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, Edge
 }
 
 /// What is not sound may read what nobody meant.
-std::vector<DeclId> sound(const Model& model, schema::Shape kind) {
+std::vector<DeclId> sound(const Model& model, schema::BlockType kind) {
   auto ids = model.of_kind(kind);
-  std::erase_if(ids, [&](DeclId id) { return !model[id].sound; });
+  std::erase_if(ids, [&](DeclId id) { return !model[id].valid; });
   return ids;
 }
 
@@ -167,11 +168,11 @@ std::map<DeclId, std::vector<Span>> waits_of(const Model& model) {
 
 }  // namespace
 
-DependencyGraph build(const Model& model, Sink& sink) {
+DependencyGraph build(const Model& model, DiagnosticSink& sink) {
   DependencyGraph graph;
-  graph.build_order = order(model, sound(model, schema::Shape::image), EdgeKind::builds, sink);
-  graph.start_order = order(model, sound(model, schema::Shape::service), EdgeKind::starts, sink);
-  graph.launch_order = order(model, sound(model, schema::Shape::app), EdgeKind::starts, sink);
+  graph.build_order = order(model, sound(model, schema::BlockType::image), EdgeKind::builds, sink);
+  graph.start_order = order(model, sound(model, schema::BlockType::service), EdgeKind::starts, sink);
+  graph.launch_order = order(model, sound(model, schema::BlockType::app), EdgeKind::starts, sink);
   graph.edges = model.edges;
   graph.waits = waits_of(model);
   return graph;

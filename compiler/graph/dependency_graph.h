@@ -27,7 +27,7 @@ struct DependencyGraph {
 
 /// Phase 6, of the sound declarations. `builds` and `starts` must be free of cycles: one is reported whole,
 /// with every step and its place.
-DependencyGraph build(const model::Model& model, Sink& sink);
+DependencyGraph build(const model::Model& model, DiagnosticSink& sink);
 
 /// `--print=graph`
 std::string dump(const model::Model& model, const DependencyGraph& graph);

@@ -25,21 +25,21 @@ constexpr std::size_t tag_digits = 32;
 
 class Builder {
  public:
-  Builder(const model::Model& model, const SourceMap& sources, Sink& sink)
+  Builder(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink)
       : model_(model), sources_(sources), sink_(sink) {}
 
   Contexts run(const std::vector<DeclId>& order, std::size_t max_size) {
-    for (const auto id : model_.of_kind(schema::Shape::base)) add_base(id);
+    for (const auto id : model_.of_kind(schema::BlockType::base)) add_base(id);
     for (const auto id : order)
-      if (model_[id].kind == schema::Shape::image && result_.size <= max_size) add_image(id);
+      if (model_[id].kind == schema::BlockType::image && result_.size <= max_size) add_image(id);
     return std::move(result_);
   }
 
   /// Every base and image counts as there: what is wrong with one is not the fault of those built on it.
   void try_all() {
-    for (const auto kind : {schema::Shape::base, schema::Shape::image})
+    for (const auto kind : {schema::BlockType::base, schema::BlockType::image})
       for (const auto id : model_.of_kind(kind)) result_.references[id] = model_[id].name;
-    for (const auto id : sound_of_kind(model_, schema::Shape::image)) {
+    for (const auto id : sound_of_kind(model_, schema::BlockType::image)) {
       Context context;
       context.files = files_of(id);
       check_paths(model_[id], context);
@@ -75,7 +75,7 @@ class Builder {
     const bool own = model_[id].find(field::image::dockerfile) != nullptr;
     const auto mark = sink_.mark();
     auto files = own ? own_context(model_[id]) : generated_context(id);
-    model::say_whose(model_[id], mark, sink_);
+    model::attach_owner(model_[id], mark, sink_);
     return files;
   }
 
@@ -186,18 +186,18 @@ class Builder {
 
   const model::Model& model_;
   const SourceMap& sources_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   Contexts result_;
 };
 
 }  // namespace
 
 Contexts build_contexts(const model::Model& model, const graph::DependencyGraph& graph,
-                        const SourceMap& sources, Sink& sink, std::size_t max_size) {
+                        const SourceMap& sources, DiagnosticSink& sink, std::size_t max_size) {
   return Builder(model, sources, sink).run(graph.build_order, max_size);
 }
 
-void check(const model::Model& model, const SourceMap& sources, Sink& sink) {
+void check(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink) {
   Builder(model, sources, sink).try_all();
 }
 

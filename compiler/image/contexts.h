@@ -46,9 +46,9 @@ struct Contexts {
 /// and holds the Dockerfile-only rule against Dockerfiles of the user's own. Stops as soon as the contexts
 /// are larger than `max_size` bytes.
 Contexts build_contexts(const model::Model& model, const graph::DependencyGraph& graph,
-                        const SourceMap& sources, Sink& sink, std::size_t max_size = SIZE_MAX);
+                        const SourceMap& sources, DiagnosticSink& sink, std::size_t max_size = SIZE_MAX);
 
 /// What `build_contexts` would report of the sound images, where errors elsewhere keep it from being run.
-void check(const model::Model& model, const SourceMap& sources, Sink& sink);
+void check(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink);
 
 }  // namespace herdc::image

@@ -47,12 +47,12 @@ bool is_numeric_user(std::string_view user) {
 }
 
 std::optional<ProcessUser> process_user(const Model& model, const Declaration& declaration) {
-  const bool app = declaration.kind == schema::Shape::app;
+  const bool app = declaration.kind == schema::BlockType::app;
   const auto user_field = app ? field::app::user : field::service::user;
   if (const auto* user = model::find_text(declaration, user_field))
     return ProcessUser{*user, model::place(declaration, user_field)};
   auto id = model::reference(declaration, app ? field::app::image : field::service::image);
-  while (model[id].kind == schema::Shape::image) {
+  while (model[id].kind == schema::BlockType::image) {
     if (auto user = own_user(model, model[id])) return user;
     const auto* base = model[id].find(field::image::base);
     if (base == nullptr) break;
@@ -63,13 +63,13 @@ std::optional<ProcessUser> process_user(const Model& model, const Declaration& d
 
 std::vector<Span> places_of_owner(const Model& model, const Declaration& declaration) {
   std::vector<Span> places;
-  const bool app = declaration.kind == schema::Shape::app;
+  const bool app = declaration.kind == schema::BlockType::app;
   const bool says = model::find_text(declaration, app ? field::app::user : field::service::user) != nullptr;
   const auto* image = says ? nullptr : declaration.find(app ? field::app::image : field::service::image);
   while (image != nullptr) {
     places.push_back(image->span);
     const auto& named = model[*image->get<model::DeclId>()];
-    const bool last = named.kind != schema::Shape::image || own_user(model, named);
+    const bool last = named.kind != schema::BlockType::image || own_user(model, named);
     image = last ? nullptr : named.find(field::image::base);
   }
   if (const auto user = process_user(model, declaration)) places.push_back(user->span);

@@ -62,16 +62,16 @@ constexpr std::array log_ranges = {
     Range{field::log::files, 1, 1000, "from 1 to 1000"},
 };
 
-void check(const Range& range, const model::Value* value, Span fallback, Sink& sink) {
+void check(const Range& range, const model::Value* value, Span fallback, DiagnosticSink& sink) {
   if (value == nullptr || (amount(*value) >= range.least && amount(*value) <= range.most)) return;
   sink.report(catalog::engine_limit, value->span.known() ? value->span : fallback,
               schema::info(range.field).name, shown(*value), range.words)
-      .with_fix(diagnostics::leaving_out(value->span));
+      .with_fix(diagnostics::removal_fix(value->span));
 }
 
 template <class Ranges>
 void check_record(const Ranges& ranges, const model::Declaration& declaration, schema::FieldId id,
-                  Sink& sink) {
+                  DiagnosticSink& sink) {
   const auto* record = model::record(declaration, id);
   if (record == nullptr) return;
   for (const auto& range : ranges)
@@ -87,8 +87,8 @@ std::string docker_size(model::Bytes size) {
   return fmt::format("{}{}", size.count / unit->bytes, unit->suffix);
 }
 
-void check_limits(const model::Declaration& declaration, Sink& sink) {
-  const bool app = declaration.kind == schema::Shape::app;
+void check_limits(const model::Declaration& declaration, DiagnosticSink& sink) {
+  const bool app = declaration.kind == schema::BlockType::app;
   for (const auto& range : ranges) check(range, declaration.find(range.field), declaration.span, sink);
   check_record(log_ranges, declaration, app ? field::app::log : field::service::log, sink);
   if (!app) check_record(health_ranges, declaration, field::service::health, sink);
@@ -97,7 +97,7 @@ void check_limits(const model::Declaration& declaration, Sink& sink) {
   if (stop != nullptr && stop->get<model::Duration>()->milliseconds % 1000 != 0)
     sink.report(catalog::not_whole_seconds, model::place(declaration, stop_field), "stop_timeout",
                 stop->get<model::Duration>()->milliseconds)
-        .with_fix(diagnostics::perhaps(
+        .with_fix(diagnostics::replacement_fix(
             stop->span, fmt::format("{}s", stop->get<model::Duration>()->milliseconds / 1000 + 1)));
 }
 

@@ -12,6 +12,6 @@ std::string docker_size(model::Bytes size);
 
 /// What the language can say of a service or an app and docker cannot: its own least and most values, and
 /// whole seconds.
-void check_limits(const model::Declaration& declaration, Sink& sink);
+void check_limits(const model::Declaration& declaration, DiagnosticSink& sink);
 
 }  // namespace herdc::image

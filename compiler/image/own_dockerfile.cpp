@@ -27,7 +27,7 @@ struct Replacement {
 
 class Check {
  public:
-  Check(const SourceMap& sources, FileId file, const Surroundings& surroundings, Sink& sink)
+  Check(const SourceMap& sources, FileId file, const Surroundings& surroundings, DiagnosticSink& sink)
       : text_(sources[file].text),
         file_(file),
         standard_(sources[file].path.starts_with(standard_prefix)),
@@ -291,7 +291,7 @@ class Check {
   FileId file_;
   bool standard_;
   const Surroundings& around_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   State state_;
   std::string name_;  ///< of the stage
   std::map<std::string, State> stages_;
@@ -325,7 +325,7 @@ std::string registry_of(std::string_view reference) {
 }
 
 artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surroundings& surroundings,
-                               Sink& sink) {
+                               DiagnosticSink& sink) {
   const auto replacements = Check(sources, file, surroundings, sink).run();
   const std::string_view text = sources[file].text;
   artifact::Lines lines(Span{file, 0, 0});

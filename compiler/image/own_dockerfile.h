@@ -35,6 +35,6 @@ struct Surroundings {
 /// project or in a digest: what it takes from outside is `scratch`, an earlier stage, `name@sha256:…` or a
 /// declared name, which is replaced; and no archive is unpacked. Every line comes from its line in `file`.
 artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surroundings& surroundings,
-                               Sink& sink);
+                               DiagnosticSink& sink);
 
 }  // namespace herdc::image

@@ -33,7 +33,7 @@ User user_of(const model::Model& model, const Declaration& image) {
     return {*user, model::place(image, field::image::user)};
   const auto* base = image.find(field::image::base);
   const auto* id = base == nullptr ? nullptr : base->get<model::DeclId>();
-  if (id == nullptr || model[*id].kind != schema::Shape::image) return {"", image.span};
+  if (id == nullptr || model[*id].kind != schema::BlockType::image) return {"", image.span};
   return user_of(model, model[*id]);
 }
 
@@ -45,7 +45,7 @@ std::vector<std::string> words_of(const model::Model& model, const model::List& 
 
 class Writer {
  public:
-  Writer(const model::Model& model, const Declaration& image, Sink& sink)
+  Writer(const model::Model& model, const Declaration& image, DiagnosticSink& sink)
       : model_(model), image_(image), sink_(sink) {}
 
   Recipe run(std::string_view from) {
@@ -94,7 +94,7 @@ class Writer {
     if (path == nullptr) return;
     const auto place = model::place(image_, field::image::workdir);
     if (is_kernel_directory(*path))
-      sink_.report(catalog::kernel_directory, place, *path).with_fix(diagnostics::leaving_out(place));
+      sink_.report(catalog::kernel_directory, place, *path).with_fix(diagnostics::removal_fix(place));
     add("WORKDIR", word(*path, "the path", place), {place});
   }
 
@@ -199,7 +199,7 @@ class Writer {
 
   const model::Model& model_;
   const Declaration& image_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   Recipe recipe_;
   std::set<std::string> taken_;
   dockerfile::Stage steps_;
@@ -208,7 +208,7 @@ class Writer {
 
 }  // namespace
 
-Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, Sink& sink) {
+Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, DiagnosticSink& sink) {
   return Writer(model, model[image], sink).run(from);
 }
 

@@ -31,6 +31,6 @@ struct Recipe {
 };
 
 /// `from` is the reference of the image that it is built on.
-Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, Sink& sink);
+Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, DiagnosticSink& sink);
 
 }  // namespace herdc::image

@@ -33,7 +33,7 @@ constexpr Fields of_app = {field::app::ulimits,   field::app::shm_size, field::a
                            field::app::mounts,    field::app::network};
 
 const Fields& fields_of(const model::Declaration& declaration) {
-  return declaration.kind == schema::Shape::app ? of_app : of_service;
+  return declaration.kind == schema::BlockType::app ? of_app : of_service;
 }
 
 constexpr std::int64_t unlimited = std::numeric_limits<std::int64_t>::max();
@@ -61,7 +61,7 @@ bool contains(const model::List& list, const Value& value) {
 
 class Options {
  public:
-  Options(const model::Model& model, const model::Declaration& declaration, Sink& sink)
+  Options(const model::Model& model, const model::Declaration& declaration, DiagnosticSink& sink)
       : model_(model), declaration_(declaration), fields_(fields_of(declaration)), sink_(sink) {}
 
   std::vector<RunOption> all() && {
@@ -156,14 +156,14 @@ class Options {
              fmt::format("`{}` belongs to the network, and with `network = \"host\"` that is the machine's",
                          name))
           .with_hint("set it on the machine, in /etc/sysctl.d, or take the network `bridge`")
-          .with_fix(diagnostics::leaving_out(value.span));
+          .with_fix(diagnostics::removal_fix(value.span));
     add("sysctl", name + "=" + model::scalar_text(value).value_or(""), value.span);
   }
 
   const model::Model& model_;
   const model::Declaration& declaration_;
   const Fields& fields_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   std::vector<RunOption> options_;
 };
 
@@ -174,7 +174,7 @@ constexpr std::int64_t log_files = 3;
 }  // namespace
 
 std::vector<RunOption> run_options(const model::Model& model, const model::Declaration& declaration,
-                                   Sink& sink) {
+                                   DiagnosticSink& sink) {
   return Options(model, declaration, sink).all();
 }
 

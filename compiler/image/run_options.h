@@ -21,7 +21,7 @@ struct RunOption {
 /// From `ulimits`, `shm_size`, `capabilities`, `read_only`, `tmpfs`, `init` and `sysctls`; reports what
 /// docker refuses, or silently takes for something else.
 std::vector<RunOption> run_options(const model::Model& model, const model::Declaration& declaration,
-                                   Sink& sink);
+                                   DiagnosticSink& sink);
 
 /// From a `log` block, or from none: a container always has a bound for what it prints.
 std::vector<RunOption> log_options(const model::Record* log, Span span);

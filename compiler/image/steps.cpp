@@ -19,14 +19,14 @@ Diagnostic& with_image(Diagnostic& diagnostic, Span image) {
   return diagnostic.with_note(image, same ? "in this image" : "in the Dockerfile of this image");
 }
 
-void report_download(const Finding& finding, Span span, Span image, Sink& sink) {
+void report_download(const Finding& finding, Span span, Span image, DiagnosticSink& sink) {
   with_image(sink.report(catalog::piped_download, span, finding.what, finding.by), image)
       .with_hint("fetch it once, put it beside the source, and COPY and run that file")
       .with_hint(
           fmt::format("or let `{}` write a file, and run it only after `sha256sum --check`", finding.by));
 }
 
-void report_one(const Finding& finding, Span span, Span image, Sink& sink) {
+void report_one(const Finding& finding, Span span, Span image, DiagnosticSink& sink) {
   switch (finding.kind) {
     case Finding::Kind::piped_download:
       return report_download(finding, span, image, sink);
@@ -59,7 +59,7 @@ void report_one(const Finding& finding, Span span, Span image, Sink& sink) {
 }  // namespace
 
 void report_step(const std::vector<Finding>& findings, const PlaceOf& place, Span image,
-                 std::vector<Packed>& packed, Sink& sink) {
+                 std::vector<Packed>& packed, DiagnosticSink& sink) {
   for (const auto& finding : findings) {
     report_one(finding, place(finding.word), image, sink);
     if (finding.kind != Finding::Kind::unpacking) continue;
@@ -74,20 +74,20 @@ void report_step(const std::vector<Finding>& findings, const PlaceOf& place, Spa
   }
 }
 
-void report_archive(const Packed& archive, Span image, Sink& sink) {
+void report_archive(const Packed& archive, Span image, DiagnosticSink& sink) {
   with_image(sink.report(catalog::dockerfile_archive, archive.span, archive.path, std::string(archive.kind)),
              image)
       .with_hint("make the files in steps of a Dockerfile, from a declared `base` or `image`")
       .with_hint("or put the files themselves beside the Dockerfile and COPY them");
 }
 
-void report_secret(std::string_view name, Span span, Span image, Sink& sink) {
+void report_secret(std::string_view name, Span span, Span image, DiagnosticSink& sink) {
   with_image(sink.report(catalog::secret_in_image, span, std::string(name)), image)
       .with_hint("keep it in a file of the machine: a `secret` of the service is at /run/secrets/NAME");
 }
 
 void report_secret_files(const model::Model& model, const model::Value& value,
-                         const model::Declaration& owner, Sink& sink) {
+                         const model::Declaration& owner, DiagnosticSink& sink) {
   const auto& named = *value.get<model::Files>();
   const auto mark = sink.mark();
   for (const auto id : named.files) {
@@ -99,7 +99,7 @@ void report_secret_files(const model::Model& model, const model::Value& value,
     if (file.path != named.path) diagnostic.with_hint("exclude the file in `.dockerignore`");
     diagnostic.with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");
   }
-  model::say_whose(owner, mark, sink);
+  model::attach_owner(owner, mark, sink);
 }
 
 }  // namespace herdc::image

@@ -23,7 +23,7 @@ void add_users(const model::Model& model, DeclId image, std::set<DeclId>& seen, 
 /// What the project declares itself is always built, unless another cluster may be the one that it is for.
 bool goes_unused(const model::Model& model, DeclId image) {
   const auto clusters = std::count_if(model.declarations.begin(), model.declarations.end(),
-                                      [](const auto& d) { return d.kind == schema::Shape::cluster; });
+                                      [](const auto& d) { return d.kind == schema::BlockType::cluster; });
   return model[image].library || clusters > 1;
 }
 

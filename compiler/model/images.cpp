@@ -11,7 +11,7 @@ std::vector<const Declaration*> with_bases(const Model& model, const Value* imag
   while (image != nullptr) {
     const auto& next = model[*image->get<DeclId>()];
     const bool known = std::find(images.begin(), images.end(), &next) != images.end();
-    if (next.kind != schema::Shape::image || known) break;
+    if (next.kind != schema::BlockType::image || known) break;
     images.push_back(&next);
     image = next.find(field::image::base);
   }

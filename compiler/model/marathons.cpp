@@ -11,7 +11,7 @@ bool is_marathon(const Declaration& service) {
 
 std::vector<DeclId> marathons_of(const Model& model) {
   std::vector<DeclId> found;
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     if (is_marathon(model[id])) found.push_back(id);
   return found;
 }

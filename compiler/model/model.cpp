@@ -47,7 +47,7 @@ bool Declaration::is_set(schema::FieldId field) const {
                      [&](const auto& f) { return f.field == field && !f.is_default; });
 }
 
-std::vector<DeclId> Model::of_kind(schema::Shape kind) const {
+std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {
   if (!by_kind.empty()) return by_kind[static_cast<std::size_t>(kind)];
   std::vector<DeclId> found;
   for (std::uint32_t i = 0; i < declarations.size(); ++i)
@@ -63,7 +63,7 @@ std::vector<DeclId> Model::of_kind(schema::Shape kind) const {
 void index_kinds(Model& model) {
   model.by_kind.clear();
   std::vector<std::vector<DeclId>> by_kind;
-  for (const auto& shape : schema::all_shapes())
+  for (const auto& shape : schema::all_block_types())
     by_kind.push_back(shape.declares ? model.of_kind(shape.shape) : std::vector<DeclId>{});
   model.by_kind = std::move(by_kind);
 }
@@ -114,17 +114,17 @@ Span place(const Declaration& d, schema::FieldId field) {
   return value != nullptr && value->span.known() ? value->span : d.span;
 }
 
-std::vector<DeclId> sound_of_kind(const Model& model, schema::Shape kind) {
-  if (std::ranges::all_of(model.declarations, &Declaration::sound)) return model.of_kind(kind);
+std::vector<DeclId> sound_of_kind(const Model& model, schema::BlockType kind) {
+  if (std::ranges::all_of(model.declarations, &Declaration::valid)) return model.of_kind(kind);
   std::multimap<DeclId, DeclId> users;
   for (const auto& edge : model.edges)
     if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts ||
-        model[edge.to].kind == schema::Shape::secret)
+        model[edge.to].kind == schema::BlockType::secret)
       users.emplace(edge.to, edge.from);
   std::set<DeclId> unsound;
   std::vector<DeclId> open;
   for (std::uint32_t i = 0; i < model.declarations.size(); ++i)
-    if (!model[DeclId{i}].sound && unsound.insert(DeclId{i}).second) open.push_back(DeclId{i});
+    if (!model[DeclId{i}].valid && unsound.insert(DeclId{i}).second) open.push_back(DeclId{i});
   while (!open.empty()) {
     const auto id = open.back();
     open.pop_back();

@@ -28,7 +28,7 @@ struct FieldValue {
 /// A declaration after layers, expansion and conversion: every field has the type that the schema says.
 /// Absent fields without a default have no entry.
 struct Declaration {
-  schema::Shape kind;
+  schema::BlockType kind;
   /// The emitted name: unique per kind and safe as a file name. It is a DNS label, except for apps, where it
   /// may contain dots and includes the group (`qualified_app_name`), and for what an app owns.
   std::string name;
@@ -38,7 +38,7 @@ struct Declaration {
   std::vector<Span> made_from;     ///< the bodies of its components, base first
   bool library = false;            ///< from the standard library or a package
   bool in_use = true;              ///< false for what a library offers and nobody here reads
-  bool sound = true;               ///< nothing in it was reported: what is absent was not written
+  bool valid = true;               ///< nothing in it was reported: what is absent was not written
   std::vector<FieldValue> fields;  ///< in the schema's order
   std::map<std::string, Value> outputs;
   struct HostReading {
@@ -122,7 +122,7 @@ struct Model {
 
   const Declaration& operator[](DeclId id) const { return declarations[id]; }
   /// Those in use, sorted by name.
-  std::vector<DeclId> of_kind(schema::Shape kind) const;
+  std::vector<DeclId> of_kind(schema::BlockType kind) const;
   /// The hosts of a service (`on`) or of machines (`hosts`), in order. None for an app: it runs anywhere.
   std::vector<HostId> hosts_of(DeclId id) const;
 };
@@ -148,7 +148,7 @@ Span place(const Declaration& declaration, schema::FieldId field);
 
 /// Those of a kind that are sound, and so is all that they use: what they are built on, what they mount, and
 /// their secrets.
-std::vector<DeclId> sound_of_kind(const Model& model, schema::Shape kind);
+std::vector<DeclId> sound_of_kind(const Model& model, schema::BlockType kind);
 
 /// The value for one host: itself unless it is a PerHost.
 const Value& for_host(const Value& value, HostId host);

@@ -23,7 +23,7 @@ Mounted mounted_at(const Model& model, DeclId service, HostId host, const std::s
 
 std::vector<std::vector<Mounted>> mounted_by_host(const Model& model) {
   std::vector<std::vector<Mounted>> result(model.hosts.size());
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     for (const auto& [container, value] : map(model[id], field::service::mounts))
       for (const auto host : model.hosts_of(id))
         result[host.index].push_back(mounted_at(model, id, host, container, value));

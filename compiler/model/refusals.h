@@ -6,8 +6,8 @@
 namespace herdc::model {
 
 /// What was refused since `mark` is refused of `declaration`. Blocks of one component have it at the same
-/// place, and each allows it for itself alone: `analysis::name_instances` has to know which is meant.
-inline void say_whose(const Declaration& declaration, std::size_t mark, Sink& sink) {
+/// place, and each allows it for itself alone: `model::name_instances` has to know which is meant.
+inline void attach_owner(const Declaration& declaration, std::size_t mark, DiagnosticSink& sink) {
   if (sink.mark() == mark) return;
   for (auto& found : sink.take_since(mark)) {
     if (found.code.severity == diagnostics::Severity::refused) found.made_for = {declaration.path};

@@ -6,7 +6,7 @@ namespace herdc::model {
 
 Replication replication_of(const Model& model, const Declaration& workload) {
   namespace fields = schema::field;
-  const bool is_app = workload.kind == schema::Shape::app;
+  const bool is_app = workload.kind == schema::BlockType::app;
   const auto* declared = workload.find(is_app ? fields::app::replication : fields::service::replication);
   const auto* below = workload.find(is_app ? fields::app::image : fields::service::image);
   for (const auto* image : with_bases(model, below)) {

@@ -40,7 +40,7 @@ using Map = std::map<std::string, Value, NaturalLess>;
 
 /// A schema record: one entry per field of its shape that is set or has a default, in the schema's order.
 struct Record {
-  schema::Shape shape;
+  schema::BlockType shape;
   std::vector<std::pair<schema::FieldId, Value>> fields;
   DeclId owner;     ///< the declaration whose field it is, so that a port knows its endpoints
   std::string key;  ///< its key when it is an entry of a map: the name of a port

@@ -39,7 +39,7 @@ std::string and_more(std::string_view path, std::size_t more, std::string_view v
 
 class Comparer {
  public:
-  Comparer(const Directory& tree, const Content& content, Comparison& comparison, Sink& sink)
+  Comparer(const Directory& tree, const Content& content, Comparison& comparison, DiagnosticSink& sink)
       : tree_(tree), reader_(tree), content_(content), found_(comparison), sink_(sink) {}
 
   Status run(bool free_core) {
@@ -211,7 +211,7 @@ class Comparer {
   FileReader reader_;
   const Content& content_;
   Comparison& found_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   std::unordered_set<const NewFile*> same_;  ///< stand there byte for byte
   struct Blocked {
     std::string path;
@@ -221,7 +221,8 @@ class Comparer {
 };
 
 /// Null after a diagnostic.
-Result<std::shared_ptr<const Manifest>> manifest_of(const Directory& tree, const Seen& seen, Sink& sink) {
+Result<std::shared_ptr<const Manifest>> manifest_of(const Directory& tree, const Seen& seen,
+                                                    DiagnosticSink& sink) {
   if (auto known = seen.manifest_of(tree)) return known;
   auto manifest = read_manifest(tree, sink);
   if (!manifest) return manifest.failure();
@@ -230,8 +231,8 @@ Result<std::shared_ptr<const Manifest>> manifest_of(const Directory& tree, const
 
 }  // namespace
 
-Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen, Sink& sink,
-                           bool free_core) {
+Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen,
+                           DiagnosticSink& sink, bool free_core) {
   Comparison comparison;
   auto manifest = manifest_of(tree, seen, sink);
   if (!manifest) return manifest.failure();

@@ -43,7 +43,7 @@ struct Comparison {
 /// What stops the build is reported: a file of herdc's that was edited, another one where a generated file
 /// must go, a manifest that cannot be understood. Then the changes are incomplete and nothing may be written.
 /// What was `seen` in the tree need not be read again. With a `free_core`, two threads read.
-Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen, Sink& sink,
-                           bool free_core = true);
+Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen,
+                           DiagnosticSink& sink, bool free_core = true);
 
 }  // namespace herdc::output

@@ -49,7 +49,7 @@ std::map<std::string, NewFile> new_files_of(File begin, File end) {
 
 }  // namespace
 
-void validate(const artifact::Tree& tree, Sink& sink) {
+void validate(const artifact::Tree& tree, DiagnosticSink& sink) {
   const auto name_problem =
       tree.name.find('/') == std::string::npos ? problem_of(tree.name) : "it has a slash";
   if (!name_problem.empty()) sink.report(catalog::output_path, {}, tree.name, name_problem);

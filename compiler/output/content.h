@@ -32,7 +32,7 @@ struct Content {
 };
 
 /// A file whose path cannot be, or that cannot stand beside another one, is a diagnostic. Touches no disk.
-void validate(const artifact::Tree& tree, Sink& sink);
+void validate(const artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Fills `content` with the artifacts of `tree`, a `.gitattributes` file and the manifest of both.
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts);

@@ -179,7 +179,7 @@ Status clear_away(const Directory& parent, const std::string& stage_name, const 
 }
 
 Status recover_complete(const Directory& output, const std::string& stage_name, const Directory& stage,
-                        Sink& sink) {
+                        DiagnosticSink& sink) {
   const auto names = stage.names();
   if (!names) return names.failure();
   for (const auto& name : *names) {
@@ -224,7 +224,7 @@ Result<Attempt> exchange(const Work& work, std::optional<HeadStart> start) {
   return exchange_from({std::move(*stage), {}}, work);
 }
 
-Status recover_exchanges(const Directory& output, Sink& sink) {
+Status recover_exchanges(const Directory& output, DiagnosticSink& sink) {
   const auto stale = stale_stages(output);
   if (!stale) return stale.failure();
   for (const auto& name : *stale) {

@@ -29,6 +29,6 @@ struct Attempt {
 Result<Attempt> exchange(const Work& work, std::optional<HeadStart> start);
 
 /// Finishes or undoes what a killed exchange has left in `output`.
-Status recover_exchanges(const Directory& output, Sink& sink);
+Status recover_exchanges(const Directory& output, DiagnosticSink& sink);
 
 }  // namespace herdc::output

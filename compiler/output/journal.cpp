@@ -214,7 +214,7 @@ Status write_into(const Work& work, const Directory& tree) {
 }
 
 /// What stands at each place must be what stood there then, or nothing, or already what shall stand there.
-bool untouched(const Directory& tree, const Journal& journal, Sink& sink) {
+bool untouched(const Directory& tree, const Journal& journal, DiagnosticSink& sink) {
   bool all = true;
   const auto expect = [&](const std::string& path, const std::string& one, const std::string& other) {
     const auto found = digest_at(tree, path);
@@ -233,7 +233,7 @@ bool untouched(const Directory& tree, const Journal& journal, Sink& sink) {
   return all;
 }
 
-Status recover_journal(const Directory& tree, const std::string& stage_name, Sink& sink) {
+Status recover_journal(const Directory& tree, const std::string& stage_name, DiagnosticSink& sink) {
   const auto stage = tree.open_below(stage_name);
   if (!stage) return stage.failure();
   const auto entry = stage->entry(journal_name);
@@ -260,7 +260,7 @@ Status write_by_journal(const Work& work) {
   return status;
 }
 
-Status recover_journals(const Directory& tree, Sink& sink) {
+Status recover_journals(const Directory& tree, DiagnosticSink& sink) {
   const auto stale = stale_stages(tree);
   if (!stale) return stale.failure();
   for (const auto& name : *stale)

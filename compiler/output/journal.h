@@ -12,7 +12,7 @@ Status write_by_journal(const Work& work);
 
 /// Finishes or undoes what a killed run has left in `tree`. A file that was edited since then is reported and
 /// stops it before anything is changed.
-Status recover_journals(const Directory& tree, Sink& sink);
+Status recover_journals(const Directory& tree, DiagnosticSink& sink);
 
 /// Whether recover_journals would have work that changes files of the tree.
 Result<bool> has_unfinished_journal(const Directory& tree);

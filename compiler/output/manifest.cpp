@@ -118,7 +118,7 @@ void read_format_2(Reader& reader, const json::Value& root, Manifest& manifest) 
       read_file(reader, path, file, owner, manifest);
 }
 
-std::nullopt_t unreadable(const std::string& shown, std::string_view why, Sink& sink) {
+std::nullopt_t unreadable(const std::string& shown, std::string_view why, DiagnosticSink& sink) {
   sink.report(catalog::manifest_unreadable, {}, shown, why)
       .with_hint(fmt::format("put it back as it was committed: `git checkout -- {}`", shown))
       .with_hint(
@@ -128,7 +128,7 @@ std::nullopt_t unreadable(const std::string& shown, std::string_view why, Sink& 
 }
 
 std::nullopt_t later_format(const json::Value& root, std::int64_t found, const std::string& shown,
-                            Sink& sink) {
+                            DiagnosticSink& sink) {
   const auto* version = root.member("herdc") == nullptr ? nullptr : root.member("herdc")->text();
   sink.report(catalog::manifest_newer, {}, shown, found, manifest_format)
       .with_hint(fmt::format("build with the herdc that wrote it{} or a later one",
@@ -136,7 +136,7 @@ std::nullopt_t later_format(const json::Value& root, std::int64_t found, const s
   return std::nullopt;
 }
 
-std::optional<Manifest> parse_as_json(std::string_view text, const std::string& shown, Sink& sink) {
+std::optional<Manifest> parse_as_json(std::string_view text, const std::string& shown, DiagnosticSink& sink) {
   const auto root = json::parse(text);
   if (!root) return unreadable(shown, root.failure().message, sink);
   Reader reader;
@@ -172,11 +172,12 @@ void forget_digests(Manifest& manifest) {
   for (auto& [path, file] : manifest.files) file.sha256.clear();
 }
 
-std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::string& shown, Sink& sink) {
-  Sink ours_errors, theirs_errors;
+std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::string& shown,
+                                       DiagnosticSink& sink) {
+  DiagnosticSink ours_errors, theirs_errors;
   auto ours = parse_as_json(sides.ours, shown, ours_errors);
   auto theirs = parse_as_json(sides.theirs, shown, theirs_errors);
-  const auto is_later = [](const Sink& errors) {
+  const auto is_later = [](const DiagnosticSink& errors) {
     return errors.has_errors() && errors.sorted().front().code.number == catalog::manifest_newer.code.number;
   };
   if (is_later(theirs_errors)) return parse_as_json(sides.theirs, shown, sink);
@@ -245,12 +246,13 @@ std::string render(const Manifest& manifest) {
   return text;
 }
 
-std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, Sink& sink) {
+std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown,
+                                       DiagnosticSink& sink) {
   const auto sides = split_conflict(text);
   return sides ? parse_conflict(*sides, shown, sink) : parse_as_json(text, shown, sink);
 }
 
-Result<std::optional<Manifest>> read_manifest(const Directory& tree, Sink& sink) {
+Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticSink& sink) {
   const std::string name(manifest_name);
   const auto entry = tree.entry(name);
   if (!entry) return entry.failure();
@@ -270,7 +272,7 @@ Result<std::optional<Manifest>> read_manifest(const Directory& tree, Sink& sink)
 }
 
 Result<std::optional<Manifest>> read_manifest(const std::string& output_directory,
-                                              const std::string& tree_name, Sink& sink) {
+                                              const std::string& tree_name, DiagnosticSink& sink) {
   const auto tree = Directory::open(joined(output_directory, tree_name));
   const bool absent = !tree && tree.failure().error_number == ENOENT;
   if (absent) return std::optional<Manifest>();

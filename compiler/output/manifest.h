@@ -64,14 +64,14 @@ std::string render(const Manifest& manifest);
 ///
 /// Treats `text` as untrusted. Reports an error and returns std::nullopt for a path that herdc could not have
 /// written, an invalid digest or a later format.
-std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, Sink& sink);
+std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, DiagnosticSink& sink);
 
 /// Of an open tree. No file of that name: an empty manifest (nothing in the tree is herdc's). A file that
 /// cannot be a manifest: a diagnostic, and nothing.
-Result<std::optional<Manifest>> read_manifest(const Directory& tree, Sink& sink);
+Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticSink& sink);
 
 /// Of `<output_directory>/<tree_name>`; an absent tree or file is nothing, without a diagnostic.
 Result<std::optional<Manifest>> read_manifest(const std::string& output_directory,
-                                              const std::string& tree_name, Sink& sink);
+                                              const std::string& tree_name, DiagnosticSink& sink);
 
 }  // namespace herdc::output

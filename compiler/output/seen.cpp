@@ -7,7 +7,7 @@ namespace {
 
 Seen look_at(const Directory& tree) {
   const auto entry = tree.entry(std::string(manifest_name));
-  Sink unread;  // whoever writes the tree reads a bad manifest again, and says so
+  DiagnosticSink unread;  // whoever writes the tree reads a bad manifest again, and says so
   auto manifest = read_manifest(tree, unread);
   if (!entry || !manifest || !*manifest) return {};
   return {*entry, std::make_shared<const Manifest>(std::move(**manifest))};

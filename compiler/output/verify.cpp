@@ -104,7 +104,7 @@ void summarize_conversions(std::vector<Deviation>& found) {
 
 }  // namespace
 
-Result<std::optional<Verification>> verify(const Directory& tree, Sink& sink) {
+Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink& sink) {
   const auto manifest = read_manifest(tree, sink);
   if (!manifest) return manifest.failure();
   if (!*manifest) return std::optional<Verification>();

@@ -24,7 +24,7 @@ struct Verification {
 
 /// Of modes only what git keeps is compared: whether a file can be executed. A manifest that cannot be
 /// understood is a diagnostic, and nothing.
-Result<std::optional<Verification>> verify(const Directory& tree, Sink& sink);
+Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink& sink);
 
 bool has_manifest(const Directory& tree);
 

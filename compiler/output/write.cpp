@@ -39,7 +39,7 @@ std::string obstacle(const Directory& tree, const Snapshot& snapshot) {
 }
 
 Result<Comparison> compare_with(const std::optional<Directory>& tree, const Content& content,
-                                const Seen& seen, Sink& sink) {
+                                const Seen& seen, DiagnosticSink& sink) {
   if (tree) return compare(*tree, content, seen, sink);
   Comparison fresh;
   for (const auto& [path, file] : content.files) fresh.changes.added.push_back(path);
@@ -54,7 +54,7 @@ struct Begun {
 
 Begun compare_and_begin(const Directory& output, const std::string& name,
                         const std::optional<Directory>& tree, const Content& content, const Seen& seen,
-                        Sink& sink) {
+                        DiagnosticSink& sink) {
   const auto old = tree ? seen.manifest_of(*tree) : nullptr;
   auto paths = old != nullptr ? worth_linking(*old, content) : std::vector<std::string>{};
   if (paths.empty()) return {compare_with(tree, content, seen, sink), std::nullopt};
@@ -80,7 +80,7 @@ Status carry_out(const Work& work, std::optional<HeadStart> start, Report& repor
 }
 
 Result<Report> write_locked(const Directory& output, const std::string& name, const Content& content,
-                            const Seen& seen, Sink& sink) {
+                            const Seen& seen, DiagnosticSink& sink) {
   const auto errors = sink.errors();
   const auto refused = [&] { return sink.errors() > errors; };
   if (const auto status = recover_exchanges(output, sink); !status) return status.failure();
@@ -102,7 +102,7 @@ Result<Report> write_locked(const Directory& output, const std::string& name, co
 }
 
 /// False when the tree could not be written anywhere.
-bool prepare(Content& content, const artifact::Tree& tree, const ManifestFacts& facts, Sink& sink) {
+bool prepare(Content& content, const artifact::Tree& tree, const ManifestFacts& facts, DiagnosticSink& sink) {
   const auto errors = sink.errors();
   validate(tree, sink);
   if (sink.errors() == errors) fill(content, tree, facts);
@@ -110,7 +110,7 @@ bool prepare(Content& content, const artifact::Tree& tree, const ManifestFacts& 
 }
 
 Result<Report> plan_locked(const Directory& output, const std::string& name, const Content& content,
-                           const Seen& seen, Sink& sink) {
+                           const Seen& seen, DiagnosticSink& sink) {
   auto tree = open_tree(output, name);
   if (!tree) return tree.failure();
   if (*tree) {
@@ -131,7 +131,8 @@ Result<Report> plan_locked(const Directory& output, const std::string& name, con
 }  // namespace
 
 Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                          const std::string& output_directory, Sink& sink, const Seen& seen, LockWait wait) {
+                          const std::string& output_directory, DiagnosticSink& sink, const Seen& seen,
+                          LockWait wait) {
   Content content;
   if (!prepare(content, tree, facts, sink)) return Report{};
   const NoUmask modes_as_asked;
@@ -148,7 +149,8 @@ Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts
 }
 
 Result<Report> plan_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                         const std::string& output_directory, Sink& sink, const Seen& seen, LockWait wait) {
+                         const std::string& output_directory, DiagnosticSink& sink, const Seen& seen,
+                         LockWait wait) {
   Content content;
   if (!prepare(content, tree, facts, sink)) return Report{};
   const auto output = LockedOutput::for_reading(output_directory, wait);

@@ -29,12 +29,12 @@ struct Report {
 /// a diagnostic, of which nothing has been written either. When nothing is to be changed, nothing is touched.
 /// What was `seen` of the old tree need not be read again.
 Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                          const std::string& output_directory, Sink& sink, const Seen& seen = {},
+                          const std::string& output_directory, DiagnosticSink& sink, const Seen& seen = {},
                           LockWait wait = {});
 
 /// What write_tree would do; writes nothing at all.
 Result<Report> plan_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                         const std::string& output_directory, Sink& sink, const Seen& seen = {},
+                         const std::string& output_directory, DiagnosticSink& sink, const Seen& seen = {},
                          LockWait wait = {});
 
 }  // namespace herdc::output

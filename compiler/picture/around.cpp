@@ -59,25 +59,25 @@ void keep_nodes(Picture& picture, const Kept& kept) {
   for (auto& edge : picture.edges) edge = {place.at(edge.from), place.at(edge.to), edge.kind, edge.partly};
 }
 
-bool has(const Picture& picture, schema::Shape kind, const std::string& name) {
+bool has(const Picture& picture, schema::BlockType kind, const std::string& name) {
   return std::any_of(picture.nodes.begin(), picture.nodes.end(), [&](const Node& node) {
-    return (node.kind == kind || kind == schema::Shape::service) && node.names.front() == name;
+    return (node.kind == kind || kind == schema::BlockType::service) && node.names.front() == name;
   });
 }
 
 /// Of each machine the containers that are still shown, and no machine without one.
 void keep_containers(Picture& picture) {
   const bool apps = std::any_of(picture.nodes.begin(), picture.nodes.end(),
-                                [](const Node& node) { return node.kind == schema::Shape::app; });
+                                [](const Node& node) { return node.kind == schema::BlockType::app; });
   for (auto& group : picture.groups) {
     for (auto& machine : group.machines)
       machine.left_out += std::erase_if(machine.containers, [&](const Container& container) {
-        return !has(picture, schema::Shape::service, container.service);
+        return !has(picture, schema::BlockType::service, container.service);
       });
     std::erase_if(group.machines, [](const Machine& machine) { return machine.containers.empty(); });
   }
   std::erase_if(picture.groups, [&](const Group& group) {
-    const bool pool = group.kind == schema::Shape::slaves;
+    const bool pool = group.kind == schema::BlockType::slaves;
     return group.machines.empty() && !(pool && (apps || has(picture, group.kind, group.name)));
   });
 }
@@ -102,7 +102,7 @@ std::string pool_of(const Picture& picture, const std::string& name) {
 /// Any app may run in a pool.
 void keep_apps(const Picture& picture, Kept& kept) {
   for (std::size_t i = 0; i < picture.nodes.size(); ++i)
-    if (picture.nodes[i].kind == schema::Shape::app) kept.insert(i);
+    if (picture.nodes[i].kind == schema::BlockType::app) kept.insert(i);
 }
 
 }  // namespace
@@ -117,7 +117,7 @@ bool keep_around(Picture& picture, const std::string& path) {
       picture.nodes[node].chosen = true;
       follow(picture, node, &Edge::from, &Edge::to, kept);
       follow(picture, node, &Edge::to, &Edge::from, kept);
-      if (picture.nodes[node].kind == schema::Shape::slaves) keep_apps(picture, kept);
+      if (picture.nodes[node].kind == schema::BlockType::slaves) keep_apps(picture, kept);
     }
     keep_nodes(picture, kept);
     keep_containers(picture);

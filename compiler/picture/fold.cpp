@@ -11,15 +11,15 @@
 namespace herdc::picture {
 namespace {
 
-using schema::Shape;
+using schema::BlockType;
 
 /// More machines of one declaration are folded.
 constexpr std::size_t most_machines = 12;
 
 /// More declarations of a kind are folded. Services are few, and what they need of each other is what one
 /// looks for.
-std::size_t most(Shape kind) {
-  return kind == Shape::service || kind == Shape::proxy ? 60 : 12;
+std::size_t most(BlockType kind) {
+  return kind == BlockType::service || kind == BlockType::proxy ? 60 : 12;
 }
 
 /// From fine to coarse: what makes two declarations alike.
@@ -46,7 +46,7 @@ struct Connection {
 using Signature = std::pair<std::string, std::set<Connection>>;
 
 /// Nodes with the same signature become one. What they need of each other does not count.
-std::vector<Signature> signatures(const Picture& picture, Shape kind, Likeness likeness) {
+std::vector<Signature> signatures(const Picture& picture, BlockType kind, Likeness likeness) {
   std::vector<Signature> all(picture.nodes.size());
   const auto connect = [&](std::size_t node, std::size_t other, bool needs, Need edge) {
     const auto& there = picture.nodes[other];
@@ -64,7 +64,7 @@ std::vector<Signature> signatures(const Picture& picture, Shape kind, Likeness l
 }
 
 /// For each node the first one that is like it.
-std::vector<std::size_t> alike(const Picture& picture, Shape kind, Likeness likeness) {
+std::vector<std::size_t> alike(const Picture& picture, BlockType kind, Likeness likeness) {
   const auto all = signatures(picture, kind, likeness);
   std::map<std::tuple<bool, bool, Signature>, std::size_t> first;
   std::vector<std::size_t> result;
@@ -77,7 +77,7 @@ std::vector<std::size_t> alike(const Picture& picture, Shape kind, Likeness like
   return result;
 }
 
-std::size_t count(const Picture& picture, Shape kind) {
+std::size_t count(const Picture& picture, BlockType kind) {
   return static_cast<std::size_t>(std::count_if(picture.nodes.begin(), picture.nodes.end(),
                                                 [&](const Node& node) { return node.kind == kind; }));
 }
@@ -122,7 +122,7 @@ Picture joined(Picture picture, const std::vector<std::size_t>& first) {
   return picture;
 }
 
-void fold_kind(Picture& picture, Shape kind) {
+void fold_kind(Picture& picture, BlockType kind) {
   if (count(picture, kind) <= most(kind)) return;
   Picture folded;
   for (const auto likeness : likenesses) {
@@ -150,8 +150,9 @@ void fold_machines(Group& group) {
 
 void fold(Picture& picture) {
   // What only one app or service uses comes first, so that it does not keep them apart.
-  for (const auto kind : {Shape::route, Shape::secret, Shape::volume, Shape::base, Shape::image,
-                          Shape::slaves, Shape::app, Shape::service, Shape::proxy})
+  for (const auto kind :
+       {BlockType::route, BlockType::secret, BlockType::volume, BlockType::base, BlockType::image,
+        BlockType::slaves, BlockType::app, BlockType::service, BlockType::proxy})
     fold_kind(picture, kind);
   for (auto& group : picture.groups) fold_machines(group);
 }

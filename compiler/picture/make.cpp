@@ -13,13 +13,13 @@ namespace field = schema::field;
 using model::DeclId;
 using model::HostId;
 using model::Model;
-using schema::Shape;
+using schema::BlockType;
 
-constexpr std::array running = {Shape::proxy, Shape::service, Shape::app, Shape::slaves};
-constexpr std::array still = {Shape::image, Shape::base, Shape::volume, Shape::secret};
+constexpr std::array running = {BlockType::proxy, BlockType::service, BlockType::app, BlockType::slaves};
+constexpr std::array still = {BlockType::image, BlockType::base, BlockType::volume, BlockType::secret};
 
 template <std::size_t N>
-bool among(const std::array<Shape, N>& kinds, Shape kind) {
+bool among(const std::array<BlockType, N>& kinds, BlockType kind) {
   return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
 }
 
@@ -67,7 +67,7 @@ Resources asked_by(const model::Declaration& declaration, schema::FieldId cpus, 
 }
 
 void add_services(Draft& draft, std::map<HostId, std::vector<Container>>& containers) {
-  for (const auto id : draft.model.of_kind(Shape::service)) {
+  for (const auto id : draft.model.of_kind(BlockType::service)) {
     const auto& service = draft.model[id];
     const auto asked = asked_by(service, field::service::cpus, field::service::memory);
     auto& node = draft.node(id);
@@ -80,7 +80,7 @@ void add_services(Draft& draft, std::map<HostId, std::vector<Container>>& contai
 }
 
 void add_apps(Draft& draft) {
-  for (const auto id : draft.model.of_kind(Shape::app)) {
+  for (const auto id : draft.model.of_kind(BlockType::app)) {
     const auto& app = draft.model[id];
     auto& node = draft.node(id);
     node.copies = model::integer(app, field::app::instances);
@@ -104,7 +104,7 @@ std::optional<T> amount(const model::Declaration& declaration, schema::FieldId f
 
 Group group(const Model& model, DeclId id, const std::map<HostId, std::vector<Container>>& containers) {
   const auto& declaration = model[id];
-  const bool slaves = declaration.kind == Shape::slaves;
+  const bool slaves = declaration.kind == BlockType::slaves;
   const auto hosts = model.hosts_of(id);
   Group made{name(model, id), declaration.kind, static_cast<std::int64_t>(hosts.size()), {}, {}, {}, {}};
   made.cpus = amount<Decimal>(declaration, slaves ? field::slaves::cpus : field::machines::cpus);
@@ -124,14 +124,14 @@ Group group(const Model& model, DeclId id, const std::map<HostId, std::vector<Co
 void add_servers(Draft& draft) {
   auto& nodes = draft.picture.nodes;
   std::map<std::string, std::size_t> places;
-  for (const auto proxy : draft.model.of_kind(Shape::proxy))
+  for (const auto proxy : draft.model.of_kind(BlockType::proxy))
     for (const auto& [domain, route] : model::map(draft.model[proxy], field::proxy::route)) {
       const auto* servers = route.get<model::Record>()->find(field::route::servers);
       if (servers == nullptr) continue;
       for (const auto& server : *servers->get<model::List>()) {
         const auto& address = *server.get<std::string>();
         const auto [known, is_new] = places.emplace(address, nodes.size());
-        if (is_new) nodes.push_back({Shape::route, {address}, 0, {}, true});
+        if (is_new) nodes.push_back({BlockType::route, {address}, 0, {}, true});
         draft.picture.edges.push_back({draft.nodes.at(proxy), known->second, Need::routes});
       }
     }
@@ -142,7 +142,7 @@ void add_servers(Draft& draft) {
 std::vector<model::Edge> edges_of_proxies(const Model& model) {
   std::vector<model::Edge> edges;
   for (const auto& [service, proxy] : model.proxies) {
-    for (const auto id : model.of_kind(Shape::service))
+    for (const auto id : model.of_kind(BlockType::service))
       if (model[id].path == model[proxy].path + "-address")
         edges.push_back({id, proxy, model::EdgeKind::routes, model[id].span});
     for (const auto& [path, mount] : model::map(model[service], field::service::mounts))
@@ -156,7 +156,7 @@ std::vector<model::Edge> edges_of_proxies(const Model& model) {
 std::vector<model::Edge> edges_to_marathons(const Model& model) {
   const auto all = model::marathons_of(model);
   std::vector<model::Edge> edges;
-  for (const auto app : model.of_kind(Shape::app))
+  for (const auto app : model.of_kind(BlockType::app))
     if (const auto marathon = model::marathon_of(model, all, app); marathon.valid())
       edges.push_back({app, marathon, model::EdgeKind::starts, model[app].span});
   return edges;
@@ -177,7 +177,7 @@ Need need(const Model& model, const model::Edge& edge) {
       break;
   }
   const bool waits =
-      model[edge.from].kind != Shape::service || model::share_a_machine(model, edge.from, edge.to);
+      model[edge.from].kind != BlockType::service || model::share_a_machine(model, edge.from, edge.to);
   return waits ? Need::starts : edge.named_in_after ? Need::relies : Need::reads;
 }
 
@@ -199,15 +199,15 @@ void add_edges(Draft& draft, const std::vector<model::Edge>& all) {
 Picture make(const Model& model, bool everything) {
   Draft draft{model, everything, {}, {}};
   if (model.cluster.valid()) draft.picture.cluster = model[model.cluster].path;
-  for (const auto kind : {Shape::proxy, Shape::slaves})
+  for (const auto kind : {BlockType::proxy, BlockType::slaves})
     for (const auto id : model.of_kind(kind)) draft.node(id);
   std::map<HostId, std::vector<Container>> containers;
   add_services(draft, containers);
   add_apps(draft);
-  for (const auto kind : {Shape::machines, Shape::slaves})
+  for (const auto kind : {BlockType::machines, BlockType::slaves})
     for (const auto id : model.of_kind(kind)) {
       draft.picture.groups.push_back(group(model, id, containers));
-      if (kind == Shape::slaves) draft.node(id).copies = draft.picture.groups.back().size;
+      if (kind == BlockType::slaves) draft.node(id).copies = draft.picture.groups.back().size;
     }
   if (everything)
     for (const auto kind : still)

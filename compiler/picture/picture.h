@@ -30,7 +30,7 @@ std::string_view to_text(Need need);
 
 /// One declaration of the graph of needs, or several that are connected alike.
 struct Node {
-  schema::Shape kind;              ///< `route` for a server that no declaration stands for
+  schema::BlockType kind;          ///< `route` for a server that no declaration stands for
   std::vector<std::string> names;  ///< as the source calls them, inside of their cluster
   std::int64_t copies =
       0;            ///< containers of a service, tasks of an app, machines of a pool; 0 of what does not run
@@ -67,7 +67,7 @@ struct Machine {
 /// The machines of one declaration.
 struct Group {
   std::string name;
-  schema::Shape kind;           ///< machines or slaves
+  schema::BlockType kind;       ///< machines or slaves
   std::int64_t size = 0;        ///< number of machines
   std::optional<Decimal> cpus;  ///< of each
   std::optional<model::Bytes> memory;

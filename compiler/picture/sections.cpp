@@ -9,7 +9,7 @@
 namespace herdc::picture {
 namespace {
 
-using schema::Shape;
+using schema::BlockType;
 
 std::string amount(const Resources& resources) {
   return fmt::format("{}, {}", to_text(resources.cpus), to_text(resources.memory));
@@ -64,7 +64,7 @@ Box slaves(const Picture& picture, const std::vector<const Group*>& pools) {
   made.title = join(made.machines, ", ");
   std::int64_t tasks = 0;
   for (const auto& node : picture.nodes)
-    if (node.kind == Shape::app && !node.elsewhere) {
+    if (node.kind == BlockType::app && !node.elsewhere) {
       made.rows.push_back({title(node), amount(node.asked)});
       tasks += node.copies;
     }
@@ -81,7 +81,7 @@ std::vector<Section> sections(const Picture& picture) {
   std::vector<Section> all;
   std::vector<const Group*> pools;
   for (const auto& group : picture.groups) {
-    if (group.kind == Shape::slaves) pools.push_back(&group);
+    if (group.kind == BlockType::slaves) pools.push_back(&group);
     if (group.machines.empty()) continue;
     all.push_back({group.name, about(group), {}});
     for (const auto& machine : group.machines) all.back().boxes.push_back(box(group, machine));

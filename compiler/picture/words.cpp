@@ -10,7 +10,7 @@
 namespace herdc::picture {
 namespace {
 
-using schema::Shape;
+using schema::BlockType;
 
 bool in_one_collection(const std::vector<std::string>& names) {
   const auto bracket = names.front().find('[');
@@ -21,9 +21,10 @@ bool in_one_collection(const std::vector<std::string>& names) {
 
 std::string copies(const Node& node) {
   if (node.copies == 0) return "";
-  if (node.kind == Shape::app) return ", " + counted(node.copies, "task");
-  if (node.names.size() > 1 && node.kind != Shape::slaves) return ", " + counted(node.copies, "container");
-  return fmt::format("{}{}", node.kind == Shape::slaves ? ", " : " on ", counted(node.copies, "machine"));
+  if (node.kind == BlockType::app) return ", " + counted(node.copies, "task");
+  if (node.names.size() > 1 && node.kind != BlockType::slaves)
+    return ", " + counted(node.copies, "container");
+  return fmt::format("{}{}", node.kind == BlockType::slaves ? ", " : " on ", counted(node.copies, "machine"));
 }
 
 }  // namespace
@@ -51,13 +52,13 @@ std::string title(const Picture& picture) {
 }
 
 std::string_view kind(const Node& node) {
-  return node.kind == Shape::route ? "server" : schema::info(node.kind).name;
+  return node.kind == BlockType::route ? "server" : schema::info(node.kind).name;
 }
 
 std::string about(const Node& node) {
   const auto count = static_cast<std::int64_t>(node.names.size());
   const auto what = count == 1 ? std::string(kind(node)) : counted(count, kind(node));
-  if (node.kind == Shape::route) return what + " outside";
+  if (node.kind == BlockType::route) return what + " outside";
   return what + (node.elsewhere ? " of another cluster" : copies(node));
 }
 
@@ -109,7 +110,7 @@ std::string_view verb(Need kind) {
 }
 
 std::string verb(const Picture& picture, const Edge& edge) {
-  const bool is_image = picture.nodes[edge.from].kind == Shape::image;
+  const bool is_image = picture.nodes[edge.from].kind == BlockType::image;
   const auto words = edge.kind != Need::builds ? verb(edge.kind) : is_image ? "is built on" : "uses";
   return fmt::format("{}{}", edge.partly ? "partly " : "", words);
 }

@@ -18,7 +18,7 @@ Value texts(const std::vector<std::string>& names) {
   return array(names, [](const std::string& name) { return Value(name); });
 }
 
-std::string kind(schema::Shape shape) {
+std::string kind(schema::BlockType shape) {
   return std::string(schema::info(shape).name);
 }
 

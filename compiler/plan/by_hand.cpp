@@ -75,8 +75,8 @@ void add_turns_of_quorum(const Turnover& members, Step& step) {
 
 /// The members that run listen where they did, and so none of them answers the script of any.
 void add_unheard(const Side& before, const Side& after, Step& step) {
-  const auto* old = find(before.model, schema::Shape::service, step.name);
-  const auto* now = find(after.model, schema::Shape::service, step.name);
+  const auto* old = find(before.model, schema::BlockType::service, step.name);
+  const auto* now = find(after.model, schema::BlockType::service, step.name);
   if (!step.gated || step.action != Action::replace || old == nullptr || now == nullptr) return;
   if (changes_stored_port(before, after, step)) return;  // no order would do (HERD7043)
   const auto known = ports_of(*old);
@@ -133,7 +133,7 @@ void add_running_agent(const backend::Resource& agent, Step& step) {
 bool is_renamed_agent(const model::Model& after, const Renamed& renamed, const std::string& host) {
   const auto now = renamed.find(host);
   return now != renamed.end() && std::any_of(after.hosts.begin(), after.hosts.end(), [&](const auto& other) {
-           return other.name == now->second && after[other.machines].kind == schema::Shape::slaves;
+           return other.name == now->second && after[other.machines].kind == schema::BlockType::slaves;
          });
 }
 
@@ -177,7 +177,7 @@ void add_by_hand(const Side& before, const Side& after, const Renamed& renamed, 
     for (const auto& change : step.changes) add_unit(change, step);
   if (step.kind == "app") add_scaling(step);
   if (step.kind != "service") return;
-  const auto* service = find(after.model, schema::Shape::service, step.name);
+  const auto* service = find(after.model, schema::BlockType::service, step.name);
   if (service != nullptr && is_told_quorum(after.model, *service))
     add_turns_of_quorum(turnover(before.model, after.model, renamed, step.name), step);
   add_unheard(before, after, step);

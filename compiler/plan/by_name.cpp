@@ -4,7 +4,7 @@
 
 namespace herdc::plan {
 
-model::DeclId find_id(const model::Model& model, schema::Shape kind, std::string_view name) {
+model::DeclId find_id(const model::Model& model, schema::BlockType kind, std::string_view name) {
   if (model.by_kind.empty()) return {};  // the model of nothing
   const auto& ids = model.by_kind[static_cast<std::size_t>(kind)];
   const auto name_of = [&](model::DeclId id) { return std::string_view(model[id].name); };
@@ -12,7 +12,7 @@ model::DeclId find_id(const model::Model& model, schema::Shape kind, std::string
   return found != ids.end() && name_of(*found) == name ? *found : model::DeclId{};
 }
 
-const model::Declaration* find(const model::Model& model, schema::Shape kind, std::string_view name) {
+const model::Declaration* find(const model::Model& model, schema::BlockType kind, std::string_view name) {
   const auto id = find_id(model, kind, name);
   return id.valid() ? &model[id] : nullptr;
 }

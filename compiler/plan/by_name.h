@@ -8,8 +8,8 @@
 namespace herdc::plan {
 
 /// Not valid when nothing in use has this name.
-model::DeclId find_id(const model::Model& model, schema::Shape kind, std::string_view name);
+model::DeclId find_id(const model::Model& model, schema::BlockType kind, std::string_view name);
 /// Null then.
-const model::Declaration* find(const model::Model& model, schema::Shape kind, std::string_view name);
+const model::Declaration* find(const model::Model& model, schema::BlockType kind, std::string_view name);
 
 }  // namespace herdc::plan

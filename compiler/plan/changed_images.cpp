@@ -18,7 +18,7 @@ bool is_known(const Side& side, const std::string& reference) {
 /// Whether it has one of the same repository and tag, whose digest it takes from the same row of herd.lock.
 bool has_base(const model::Model& model, const model::Declaration& wanted) {
   namespace field = schema::field;
-  const auto bases = model.of_kind(schema::Shape::base);
+  const auto bases = model.of_kind(schema::BlockType::base);
   return std::any_of(bases.begin(), bases.end(), [&](model::DeclId id) {
     return model::text(model[id], field::base::repository) == model::text(wanted, field::base::repository) &&
            model::text(model[id], field::base::tag) == model::text(wanted, field::base::tag);

@@ -31,13 +31,14 @@ std::set<std::string> hosts_of(const std::vector<Step>& steps, const std::string
 
 class Check {
  public:
-  Check(const Side& before, const Side& after, const std::vector<Step>& steps, Sink& sink, Sink& earlier)
+  Check(const Side& before, const Side& after, const std::vector<Step>& steps, DiagnosticSink& sink,
+        DiagnosticSink& earlier)
       : before_(before), after_(after), steps_(steps), sink_(sink), earlier_(earlier) {}
 
   void run() {
     const FormerNames names(before_.model, after_.model);
     for (const auto& [name, numbers] : after_.model.ordinals) {
-      const auto* service = find(after_.model, schema::Shape::service, name);
+      const auto* service = find(after_.model, schema::BlockType::service, name);
       const auto& former = names.of(name);
       const auto old = before_.model.ordinals.find(former);
       if (service == nullptr || old == before_.model.ordinals.end()) continue;
@@ -105,7 +106,7 @@ class Check {
 
   /// Marathon never changes what it has reserved for a task with a volume.
   void check_refused(const Step& step) {
-    const auto* app = find(after_.model, schema::Shape::app, step.name);
+    const auto* app = find(after_.model, schema::BlockType::app, step.name);
     std::vector<std::string> names;
     for (const auto& change : step.changes)
       if (change.refused) names.push_back(change.name);
@@ -118,7 +119,7 @@ class Check {
 
   /// Also when the app only gets another name: to Marathon that is another one.
   void check_removed(const Step& step) {
-    const auto* app = find(before_.model, schema::Shape::app, step.name);
+    const auto* app = find(before_.model, schema::BlockType::app, step.name);
     if (app == nullptr || !has_reserved_volume(*app)) return;
     earlier_.report(catalog::lost_app_data, before_.origins.plain(app->span), step.name)
         .with_label("before this change")
@@ -141,13 +142,14 @@ class Check {
   const Side& before_;
   const Side& after_;
   const std::vector<Step>& steps_;
-  Sink& sink_;
-  Sink& earlier_;
+  DiagnosticSink& sink_;
+  DiagnosticSink& earlier_;
 };
 
 }  // namespace
 
-void check(const Side& before, const Side& after, const std::vector<Step>& steps, Sink& sink, Sink& earlier) {
+void check(const Side& before, const Side& after, const std::vector<Step>& steps, DiagnosticSink& sink,
+           DiagnosticSink& earlier) {
   Check(before, after, steps, sink, earlier).run();
   check_zookeeper(before, after, steps, sink);
   check_data(before, after, sink);

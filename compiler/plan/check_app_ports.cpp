@@ -25,7 +25,7 @@ bool is_displaced(const Change& change, const model::Declaration& app) {
          model::map(app, field::app::ports).contains(change.before);
 }
 
-void report(const Change& change, const model::Declaration& app, Span place, Sink& sink) {
+void report(const Change& change, const model::Declaration& app, Span place, DiagnosticSink& sink) {
   sink.report(catalog::displaced_port, place, is_variable(change) ? change.name : "the health check",
               app.name, change.before, change.after)
       .with_hint(
@@ -37,11 +37,11 @@ void report(const Change& change, const model::Declaration& app, Span place, Sin
 
 }  // namespace
 
-void check_app_ports(const Side& after, const std::vector<Step>& steps, Sink& sink) {
+void check_app_ports(const Side& after, const std::vector<Step>& steps, DiagnosticSink& sink) {
   std::set<std::pair<Span, bool>> said;  // once for all apps of a component
   for (const auto& step : steps) {
     if (step.kind != "app" || step.action != Action::replace) continue;
-    const auto& app = *find(after.model, schema::Shape::app, step.name);
+    const auto& app = *find(after.model, schema::BlockType::app, step.name);
     for (const auto& change : step.changes) {
       if (!is_displaced(change, app)) continue;
       const auto place = after.origins.plain(model::map(app, field::app::ports).at(change.after).span);

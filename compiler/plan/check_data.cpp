@@ -52,7 +52,7 @@ struct Place {
 
 /// The directory was another service's, and none of those that wrote there does so now. Whether it is
 /// reported.
-bool check_owner(const Place& place, const std::vector<Mounted>& all, Sink& sink) {
+bool check_owner(const Place& place, const std::vector<Mounted>& all, DiagnosticSink& sink) {
   std::set<std::string> owners;
   for (const auto& other : place.old)
     if (other.path == place.now.path) owners.insert(place.before.model[other.service].name);
@@ -74,7 +74,7 @@ std::string an_empty(const std::string& directory) {
 
 /// The same place in the container of the same service, and a directory that it never wrote into. Whether it
 /// is reported.
-bool check_moved(const Place& place, Sink& sink) {
+bool check_moved(const Place& place, DiagnosticSink& sink) {
   const Mounted* left = nullptr;
   for (const auto& other : place.old)
     if (place.is_same_service(other) && other.container == place.now.container) left = &other;
@@ -98,7 +98,7 @@ bool check_moved(const Place& place, Sink& sink) {
 /// Services that run on a machine, by name.
 std::map<std::string, model::DeclId> services_on(const model::Model& model, model::HostId host) {
   std::map<std::string, model::DeclId> services;
-  for (const auto id : model.of_kind(schema::Shape::service)) {
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto hosts = model.hosts_of(id);
     if (std::find(hosts.begin(), hosts.end(), host) != hosts.end()) services.emplace(model[id].name, id);
   }
@@ -108,7 +108,7 @@ std::map<std::string, model::DeclId> services_on(const model::Model& model, mode
 /// Directories of services that go on running, and have neither them any more nor others in their place.
 class Unmounted {
  public:
-  Unmounted(const Side& before, const Side& after, Sink& sink)
+  Unmounted(const Side& before, const Side& after, DiagnosticSink& sink)
       : before_(before), after_(after), sink_(sink), now_(model::mounted_by_host(after.model)) {}
 
   void check(model::HostId host, const std::vector<Mounted>& old) {
@@ -135,7 +135,7 @@ class Unmounted {
 
   const Side& before_;
   const Side& after_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   const std::vector<std::vector<Mounted>> now_;  ///< by host
   std::set<std::pair<model::DeclId, std::string>> told_;
 };
@@ -185,10 +185,10 @@ std::vector<Moved> moved_directories(const Side& before, const Side& after, cons
 }
 
 /// No script takes data from one machine to another.
-void check_moves(const Side& before, const Side& after, const Writes& writes, Sink& sink) {
+void check_moves(const Side& before, const Side& after, const Writes& writes, DiagnosticSink& sink) {
   const auto renamed = renamed_machines(before.model, after.model);
   const FormerNames names(before.model, after.model);
-  for (const auto id : after.model.of_kind(schema::Shape::service)) {
+  for (const auto id : after.model.of_kind(schema::BlockType::service)) {
     const auto& service = after.model[id];
     const auto& former = names.of(service.name);
     if (model::map(service, schema::field::service::mounts).empty()) continue;
@@ -212,7 +212,7 @@ void check_moves(const Side& before, const Side& after, const Writes& writes, Si
 
 }  // namespace
 
-void check_data(const Side& before, const Side& after, Sink& sink) {
+void check_data(const Side& before, const Side& after, DiagnosticSink& sink) {
   const auto old = written_in(before.model);
   std::set<model::DeclId> misplaced;  // once for all machines
   std::set<std::pair<model::DeclId, std::string>> moved;
@@ -234,7 +234,7 @@ void check_data(const Side& before, const Side& after, Sink& sink) {
   }
 }
 
-void check_successor(const Side& gone, const Side& now, Sink& sink) {
+void check_successor(const Side& gone, const Side& now, DiagnosticSink& sink) {
   std::set<std::string> machines;
   for (const auto& host : gone.model.hosts) machines.insert(host.name + " " + host.address);
   const auto& hosts = now.model.hosts;

@@ -10,14 +10,14 @@ namespace {
 namespace field = schema::field;
 
 bool listened_at(const model::Model& before, const std::string& service, std::int64_t port) {
-  const auto* old = find(before, schema::Shape::service, service);
+  const auto* old = find(before, schema::BlockType::service, service);
   return old != nullptr && model::port_by(*old, field::port::listen, port) != nullptr;
 }
 
 }  // namespace
 
-void check_health(const Side& before, const Side& after, Sink& sink) {
-  for (const auto id : after.model.of_kind(schema::Shape::service)) {
+void check_health(const Side& before, const Side& after, DiagnosticSink& sink) {
+  for (const auto id : after.model.of_kind(schema::BlockType::service)) {
     const auto& service = after.model[id];
     for (const auto& [port, word] : model::asked_ports(service))
       if (model::port_by(service, field::port::listen, port) == nullptr &&

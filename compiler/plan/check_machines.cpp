@@ -20,7 +20,7 @@ struct Successors {
   std::set<std::string> logs = {};       ///< of masters that only the same machines still have
 };
 
-void report(const Successors& machines, bool are_renamed, const Side& after, Sink& sink) {
+void report(const Successors& machines, bool are_renamed, const Side& after, DiagnosticSink& sink) {
   const bool is_one = machines.names.size() == 1;
   auto& found =
       sink.report(catalog::machine_of_another_name, after.origins.plain(machines.place),
@@ -49,7 +49,7 @@ void report(const Successors& machines, bool are_renamed, const Side& after, Sin
 /// Adds the services that a machine belonged to under its old name, and is to belong to under the new one.
 void add_services(const Side& before, const Side& after, const Renamed& machine, const Renamed& renamed,
                   Successors& machines) {
-  for (const auto id : after.model.of_kind(schema::Shape::service)) {
+  for (const auto id : after.model.of_kind(schema::BlockType::service)) {
     const auto& service = after.model[id];
     if (model::record(service, schema::field::service::roll) == nullptr) continue;
     const auto members = turnover(before.model, after.model, {}, service.name);
@@ -65,7 +65,7 @@ void add_services(const Side& before, const Side& after, const Renamed& machine,
 }  // namespace
 
 /// Scripts find a machine by its name, and its data and numbers are where its address is.
-void check_machines(const Side& before, const Side& after, Sink& sink) {
+void check_machines(const Side& before, const Side& after, DiagnosticSink& sink) {
   const auto old = names_by_address(before.model);
   const auto renamed = renamed_machines(before.model, after.model);
   std::map<std::pair<model::DeclId, bool>, Successors> groups;  // one mistake for all of a group

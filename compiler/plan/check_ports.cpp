@@ -23,7 +23,7 @@ struct Taken {
 /// By the name of the machine.
 std::map<std::string, std::vector<Taken>> taken_in(const model::Model& model) {
   std::map<std::string, std::vector<Taken>> taken;
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     for (const auto& [name, entry] : model::map(model[id], schema::field::service::ports))
       for (const auto host : model.hosts_of(id))
         if (auto port = model::taken_port(model, model[id], entry, host))
@@ -183,7 +183,7 @@ Problems find_problems(const Side& before, const Side& after, const Services& se
 
 }  // namespace
 
-void check_ports(const Side& before, const Side& after, Sink& sink) {
+void check_ports(const Side& before, const Side& after, DiagnosticSink& sink) {
   const Services old(before), now(after);
   for (const auto& [names, problem] : find_problems(before, after, now)) {
     const auto& [taker, owner] = names;

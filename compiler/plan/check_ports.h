@@ -5,6 +5,6 @@
 namespace herdc::plan {
 
 /// Services that would find their port taken by a container of before.
-void check_ports(const Side& before, const Side& after, Sink& sink);
+void check_ports(const Side& before, const Side& after, DiagnosticSink& sink);
 
 }  // namespace herdc::plan

@@ -35,7 +35,7 @@ std::string way_to_move(const Turnover& members, const Renamed& renamed) {
 
 class QuorumCheck {
  public:
-  QuorumCheck(const Side& before, const Side& after, Sink& sink)
+  QuorumCheck(const Side& before, const Side& after, DiagnosticSink& sink)
       : before_(before),
         after_(after),
         renamed_(renamed_machines(before.model, after.model)),
@@ -43,7 +43,7 @@ class QuorumCheck {
         sink_(sink) {}
 
   void run() {
-    for (const auto id : after_.model.of_kind(schema::Shape::service)) {
+    for (const auto id : after_.model.of_kind(schema::BlockType::service)) {
       const auto& service = after_.model[id];
       if (changes_members_live(service)) check_emptied(service);
       if (is_told_quorum(after_.model, service)) check_log(service);
@@ -85,12 +85,12 @@ class QuorumCheck {
   const Side& after_;
   const Renamed renamed_;
   const FormerNames names_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
 };
 
 }  // namespace
 
-void check_quorum(const Side& before, const Side& after, Sink& sink) {
+void check_quorum(const Side& before, const Side& after, DiagnosticSink& sink) {
   QuorumCheck(before, after, sink).run();
 }
 

@@ -15,15 +15,16 @@ const model::Value* routed_app_port(const model::Model& model, const model::Decl
   const auto route = routes.find(host);
   if (route == routes.end()) return nullptr;
   const auto* to = route->second.get<model::Record>()->find(schema::field::route::to);
-  return to != nullptr && model[to->get<model::Record>()->owner].kind == schema::Shape::app ? to : nullptr;
+  return to != nullptr && model[to->get<model::Record>()->owner].kind == schema::BlockType::app ? to
+                                                                                                : nullptr;
 }
 
 }  // namespace
 
-void check_routes(const Side& before, const Side& after, Sink& sink) {
-  for (const auto id : after.model.of_kind(schema::Shape::proxy)) {
+void check_routes(const Side& before, const Side& after, DiagnosticSink& sink) {
+  for (const auto id : after.model.of_kind(schema::BlockType::proxy)) {
     const auto& proxy = after.model[id];
-    const auto* old_proxy = find(before.model, schema::Shape::proxy, proxy.name);
+    const auto* old_proxy = find(before.model, schema::BlockType::proxy, proxy.name);
     if (old_proxy == nullptr) continue;
     for (const auto& [host, route] : model::map(proxy, schema::field::proxy::route)) {
       const auto* old_to = routed_app_port(before.model, *old_proxy, host);

@@ -14,7 +14,7 @@ namespace field = schema::field;
 
 /// Where a ZooKeeper has its /data on the machines; null for any other service.
 const model::Value* data_of(const model::Model& model, const std::string& name) {
-  const auto* service = find(model, schema::Shape::service, name);
+  const auto* service = find(model, schema::BlockType::service, name);
   if (service == nullptr || !is_zookeeper(model, *service)) return nullptr;
   const auto& mounts = model::map(*service, field::service::mounts);
   const auto mount = mounts.find("/data");
@@ -37,12 +37,12 @@ bool is_port(const Change& change) {
 
 /// Of an entry of the service's `env` or `ports`; of the service when it has none.
 Span place_of(const Side& side, const Step& step, schema::FieldId id, const std::string& key) {
-  const auto& service = *find(side.model, schema::Shape::service, step.name);
+  const auto& service = *find(side.model, schema::BlockType::service, step.name);
   const auto& entries = model::map(service, id);
   return side.origins.plain(entries.contains(key) ? entries.at(key).span : service.span);
 }
 
-void report_port(const Side& after, const Step& step, const Change& change, Sink& sink) {
+void report_port(const Side& after, const Step& step, const Change& change, DiagnosticSink& sink) {
   const auto port = to_lower(change.name.substr(change.name.find('_') + 1));
   sink.report(catalog::stored_port, place_of(after, step, field::service::ports, port), step.name,
               change.before, change.after)
@@ -52,7 +52,7 @@ void report_port(const Side& after, const Step& step, const Change& change, Sink
           "another ensemble beside this one");
 }
 
-void report_number(const Side& after, const Step& step, const Change& change, Sink& sink) {
+void report_number(const Side& after, const Step& step, const Change& change, DiagnosticSink& sink) {
   const auto old = parse_integer(change.before), now = parse_integer(change.after);
   if (!old || !now) return;
   sink.report(catalog::renumbered, place_of(after, step, field::service::env, "ZK_SERVER_ID"), step.host,
@@ -68,7 +68,8 @@ bool changes_stored_port(const Side& before, const Side& after, const Step& step
   return std::any_of(step.changes.begin(), step.changes.end(), is_port) && keeps_data(before, after, step);
 }
 
-void check_zookeeper(const Side& before, const Side& after, const std::vector<Step>& steps, Sink& sink) {
+void check_zookeeper(const Side& before, const Side& after, const std::vector<Step>& steps,
+                     DiagnosticSink& sink) {
   const bool by_lock = sink.find(catalog::renumbered.code) != nullptr;
   std::set<std::pair<std::string, std::string>> said;  // one line does it on all hosts
   for (const auto& step : steps)

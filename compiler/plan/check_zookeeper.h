@@ -10,6 +10,7 @@ namespace herdc::plan {
 bool changes_stored_port(const Side& before, const Side& after, const Step& step);
 
 /// Reports that, and another number. Numbers that moved in herd.lock are reported before.
-void check_zookeeper(const Side& before, const Side& after, const std::vector<Step>& steps, Sink& sink);
+void check_zookeeper(const Side& before, const Side& after, const std::vector<Step>& steps,
+                     DiagnosticSink& sink);
 
 }  // namespace herdc::plan

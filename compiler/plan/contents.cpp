@@ -15,8 +15,8 @@ using Words = std::vector<std::string>;
 const model::Declaration* declaration_of_step(const model::Model& model, const Step& step) {
   for (const auto& declaration : model.declarations) {
     const auto kind = declaration.kind;
-    const bool has_contents =
-        kind == schema::Shape::app || kind == schema::Shape::service || kind == schema::Shape::image;
+    const bool has_contents = kind == schema::BlockType::app || kind == schema::BlockType::service ||
+                              kind == schema::BlockType::image;
     if (has_contents && declaration.in_use && declaration.name == step.name &&
         schema::info(kind).name == step.kind)
       return &declaration;
@@ -110,9 +110,9 @@ std::string contents_of_new(const Side& before, const Side& after, const Step& s
   const auto* declaration = declaration_of_step(after.model, step);
   if (declaration == nullptr || declaration_of_step(before.model, step) != nullptr) return "";
   switch (declaration->kind) {
-    case schema::Shape::app:
+    case schema::BlockType::app:
       return join(words_of_app(after.model, *declaration), ", ");
-    case schema::Shape::service:
+    case schema::BlockType::service:
       return join(words_of_service(after, *declaration), ", ");
     default:
       return declaration->library ? "" : join(words_of_image(after.model, *declaration), ", ");

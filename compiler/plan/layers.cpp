@@ -108,8 +108,8 @@ struct Version {
 
 std::vector<Reasons::Reason> Reasons::by_layers(const Step& step, const Written& at) const {
   const bool is_proxy =
-      step.kind == "service" && find(after_.model, schema::Shape::proxy, step.name) != nullptr;
-  const auto kind = is_proxy ? schema::Shape::proxy : schema::find_kind(step.kind);
+      step.kind == "service" && find(after_.model, schema::BlockType::proxy, step.name) != nullptr;
+  const auto kind = is_proxy ? schema::BlockType::proxy : schema::find_kind(step.kind);
   if (!kind || !at.span.known()) return {};
   const auto *before = find(before_.model, *kind, step.name), *after = find(after_.model, *kind, step.name);
   if (before == nullptr || after == nullptr) return {};

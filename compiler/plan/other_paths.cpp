@@ -49,7 +49,7 @@ Declarations by_path(const model::Model& model) {
 
 OtherPaths other_paths(const model::Model& model, const Declarations& own, const model::Model& other_model,
                        const Declarations& other) {
-  std::map<std::pair<schema::Shape, std::string_view>, std::string_view> only_there;
+  std::map<std::pair<schema::BlockType, std::string_view>, std::string_view> only_there;
   for (const auto& [path, id] : other)
     if (!own.contains(path)) only_there[{other_model[id].kind, other_model[id].name}] = path;
   OtherPaths paths;

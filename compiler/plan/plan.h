@@ -79,9 +79,10 @@ std::vector<Step> compare(const Side& before, const Side& after);
 
 /// What would break on the way: numbers that move, an ensemble that loses its majority, data of another name.
 /// `earlier` gets the warnings about what is only in the sources of before.
-void check(const Side& before, const Side& after, const std::vector<Step>& steps, Sink& sink, Sink& earlier);
+void check(const Side& before, const Side& after, const std::vector<Step>& steps, DiagnosticSink& sink,
+           DiagnosticSink& earlier);
 /// The same of a cluster that is gone, and another one that has its machines now.
-void check_successor(const Side& gone, const Side& now, Sink& sink);
+void check_successor(const Side& gone, const Side& now, DiagnosticSink& sink);
 
 /// The steps of one cluster, for people.
 struct Chapter {

@@ -16,10 +16,10 @@ namespace {
 
 /// Where it runs is said by the declaration of this name, whatever cluster or component that is in.
 const model::Declaration* placed(const model::Model& model, const backend::Resource& resource) {
-  using schema::Shape;
-  for (const auto kind : {Shape::service, Shape::machines, Shape::slaves})
+  using schema::BlockType;
+  for (const auto kind : {BlockType::service, BlockType::machines, BlockType::slaves})
     for (const auto id : model.of_kind(kind))
-      if (model[id].name == resource.name && (resource.kind == "service") == (kind == Shape::service))
+      if (model[id].name == resource.name && (resource.kind == "service") == (kind == BlockType::service))
         return &model[id];
   return nullptr;
 }
@@ -65,7 +65,7 @@ std::vector<Span> origins_of_machine(const Side& side, const std::string& host, 
 /// What the source has to say about an image that it does not declare; not known for that of proxies.
 Span place_of_user(const model::Model& model, const std::string& image) {
   for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::builds && model[edge.to].kind == schema::Shape::image &&
+    if (edge.kind == model::EdgeKind::builds && model[edge.to].kind == schema::BlockType::image &&
         model[edge.to].name == image)
       return model[edge.from].library ? place_of_user(model, model[edge.from].name) : model[edge.from].span;
   return {};
@@ -242,7 +242,7 @@ std::vector<Reasons::Reason> Reasons::by_machine(const std::string& host) const 
 
 bool Reasons::is_renamed(const std::string& old, const std::string& now) const {
   const auto has = [](const Side& side, const std::string& name) {
-    return find(side.model, schema::Shape::service, name) != nullptr;
+    return find(side.model, schema::BlockType::service, name) != nullptr;
   };
   return has(before_, old) && !has(after_, old) && has(after_, now) && !has(before_, now);
 }

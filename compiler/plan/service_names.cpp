@@ -15,8 +15,8 @@ namespace service_field = schema::field::service;
 
 /// Services of one side that the other one does not have.
 std::vector<model::DeclId> only_in(const model::Model& model, const model::Model& other) {
-  auto services = model.of_kind(schema::Shape::service);
-  std::erase_if(services, [&](auto id) { return find(other, schema::Shape::service, model[id].name); });
+  auto services = model.of_kind(schema::BlockType::service);
+  std::erase_if(services, [&](auto id) { return find(other, schema::BlockType::service, model[id].name); });
   return services;
 }
 
@@ -30,7 +30,7 @@ std::vector<std::string> nature_of(const model::Model& model, model::DeclId id) 
   return nature;
 }
 
-using Readers = std::set<std::pair<schema::Shape, std::string>>;
+using Readers = std::set<std::pair<schema::BlockType, std::string>>;
 
 Readers readers_of(const model::Model& model, model::DeclId service) {
   Readers readers;

@@ -15,7 +15,7 @@ using Names = std::vector<std::string>;
 std::map<std::pair<std::string, std::string>, Span> needs_of(const model::Model& model) {
   std::map<std::pair<std::string, std::string>, Span> needs;
   for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::Shape::service)
+    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::BlockType::service)
       needs.emplace(std::pair(model[edge.from].name, model[edge.to].name), edge.span);
   return needs;
 }
@@ -37,7 +37,7 @@ std::vector<OnlyHere> only_here(const model::Model& model, const Names& order,
                                 const model::Model& other_model, const Names& other, std::string_view comes,
                                 std::string_view needs) {
   std::vector<OnlyHere> found;
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     if (const auto& name = model[id].name; is_before(order, name, name) && !is_before(other, name, name))
       found.push_back({fmt::format("{} {}", name, comes), model[id].span});
   const auto known = needs_of(other_model);

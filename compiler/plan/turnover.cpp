@@ -12,7 +12,7 @@ using Hosts = std::vector<std::string>;
 
 Hosts hosts_of(const model::Model& model, const std::string& service) {
   Hosts hosts;
-  if (const auto id = find_id(model, schema::Shape::service, service); id.valid())
+  if (const auto id = find_id(model, schema::BlockType::service, service); id.valid())
     for (const auto host : model.hosts_of(id)) hosts.push_back(model.hosts[host].name);
   return hosts;
 }

@@ -30,10 +30,10 @@ std::vector<std::string> without(const Names& names, const Names& others) {
 Span place_of_hosts(const model::Declaration& declaration) {
   namespace field = schema::field;
   const auto kind = declaration.kind;
-  return model::place(declaration, kind == schema::Shape::machines ? field::machines::hosts
-                                   : kind == schema::Shape::slaves ? field::slaves::hosts
-                                   : kind == schema::Shape::proxy  ? field::proxy::on
-                                                                   : field::service::on);
+  return model::place(declaration, kind == schema::BlockType::machines ? field::machines::hosts
+                                   : kind == schema::BlockType::slaves ? field::slaves::hosts
+                                   : kind == schema::BlockType::proxy  ? field::proxy::on
+                                                                       : field::service::on);
 }
 
 /// Each once, with its first place; of many the first ones.
@@ -68,13 +68,13 @@ Reasons::Reason Reasons::describe(const Side& side, Span cause) const {
   };
   for (const auto& [other, place] : side.names) look_at(other, place);
   const auto if_only_here = [&](const model::Declaration& declaration) {
-    const bool is_there =
-        declaration.kind == schema::Shape::cluster || !declaration.in_use || both_versions(declaration.path);
+    const bool is_there = declaration.kind == schema::BlockType::cluster || !declaration.in_use ||
+                          both_versions(declaration.path);
     return is_there ? nullptr : &declaration;
   };
   for (const auto id : by_place_.try_emplace(&side, side).first->second.around(cause)) {
     const auto& declaration = side.model[id];
-    const auto& path = declaration.kind == schema::Shape::cluster ? "cluster" : declaration.path;
+    const auto& path = declaration.kind == schema::BlockType::cluster ? "cluster" : declaration.path;
     if (look_at(path, side.origins.plain(declaration.span))) {
       respelt = paths.contains(path);
       only_here = if_only_here(declaration);

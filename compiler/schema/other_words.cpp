@@ -11,7 +11,7 @@ namespace herdc::schema {
 namespace {
 
 struct OtherWord {
-  Shape owner;
+  BlockType owner;
   std::string_view theirs;
   std::string_view ours;  ///< "" for one of the further fields, written in `marathon { … }`
 };
@@ -19,72 +19,77 @@ struct OtherWord {
 // Marathon's fields of an app that are no fields of ours. A unit test holds this against the table of them
 // all.
 constexpr std::array other_words = {
-    OtherWord{Shape::app, "accepted_resource_roles", ""},
-    OtherWord{Shape::app, "backoff_factor", ""},
-    OtherWord{Shape::app, "backoff_seconds", ""},
-    OtherWord{Shape::app, "check", ""},
-    OtherWord{Shape::app, "container", ""},
-    OtherWord{Shape::app, "dependencies", "after"},
-    OtherWord{Shape::app, "executor", ""},
-    OtherWord{Shape::app, "executor_resources", ""},
-    OtherWord{Shape::app, "fetch", ""},
-    OtherWord{Shape::app, "gpus", ""},
-    OtherWord{Shape::app, "health_checks", "health"},
-    OtherWord{Shape::app, "id", "name"},
-    OtherWord{Shape::app, "ip_address", ""},
-    OtherWord{Shape::app, "kill_selection", ""},
-    OtherWord{Shape::app, "max_launch_delay_seconds", ""},
-    OtherWord{Shape::app, "mem", "memory"},
-    OtherWord{Shape::app, "networks", ""},
-    OtherWord{Shape::app, "port_definitions", "ports"},
-    OtherWord{Shape::app, "readiness_checks", ""},
-    OtherWord{Shape::app, "require_ports", ""},
-    OtherWord{Shape::app, "residency", ""},
-    OtherWord{Shape::app, "resource_limits", ""},
-    OtherWord{Shape::app, "role", ""},
-    OtherWord{Shape::app, "secrets", ""},
-    OtherWord{Shape::app, "store_urls", ""},
-    OtherWord{Shape::app, "task_kill_grace_period_seconds", "stop_timeout"},
-    OtherWord{Shape::app, "tty", ""},
-    OtherWord{Shape::app, "unreachable_strategy", ""},
-    OtherWord{Shape::app, "upgrade_strategy", "upgrade"},
-    OtherWord{Shape::app, "uris", ""},
+    OtherWord{BlockType::app, "accepted_resource_roles", ""},
+    OtherWord{BlockType::app, "backoff_factor", ""},
+    OtherWord{BlockType::app, "backoff_seconds", ""},
+    OtherWord{BlockType::app, "check", ""},
+    OtherWord{BlockType::app, "container", ""},
+    OtherWord{BlockType::app, "dependencies", "after"},
+    OtherWord{BlockType::app, "executor", ""},
+    OtherWord{BlockType::app, "executor_resources", ""},
+    OtherWord{BlockType::app, "fetch", ""},
+    OtherWord{BlockType::app, "gpus", ""},
+    OtherWord{BlockType::app, "health_checks", "health"},
+    OtherWord{BlockType::app, "id", "name"},
+    OtherWord{BlockType::app, "ip_address", ""},
+    OtherWord{BlockType::app, "kill_selection", ""},
+    OtherWord{BlockType::app, "max_launch_delay_seconds", ""},
+    OtherWord{BlockType::app, "mem", "memory"},
+    OtherWord{BlockType::app, "networks", ""},
+    OtherWord{BlockType::app, "port_definitions", "ports"},
+    OtherWord{BlockType::app, "readiness_checks", ""},
+    OtherWord{BlockType::app, "require_ports", ""},
+    OtherWord{BlockType::app, "residency", ""},
+    OtherWord{BlockType::app, "resource_limits", ""},
+    OtherWord{BlockType::app, "role", ""},
+    OtherWord{BlockType::app, "secrets", ""},
+    OtherWord{BlockType::app, "store_urls", ""},
+    OtherWord{BlockType::app, "task_kill_grace_period_seconds", "stop_timeout"},
+    OtherWord{BlockType::app, "tty", ""},
+    OtherWord{BlockType::app, "unreachable_strategy", ""},
+    OtherWord{BlockType::app, "upgrade_strategy", "upgrade"},
+    OtherWord{BlockType::app, "uris", ""},
 };
 
 // What users of other tools write.
 constexpr std::array familiar_words = {
-    OtherWord{Shape::base, "image", "repository = \"…\", tag = \"…\""},
-    OtherWord{Shape::image, "apt", "steps = [{ apt = […] }]"},
-    OtherWord{Shape::image, "copy", "steps = [{ copy = …, to = … }]"},
-    OtherWord{Shape::image, "run", "steps = [{ run = … }]"},
-    OtherWord{Shape::app, "replicas", "instances"},
-    OtherWord{Shape::app, "port_mappings", "ports { NAME = … }"},
-    OtherWord{Shape::volume, "path", "host_path"},
-    OtherWord{Shape::volume, "source", "host_path"},
-    OtherWord{Shape::volume, "device", "host_path"},
-    OtherWord{Shape::machines, "ip", "address"},
-    OtherWord{Shape::slaves, "ip", "address"},
-    OtherWord{Shape::service, "hosts", "on"},
-    OtherWord{Shape::service, "host", "on"},
-    OtherWord{Shape::service, "machines", "on"},
-    OtherWord{Shape::proxy, "hosts", "on"},
-    OtherWord{Shape::proxy, "machines", "on"},
-    OtherWord{Shape::service, "port", "ports { NAME = … }"},
-    OtherWord{Shape::app, "port", "ports { NAME = … }"},
-    OtherWord{Shape::service, "cap_add", "capabilities { add = […] }"},
-    OtherWord{Shape::service, "cap_drop", "capabilities { drop = […] }"},
-    OtherWord{Shape::app, "cap_add", "capabilities { add = […] }"},
-    OtherWord{Shape::app, "cap_drop", "capabilities { drop = […] }"},
+    OtherWord{BlockType::base, "image", "repository = \"…\", tag = \"…\""},
+    OtherWord{BlockType::image, "apt", "steps = [{ apt = […] }]"},
+    OtherWord{BlockType::image, "copy", "steps = [{ copy = …, to = … }]"},
+    OtherWord{BlockType::image, "run", "steps = [{ run = … }]"},
+    OtherWord{BlockType::app, "replicas", "instances"},
+    OtherWord{BlockType::app, "port_mappings", "ports { NAME = … }"},
+    OtherWord{BlockType::volume, "path", "host_path"},
+    OtherWord{BlockType::volume, "source", "host_path"},
+    OtherWord{BlockType::volume, "device", "host_path"},
+    OtherWord{BlockType::machines, "ip", "address"},
+    OtherWord{BlockType::slaves, "ip", "address"},
+    OtherWord{BlockType::service, "hosts", "on"},
+    OtherWord{BlockType::service, "host", "on"},
+    OtherWord{BlockType::service, "machines", "on"},
+    OtherWord{BlockType::proxy, "hosts", "on"},
+    OtherWord{BlockType::proxy, "machines", "on"},
+    OtherWord{BlockType::service, "port", "ports { NAME = … }"},
+    OtherWord{BlockType::app, "port", "ports { NAME = … }"},
+    OtherWord{BlockType::service, "cap_add", "capabilities { add = […] }"},
+    OtherWord{BlockType::service, "cap_drop", "capabilities { drop = […] }"},
+    OtherWord{BlockType::app, "cap_add", "capabilities { add = […] }"},
+    OtherWord{BlockType::app, "cap_drop", "capabilities { drop = […] }"},
 };
 
 // Of docker, docker-compose and Marathon.
 constexpr std::array same_fields = {
-    OtherWord{Shape::port, "host_port", "machine"},     OtherWord{Shape::port, "published", "machine"},
-    OtherWord{Shape::port, "container_port", "listen"}, OtherWord{Shape::port, "target", "listen"},
-    OtherWord{Shape::port, "container", "listen"},      OtherWord{Shape::port, "port", "listen"},
-    OtherWord{Shape::port, "host", "machine"},          OtherWord{Shape::health, "test", "command"},
-    OtherWord{Shape::port, "service_port", "service"},  OtherWord{Shape::log, "max_file", "files"},
-    OtherWord{Shape::log, "max_files", "files"},
+    OtherWord{BlockType::port, "host_port", "machine"},
+    OtherWord{BlockType::port, "published", "machine"},
+    OtherWord{BlockType::port, "container_port", "listen"},
+    OtherWord{BlockType::port, "target", "listen"},
+    OtherWord{BlockType::port, "container", "listen"},
+    OtherWord{BlockType::port, "port", "listen"},
+    OtherWord{BlockType::port, "host", "machine"},
+    OtherWord{BlockType::health, "test", "command"},
+    OtherWord{BlockType::port, "service_port", "service"},
+    OtherWord{BlockType::log, "max_file", "files"},
+    OtherWord{BlockType::log, "max_files", "files"},
 };
 
 constexpr std::string_view swap_alone =
@@ -96,24 +101,24 @@ constexpr std::string_view command_of_app = "with a shell it is `cmd = \"…\"`,
 constexpr std::string_view one_each = "one container runs on each machine that `on` names";
 constexpr std::string_view plain_fields = "`memory` and `cpus` are fields of their own: `memory = 1GiB`";
 constexpr std::array sentences = {
-    OtherWord{Shape::service, "instances", one_each},
-    OtherWord{Shape::service, "replicas", one_each},
-    OtherWord{Shape::service, "count", one_each},
-    OtherWord{Shape::service, "scale", one_each},
-    OtherWord{Shape::service, "resources", plain_fields},
-    OtherWord{Shape::app, "resources", plain_fields},
-    OtherWord{Shape::service, "expose", not_exposed},
-    OtherWord{Shape::app, "expose", not_exposed},
-    OtherWord{Shape::app, "command", command_of_app},
-    OtherWord{Shape::service, "memswap_limit", swap_alone},
-    OtherWord{Shape::app, "memswap_limit", swap_alone},
-    OtherWord{Shape::route, "backend", target_of_route},
-    OtherWord{Shape::route, "backends", target_of_route},
-    OtherWord{Shape::route, "target", target_of_route},
+    OtherWord{BlockType::service, "instances", one_each},
+    OtherWord{BlockType::service, "replicas", one_each},
+    OtherWord{BlockType::service, "count", one_each},
+    OtherWord{BlockType::service, "scale", one_each},
+    OtherWord{BlockType::service, "resources", plain_fields},
+    OtherWord{BlockType::app, "resources", plain_fields},
+    OtherWord{BlockType::service, "expose", not_exposed},
+    OtherWord{BlockType::app, "expose", not_exposed},
+    OtherWord{BlockType::app, "command", command_of_app},
+    OtherWord{BlockType::service, "memswap_limit", swap_alone},
+    OtherWord{BlockType::app, "memswap_limit", swap_alone},
+    OtherWord{BlockType::route, "backend", target_of_route},
+    OtherWord{BlockType::route, "backends", target_of_route},
+    OtherWord{BlockType::route, "target", target_of_route},
 };
 
 template <class Table>
-std::optional<std::string_view> find(const Table& table, Shape owner, std::string_view word) {
+std::optional<std::string_view> find(const Table& table, BlockType owner, std::string_view word) {
   const auto theirs = replace_all(snake_case(word), "-", "_");
   const auto found = std::find_if(table.begin(), table.end(), [&](const OtherWord& other) {
     return other.owner == owner && other.theirs == theirs;
@@ -123,18 +128,18 @@ std::optional<std::string_view> find(const Table& table, Shape owner, std::strin
 
 }  // namespace
 
-std::optional<std::string> instead_of(Shape owner, std::string_view word) {
+std::optional<std::string> instead_of(BlockType owner, std::string_view word) {
   if (const auto ours = find(familiar_words, owner, word)) return std::string(*ours);
   const auto ours = find(other_words, owner, word);
   if (!ours) return std::nullopt;
   return ours->empty() ? fmt::format("marathon {{ {} = … }}", snake_case(word)) : std::string(*ours);
 }
 
-std::optional<std::string_view> same_field(Shape owner, std::string_view word) {
+std::optional<std::string_view> same_field(BlockType owner, std::string_view word) {
   return find(same_fields, owner, word);
 }
 
-std::string_view told_apart(Shape owner, std::string_view word) {
+std::string_view told_apart(BlockType owner, std::string_view word) {
   return find(sentences, owner, word).value_or("");
 }
 

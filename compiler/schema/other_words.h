@@ -10,14 +10,14 @@ namespace herdc::schema {
 
 /// How a block says what Marathon calls `word`, in either of its spellings: "upgrade" for `upgradeStrategy`
 /// in an app, "marathon { require_ports = … }" for `requirePorts`. Nothing for other words.
-std::optional<std::string> instead_of(Shape owner, std::string_view word);
+std::optional<std::string> instead_of(BlockType owner, std::string_view word);
 
 /// Our field for one that has another name elsewhere and means just the same: `machine` for a port's
 /// `hostPort`.
-std::optional<std::string_view> same_field(Shape owner, std::string_view word);
+std::optional<std::string_view> same_field(BlockType owner, std::string_view word);
 
 /// A sentence for a word whose meaning no field of the block has alone: `memswap_limit`. "" for others.
-std::string_view told_apart(Shape owner, std::string_view word);
+std::string_view told_apart(BlockType owner, std::string_view word);
 
 /// `backoff_seconds` for `backoffSeconds`.
 std::string snake_case(std::string_view camel);

@@ -70,8 +70,8 @@ constexpr std::array scalar_names = {
 };
 
 constexpr std::array shape_rows = {
-#define KIND(name, doc) ShapeInfo{Shape::name, #name, doc, true, "", {}},
-#define RECORD(name, short_form, doc) ShapeInfo{Shape::name, #name, doc, false, #short_form, {}},
+#define KIND(name, doc) BlockTypeInfo{BlockType::name, #name, doc, true, "", {}},
+#define RECORD(name, short_form, doc) BlockTypeInfo{BlockType::name, #name, doc, false, #short_form, {}},
 #define FIELD(owner, name, type, fallback, rules, doc)
 #define LATER(word, what)
 #include "compiler/schema/blocks.def"
@@ -79,7 +79,7 @@ constexpr std::array shape_rows = {
 
 struct FieldRow {
   FieldId id;
-  Shape owner;
+  BlockType owner;
   std::string_view name, type, fallback;
   Rules rules;
   std::string_view doc;
@@ -88,7 +88,7 @@ constexpr std::array field_rows = {
 #define KIND(name, doc)
 #define RECORD(name, short_form, doc)
 #define FIELD(owner, name, type, fallback, rules, doc) \
-  FieldRow{FieldId::owner##_##name, Shape::owner, #name, type, fallback, rules, doc},
+  FieldRow{FieldId::owner##_##name, BlockType::owner, #name, type, fallback, rules, doc},
 #define LATER(word, what)
 #include "compiler/schema/blocks.def"
 };
@@ -152,8 +152,8 @@ Type parse_type(std::string_view text) {
   return find_type(text).value();
 }
 
-std::vector<ShapeInfo> build_shapes() {
-  std::vector<ShapeInfo> shapes(shape_rows.begin(), shape_rows.end());
+std::vector<BlockTypeInfo> build_shapes() {
+  std::vector<BlockTypeInfo> shapes(shape_rows.begin(), shape_rows.end());
   for (auto& shape : shapes)
     if (shape.short_form == "\"\"") shape.short_form = "";
   for (const auto& row : field_rows) shapes[static_cast<std::size_t>(row.owner)].fields.push_back(row.id);
@@ -170,7 +170,7 @@ std::vector<Field> build_fields() {
   return fields;
 }
 
-const std::vector<ShapeInfo>& shapes() {
+const std::vector<BlockTypeInfo>& shapes() {
   static const auto table = build_shapes();
   return table;
 }
@@ -208,28 +208,28 @@ std::string Type::to_text() const {
   return "";
 }
 
-const ShapeInfo& info(Shape shape) {
+const BlockTypeInfo& info(BlockType shape) {
   return shapes()[static_cast<std::size_t>(shape)];
 }
 const Field& info(FieldId field) {
   return fields()[static_cast<std::size_t>(field)];
 }
-std::span<const ShapeInfo> all_shapes() {
+std::span<const BlockTypeInfo> all_block_types() {
   return shapes();
 }
 std::span<const Field> all_fields() {
   return fields();
 }
 
-std::optional<Shape> find_kind(std::string_view name) {
+std::optional<BlockType> find_kind(std::string_view name) {
   for (const auto& row : shape_rows)
     if (row.declares && row.name == name) return row.shape;
   return std::nullopt;
 }
 
-std::optional<FieldId> find_field(Shape owner, std::string_view name) {
+std::optional<FieldId> find_field(BlockType owner, std::string_view name) {
   constexpr std::size_t places = 256;  // of a shape: most fields have one to themselves
-  constexpr auto place = [](Shape shape, std::string_view word) {
+  constexpr auto place = [](BlockType shape, std::string_view word) {
     const auto mixed = word.size() * 31 + static_cast<unsigned char>(word.front()) * 7u +
                        static_cast<unsigned char>(word.back());
     return static_cast<std::size_t>(shape) * places + mixed % places;
@@ -247,13 +247,13 @@ std::optional<FieldId> find_field(Shape owner, std::string_view name) {
   return std::nullopt;
 }
 
-bool defines_hosts(Shape kind) {
-  return kind == Shape::machines || kind == Shape::slaves;
+bool defines_hosts(BlockType kind) {
+  return kind == BlockType::machines || kind == BlockType::slaves;
 }
 
-std::optional<FieldId> hosts_field(Shape kind) {
+std::optional<FieldId> hosts_field(BlockType kind) {
   if (defines_hosts(kind)) return find_field(kind, "hosts");
-  return kind == Shape::service || kind == Shape::proxy ? find_field(kind, "on") : std::nullopt;
+  return kind == BlockType::service || kind == BlockType::proxy ? find_field(kind, "on") : std::nullopt;
 }
 
 std::optional<Type> find_type(std::string_view name) {
@@ -285,7 +285,7 @@ std::vector<std::string> kind_names() {
   return names;
 }
 
-std::vector<std::string> field_names(Shape owner) {
+std::vector<std::string> field_names(BlockType owner) {
   std::vector<std::string> names;
   for (const auto id : info(owner).fields) names.emplace_back(info(id).name);
   return names;

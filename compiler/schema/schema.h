@@ -11,7 +11,7 @@
 namespace herdc::schema {
 
 /// A block kind or a record, in the order of the table.
-enum class Shape : std::uint8_t {
+enum class BlockType : std::uint8_t {
 #define KIND(name, doc) name,
 #define RECORD(name, short_form, doc) name,
 #define FIELD(owner, name, type, fallback, rules, doc)
@@ -53,7 +53,7 @@ constexpr Rules operator|(Rules a, Rules b) {
 
 /// Types of single values. `scalar` is what an environment variable may hold,
 /// `env_value` that or a secret; `count_limit` and `size_limit` are a number and bytes, or "unlimited". The
-/// others below it are texts, each with a grammar of its own (compiler/analysis/text_types.cpp); `endpoint`
+/// others below it are texts, each with a grammar of its own (compiler/types/text_types.cpp); `endpoint`
 /// is a port read from its owner, and `any` keeps whatever value it is given for the backend to check.
 enum class Scalar : std::uint8_t {
   boolean,
@@ -117,7 +117,7 @@ struct Type {
   Scalar key = Scalar::text;       ///< map
   std::vector<std::string> words;  ///< choice
   std::vector<Type> element;       ///< list, map: exactly one
-  std::vector<Shape> shapes;       ///< record: one; reference: the kinds accepted
+  std::vector<BlockType> shapes;   ///< record: one; reference: the kinds accepted
   std::string component = {};      ///< reference: only what is made from the component of this path
   bool any_case = false;           ///< choice: the letter case of the written word is ignored
 
@@ -126,7 +126,7 @@ struct Type {
 
 struct Field {
   FieldId id;
-  Shape owner;
+  BlockType owner;
   std::string_view name;
   std::string_view type_text;
   Type type;
@@ -139,8 +139,8 @@ struct Field {
   bool is_sub_block() const { return type.form == Type::Form::map || type.form == Type::Form::record; }
 };
 
-struct ShapeInfo {
-  Shape shape;
+struct BlockTypeInfo {
+  BlockType shape;
   std::string_view name;
   std::string_view doc;
   bool declares;                ///< KIND, otherwise RECORD
@@ -148,25 +148,25 @@ struct ShapeInfo {
   std::vector<FieldId> fields;  ///< in the table's order
 };
 
-const ShapeInfo& info(Shape shape);
+const BlockTypeInfo& info(BlockType shape);
 const Field& info(FieldId field);
-std::span<const ShapeInfo> all_shapes();
+std::span<const BlockTypeInfo> all_block_types();
 std::span<const Field> all_fields();
 
-std::optional<Shape> find_kind(std::string_view name);
-std::optional<FieldId> find_field(Shape owner, std::string_view name);
+std::optional<BlockType> find_kind(std::string_view name);
+std::optional<FieldId> find_field(BlockType owner, std::string_view name);
 /// The field that says on which hosts a declaration of this kind is: `hosts` of machines and slaves, `on` of
 /// services and proxies.
-std::optional<FieldId> hosts_field(Shape kind);
+std::optional<FieldId> hosts_field(BlockType kind);
 /// Whether declarations of this kind say which machines there are.
-bool defines_hosts(Shape kind);
+bool defines_hosts(BlockType kind);
 /// A scalar, record or kind by its name in type notation.
 std::optional<Type> find_type(std::string_view name);
 /// What a word that only later versions understand stands for ("secrets").
 std::optional<std::string_view> find_later(std::string_view word);
 
 std::vector<std::string> kind_names();
-std::vector<std::string> field_names(Shape owner);
+std::vector<std::string> field_names(BlockType owner);
 std::vector<std::string> type_names();
 
 }  // namespace herdc::schema

@@ -47,7 +47,7 @@ void explain_plainly(const Site& site) {
 
 }  // namespace
 
-void explain(const antlr_fence::Mistake& mistake, std::span<const Token> tokens, Reporter& reporter) {
+void explain(const antlr_fence::ParseError& mistake, std::span<const Token> tokens, Reporter& reporter) {
   const Site site{tokens, mistake.token, mistake.item, mistake.rule, reporter};
   if (is_reported(site, site.at) || (site.at > 0 && is_reported(site, site.at - 1))) return;
   if (a_text_took_the_line(site)) return;

@@ -86,7 +86,7 @@ bool explain_label(const Site& site) {
   if (one_of(site.text(site.at), {"extends", "is", "of", "with", "uses", "inherits"})) {
     site.reporter.report(catalog::header_order, site.token(), site.text(site.at))
         .with_hint("an instance of a component is written `kind name from path { … }`")
-        .with_fix(diagnostics::perhaps(site.reporter.span(site.token()), "from"));
+        .with_fix(diagnostics::replacement_fix(site.reporter.span(site.token()), "from"));
     return true;
   }
   if (explain_missing_from(site)) return true;

@@ -92,8 +92,8 @@ bool explain_choice(const Site& site) {
         .with_hint("a choice has both sides: `if a then b else c`; `none` writes nothing")
         .with_fix(wants_then || !site.at_end()
                       ? diagnostics::Fix{}
-                      : diagnostics::perhaps(site.reporter.span(site.previous().end, site.previous().end),
-                                             " else none"));
+                      : diagnostics::replacement_fix(
+                            site.reporter.span(site.previous().end, site.previous().end), " else none"));
     return true;
   }
   return false;
@@ -115,10 +115,10 @@ bool explain_for(const Site& site) {
   if (clause) {
     site.reporter.report(catalog::bad_for, at, "one or two names and `in` follow the word `for`")
         .with_hint("write `for x in list`, or `for key, value in map`")
-        .with_fix(
-            site.before() == K::identifier && site.here() == K::identifier
-                ? diagnostics::perhaps(site.reporter.span(site.previous().end, site.previous().end), " in")
-                : diagnostics::Fix{});
+        .with_fix(site.before() == K::identifier && site.here() == K::identifier
+                      ? diagnostics::replacement_fix(
+                            site.reporter.span(site.previous().end, site.previous().end), " in")
+                      : diagnostics::Fix{});
   } else if (site.here() == K::colon) {
     site.reporter.report(catalog::not_an_assignment, site.token(), ":")
         .with_hint("key and value are joined by `=`")
@@ -165,7 +165,7 @@ bool explain_assignment(const Site& site) {
       .with_hint(arguments ? "arguments and elements have no names; `==` compares"
                            : "`==` compares; a field is set by one `=`")
       .with_fix(site.rule == Rule::choice || in_condition(site)
-                    ? diagnostics::perhaps(site.reporter.span(site.token()), "==")
+                    ? diagnostics::replacement_fix(site.reporter.span(site.token()), "==")
                     : diagnostics::Fix{});
   return true;
 }

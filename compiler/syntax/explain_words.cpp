@@ -23,7 +23,8 @@ bool explain_param(const Site& site) {
           "write `param name : type`, or with a default `param name : int = 1`; "
           "`list(text)` and `\"tcp\" | \"udp\"` are types too")
       .with_fix(untyped && site.here() == K::identifier
-                    ? diagnostics::perhaps(site.reporter.span(site.previous().end, site.previous().end), " :")
+                    ? diagnostics::replacement_fix(
+                          site.reporter.span(site.previous().end, site.previous().end), " :")
                     : diagnostics::Fix{});
   return true;
 }
@@ -49,8 +50,8 @@ bool explain_use(const Site& site) {
       .with_hint(standard ? "`std` is always there: write `std.zookeeper.image` where it is needed"
                           : "write `use \"platform.herd\"`, or `use \"vendor/x\" as x`")
       .with_fix(site.here() == K::identifier && !standard
-                    ? diagnostics::perhaps(site.reporter.span(site.token()),
-                                           fmt::format("\"{}.herd\"", site.text(site.at)))
+                    ? diagnostics::replacement_fix(site.reporter.span(site.token()),
+                                                   fmt::format("\"{}.herd\"", site.text(site.at)))
                     : diagnostics::Fix{});
   return true;
 }
@@ -94,7 +95,7 @@ bool explain_require(const Site& site) {
     if (site.kind(i) != K::require) continue;
     site.reporter.report(catalog::bad_require, site.tokens[site.item - 1], "its message follows a `:`")
         .with_hint("write `require condition : \"why\"`")
-        .with_fix(diagnostics::perhaps(site.reporter.span(site.tokens[site.item - 1]), " :"));
+        .with_fix(diagnostics::replacement_fix(site.reporter.span(site.tokens[site.item - 1]), " :"));
     return true;
   }
   return false;

@@ -81,7 +81,7 @@ std::optional<ast::Number> replace_unit(const Token& token, const Parts& parts, 
   }
   if (const auto share = share_of_cpu(token, parts, reporter); !share.empty()) {
     diagnostic.with_hint(fmt::format("a share of a cpu is a number: `{}`", share))
-        .with_fix(diagnostics::perhaps(reporter.span(token), share));
+        .with_fix(diagnostics::replacement_fix(reporter.span(token), share));
     return std::nullopt;
   }
   std::string choice = fmt::format("write `{}{}`", parts.digits, meant[0]);
@@ -107,7 +107,7 @@ void report_leading_zero(const Token& token, const Parts& parts, Reporter& repor
   reporter.report(catalog::leading_zero, token, text)
       .with_hint(fmt::format("if the zeros mean something, it is text: write `\"{}\"`; otherwise write `{}`",
                              text, trimmed))
-      .with_fix(diagnostics::perhaps(reporter.span(token), std::string(trimmed)));
+      .with_fix(diagnostics::replacement_fix(reporter.span(token), std::string(trimmed)));
 }
 
 }  // namespace

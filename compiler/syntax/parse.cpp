@@ -31,7 +31,7 @@ bool check_size(Reporter& reporter) {
   return false;
 }
 
-void parse_declaration(const std::vector<Token>& tokens, Shapes& shapes, Reporter& reporter,
+void parse_declaration(const std::vector<Token>& tokens, ParseCache& shapes, Reporter& reporter,
                        ast::File& file) {
   const auto& parsed = shapes.parse(tokens);
   if (!parsed.failure.empty()) {
@@ -43,7 +43,7 @@ void parse_declaration(const std::vector<Token>& tokens, Shapes& shapes, Reporte
   build(parsed.file, tokens, reporter, file);
 }
 
-void parse_list(std::span<const Token> list, Shapes& shapes, Reporter& reporter, ast::File& file) {
+void parse_list(std::span<const Token> list, ParseCache& shapes, Reporter& reporter, ast::File& file) {
   Declarations declarations(list, reporter);
   while (const auto tokens = declarations.next()) {
     if (reporter.flooded()) break;
@@ -64,8 +64,8 @@ struct Piece {
   std::size_t tokens = 0;
   bool fine = false;
 
-  void parse(const SourceMap& sources, const Limits& limits, Shapes& shapes) {
-    Sink unread;
+  void parse(const SourceMap& sources, const Limits& limits, ParseCache& shapes) {
+    DiagnosticSink unread;
     Reporter reporter(sources, file.id, unread, limits);
     auto list = scan_lines(reporter, begin, end);
     if (!list || reporter.count() > 0) return;
@@ -106,24 +106,25 @@ bool put_together(std::vector<Piece>& pieces, ast::File& file) {
 /// Pieces without a mistake are the whole without one: each text ends with its quotes, and each
 /// declaration where its brackets do. False when there is but one or anything is wrong; then nothing
 /// has been said.
-bool parse_in_pieces(const SourceMap& sources, const Reporter& reporter, Shapes& shapes, ast::File& file) {
+bool parse_in_pieces(const SourceMap& sources, const Reporter& reporter, ParseCache& shapes,
+                     ast::File& file) {
   auto pieces = cut(reporter.text(), file.id);
   if (pieces.size() < 2 || reporter.count() > 0) return false;
   Turns turns(pieces.size());
   std::atomic<std::size_t> tokens = 0;
-  const auto work = [&](Shapes& known) {
+  const auto work = [&](ParseCache& known) {
     turns.take([&](std::size_t i) {
       pieces[i].parse(sources, reporter.limits(), known);
       if (!pieces[i].fine || (tokens += pieces[i].tokens) > max_tokens) turns.end();
     });
   };
-  Shapes beside;
+  ParseCache beside;
   both_with_stack(
       stack_for(reporter.limits()), [&] { work(shapes); }, [&] { work(beside); });
   return tokens <= max_tokens && put_together(pieces, file);
 }
 
-void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, ast::File& file) {
+void parse_text(const SourceMap& sources, ParseCache& shapes, Reporter& reporter, ast::File& file) {
   const bool plain = is_plain_ascii(reporter.text());
   if (!check_size(reporter) || !(plain || check_encoding(reporter)) || is_other_language(reporter)) {
     file.broken = true;
@@ -143,12 +144,13 @@ void parse_text(const SourceMap& sources, Shapes& shapes, Reporter& reporter, as
 
 }  // namespace
 
-ast::File parse(const SourceMap& sources, FileId id, Sink& sink, const Limits& limits) {
-  Shapes shapes;
+ast::File parse(const SourceMap& sources, FileId id, DiagnosticSink& sink, const Limits& limits) {
+  ParseCache shapes;
   return parse(sources, id, sink, limits, shapes);
 }
 
-ast::File parse(const SourceMap& sources, FileId id, Sink& sink, const Limits& limits, Shapes& shapes) {
+ast::File parse(const SourceMap& sources, FileId id, DiagnosticSink& sink, const Limits& limits,
+                ParseCache& shapes) {
   ast::File file;
   file.id = id;
   Reporter reporter(sources, id, sink, limits);

@@ -12,10 +12,11 @@ inline constexpr std::size_t max_tokens = 5'000'000;
 
 /// Phase 2: one source file into its tree. Never throws, never recurses deeper than the limit of
 /// nesting allows. Every top-level declaration is parsed by itself: a broken one costs only itself.
-ast::File parse(const SourceMap& sources, FileId file, Sink& sink, const Limits& limits = {});
+ast::File parse(const SourceMap& sources, FileId file, DiagnosticSink& sink, const Limits& limits = {});
 
 /// The same for one of many files that look alike: what `shapes` knows is not parsed again.
-class Shapes;
-ast::File parse(const SourceMap& sources, FileId file, Sink& sink, const Limits& limits, Shapes& shapes);
+class ParseCache;
+ast::File parse(const SourceMap& sources, FileId file, DiagnosticSink& sink, const Limits& limits,
+                ParseCache& shapes);
 
 }  // namespace herdc::syntax

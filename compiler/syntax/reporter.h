@@ -12,7 +12,7 @@ namespace herdc::syntax {
 /// flood.
 class Reporter {
  public:
-  Reporter(const SourceMap& sources, FileId file, Sink& sink, const Limits& limits = {})
+  Reporter(const SourceMap& sources, FileId file, DiagnosticSink& sink, const Limits& limits = {})
       : text_(sources[file].text), file_(file), sink_(sink), limits_(limits) {}
 
   template <class... Args>
@@ -42,7 +42,7 @@ class Reporter {
 
   std::string_view text_;
   FileId file_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   Limits limits_;
   std::size_t count_ = 0;
   diagnostics::Diagnostic swallowed_;

@@ -108,8 +108,8 @@ Fix without_braces(const Site& site) {
   const auto end = find_end(site, site.at + 1, K::end);
   if (end == site.at + 1 || site.kind(end) != K::brace_close || site.kind(end + 1) != K::brace_close)
     return {};
-  return diagnostics::perhaps(site.reporter.span(site.previous().begin, site.tokens[end + 1].end),
-                              text(site, site.at + 1, end));
+  return diagnostics::replacement_fix(site.reporter.span(site.previous().begin, site.tokens[end + 1].end),
+                                      text(site, site.at + 1, end));
 }
 
 }  // namespace herdc::syntax

@@ -9,7 +9,7 @@ constexpr std::size_t most_shapes = 1000;  // a few megabytes
 
 }  // namespace
 
-const antlr_fence::Parsed& Shapes::parse(const std::vector<Token>& tokens) {
+const antlr_fence::Parsed& ParseCache::parse(const std::vector<Token>& tokens) {
   std::string kinds(tokens.size(), '\0');
   std::ranges::transform(tokens, kinds.begin(),
                          [](const Token& token) { return static_cast<char>(token.kind); });

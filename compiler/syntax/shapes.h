@@ -10,7 +10,7 @@ namespace herdc::syntax {
 
 /// The parser sees kinds of tokens and nothing else, so that a declaration which is laid out like an earlier
 /// one has its tree: of a thousand apps, most are parsed by a look.
-class Shapes {
+class ParseCache {
  public:
   const antlr_fence::Parsed& parse(const std::vector<Token>& tokens);
 

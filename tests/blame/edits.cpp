@@ -174,7 +174,7 @@ class Finder {
 
 }  // namespace
 
-std::vector<Edit> edits_of(const analysis::Program& program, const SourceMap& sources) {
+std::vector<Edit> edits_of(const sema::Program& program, const SourceMap& sources) {
   Finder finder(sources);
   for (const auto& file : program.files) finder.declare(file.items), finder.items(file.items);
   return finder.take();

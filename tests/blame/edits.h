@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/analysis/program.h"
+#include "compiler/load/program.h"
 
 namespace herdc::testing {
 
@@ -17,7 +17,7 @@ struct Edit {
 
 /// Numbers, texts (with their parts between interpolations), `true` and `false` of all `.herd` files; fields
 /// and blocks that are left out; declarations with another name, and other ones named in their place.
-std::vector<Edit> edits_of(const analysis::Program& program, const SourceMap& sources);
+std::vector<Edit> edits_of(const sema::Program& program, const SourceMap& sources);
 /// The scalars of a YAML file whose maps stand on one line each.
 std::vector<Edit> edits_of_yaml(FileId file, const SourceMap& sources);
 

@@ -30,7 +30,7 @@ constexpr std::size_t enough = 2;
 
 /// One compilation that can be asked.
 struct Compiled {
-  Compiled(const Files& files, const analysis::Choices& choices) {
+  Compiled(const Files& files, const sema::BuildConfig& choices) {
     const MemoryFileSystem project(files);
     c = driver::compile({project, driver::standard_library(), "cluster.herd", choices, {}, &origins},
                         driver::Phase::artifacts, sink);
@@ -51,14 +51,14 @@ struct Compiled {
   }
 
   Origins origins;
-  Sink sink;
+  DiagnosticSink sink;
   driver::Compilation c;
   std::vector<driver::Attribution> attributions;
 };
 
 class Soundness {
  public:
-  Soundness(Files files, analysis::Choices choices)
+  Soundness(Files files, sema::BuildConfig choices)
       : files_(std::move(files)), choices_(std::move(choices)), before_(files_, choices_) {}
 
   int run() {
@@ -74,7 +74,7 @@ class Soundness {
   /// A build keeps no origins.
   bool is_what_a_build_writes() const {
     const MemoryFileSystem project(files_);
-    Sink sink;
+    DiagnosticSink sink;
     const auto built = driver::compile({project, driver::standard_library(), "cluster.herd", choices_},
                                        driver::Phase::artifacts, sink);
     const auto same = [](const driver::Output& a, const driver::Output& b) {
@@ -230,7 +230,7 @@ class Soundness {
   }
 
   const Files files_;
-  const analysis::Choices choices_;
+  const sema::BuildConfig choices_;
   const Compiled before_;
   std::size_t edits_ = 0, tried_ = 0, never_ = 0;
   std::string what_;  ///< the change at hand

@@ -118,7 +118,7 @@ class Secrets(Case):
 
     def test_every_function_is_tried(self):
         names = set(re.findall(r'Function\{"(\w+)"', "".join(
-            path.read_text() for path in (ROOT / "compiler/analysis").glob("*.cpp"))))
+            path.read_text() for path in (ROOT / "compiler/eval/builtins").glob("*.cpp"))))
         tried = set(re.findall(r"(\w+)\(", " ".join(EXPRESSIONS)))
         alike = {"lower", "ends_with", "div", "mod", "ceil"}  # as upper, starts_with, floor
         special = {"exists", "at", "unordered", "artifact"}  # give back what they got, or look at names

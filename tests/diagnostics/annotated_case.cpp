@@ -64,7 +64,7 @@ int check(const std::string& repository, const std::string& path) {
     texts[name] = without_annotations(file.bytes);
     project.add(name, texts[name], file.executable);
   }
-  Sink sink;
+  DiagnosticSink sink;
   sink.set_today(today_of(texts.at(std::string(entry))));
   driver::Inputs inputs{project, driver::standard_library(), std::string(entry),
                         choices_of(texts[std::string(entry)])};

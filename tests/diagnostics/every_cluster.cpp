@@ -15,11 +15,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool compiles(const std::string& repository, const fs::path& directory, const analysis::Choices& choices) {
+bool compiles(const std::string& repository, const fs::path& directory, const sema::BuildConfig& choices) {
   auto files = read_tree(directory.string());
   files.try_emplace(std::string(driver::lock_file), MemoryFileSystem::File{standard_lock(repository), false});
   const MemoryFileSystem project(std::move(files));
-  Sink sink;
+  DiagnosticSink sink;
   const auto c = driver::compile({project, driver::standard_library(), "cluster.herd", choices},
                                  driver::Phase::artifacts, sink);
   if (!sink.has_errors()) return true;

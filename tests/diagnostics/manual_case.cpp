@@ -28,7 +28,7 @@ MemoryFileSystem project_of(const std::string& repository, const std::vector<Fen
 bool compiles(MemoryFileSystem project, const std::string& head, const std::string& example) {
   const auto text = head + example;
   project.add(std::string(entry), text);
-  Sink sink;
+  DiagnosticSink sink;
   const auto c =
       driver::compile({project, driver::standard_library(), std::string(entry), choices_of(example)},
                       driver::Phase::artifacts, sink);

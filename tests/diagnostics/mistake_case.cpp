@@ -24,14 +24,14 @@ struct Edit {
   std::string after;
 };
 
-struct Mistake {
+struct ParseError {
   std::vector<Edit> edits;
   std::string head;      ///< the edit as it is written in the file
   std::string expected;  ///< what herdc prints
 };
 
-Mistake parse_mistake(const std::string& text) {
-  Mistake mistake;
+ParseError parse_mistake(const std::string& text) {
+  ParseError mistake;
   const auto end = text.find("\n\n");
   mistake.head = end == std::string::npos ? text : text.substr(0, end + 1);
   mistake.expected = end == std::string::npos ? "" : text.substr(end + 2);
@@ -65,7 +65,7 @@ int check(const std::string& repository, const std::string& path) {
   project.add(std::string(entry), applied(read_file(directory + "/" + std::string(entry)), mistake.edits));
   project.add("files/greet.sh", "#!/bin/sh\necho hello\n", true);
   project.add(std::string(driver::lock_file), standard_lock(repository));
-  Sink sink;
+  DiagnosticSink sink;
   const auto compilation = driver::compile({project, driver::standard_library(), std::string(entry)},
                                            driver::Phase::artifacts, sink);
   const auto list = sink.sorted();

@@ -83,7 +83,7 @@ class Page {
     for (const auto& [path, text] : files_beside(text_, which)) project.add(path, text);
     project.add(std::string(entry), example);
     project.add(std::string(driver::lock_file), standard_lock(repository_));
-    Sink sink;
+    DiagnosticSink sink;
     driver::Inputs inputs{project, driver::standard_library(), std::string(entry), choices_of(example)};
     inputs.selected = {diagnostics::find_code(name_)->number};
     const auto c = driver::compile(inputs, driver::Phase::artifacts, sink);

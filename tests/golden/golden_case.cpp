@@ -63,7 +63,7 @@ class Golden {
 
   int run() {
     MemoryFileSystem project(read_tree(directory_, "expected"));
-    Sink sink;
+    DiagnosticSink sink;
     const auto c = driver::compile({project, driver::standard_library(), std::string(entry),
                                     choices_of(read_file(directory_ + "/cluster.herd"))},
                                    driver::Phase::artifacts, sink);

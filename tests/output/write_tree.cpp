@@ -76,7 +76,7 @@ int main(int argc, char** argv) {
   }
   const herdc::output::ManifestFacts facts{"0.1.0", "cluster.herd", {{"zookeeper", {{"factual01", 1}}}}};
   const auto tree = make_tree(argv[2], files);
-  herdc::Sink sink;
+  herdc::DiagnosticSink sink;
   const herdc::output::LockWait wait{flags.contains("--impatient") ? 2 : 300, 50};
   const auto trees =
       flags.contains("--seen") ? herdc::output::look_at_trees(argv[1], false) : herdc::output::SeenTrees{};

@@ -4,13 +4,13 @@
 #include <string>
 #include <vector>
 
-#include "compiler/analysis/outline.h"
+#include "compiler/resolve/outline.h"
 
 namespace herdc::testing {
 
 /// What a case asks of the command line, in its first line: `# herdc --env staging --param racks=3`.
-inline analysis::Choices choices_of(const std::string& line) {
-  analysis::Choices choices;
+inline sema::BuildConfig choices_of(const std::string& line) {
+  sema::BuildConfig choices;
   std::istringstream words(line.substr(0, line.find('\n')));
   std::string word, value;
   words >> word >> value;
@@ -24,12 +24,12 @@ inline analysis::Choices choices_of(const std::string& line) {
 }
 
 /// Of each such line at its head; one choice of nothing when there is none.
-inline std::vector<analysis::Choices> all_choices_of(const std::string& text) {
-  std::vector<analysis::Choices> choices;
+inline std::vector<sema::BuildConfig> all_choices_of(const std::string& text) {
+  std::vector<sema::BuildConfig> choices;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line) && line.starts_with("# herdc ");)
     choices.push_back(choices_of(line));
-  return choices.empty() ? std::vector<analysis::Choices>(1) : choices;
+  return choices.empty() ? std::vector<sema::BuildConfig>(1) : choices;
 }
 
 }  // namespace herdc::testing

@@ -9,7 +9,7 @@ namespace {
 
 struct Shown {
   SourceMap sources;
-  Sink sink;
+  DiagnosticSink sink;
   FileId file;
 
   explicit Shown(const std::string& text, const std::string& path = "cluster.herd")

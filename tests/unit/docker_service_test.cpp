@@ -40,16 +40,17 @@ TEST_CASE("each field becomes its flag") {
   Services farm;
   const auto data = farm.volume("data", "/disk/a,b");
   const auto id = farm.service(
-      "db", {{field::service::restart, text("on-failure:3")},
-             {field::service::user, text("5:6")},
-             {field::service::workdir, text("/w")},
-             {field::service::stop_signal, text("SIGINT")},
-             {field::service::log, record(schema::Shape::log, {{field::log::max_size, value(Bytes{1 << 20})},
-                                                               {field::log::files, value(std::int64_t{7})}})},
-             {field::service::ports, map({{"a", port(80, 8080)}, {"b", port(53, 53, "udp")}})},
-             {field::service::mounts, map({{"/data", mount(data, true)}})},
-             {field::service::labels, map({{"x.y", text("$z")}})},
-             {field::service::health, health({"test", "a b", "it's"})}});
+      "db",
+      {{field::service::restart, text("on-failure:3")},
+       {field::service::user, text("5:6")},
+       {field::service::workdir, text("/w")},
+       {field::service::stop_signal, text("SIGINT")},
+       {field::service::log, record(schema::BlockType::log, {{field::log::max_size, value(Bytes{1 << 20})},
+                                                             {field::log::files, value(std::int64_t{7})}})},
+       {field::service::ports, map({{"a", port(80, 8080)}, {"b", port(53, 53, "udp")}})},
+       {field::service::mounts, map({{"/data", mount(data, true)}})},
+       {field::service::labels, map({{"x.y", text("$z")}})},
+       {field::service::health, health({"test", "a b", "it's"})}});
   const auto flags = farm.flags(id);
   for (const auto* flag :
        {"--restart=on-failure:3", "--user=5:6", "--workdir=/w", "--stop-signal=SIGINT",
@@ -163,7 +164,7 @@ TEST_CASE("what docker cannot be told") {
   }
   SECTION("a port without a number") {
     CHECK(codes({{field::service::ports,
-                  map({{"a", record(schema::Shape::port,
+                  map({{"a", record(schema::BlockType::port,
                                     {{field::port::machine, value(std::int64_t{80})}})}})}}) ==
           std::vector{6015});
   }
@@ -192,9 +193,10 @@ TEST_CASE("a port of a machine belongs to one service") {
     farm.service("web", {ports(port(80, 80, "udp"))});
   }
   SECTION("another address") {
-    farm.service("web", {ports(record(schema::Shape::port, {{field::port::listen, value(std::int64_t{80})},
-                                                            {field::port::protocol, text("tcp")},
-                                                            {field::port::address, text("127.0.0.1")}}))});
+    farm.service("web",
+                 {ports(record(schema::BlockType::port, {{field::port::listen, value(std::int64_t{80})},
+                                                         {field::port::protocol, text("tcp")},
+                                                         {field::port::address, text("127.0.0.1")}}))});
   }
   SECTION("the same") {
     farm.service("web", {ports(port(8080, 80))});

@@ -19,11 +19,11 @@ std::string after(std::string text, std::string_view mark, const std::function<F
 }
 
 std::string without(std::string text, std::string_view mark) {
-  return after(std::move(text), mark, [](Span place) { return diagnostics::leaving_out(place); });
+  return after(std::move(text), mark, [](Span place) { return diagnostics::removal_fix(place); });
 }
 
 std::string with(std::string text, std::string_view mark, std::string item) {
-  return after(std::move(text), mark, [&](Span place) { return diagnostics::putting_into(place, item); });
+  return after(std::move(text), mark, [&](Span place) { return diagnostics::insertion_fix(place, item); });
 }
 
 }  // namespace
@@ -66,7 +66,7 @@ TEST_CASE("a word is replaced where it stands once") {
 TEST_CASE("nothing of the standard library is changed") {
   SourceMap sources;
   const auto file = sources.add(std::string(standard_prefix) + "x.herd", "a = 1\n");
-  CHECK_FALSE(FixPlaces(sources)(diagnostics::leaving_out({file, 0, 1})));
+  CHECK_FALSE(FixPlaces(sources)(diagnostics::removal_fix({file, 0, 1})));
 }
 
 }  // namespace herdc::driver

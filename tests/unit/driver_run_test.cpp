@@ -32,8 +32,8 @@ struct Tool {
               const auto found = variables.find(name);
               return found == variables.end() ? std::nullopt : std::optional<std::string>(found->second);
             },
-            [this](const std::string&) -> Result<std::unique_ptr<ReadFiles>> {
-              return std::unique_ptr<ReadFiles>(std::make_unique<MemoryFileSystem>(files));
+            [this](const std::string&) -> Result<std::unique_ptr<FileSystem>> {
+              return std::unique_ptr<FileSystem>(std::make_unique<MemoryFileSystem>(files));
             },
             [](const std::vector<std::string>&) {
               return ProgramResult{127, "", "there are no programs here"};

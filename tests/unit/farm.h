@@ -35,25 +35,25 @@ inline Value map(Map entries) {
 inline Value list(List items) {
   return model::make_shared_value(std::move(items), Span{});
 }
-inline Value record(schema::Shape shape, std::vector<std::pair<schema::FieldId, Value>> fields) {
+inline Value record(schema::BlockType shape, std::vector<std::pair<schema::FieldId, Value>> fields) {
   return model::make_shared_value(Record{shape, std::move(fields), {}, {}}, Span{});
 }
 
 inline Value port(std::int64_t listen, std::int64_t machine = 0, const std::string& protocol = "tcp") {
-  return record(schema::Shape::port, {{field::port::listen, value(listen)},
-                                      {field::port::machine, value(machine == 0 ? listen : machine)},
-                                      {field::port::protocol, text(protocol)}});
+  return record(schema::BlockType::port, {{field::port::listen, value(listen)},
+                                          {field::port::machine, value(machine == 0 ? listen : machine)},
+                                          {field::port::protocol, text(protocol)}});
 }
 inline Value mount(DeclId volume, bool read_only = false) {
-  return record(schema::Shape::mount,
+  return record(schema::BlockType::mount,
                 {{field::mount::volume, value(volume)}, {field::mount::read_only, value(read_only)}});
 }
 inline Value health(const std::vector<std::string>& command) {
-  return record(schema::Shape::health, {{field::health::command, texts(command)},
-                                        {field::health::interval, value(Duration{10'000})},
-                                        {field::health::timeout, value(Duration{5'000})},
-                                        {field::health::retries, value(std::int64_t{3})},
-                                        {field::health::grace, value(Duration{30'000})}});
+  return record(schema::BlockType::health, {{field::health::command, texts(command)},
+                                            {field::health::interval, value(Duration{10'000})},
+                                            {field::health::timeout, value(Duration{5'000})},
+                                            {field::health::retries, value(std::int64_t{3})},
+                                            {field::health::grace, value(Duration{30'000})}});
 }
 
 /// A cluster `farm` of two machines `cow1` and `cow2`, with a pinned base `debian` and what a test adds.
@@ -61,14 +61,14 @@ struct Farm {
   model::Model model;
   graph::DependencyGraph graph;
   SourceMap sources;
-  Sink sink;
+  DiagnosticSink sink;
   DeclId machines;
   DeclId base;
 
   Farm() {
     const auto source = sources.add("cluster.herd", std::string(500, '\n'));
-    model.cluster = add(schema::Shape::cluster, "farm", {source, 0, 1}, {});
-    machines = add(schema::Shape::machines, "cows", {source, 1, 2}, {});
+    model.cluster = add(schema::BlockType::cluster, "farm", {source, 0, 1}, {});
+    machines = add(schema::BlockType::machines, "cows", {source, 1, 2}, {});
     List hosts;
     for (int i = 1; i <= 2; ++i) {
       const auto name = "cow" + std::to_string(i);
@@ -77,12 +77,12 @@ struct Farm {
       hosts.push_back(value(id));
     }
     set(machines, field::machines::hosts, list(hosts));
-    base = add(schema::Shape::base, "debian", {source, 3, 4},
+    base = add(schema::BlockType::base, "debian", {source, 3, 4},
                {{field::base::repository, text("docker.io/library/debian")}, {field::base::tag, text("12")}});
     model.base_digests[base] = "sha256:" + std::string(64, 'a');
   }
 
-  DeclId add(schema::Shape kind, const std::string& name, Span span,
+  DeclId add(schema::BlockType kind, const std::string& name, Span span,
              std::vector<std::pair<schema::FieldId, Value>> fields) {
     model::Declaration declaration;
     declaration.kind = kind;
@@ -90,8 +90,8 @@ struct Farm {
     declaration.span = span;
     for (auto& [id, value] : fields) declaration.fields.push_back({id, std::move(value)});
     const auto id = model.declarations.push(std::move(declaration));
-    if (kind == schema::Shape::image) graph.build_order.push_back(id);
-    if (kind == schema::Shape::service) graph.start_order.push_back(id);
+    if (kind == schema::BlockType::image) graph.build_order.push_back(id);
+    if (kind == schema::BlockType::service) graph.start_order.push_back(id);
     return id;
   }
   void set(DeclId id, schema::FieldId field, Value value) {
@@ -105,15 +105,15 @@ struct Farm {
   }
 
   DeclId image(const std::string& name, std::vector<std::pair<schema::FieldId, Value>> fields) {
-    return add(schema::Shape::image, name, {FileId{0}, 10, 11}, std::move(fields));
+    return add(schema::BlockType::image, name, {FileId{0}, 10, 11}, std::move(fields));
   }
   /// A volume of the project, with one mount of it under `target`.
   DeclId volume(const std::string& name, const std::string& host_path) {
-    return add(schema::Shape::volume, name, {FileId{0}, 30, 31},
+    return add(schema::BlockType::volume, name, {FileId{0}, 30, 31},
                {{field::volume::host_path, text(host_path)}});
   }
   DeclId service(const std::string& name, std::vector<std::pair<schema::FieldId, Value>> fields) {
-    const auto id = add(schema::Shape::service, name, {FileId{0}, 20, 21},
+    const auto id = add(schema::BlockType::service, name, {FileId{0}, 20, 21},
                         {{field::service::image, value(base)},
                          {field::service::on, *model.declarations[machines].find(field::machines::hosts)},
                          {field::service::memory, value(Bytes{std::int64_t{2} << 30})},

@@ -6,24 +6,24 @@
 namespace herdc::format {
 namespace {
 
-std::optional<Formatted> format_text(std::string text, Sink& sink) {
+std::optional<Formatted> format_text(std::string text, DiagnosticSink& sink) {
   SourceMap sources;
-  syntax::Shapes shapes;
+  syntax::ParseCache shapes;
   return format(sources, sources.add("test.herd", std::move(text)), sink, shapes);
 }
 
 std::string formatted(std::string text) {
-  Sink sink;
+  DiagnosticSink sink;
   const auto result = format_text(std::move(text), sink);
   REQUIRE(result);
-  CHECK(result->sound);
+  CHECK(result->valid);
   return result->text;
 }
 
 TEST_CASE("a file with a mistake has no canonical form, and its diagnostics are there") {
   for (const char* text :
        {"service web {", "let a = 2 GiB", "let a = [1 2]", "let a = 'x'", "let a = 1;\n"}) {
-    Sink sink;
+    DiagnosticSink sink;
     CAPTURE(text);
     CHECK_FALSE(format_text(text, sink));
     CHECK(sink.errors() == 1);

@@ -10,17 +10,17 @@ using model::EdgeKind;
 
 struct Declared {
   model::Model model;
-  Sink sink;
+  DiagnosticSink sink;
 
-  DeclId add(schema::Shape kind, const std::string& name, std::uint32_t place) {
+  DeclId add(schema::BlockType kind, const std::string& name, std::uint32_t place) {
     model::Declaration declaration;
     declaration.kind = kind;
     declaration.name = declaration.path = name;
     declaration.span = {FileId{0}, place, place + 1};
     return model.declarations.push(std::move(declaration));
   }
-  DeclId service(const std::string& name) { return add(schema::Shape::service, name, next_++); }
-  DeclId image(const std::string& name) { return add(schema::Shape::image, name, next_++); }
+  DeclId service(const std::string& name) { return add(schema::BlockType::service, name, next_++); }
+  DeclId image(const std::string& name) { return add(schema::BlockType::image, name, next_++); }
   void edge(DeclId from, DeclId to, EdgeKind kind) {
     model.edges.push_back({from, to, kind, {FileId{0}, next_++, next_}});
   }

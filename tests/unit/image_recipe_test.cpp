@@ -7,7 +7,7 @@ namespace herdc::test {
 namespace {
 
 Value step(std::vector<std::pair<schema::FieldId, Value>> fields) {
-  return record(schema::Shape::step, std::move(fields));
+  return record(schema::BlockType::step, std::move(fields));
 }
 
 /// The emitted Dockerfile without its banner.

@@ -34,12 +34,12 @@ TEST_CASE(
     "each field of Marathon's that an app does not have by its name is one that messages send elsewhere") {
   for (const auto& [name, field] : app_fields().members) {
     INFO(name);
-    const auto instead = schema::instead_of(schema::Shape::app, name);
-    CHECK(instead.has_value() != schema::find_field(schema::Shape::app, snake_case(name)).has_value());
+    const auto instead = schema::instead_of(schema::BlockType::app, name);
+    CHECK(instead.has_value() != schema::find_field(schema::BlockType::app, snake_case(name)).has_value());
     if (!instead || name == "healthChecks") continue;  // `health` is one check of them
     CHECK(*instead == own_field(name).value_or("marathon { " + snake_case(name) + " = … }"));
   }
-  CHECK_FALSE(schema::instead_of(schema::Shape::service, "gpus"));
+  CHECK_FALSE(schema::instead_of(schema::BlockType::service, "gpus"));
 }
 
 TEST_CASE("the table is a tree of what Marathon's API takes") {
@@ -93,7 +93,7 @@ Slaves with_flag(const std::string& name, model::Value value) {
   Farm farm;
   model::Map flags;
   flags.emplace(name, std::move(value));
-  farm.add(schema::Shape::slaves, "cattle", {FileId{0}, 40, 41},
+  farm.add(schema::BlockType::slaves, "cattle", {FileId{0}, 40, 41},
            {{schema::field::slaves::flags, test::map(flags)}});
   return slaves_of(farm.model);
 }

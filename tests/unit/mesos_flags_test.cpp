@@ -14,7 +14,7 @@ struct Pool : Farm {
   Pool() {
     masters = service("masters", {});
     model.declarations[masters].outputs["zk"] = text("zk://cow1:2181,cow2:2181/mesos");
-    pool = add(schema::Shape::slaves, "cattle", {FileId{0}, 40, 41},
+    pool = add(schema::BlockType::slaves, "cattle", {FileId{0}, 40, 41},
                {{field::slaves::hosts, *model.declarations[machines].find(field::machines::hosts)},
                 {field::slaves::masters, value(masters)}});
   }
@@ -31,7 +31,7 @@ struct Pool : Farm {
   }
   /// The codes that a value gets.
   std::vector<int> codes_of(const std::string& name, Value flag) {
-    sink = Sink();
+    sink = DiagnosticSink();
     agents({{name, std::move(flag)}});
     return codes();
   }
@@ -144,7 +144,7 @@ TEST_CASE("versions: since when, until when, and under which name") {
   Pool pool;
   const auto with = [&](const std::string& version, const std::string& layout) {
     pool.set(pool.model.cluster, field::cluster::targets,
-             record(schema::Shape::targets,
+             record(schema::BlockType::targets,
                     {{field::targets::layout, text(layout)}, {field::targets::mesos, text(version)}}));
   };
   with("1.11.0", "mesosphere");

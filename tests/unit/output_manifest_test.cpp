@@ -17,7 +17,7 @@ Manifest small() {
 
 /// "HERD7024: message" of the only diagnostic, or "accepted".
 std::string refusal(std::string_view text) {
-  Sink sink;
+  DiagnosticSink sink;
   if (output::parse_manifest(text, "generated/x/herd.manifest.json", sink)) return "accepted";
   REQUIRE(sink.sorted().size() == 1);
   return diagnostics::code_text(sink.sorted()[0].code) + ": " + sink.sorted()[0].message;
@@ -40,7 +40,7 @@ std::string conflict(const std::string& ours, const std::string& theirs) {
 }  // namespace
 
 TEST_CASE("a manifest is read back as it was written") {
-  Sink sink;
+  DiagnosticSink sink;
   const auto manifest = output::parse_manifest(render(small()), "m", sink);
   REQUIRE(manifest);
   CHECK(manifest->files == small().files);
@@ -113,7 +113,7 @@ TEST_CASE("whichever bit of a manifest flips, it is refused or says something el
     for (int bit = 0; bit < 8; ++bit) {
       auto text = whole;
       text[i] = static_cast<char>(text[i] ^ (1 << bit));
-      Sink sink;
+      DiagnosticSink sink;
       const auto manifest = output::parse_manifest(text, "m", sink);
       const bool only_layout = text[i] == ' ' || text[i] == '\n' || whole[i] == ' ' || whole[i] == '\n';
       if (manifest && render(*manifest) == whole && !only_layout) FAIL("byte " << i << ", bit " << bit);
@@ -125,7 +125,7 @@ TEST_CASE("a conflicted manifest lists the files of both sides") {
   theirs.files["b"].sha256 = std::string(64, 'b');
   theirs.files["c"] = {false, digest, "app c"};
   theirs.facts.ordinals["zookeeper"] = {{"ops9", 1}, {"ops10", 3}, {"ops11", 2}};
-  Sink sink;
+  DiagnosticSink sink;
   const auto manifest = output::parse_manifest(conflict(render(small()), render(theirs)), "m", sink);
   REQUIRE(manifest);
   CHECK(manifest->conflicted);
@@ -140,7 +140,7 @@ TEST_CASE("the sides of a conflict are validated") {
   const auto outside = with_file("../a", entry("0644", digest));
   CHECK(refusal(conflict(outside, outside)).starts_with("HERD7024"));
   CHECK(refusal(conflict(render(small()), R"({"format": 3})")).starts_with("HERD7025"));
-  Sink sink;
+  DiagnosticSink sink;
   CHECK_FALSE(output::parse_manifest(conflict(outside, render(small())), "m", sink)->files.contains("../a"));
 }
 

@@ -50,7 +50,7 @@ class Writing {
   /// Builds, which must be stopped by a diagnostic and change nothing; the codes and messages.
   std::vector<std::string> refusals(const output::Seen& seen = {}) {
     const auto before = listing();
-    sink_ = Sink{};
+    sink_ = DiagnosticSink{};
     const auto report = build(seen);
     CHECK_FALSE(report.wrote);
     CHECK(report.method.empty());
@@ -59,7 +59,7 @@ class Writing {
     for (const auto& d : sink_.sorted())
       found.push_back(diagnostics::code_text(d.code) + " " +
                       replace_all(d.message, output().string() + "/", ""));
-    sink_ = Sink{};
+    sink_ = DiagnosticSink{};
     return found;
   }
 
@@ -93,11 +93,11 @@ class Writing {
     std::sort(lines.begin(), lines.end());
     return lines;
   }
-  Sink& sink() { return sink_; }
+  DiagnosticSink& sink() { return sink_; }
 
  private:
   fs::path root_;
-  Sink sink_;
+  DiagnosticSink sink_;
 };
 
 using Paths = std::vector<std::string>;

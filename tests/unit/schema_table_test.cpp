@@ -42,11 +42,11 @@ TEST_CASE("types have what their form needs") {
 }
 
 TEST_CASE("kinds and records") {
-  for (const auto& shape : all_shapes()) {
+  for (const auto& shape : all_block_types()) {
     CAPTURE(shape.name);
     CHECK(&info(shape.shape) == &shape);
     CHECK_FALSE(shape.doc.empty());
-    const bool only_a_body = shape.shape == Shape::policy || shape.shape == Shape::group;
+    const bool only_a_body = shape.shape == BlockType::policy || shape.shape == BlockType::group;
     CHECK(only_a_body == shape.fields.empty());
     CHECK(find_kind(shape.name).has_value() == shape.declares);
     CHECK(find_type(shape.name).has_value());
@@ -57,7 +57,7 @@ TEST_CASE("kinds and records") {
   CHECK_FALSE(find_kind("port"));
   CHECK_FALSE(find_kind("servce"));
   CHECK_FALSE(find_type("nothing"));
-  CHECK_FALSE(find_field(Shape::service, "memroy"));
+  CHECK_FALSE(find_field(BlockType::service, "memroy"));
 }
 
 TEST_CASE("what comes later is no kind of today") {

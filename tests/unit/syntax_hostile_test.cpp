@@ -33,7 +33,7 @@ Codes codes_on_small_stack(const std::string& text) {
 }
 
 /// `depth` levels of one kind of nesting around a value or block.
-struct Shape {
+struct BlockType {
   const char* name;
   std::string before, open, middle, close, after;
   std::string nested(std::size_t depth) const {
@@ -41,7 +41,7 @@ struct Shape {
   }
 };
 
-const std::vector<Shape> shapes = {
+const std::vector<BlockType> shapes = {
     {"parentheses", "a = ", "(", "1", ")", ""},
     {"lists", "a = ", "[", "", "]", ""},
     {"maps", "a = ", "{b = ", "1", "}", ""},
@@ -60,7 +60,7 @@ const std::vector<Shape> shapes = {
 };
 
 /// Of the text around those that stand in one.
-std::size_t own_levels(const Shape& shape) {
+std::size_t own_levels(const BlockType& shape) {
   return shape.before.find("\\(") == std::string::npos ? 0 : 1;
 }
 

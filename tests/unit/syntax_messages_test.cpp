@@ -7,14 +7,14 @@
 
 namespace {
 
-struct Mistake {
+struct ParseError {
   const char* text;
   int code;
   const char* place;
   const char* hint;  ///< a part of it
 };
 
-const Mistake mistakes[] = {
+const ParseError mistakes[] = {
     // Characters.
     {"a = 'x'", 1005, "1:5", "\"…\""},
     {"a = “x”", 1005, "1:5", "\"…\""},

@@ -10,7 +10,7 @@
 /// One text as a parsed file, with what was reported about it.
 struct ParsedSource {
   herdc::SourceMap sources;
-  herdc::Sink sink;
+  herdc::DiagnosticSink sink;
   herdc::ast::File file;
 
   explicit ParsedSource(std::string text) {

@@ -24,7 +24,7 @@ std::string text_at(const model::Value& value, model::HostId host) {
 
 class Emission {
  public:
-  Emission(const backend::Input& input, artifact::Tree& tree, Sink& sink)
+  Emission(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink)
       : model_(input.model),
         graph_(input.graph),
         images_(input.images),
@@ -60,7 +60,7 @@ class Emission {
   void add_images() {
     ImageBuilds builds{cluster_.name, registry(), model::place(cluster_, field::cluster::registry),
                        cluster_.span, {},         {}};
-    for (const auto id : model_.of_kind(schema::Shape::base))
+    for (const auto id : model_.of_kind(schema::BlockType::base))
       if (const auto found = images_.references.find(id); found != images_.references.end())
         builds.bases.push_back({"", found->second, "", places_of_image(id)});
     for (const auto id : graph_.build_order)
@@ -97,8 +97,8 @@ class Emission {
   }
 
   void add_services() {
-    const auto services = model_.of_kind(schema::Shape::service);
-    if (!services.empty() || !model_.of_kind(schema::Shape::machines).empty())
+    const auto services = model_.of_kind(schema::BlockType::service);
+    if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty())
       put(library(cluster_.span), "core/lib.sh", cluster_owner(), false);
     for (const auto id : services) {
       if (tree_.is_too_large()) return;
@@ -133,7 +133,7 @@ class Emission {
       put(boot_unit(group), directory + script.boot_unit, owner, false);
     }
     // Also for machines that no service runs on any more: it says what is left there.
-    if (!group.services.empty() || machines.kind == schema::Shape::machines)
+    if (!group.services.empty() || machines.kind == schema::BlockType::machines)
       put_named(group_script(group), "core/" + machines.name + "-up.sh", owner, machines.span);
     put(prepare_script(script), directory + "prepare.sh", owner);
   }
@@ -150,7 +150,7 @@ class Emission {
                        {},
                        {},
                        ""};
-    const auto slaves = model_[id].kind == schema::Shape::slaves;
+    const auto slaves = model_[id].kind == schema::BlockType::slaves;
     const auto field = slaves ? field::slaves::directories : field::machines::directories;
     for (const auto& path : model::list(model_[id], field))
       result.directories.push_back({*path.get<std::string>(), path.span});
@@ -208,25 +208,25 @@ class Emission {
   const SourceMap& sources_;
   const model::Declaration& cluster_;
   artifact::Tree& tree_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
 };
 
 }  // namespace
 
 std::vector<DeclId> groups(const model::Model& model) {
-  auto found = model.of_kind(schema::Shape::machines);
-  const auto slaves = model.of_kind(schema::Shape::slaves);
+  auto found = model.of_kind(schema::BlockType::machines);
+  const auto slaves = model.of_kind(schema::BlockType::slaves);
   found.insert(found.end(), slaves.begin(), slaves.end());
   return found;
 }
 
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink) {
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   Emission(input, tree, sink).run();
 }
 
-void check(const model::Model& model, Sink& sink) {
+void check(const model::Model& model, DiagnosticSink& sink) {
   check_port_conflicts(model, sink);
-  for (const auto id : model::sound_of_kind(model, schema::Shape::service)) decide(model, {}, id, sink);
+  for (const auto id : model::sound_of_kind(model, schema::BlockType::service)) decide(model, {}, id, sink);
 }
 
 }  // namespace herdc::docker

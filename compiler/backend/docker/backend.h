@@ -7,8 +7,8 @@
 namespace herdc::docker {
 
 /// Images as build contexts; services as run scripts; machines as a script that prepares them.
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink);
-void check(const model::Model& model, Sink& sink);
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+void check(const model::Model& model, DiagnosticSink& sink);
 
 /// What the scripts bring about, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);

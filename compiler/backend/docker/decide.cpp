@@ -85,7 +85,7 @@ void check_workdir(const Draft& draft) {
   if (path != nullptr && image::is_kernel_directory(*path))
     draft.sink()
         .report(catalog::kernel_directory, draft.place(field::service::workdir), *path)
-        .with_fix(diagnostics::leaving_out(draft.place(field::service::workdir)));
+        .with_fix(diagnostics::removal_fix(draft.place(field::service::workdir)));
 }
 
 template <class Flags>
@@ -175,7 +175,7 @@ void blame_hosts_for_columns(Container& container) {
 }  // namespace
 
 Container decide(const model::Model& model, const image::Contexts& images, model::DeclId service,
-                 Sink& sink) {
+                 DiagnosticSink& sink) {
   Draft draft(model, service, sink);
   image::check_limits(draft.service(), sink);
   check_workdir(draft);

@@ -11,6 +11,7 @@ namespace herdc::docker {
 
 /// model → document: what `docker create` gets for each host of a service. Reports what docker cannot be
 /// told.
-Container decide(const model::Model& model, const image::Contexts& images, model::DeclId service, Sink& sink);
+Container decide(const model::Model& model, const image::Contexts& images, model::DeclId service,
+                 DiagnosticSink& sink);
 
 }  // namespace herdc::docker

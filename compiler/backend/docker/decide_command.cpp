@@ -17,7 +17,7 @@ void decide_command(Draft& draft) {
   if (command.empty() && service.find(field::service::command) != nullptr)
     draft.sink()
         .report(catalog::empty_command, draft.place(field::service::command))
-        .with_fix(diagnostics::leaving_out(draft.place(field::service::command)));
+        .with_fix(diagnostics::removal_fix(draft.place(field::service::command)));
   if (!command.empty()) draft.flag("entrypoint", word(command[0]), command[0].span);
   for (std::size_t i = 1; i < command.size(); ++i)
     draft.container.args.push_back({word(command[i]), {command[i].span}});

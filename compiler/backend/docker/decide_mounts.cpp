@@ -44,7 +44,7 @@ bool writes(const model::Model& model, const model::Declaration& service, const 
 std::string sharers(const model::Model& model, const Value& path, std::vector<Span>& places) {
   std::vector<std::string> names;
   std::vector<Span> places_of_names;
-  for (const auto id : model.of_kind(schema::Shape::service)) {
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
     if (!writes(model, model[id], path, places)) continue;
     names.push_back(model[id].name);
     places_of_names.push_back(model::place(model[id], field::service::name));
@@ -69,7 +69,7 @@ void check_disk(Draft& draft, const Value& path, const Value& disk) {
         .report(catalog::not_on_mount, disk.span, below, above)
         .with_note(path.span, "the directory")
         .with_hint("`requires_mount` is the directory itself or one above it, as `findmnt` names it")
-        .with_fix(diagnostics::leaving_out(disk.span));
+        .with_fix(diagnostics::removal_fix(disk.span));
     return;
   }
 }
@@ -173,7 +173,7 @@ void check_writer(Draft& draft) {
 
 void check_target(Draft& draft, const std::string& target, Span span) {
   if (target == "/")
-    draft.sink().report(catalog::mount_over_root, span).with_fix(diagnostics::leaving_out(span));
+    draft.sink().report(catalog::mount_over_root, span).with_fix(diagnostics::removal_fix(span));
   if (image::is_kernel_directory(target)) draft.sink().report(catalog::kernel_directory, span, target);
 }
 

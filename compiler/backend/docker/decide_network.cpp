@@ -61,7 +61,7 @@ void refuse_port(Draft& draft, const Port& port, const std::string& network) {
                       renumbered ? "and nothing gives it another number" : "at the address that it chooses"))
       .with_hint(
           fmt::format("leave `{}` out, or take the network `bridge`", renumbered ? "machine" : "address"))
-      .with_fix(diagnostics::perhaps(port.span, std::to_string(port.inside)));
+      .with_fix(diagnostics::replacement_fix(port.span, std::to_string(port.inside)));
 }
 
 void add_port(Draft& draft, const Port& port, const std::string& network, std::size_t number) {
@@ -97,7 +97,7 @@ void decide_names(Draft& draft) {
   std::vector<model::HostId> named;
   add_names_of(draft, draft.id(), draft.container.hosts_place, named);
   // Machines are often read by way of a service, and that is what the reader has written.
-  for (const auto kind : {schema::Shape::service, schema::Shape::machines})
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::machines})
     for (const auto& edge : draft.model().edges)
       if (edge.from == draft.id() && draft.model()[edge.to].kind == kind)
         add_names_of(draft, edge.to, edge.span, named);
@@ -121,7 +121,7 @@ void refuse_ports_of_apps(Draft& draft, const std::string& name, const Value& va
     draft.sink()
         .report(catalog::port_of_app, number->span, name, "a service port")
         .with_hint("say `machine`, the port of the machine that it is published on")
-        .with_fix(diagnostics::perhaps(number->key_place(), "machine"));
+        .with_fix(diagnostics::replacement_fix(number->key_place(), "machine"));
   if (const auto* labels = port.find(field::port::labels))
     draft.sink()
         .report(catalog::port_of_app, labels->key_place(), name, "labels")
@@ -141,7 +141,7 @@ void decide_ports(Draft& draft) {
     else if (const auto* number = value.get<model::Record>()->find(field::port::machine))
       draft.sink()
           .report(catalog::port_without_number, value.span, name)
-          .with_fix(diagnostics::perhaps(value.span, std::to_string(*number->get<std::int64_t>())));
+          .with_fix(diagnostics::replacement_fix(value.span, std::to_string(*number->get<std::int64_t>())));
     else
       draft.sink().report(catalog::port_without_number, value.span, name);
   }

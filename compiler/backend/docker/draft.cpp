@@ -8,7 +8,7 @@ namespace herdc::docker {
 
 namespace field = schema::field;
 
-Draft::Draft(const model::Model& model, model::DeclId service, Sink& sink)
+Draft::Draft(const model::Model& model, model::DeclId service, DiagnosticSink& sink)
     : model_(model), id_(service), hosts_(model.hosts_of(service)), sink_(sink) {
   const auto own = model::made_for_hosts(this->service());
   for (const auto& value : model::list(this->service(), field::service::on)) {

@@ -19,7 +19,7 @@ using Spell = std::function<std::string(const model::Value&)>;
 /// value is checked here for what no argument of a program can hold.
 class Draft {
  public:
-  Draft(const model::Model& model, model::DeclId service, Sink& sink);
+  Draft(const model::Model& model, model::DeclId service, DiagnosticSink& sink);
 
   const model::Model& model() const { return model_; }
   model::DeclId id() const { return id_; }
@@ -27,7 +27,7 @@ class Draft {
   /// Where a field of the service was written.
   Span place(schema::FieldId field) const { return model::place(service(), field); }
   bool is_bridged() const;
-  Sink& sink() const { return sink_; }
+  DiagnosticSink& sink() const { return sink_; }
 
   /// Adds `--name=value`.
   void flag(std::string_view name, ShellWord value, Span origin);
@@ -49,7 +49,7 @@ class Draft {
   const model::Model& model_;
   const model::DeclId id_;
   const std::vector<model::HostId> hosts_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
 };
 
 /// The service's `env`, and what its image reads besides and the machine knows: HOSTNAME, and PORT_NAME for

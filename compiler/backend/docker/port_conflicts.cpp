@@ -27,8 +27,8 @@ constexpr std::string_view of_service = "`machine` port";
 
 class Claims {
  public:
-  Claims(const model::Model& model, Sink& sink) : model_(model), sink_(sink) {
-    for (const auto id : model.of_kind(schema::Shape::proxy)) proxies_.insert(model[id].path);
+  Claims(const model::Model& model, DiagnosticSink& sink) : model_(model), sink_(sink) {
+    for (const auto id : model.of_kind(schema::BlockType::proxy)) proxies_.insert(model[id].path);
   }
 
   void add_service(model::DeclId id) {
@@ -78,16 +78,16 @@ class Claims {
   }
 
   const model::Model& model_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   std::set<std::string_view> proxies_;  ///< the container of one is a service of its path
   std::map<std::pair<HostId, std::int64_t>, std::vector<Claim>> claims_;
 };
 
 }  // namespace
 
-void check_port_conflicts(const model::Model& model, Sink& sink) {
+void check_port_conflicts(const model::Model& model, DiagnosticSink& sink) {
   Claims claims(model, sink);
-  for (const auto id : model::sound_of_kind(model, schema::Shape::service)) claims.add_service(id);
+  for (const auto id : model::sound_of_kind(model, schema::BlockType::service)) claims.add_service(id);
 }
 
 }  // namespace herdc::docker

@@ -7,6 +7,6 @@ namespace herdc::docker {
 
 /// Two containers of one machine cannot publish the same port: the one that starts second would fail, at
 /// night.
-void check_port_conflicts(const model::Model& model, Sink& sink);
+void check_port_conflicts(const model::Model& model, DiagnosticSink& sink);
 
 }  // namespace herdc::docker

@@ -227,8 +227,9 @@ void add_image(const model::Declaration& declaration, const Property& registry,
 }
 
 Span place_of_address(const model::Declaration& machines) {
-  return model::place(machines, machines.kind == schema::Shape::slaves ? schema::field::slaves::address
-                                                                       : schema::field::machines::address);
+  return model::place(machines, machines.kind == schema::BlockType::slaves
+                                    ? schema::field::slaves::address
+                                    : schema::field::machines::address);
 }
 
 /// What prepare.sh writes into /etc/hosts of each machine.
@@ -271,8 +272,8 @@ void add_machines(const backend::Input& input, model::DeclId group, const Machin
   std::vector<Property> properties;
   if (compared.differs_below(directory)) {
     properties.push_back(all.names);
-    const auto field = machines.kind == schema::Shape::slaves ? schema::field::slaves::directories
-                                                              : schema::field::machines::directories;
+    const auto field = machines.kind == schema::BlockType::slaves ? schema::field::slaves::directories
+                                                                  : schema::field::machines::directories;
     for (const auto& path : model::list(machines, field))
       properties.push_back({"directory " + *path.get<std::string>(),
                             "set",
@@ -301,8 +302,8 @@ void add_machines(const backend::Input& input, model::DeclId group, const Machin
 
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
   const auto& model = input.model;
-  Sink told;  // when they were emitted
-  for (const auto id : model.of_kind(schema::Shape::service)) {
+  DiagnosticSink told;  // when they were emitted
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto container = decide(model, input.images, id, told);
     add_service(container, compared, state);
     add_members(container, state);

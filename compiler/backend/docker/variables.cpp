@@ -27,7 +27,7 @@ std::string port_variable(const std::string& port) {
 model::Map variables_of(const Draft& draft) {
   auto variables = model::map(draft.service(), field::service::env);
   const auto& image = draft.model()[model::reference(draft.service(), field::service::image)];
-  if (image.kind != schema::Shape::image) return variables;
+  if (image.kind != schema::BlockType::image) return variables;
   std::map<std::string, model::Value> told{{std::string(machine_name), own_names(draft)}};
   for (const auto& [name, port] : model::map(draft.service(), field::service::ports))
     if (const auto* listen = port.get<model::Record>()->find(field::port::listen))

@@ -7,9 +7,9 @@
 namespace herdc::haproxy {
 
 /// One configuration of HAProxy for each proxy.
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink);
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 /// What `emit` would report of sound proxies.
-void check(const model::Model& model, Sink& sink);
+void check(const model::Model& model, DiagnosticSink& sink);
 
 namespace honoured {
 namespace field = schema::field;

@@ -57,7 +57,7 @@ void decide_allowed(Draft& draft) {
   if (list->empty())
     draft.sink.report(catalog::empty_proxy_list, draft.place(field::route::allow_from), "allow_from")
         .with_hint("leave it out to let everybody use the route")
-        .with_fix(diagnostics::leaving_out(draft.place(field::route::allow_from)));
+        .with_fix(diagnostics::removal_fix(draft.place(field::route::allow_from)));
   for (const auto& cidr : *list) draft.route.allowed.push_back({*cidr.get<std::string>(), cidr.span});
 }
 
@@ -96,14 +96,14 @@ bool is_http(const Draft& draft) {
 
 void decide_target(Draft& draft) {
   const auto* owner = owner_of(draft);
-  if (owner != nullptr && owner->kind == schema::Shape::app) {
+  if (owner != nullptr && owner->kind == schema::BlockType::app) {
     decide_slots(draft);
     return;
   }
   decide_servers(draft);
   if (draft.record.find(field::route::slots) != nullptr)
     draft.sink.report(catalog::slots_without_app, draft.place(field::route::slots), draft.route.domain)
-        .with_fix(diagnostics::leaving_out(draft.place(field::route::slots)));
+        .with_fix(diagnostics::removal_fix(draft.place(field::route::slots)));
 }
 
 void decide_route(Draft draft) {
@@ -115,7 +115,8 @@ void decide_route(Draft draft) {
   decide_target(draft);
 }
 
-std::optional<Tls> decide_tls(const model::Model& model, const Declaration& declaration, Sink& sink) {
+std::optional<Tls> decide_tls(const model::Model& model, const Declaration& declaration,
+                              DiagnosticSink& sink) {
   const auto* record = model::record(declaration, field::proxy::tls);
   if (record == nullptr) return std::nullopt;
   Tls tls;
@@ -155,7 +156,7 @@ void decide_buffer(const model::Model& model, Proxy& proxy) {
 /// `memory`. The other half is left for certificates and for the previous process during a reload.
 ///
 /// Reports a `max_connections` that is out of range or does not fit into `memory`.
-void decide_connections(const Declaration& declaration, Proxy& proxy, Sink& sink) {
+void decide_connections(const Declaration& declaration, Proxy& proxy, DiagnosticSink& sink) {
   const auto memory = model::bytes(declaration, field::proxy::memory).count;
   const auto memory_span = model::place(declaration, field::proxy::memory);
   const auto per_connection = 2 * proxy.buffer + rest_of_connection;
@@ -187,7 +188,7 @@ void decide_threads(const Declaration& declaration, Proxy& proxy) {
 }
 
 /// keepalived adds the address to one machine and takes it from the others.
-void check_shared_address(const model::Model& model, const Declaration& declaration, Sink& sink) {
+void check_shared_address(const model::Model& model, const Declaration& declaration, DiagnosticSink& sink) {
   const auto* vip = model::record(declaration, field::proxy::vip);
   if (vip == nullptr) return;
   const auto& address = *vip->find(field::vip::address);
@@ -202,20 +203,20 @@ void check_shared_address(const model::Model& model, const Declaration& declarat
     sink.report(catalog::haproxy_limit, group->span, "group", fmt::format("{}", number), "1 to 255 (VRRP)");
 }
 
-void check_version(const model::Model& model, const Proxy& proxy, Sink& sink) {
+void check_version(const model::Model& model, const Proxy& proxy, DiagnosticSink& sink) {
   const auto version = target_version(model, field::targets::haproxy);
   if (version >= oldest) return;
   const auto& targets = *model::record(model[model.cluster], field::cluster::targets);
   sink.report(catalog::haproxy_too_old, targets.find(field::targets::haproxy)->span,
               fmt::format("{}.{}", version.first, version.second))
       .with_note(proxy.span, "the proxy")
-      .with_fix(diagnostics::perhaps(targets.find(field::targets::haproxy)->span,
-                                     fmt::format("\"{}.{}\"", oldest.first, oldest.second)));
+      .with_fix(diagnostics::replacement_fix(targets.find(field::targets::haproxy)->span,
+                                             fmt::format("\"{}.{}\"", oldest.first, oldest.second)));
 }
 
 }  // namespace
 
-Proxy decide(const model::Model& model, model::DeclId id, Sink& sink) {
+Proxy decide(const model::Model& model, model::DeclId id, DiagnosticSink& sink) {
   const auto& declaration = model[id];
   Proxy proxy;
   proxy.name = declaration.name;

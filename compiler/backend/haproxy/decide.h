@@ -7,7 +7,7 @@
 namespace herdc::haproxy {
 
 /// model → document. Reports what HAProxy cannot be told.
-Proxy decide(const model::Model& model, model::DeclId proxy, Sink& sink);
+Proxy decide(const model::Model& model, model::DeclId proxy, DiagnosticSink& sink);
 
 /// Whether something at run time fills servers of this proxy: it has a route to an app.
 bool has_apps(const Proxy& proxy);

@@ -32,7 +32,7 @@ constexpr std::array provided = {
 };
 
 std::string provides(const model::Declaration& owner) {
-  const auto id = owner.kind == schema::Shape::app ? field::app::provides : field::service::provides;
+  const auto id = owner.kind == schema::BlockType::app ? field::app::provides : field::service::provides;
   const auto* text = model::find_text(owner, id);
   return text == nullptr ? "" : *text;
 }
@@ -52,7 +52,7 @@ void check_state_path(const Draft& draft) {
   if (target_version(draft.model, field::targets::mesos) < old_state_path_gone) return;
   draft.sink.report(catalog::state_path_gone, draft.place(field::route::check), *path)
       .with_hint("leave `check` out, and the path that fits `targets.mesos` is asked")
-      .with_fix(diagnostics::leaving_out(draft.place(field::route::check)));
+      .with_fix(diagnostics::removal_fix(draft.place(field::route::check)));
 }
 
 void decide_leader(Draft& draft) {
@@ -64,7 +64,7 @@ void decide_leader(Draft& draft) {
             provides(*owner).empty()
                 ? "leave `only` out, or say `provides = \"mesos-master\"` in the service if it is one"
                 : "leave `only` out: Marathon and Chronos pass requests on to their leader by themselves")
-        .with_fix(diagnostics::leaving_out(span));
+        .with_fix(diagnostics::removal_fix(span));
     return;
   }
   const bool is_old = target_version(draft.model, field::targets::mesos) < state_path_changed;
@@ -99,7 +99,7 @@ void check_range(const Draft& draft, schema::FieldId id, std::string_view name, 
   draft.sink
       .report(catalog::haproxy_limit, draft.place(id), name, fmt::format("{}{}", number, unit),
               fmt::format("1{} to {}{}", unit, most, unit))
-      .with_fix(diagnostics::leaving_out(draft.place(id)));
+      .with_fix(diagnostics::removal_fix(draft.place(id)));
 }
 
 }  // namespace

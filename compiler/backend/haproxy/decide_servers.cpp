@@ -30,7 +30,7 @@ void decide_literal_servers(Draft& draft, const model::List& list) {
     const auto& address = *value.get<std::string>();
     if (!names.insert(address).second)
       draft.sink.report(catalog::duplicate_server, value.span, address, draft.route.domain)
-          .with_fix(diagnostics::leaving_out(value.span));
+          .with_fix(diagnostics::removal_fix(value.span));
     draft.route.servers.push_back({address, address, {value.span}});
   }
 }

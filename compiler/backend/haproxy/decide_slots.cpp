@@ -18,7 +18,7 @@ constexpr std::int64_t most_slots = 1000;
 /// The Marathons of the cluster.
 std::vector<DeclId> marathons(const model::Model& model) {
   std::vector<DeclId> found;
-  for (const auto id : model.of_kind(schema::Shape::service)) {
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto* what = model::find_text(model[id], field::service::provides);
     if (what != nullptr && *what == "marathon") found.push_back(id);
   }
@@ -64,7 +64,7 @@ void add_marathon(Draft& draft, DeclId id) {
 /// Tasks are found by the name of their machine.
 void add_hosts(Draft& draft) {
   if (!draft.result.hosts.empty()) return;
-  for (const auto id : draft.model.of_kind(schema::Shape::slaves))
+  for (const auto id : draft.model.of_kind(schema::BlockType::slaves))
     for (const auto host : draft.model.hosts_of(id)) {
       const auto& row = draft.model.hosts[host];
       if (!row.address.empty()) draft.result.hosts.push_back({row.name, {row.address, row.span}});
@@ -92,7 +92,8 @@ void check_count(const Draft& draft, const model::Declaration& app) {
     if (count < instances)
       draft.sink.report(catalog::fewer_slots, draft.place(field::route::slots), count, app.name, instances)
           .with_note(model::place(app, field::app::instances), "its instances")
-          .with_fix(diagnostics::perhaps(draft.place(field::route::slots), std::to_string(instances)));
+          .with_fix(
+              diagnostics::replacement_fix(draft.place(field::route::slots), std::to_string(instances)));
     return;
   }
   draft.sink.report(catalog::haproxy_limit, draft.place(field::route::slots), "slots", std::to_string(count),

@@ -13,7 +13,7 @@ struct Draft {
   Span span;                    ///< of the route
   Route& route;
   Proxy& result;
-  Sink& sink;
+  DiagnosticSink& sink;
 
   template <class T>
   const T* find(schema::FieldId field) const {

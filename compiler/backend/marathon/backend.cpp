@@ -19,8 +19,8 @@ namespace field = schema::field;
 
 /// Apps are held against what all slaves have.
 bool are_slaves_sound(const model::Model& model) {
-  const auto pools = model.of_kind(schema::Shape::slaves);
-  return std::all_of(pools.begin(), pools.end(), [&](model::DeclId id) { return model[id].sound; });
+  const auto pools = model.of_kind(schema::BlockType::slaves);
+  return std::all_of(pools.begin(), pools.end(), [&](model::DeclId id) { return model[id].valid; });
 }
 
 /// What an app comes to. Its document takes as much memory as all of this, and is gone again.
@@ -33,7 +33,7 @@ struct Decided {
 
 class Emission {
  public:
-  Emission(const backend::Input& input, artifact::Tree& tree, Sink& sink)
+  Emission(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink)
       : input_(input),
         model_(input.model),
         surroundings_(surroundings_of(model_, input.images)),
@@ -63,7 +63,7 @@ class Emission {
  private:
   struct Part {
     std::vector<Decided> apps;
-    Sink sink;
+    DiagnosticSink sink;
   };
 
   template <class Iterator>
@@ -78,7 +78,7 @@ class Emission {
     return part;
   }
 
-  Decided decide_one(model::DeclId id, artifact::Lines& text, Sink& sink) const {
+  Decided decide_one(model::DeclId id, artifact::Lines& text, DiagnosticSink& sink) const {
     const auto draft = decide(surroundings_, id, sink);
     const auto& app = draft.app();
     json_text(draft.document, text);
@@ -89,7 +89,7 @@ class Emission {
   /// Names of apps are their own, and launch.sh has another ending: no two files meet.
   static std::string path_of(const model::Declaration& app) { return "marathon/" + app.name + ".json"; }
 
-  Launch::App launch_of(const model::Declaration& app, model::DeclId id, Sink& sink) const {
+  Launch::App launch_of(const model::Declaration& app, model::DeclId id, DiagnosticSink& sink) const {
     const auto marathon = marathon_for(model_, marathons_, id, sink);
     check_order(model_, marathons_, id, sink);
     Launch::App launch{app.name,
@@ -131,7 +131,7 @@ class Emission {
   const Surroundings surroundings_;
   const std::vector<model::DeclId> marathons_;
   artifact::Tree& tree_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   Together together_;
   Launch launch_;
   mutable std::atomic<std::size_t> json_size_ = 0;  ///< bytes of the app definitions generated so far
@@ -139,17 +139,17 @@ class Emission {
 
 }  // namespace
 
-void check(const model::Model& model, Sink& sink) {
+void check(const model::Model& model, DiagnosticSink& sink) {
   if (!are_slaves_sound(model)) return;
   const image::Contexts not_built;
   const auto surroundings = surroundings_of(model, not_built);
   Together together(sink);
-  for (const auto id : model::sound_of_kind(model, schema::Shape::app))
+  for (const auto id : model::sound_of_kind(model, schema::BlockType::app))
     together.add(model[id], claims_of(decide(surroundings, id, sink)));
   together.check_groups();
 }
 
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink) {
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   Emission(input, tree, sink).run();
 }
 

@@ -87,7 +87,7 @@ class Checker {
     const auto own = own_field(path.text());
     return draft_.sink()
         .report(catalog::marathon_limit, span, own ? std::string(*own) : path.or_app(), is, "Marathon", takes)
-        .with_fix(diagnostics::leaving_out(span));
+        .with_fix(diagnostics::removal_fix(span));
   }
 
   void check_text(const std::string& text, const Field& field, const Path& path, Span span) {

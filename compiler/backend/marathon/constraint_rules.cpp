@@ -96,8 +96,9 @@ void check_value(const Draft& draft, const Operator& row, const Json::Items& wor
 diagnostics::Fix begun(std::string_view word, const std::vector<std::string>& names, Span place) {
   const auto found =
       std::find_if(names.begin(), names.end(), [&](const auto& name) { return name.starts_with(word); });
-  return word.empty() || found == names.end() ? diagnostics::Fix{}
-                                              : diagnostics::perhaps(place, fmt::format("\"{}\"", *found));
+  return word.empty() || found == names.end()
+             ? diagnostics::Fix{}
+             : diagnostics::replacement_fix(place, fmt::format("\"{}\"", *found));
 }
 
 void check_constraint(const Draft& draft, const Json& constraint) {

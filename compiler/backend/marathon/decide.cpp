@@ -133,7 +133,7 @@ std::string marathon_version(const model::Model& model) {
 }
 
 /// No error since `mark`. What is only refused may be allowed, and the document is written then.
-bool is_whole(Sink& sink, std::size_t mark) {
+bool is_whole(DiagnosticSink& sink, std::size_t mark) {
   bool whole = true;
   for (auto& found : sink.take_since(mark))
     whole &= sink.add(std::move(found)).code.severity != diagnostics::Severity::error;
@@ -147,14 +147,14 @@ Surroundings surroundings_of(const model::Model& model, const image::Contexts& i
   return {model, images, parse_version(version), version, slaves_of(model)};
 }
 
-Draft::Draft(const Surroundings& surroundings, model::DeclId id, Sink& sink)
+Draft::Draft(const Surroundings& surroundings, model::DeclId id, DiagnosticSink& sink)
     : surroundings_(surroundings), id_(id), sink_(sink) {
   document = Json::object(app().span);
   ports = ports_of(app());
   network = network_of(app());
 }
 
-Draft decide(const Surroundings& surroundings, model::DeclId app, Sink& sink) {
+Draft decide(const Surroundings& surroundings, model::DeclId app, DiagnosticSink& sink) {
   Draft draft(surroundings, app, sink);
   const auto mark = sink.mark();
   decide_id(draft);
@@ -171,7 +171,7 @@ Draft decide(const Surroundings& surroundings, model::DeclId app, Sink& sink) {
   add_further_fields(draft);
   if (is_whole(sink, mark)) check_fields(draft);
   if (is_whole(sink, mark)) check_rules(draft);
-  model::say_whose(draft.app(), mark, sink);
+  model::attach_owner(draft.app(), mark, sink);
   return draft;
 }
 

@@ -130,7 +130,7 @@ class Check {
   void report(schema::FieldId id, std::string_view what) {
     draft_.sink()
         .report(catalog::bad_app_health, span(id), protocol_, what)
-        .with_fix(diagnostics::leaving_out(span(id)));
+        .with_fix(diagnostics::removal_fix(span(id)));
   }
 
   Draft& draft_;

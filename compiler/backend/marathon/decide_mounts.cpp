@@ -45,7 +45,7 @@ void refuse_services_fields(Draft& draft, const model::Declaration& volume, cons
           .report(catalog::not_on_slaves, model::place(volume, id), schema::info(id).name)
           .with_note(mount.span, fmt::format("`{}` mounts it", draft.app().name))
           .with_hint("leave it out, and let `slaves { directories = […] }` make the directory")
-          .with_fix(diagnostics::leaving_out(model::place(volume, id)));
+          .with_fix(diagnostics::removal_fix(model::place(volume, id)));
 }
 
 void add_mount(Draft& draft, Json& volumes, const std::string& inside, const model::Value& value) {

@@ -39,7 +39,7 @@ diagnostics::Fix leaving_machine_out(const Draft& draft, const Port& port) {
   const auto& record = *model::map(draft.app(), field::app::ports).at(port.name).get<model::Record>();
   const auto* machine = record.find(field::port::machine);
   return machine == nullptr ? diagnostics::Fix{}
-                            : diagnostics::leaving_out(machine->span, "leave `machine` out");
+                            : diagnostics::removal_fix(machine->span, "leave `machine` out");
 }
 
 void check_offered(const Draft& draft, const Port& port, std::int64_t number) {
@@ -48,8 +48,9 @@ void check_offered(const Draft& draft, const Port& port, std::int64_t number) {
       .report(catalog::port_not_offered, port.span, number)
       .with_label(fmt::format("port `{}` of `{}`", port.name, draft.app().name))
       .with_hint(way_out(number))
-      .with_fix(port.listen ? leaving_machine_out(draft, port)
-                            : diagnostics::perhaps(port.span, fmt::format("{{ service = {} }}", number)))
+      .with_fix(port.listen
+                    ? leaving_machine_out(draft, port)
+                    : diagnostics::replacement_fix(port.span, fmt::format("{{ service = {} }}", number)))
       .with_hint("otherwise add it to the slaves: `flags { resources = \"ports:[…]\" }`");
 }
 
@@ -126,7 +127,7 @@ void check_fixed(const Draft& draft, std::size_t number) {
         .report(catalog::listens_on_given, port.span, fixed, draft.app().name)
         .with_label(fmt::format("it is given the port in `{}`", variable))
         .with_hint(way_out(fixed))
-        .with_fix(diagnostics::perhaps(port.span, fmt::format("{{ service = {} }}", fixed)))
+        .with_fix(diagnostics::replacement_fix(port.span, fmt::format("{{ service = {} }}", fixed)))
         .with_hint(fmt::format("if it is to be given {0} itself, write `{{ machine = {0} }}`", fixed));
 }
 
@@ -213,7 +214,7 @@ void check_addresses(const Draft& draft) {
       draft.sink()
           .report(catalog::address_of_slave, address->span)
           .with_hint("leave `address` out")
-          .with_fix(diagnostics::leaving_out(address->span));
+          .with_fix(diagnostics::removal_fix(address->span));
 }
 
 }  // namespace

@@ -51,7 +51,7 @@ void check_size(const Draft& draft) {
         .report(catalog::larger_than_slaves, draft.place(field::app::cpus), app.name,
                 fmt::format("it wants {} cpus, and the largest has {}", cpus.to_text(),
                             slaves.most_cpus->to_text()))
-        .with_fix(diagnostics::perhaps(draft.place(field::app::cpus), slaves.most_cpus->to_text()));
+        .with_fix(diagnostics::replacement_fix(draft.place(field::app::cpus), slaves.most_cpus->to_text()));
   else if (slaves.most_memory && *slaves.most_memory < memory)
     draft.sink()
         .report(catalog::larger_than_slaves, draft.place(field::app::memory), app.name,
@@ -60,8 +60,8 @@ void check_size(const Draft& draft) {
         .with_hint(
             "an agent keeps 1 GiB of its machine for the system, unless its flag `resources` says how much "
             "it offers")
-        .with_fix(diagnostics::perhaps(draft.place(field::app::memory),
-                                       fmt::format("{}MiB", slaves.most_memory->count / mebibyte)));
+        .with_fix(diagnostics::replacement_fix(draft.place(field::app::memory),
+                                               fmt::format("{}MiB", slaves.most_memory->count / mebibyte)));
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ void check_without_image(const Draft& draft) {
         .report(catalog::needs_image, draft.place(field::app::network), "network = \"bridge\"",
                 draft.app().name)
         .with_hint("say which `image`, or leave `network` out: without one it is the machine's own")
-        .with_fix(diagnostics::leaving_out(draft.place(field::app::network)));
+        .with_fix(diagnostics::removal_fix(draft.place(field::app::network)));
 }
 
 /// Exactly one of: a command, arguments to the image's program, the image as it is.
@@ -33,8 +33,8 @@ void check_ways(const Draft& draft) {
         .report(catalog::two_ways_to_run, draft.place(field::app::args), app.name)
         .with_note(draft.place(field::app::cmd), "the other one")
         .with_hint("`cmd` is run by a shell instead of the image's program; `args` are given to that program")
-        .with_fix(diagnostics::leaving_out(draft.place(field::app::args)))
-        .with_fix(diagnostics::leaving_out(draft.place(field::app::cmd), "leave `cmd` out"));
+        .with_fix(diagnostics::removal_fix(draft.place(field::app::args)))
+        .with_fix(diagnostics::removal_fix(draft.place(field::app::cmd), "leave `cmd` out"));
   else if (!draft.has(field::app::cmd) && !draft.has(field::app::image))
     draft.sink()
         .report(catalog::no_way_to_run, app.span, app.name)

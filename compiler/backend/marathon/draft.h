@@ -43,7 +43,7 @@ struct Port {
 /// An app that is being decided.
 class Draft {
  public:
-  Draft(const Surroundings& surroundings, model::DeclId id, Sink& sink);
+  Draft(const Surroundings& surroundings, model::DeclId id, DiagnosticSink& sink);
 
   const Surroundings& surroundings() const { return surroundings_; }
   const model::Model& model() const { return surroundings_.model; }
@@ -52,7 +52,7 @@ class Draft {
   bool has(schema::FieldId field) const { return app().find(field) != nullptr; }
   /// Where a field of the app was written.
   Span place(schema::FieldId field) const { return model::place(app(), field); }
-  Sink& sink() const { return sink_; }
+  DiagnosticSink& sink() const { return sink_; }
 
   Json document;            ///< what Marathon will be told
   std::vector<Port> ports;  ///< in the order of their numbers
@@ -61,7 +61,7 @@ class Draft {
  private:
   const Surroundings& surroundings_;
   const model::DeclId id_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
 };
 
 /// Returns whether the Docker containerizer runs the app: it has an image, and `marathon { … }` does not

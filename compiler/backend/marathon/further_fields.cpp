@@ -180,7 +180,7 @@ class Merge {
           .report(catalog::said_twice, added.span, path)
           .with_note(held.span, "it follows from this")
           .with_hint("leave one of the two out")
-          .with_fix(diagnostics::leaving_out(added.span));
+          .with_fix(diagnostics::removal_fix(added.span));
     }
   }
 

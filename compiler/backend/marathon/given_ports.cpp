@@ -115,7 +115,7 @@ void report_not_given(const Draft& draft, const PortReading& reading) {
           count == 0 ? "no port" : fmt::format("the port{} {}", count == 1 ? "" : "s", ports_in_words(draft)))
       .with_hint(hint_for_missing_port(draft, name))
       .with_fix(count == 0 && name.empty()
-                    ? diagnostics::putting_into(draft.app().span, "ports { http = {} }")
+                    ? diagnostics::insertion_fix(draft.app().span, "ports { http = {} }")
                     : diagnostics::Fix{});
 }
 

@@ -24,7 +24,7 @@ const model::Record* http_port(const model::Declaration& service) {
 
 }  // namespace
 
-Marathon marathon_at(const model::Model& model, DeclId id, Sink& sink) {
+Marathon marathon_at(const model::Model& model, DeclId id, DiagnosticSink& sink) {
   const auto& service = model[id];
   Marathon marathon{
       service.name,
@@ -47,7 +47,8 @@ Marathon marathon_at(const model::Model& model, DeclId id, Sink& sink) {
   return marathon;
 }
 
-DeclId marathon_for(const model::Model& model, const std::vector<DeclId>& all, DeclId app, Sink& sink) {
+DeclId marathon_for(const model::Model& model, const std::vector<DeclId>& all, DeclId app,
+                    DiagnosticSink& sink) {
   const auto& on = model[app].find(field::app::on);
   if (on != nullptr) {
     const auto id = *on->get<DeclId>();
@@ -64,7 +65,8 @@ DeclId marathon_for(const model::Model& model, const std::vector<DeclId>& all, D
   return {};
 }
 
-void check_order(const model::Model& model, const std::vector<DeclId>& all, DeclId app, Sink& sink) {
+void check_order(const model::Model& model, const std::vector<DeclId>& all, DeclId app,
+                 DiagnosticSink& sink) {
   for (const auto& value : model::list(model[app], field::app::after)) {
     const auto other = *value.get<DeclId>();
     if (marathon_of(model, all, app) != marathon_of(model, all, other))

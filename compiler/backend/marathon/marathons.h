@@ -10,14 +10,14 @@
 namespace herdc::marathon {
 
 /// Where one answers. Reports a service that has no port for it.
-Marathon marathon_at(const model::Model& model, model::DeclId service, Sink& sink);
+Marathon marathon_at(const model::Model& model, model::DeclId service, DiagnosticSink& sink);
 
 /// The one of `all` that runs an app; not valid when there is none. Reports what is unclear.
 model::DeclId marathon_for(const model::Model& model, const std::vector<model::DeclId>& all,
-                           model::DeclId app, Sink& sink);
+                           model::DeclId app, DiagnosticSink& sink);
 
 /// An app cannot wait for what another Marathon runs.
 void check_order(const model::Model& model, const std::vector<model::DeclId>& all, model::DeclId app,
-                 Sink& sink);
+                 DiagnosticSink& sink);
 
 }  // namespace herdc::marathon

@@ -39,7 +39,7 @@ void add_variables(const Draft& draft, std::vector<Property>& properties) {
 
 std::vector<std::vector<Property>> routes_by_app(const model::Model& model) {
   std::vector<std::vector<Property>> routes(model.declarations.size());
-  for (const auto proxy : model.of_kind(schema::Shape::proxy))
+  for (const auto proxy : model.of_kind(schema::BlockType::proxy))
     for (const auto& [host, route] : model::map(model[proxy], field::proxy::route)) {
       const auto* to = route.get<model::Record>()->find(field::route::to);
       const auto* port = to == nullptr ? nullptr : to->get<model::Record>();

@@ -35,12 +35,12 @@ std::vector<Claim> claims_of(const Draft& app);
 /// What apps can be to each other: service ports, ids and groups. Drafts are large; none is kept.
 class Together {
  public:
-  explicit Together(Sink& sink) : sink_(sink) {}
+  explicit Together(DiagnosticSink& sink) : sink_(sink) {}
   void add(const model::Declaration& app, const std::vector<Claim>& claims);
   void check_groups() const;  ///< once all are there
 
  private:
-  Sink& sink_;
+  DiagnosticSink& sink_;
   std::map<std::int64_t, Claim> claims_;  ///< by service port
   std::vector<const model::Declaration*> apps_;
 };

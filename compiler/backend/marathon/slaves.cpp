@@ -117,7 +117,7 @@ bool Slaves::offer(std::int64_t port) const {
 
 Slaves slaves_of(const model::Model& model) {
   Slaves slaves;
-  for (const auto id : model.of_kind(schema::Shape::slaves)) {
+  for (const auto id : model.of_kind(schema::BlockType::slaves)) {
     const auto& pool = model[id];
     static const Value none_given = model::make_shared_value(Map{}, Span{});
     const auto* flags = pool.find(field::slaves::flags);

@@ -123,7 +123,7 @@ void flatten(const Json& value, const std::string& path, std::vector<Property>& 
 
 /// Another Marathon has to be told of the app, and the one that runs it now to remove it.
 Property marathon_of(const model::Model& model, const std::vector<model::DeclId>& marathons,
-                     model::DeclId app, Sink& told) {
+                     model::DeclId app, DiagnosticSink& told) {
   const auto id = marathon_for(model, marathons, app, told);
   return {"on",         id.valid() ? model[id].name : "",
           Effect::move, model::place(model[app], schema::field::app::on),
@@ -136,8 +136,8 @@ void state(const backend::Input& input, const backend::Compared& compared, backe
   const auto surroundings = surroundings_of(input.model, input.images);
   const auto marathons = marathons_of(input.model);
   const auto routes = routes_by_app(input.model);
-  Sink told;  // when they were emitted
-  for (const auto id : input.model.of_kind(schema::Shape::app)) {
+  DiagnosticSink told;  // when they were emitted
+  for (const auto id : input.model.of_kind(schema::BlockType::app)) {
     const auto& app = input.model[id];
     auto& resource = state.emplace_back(backend::Resource{"app", app.name, "", app.span, false, {}});
     resource.properties.push_back(marathon_of(input.model, marathons, id, told));

@@ -47,7 +47,7 @@ void Together::add(const model::Declaration& app, const std::vector<Claim>& clai
           .with_label("wanted " + claimed(own))
           .with_note(earlier->second.span, "and here " + claimed(earlier->second))
           .with_hint("give one of them another number, or none: Marathon assigns one")
-          .with_fix(diagnostics::leaving_out(own.span));
+          .with_fix(diagnostics::removal_fix(own.span));
   }
 }
 

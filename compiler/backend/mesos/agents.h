@@ -58,7 +58,7 @@ struct Agents {
   std::optional<Package> package;
 };
 
-Agents decide(const model::Model& model, model::DeclId pool, Sink& sink);
+Agents decide(const model::Model& model, model::DeclId pool, DiagnosticSink& sink);
 
 /// A flag that is set: what the checks between flags look at.
 struct SetFlag {
@@ -67,8 +67,8 @@ struct SetFlag {
   std::vector<std::string> texts;  ///< of each host, or one for all
 };
 /// What may not stand beside what, and bounds that the table does not know.
-void check_together(const std::vector<SetFlag>& flags, Sink& sink);
+void check_together(const std::vector<SetFlag>& flags, DiagnosticSink& sink);
 /// The row for `name` when it may be set at all; otherwise it is reported.
-const Flag* check_name(const std::string& name, const Target& target, Span place, Sink& sink);
+const Flag* check_name(const std::string& name, const Target& target, Span place, DiagnosticSink& sink);
 
 }  // namespace herdc::mesos

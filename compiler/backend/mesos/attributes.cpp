@@ -70,7 +70,7 @@ Word text_value(const Spelling& s, const std::string& name, const Value& value, 
     return s.bad(value, fmt::format("`{}`: {}", name, problem));
   auto* refusal = refuse_other_type(s, name, value, text);
   if (const auto number = Decimal::parse(text); refusal != nullptr && number && number->to_text() == text)
-    refusal->with_fix(diagnostics::perhaps(s.place(value), text));
+    refusal->with_fix(diagnostics::replacement_fix(s.place(value), text));
   return ranges_text(text);
 }
 

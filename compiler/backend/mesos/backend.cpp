@@ -49,18 +49,18 @@ class Emission {
 
 /// Its masters' output says where the agents find them.
 bool has_sound_masters(const model::Model& model, model::DeclId pool) {
-  return model[model::reference(model[pool], schema::field::slaves::masters)].sound;
+  return model[model::reference(model[pool], schema::field::slaves::masters)].valid;
 }
 
 }  // namespace
 
-void check(const model::Model& model, Sink& sink) {
-  for (const auto id : model::sound_of_kind(model, schema::Shape::slaves))
+void check(const model::Model& model, DiagnosticSink& sink) {
+  for (const auto id : model::sound_of_kind(model, schema::BlockType::slaves))
     if (has_sound_masters(model, id)) decide(model, id, sink);
 }
 
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink) {
-  for (const auto id : input.model.of_kind(schema::Shape::slaves))
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
+  for (const auto id : input.model.of_kind(schema::BlockType::slaves))
     Emission(decide(input.model, id, sink), input.model[id].path, input.sources, tree).run();
 }
 

@@ -7,10 +7,10 @@
 namespace herdc::mesos {
 
 /// Configuration directories of Mesos agents, and the script that installs an agent.
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink);
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// What `emit` would report of the sound ones, while others are not.
-void check(const model::Model& model, Sink& sink);
+void check(const model::Model& model, DiagnosticSink& sink);
 
 /// What the scripts bring about, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);

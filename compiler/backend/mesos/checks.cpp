@@ -46,14 +46,14 @@ const SetFlag* find(const std::vector<SetFlag>& flags, std::string_view name) {
   return found == flags.end() ? nullptr : &*found;
 }
 
-void check_pair(const std::vector<SetFlag>& flags, const Pair& pair, Sink& sink) {
+void check_pair(const std::vector<SetFlag>& flags, const Pair& pair, DiagnosticSink& sink) {
   const auto* first = find(flags, pair.first);
   const auto* second = find(flags, pair.second);
   if (first != nullptr && second != nullptr)
     sink.report(catalog::flags_exclude_each_other, second->place, pair.first, pair.second)
         .with_note(first->place, "the other one")
         .with_hint("leave one of them out")
-        .with_fix(diagnostics::leaving_out(second->place));
+        .with_fix(diagnostics::removal_fix(second->place));
 }
 
 /// In milliseconds where the flag is a duration.
@@ -69,7 +69,7 @@ constexpr auto limits = std::to_array<Limit>({
     {"registration_backoff_factor", 0, 60'000, "it is at most 1mins"},
 });
 
-void check_limit(const std::vector<SetFlag>& flags, const Limit& limit, Sink& sink) {
+void check_limit(const std::vector<SetFlag>& flags, const Limit& limit, DiagnosticSink& sink) {
   const auto* set = find(flags, limit.flag);
   if (set == nullptr) return;
   const bool outside = std::any_of(set->texts.begin(), set->texts.end(), [&](const auto& text) {
@@ -80,7 +80,7 @@ void check_limit(const std::vector<SetFlag>& flags, const Limit& limit, Sink& si
 }
 
 // The path is put into a sockaddr_un.
-void check_socket(const std::vector<SetFlag>& flags, Sink& sink) {
+void check_socket(const std::vector<SetFlag>& flags, DiagnosticSink& sink) {
   const auto* set = find(flags, "domain_socket_location");
   if (set == nullptr) return;
   const bool longer =
@@ -104,7 +104,8 @@ constexpr auto owned_directories = std::to_array<OwnedDirectory>({
     {"work_dir"},
 });
 
-void check_owned_directory(const std::vector<SetFlag>& flags, const OwnedDirectory& owned, Sink& sink) {
+void check_owned_directory(const std::vector<SetFlag>& flags, const OwnedDirectory& owned,
+                           DiagnosticSink& sink) {
   const auto* set = find(flags, owned.flag);
   if (set == nullptr) return;
   const auto path = std::ranges::find_if(set->texts, [&](const std::string& text) {
@@ -128,12 +129,12 @@ std::string target_name(const Target& target) {
   return target.clusterd ? "ClusterD" : "Mesos " + to_text(target.mesos);
 }
 
-void warn(const Flag& flag, const Target& target, Span place, Sink& sink) {
+void warn(const Flag& flag, const Target& target, Span place, DiagnosticSink& sink) {
   if (const auto option = build_option(flag); !option.empty())
     sink.report(catalog::flag_of_some_builds, place, flag.name, option)
         .with_hint(
             "an agent without it does not start; `mesos-slave --help` on a machine says whether it is there")
-        .with_fix(diagnostics::leaving_out(place));
+        .with_fix(diagnostics::removal_fix(place));
   const auto* today = find_flag(renamed_to(flag.name));
   if (today != nullptr && is_in(*today, target))
     sink.report(catalog::old_flag_name, place, flag.name, today->name, to_text(today->since))
@@ -143,13 +144,13 @@ void warn(const Flag& flag, const Target& target, Span place, Sink& sink) {
 
 }  // namespace
 
-const Flag* check_name(const std::string& name, const Target& target, Span place, Sink& sink) {
+const Flag* check_name(const std::string& name, const Target& target, Span place, DiagnosticSink& sink) {
   const auto taken =
       std::find_if(reserved.begin(), reserved.end(), [&](const Reserved& r) { return r.name == name; });
   if (taken != reserved.end()) {
     sink.report(catalog::reserved_flag, place, name, taken->why)
         .with_hint(std::string(taken->hint))
-        .with_fix(diagnostics::leaving_out(place));
+        .with_fix(diagnostics::removal_fix(place));
     return nullptr;
   }
   const auto* flag = find_flag(name);
@@ -160,13 +161,13 @@ const Flag* check_name(const std::string& name, const Target& target, Span place
     sink.report(catalog::flag_of_other_version, place, name, target_name(target), where_it_is(*flag))
         .with_hint(
             "leave it out, or say which Mesos the machines have: `targets { mesos = \"…\" }` in `cluster`")
-        .with_fix(diagnostics::leaving_out(place));
+        .with_fix(diagnostics::removal_fix(place));
   else
     return warn(*flag, target, place, sink), flag;
   return nullptr;
 }
 
-void check_together(const std::vector<SetFlag>& flags, Sink& sink) {
+void check_together(const std::vector<SetFlag>& flags, DiagnosticSink& sink) {
   for (const auto& pair : exclusive) check_pair(flags, pair, sink);
   for (const auto& limit : limits) check_limit(flags, limit, sink);
   check_socket(flags, sink);

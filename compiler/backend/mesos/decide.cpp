@@ -134,7 +134,7 @@ std::string key_problem(const model::InputFile& key) {
 
 class Decision {
  public:
-  Decision(const model::Model& model, model::DeclId pool, Sink& sink)
+  Decision(const model::Model& model, model::DeclId pool, DiagnosticSink& sink)
       : model_(model), pool_(model[pool]), hosts_(model.hosts_of(pool)), sink_(sink) {
     const auto& cluster = model[model.cluster];
     agents_.cluster = cluster.name;
@@ -172,7 +172,7 @@ class Decision {
 
   bool reads_unsound(model::DeclId id) const {
     return std::any_of(model_.edges.begin(), model_.edges.end(),
-                       [&](const model::Edge& edge) { return edge.from == id && !model_[edge.to].sound; });
+                       [&](const model::Edge& edge) { return edge.from == id && !model_[edge.to].valid; });
   }
 
   void find_masters() {
@@ -292,7 +292,7 @@ class Decision {
 
   /// An agent starts no docker container unless it is told to, and an app with an image is one.
   void allow_images() {
-    for (const auto id : model_.of_kind(schema::Shape::app))
+    for (const auto id : model_.of_kind(schema::BlockType::app))
       if (model_[id].find(field::app::image) != nullptr)
         return add_unsaid(
             {"containerizers", "docker,mesos", {pool_.span, model::place(model_[id], field::app::image)}});
@@ -315,7 +315,7 @@ class Decision {
   const model::Model& model_;
   const model::Declaration& pool_;
   const std::vector<HostId> hosts_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
   Target target_;
   Agents agents_;
   std::vector<SetFlag> set_;
@@ -323,10 +323,10 @@ class Decision {
 
 }  // namespace
 
-Agents decide(const model::Model& model, model::DeclId pool, Sink& sink) {
+Agents decide(const model::Model& model, model::DeclId pool, DiagnosticSink& sink) {
   const auto mark = sink.mark();
   auto agents = Decision(model, pool, sink).run();
-  model::say_whose(model[pool], mark, sink);
+  model::attach_owner(model[pool], mark, sink);
   return agents;
 }
 

@@ -202,9 +202,10 @@ const Row& row_of(const Flag& flag) {
 
 Word Spelling::wrong_type(const Value& value) const {
   sink_.report(catalog::wrong_flag_type, place(value), flag_.name, row_of(flag_).takes, kind_of(value))
-      .with_fix(number(value) && row_of(flag_).takes.find("duration") != std::string_view::npos
-                    ? diagnostics::perhaps({place(value).file, place(value).end, place(value).end}, "s")
-                    : diagnostics::Fix{});
+      .with_fix(
+          number(value) && row_of(flag_).takes.find("duration") != std::string_view::npos
+              ? diagnostics::replacement_fix({place(value).file, place(value).end, place(value).end}, "s")
+              : diagnostics::Fix{});
   return std::nullopt;
 }
 

@@ -17,11 +17,11 @@ using Word = std::optional<std::string>;
 /// One flag whose value is being written: the ways to say what is wrong with it.
 class Spelling {
  public:
-  Spelling(const model::Model& model, const Flag& flag, Span place, Sink& sink)
+  Spelling(const model::Model& model, const Flag& flag, Span place, DiagnosticSink& sink)
       : model_(model), flag_(flag), place_(place), sink_(sink) {}
 
   const Flag& flag() const { return flag_; }
-  Sink& sink() const { return sink_; }
+  DiagnosticSink& sink() const { return sink_; }
   Span place(const model::Value& value) const { return value.span.known() ? value.span : place_; }
 
   Word wrong_type(const model::Value& value) const;
@@ -40,7 +40,7 @@ class Spelling {
   const model::Model& model_;
   const Flag& flag_;
   const Span place_;
-  Sink& sink_;
+  DiagnosticSink& sink_;
 };
 
 /// By the type of the flag; `value` is that of one host.

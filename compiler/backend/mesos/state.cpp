@@ -69,8 +69,8 @@ Property ip_of(const AgentHost& host, const model::Declaration& pool) {
 }  // namespace
 
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
-  Sink told;  // when they were emitted
-  for (const auto id : input.model.of_kind(schema::Shape::slaves)) {
+  DiagnosticSink told;  // when they were emitted
+  for (const auto id : input.model.of_kind(schema::BlockType::slaves)) {
     const auto agents = decide(input.model, id, told);
     const auto directory = "slaves/" + agents.pool + "/";
     const bool changed = compared.differs_below(directory);

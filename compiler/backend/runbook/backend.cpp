@@ -6,7 +6,7 @@
 
 namespace herdc::runbook {
 
-void emit(const backend::Input& input, artifact::Tree& tree, Sink&) {
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   const auto& cluster = input.model[input.model.cluster];
   artifact::Lines lines(cluster.span);
   lines.add("# Runbook of " + input.tree).add("");

@@ -6,7 +6,7 @@ namespace herdc::runbook {
 
 /// RUNBOOK.md: what runs where, where its data lies, and what to do on a bad day, with this cluster's own
 /// names.
-void emit(const backend::Input& input, artifact::Tree& tree, Sink& sink);
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 inline constexpr backend::Backend backend = {
     .name = "runbook",

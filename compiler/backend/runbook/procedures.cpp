@@ -43,7 +43,7 @@ std::vector<Span> places_of(const Model& model, const Ensemble& ensemble) {
 
 /// Where data is mounted first, if any is.
 std::optional<Span> place_of_data(const Model& model) {
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     for (const auto& [target, mount] : model::map(model[id], field::service::mounts)) return mount.span;
   return std::nullopt;
 }
@@ -153,19 +153,19 @@ void add_restore(artifact::Lines& lines, const Model& model) {
 
 std::vector<Ensemble> ensembles(const Model& model) {
   std::vector<Ensemble> found;
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     if (const auto members = model.hosts_of(id).size(); members > 1 && is_ensemble(model, model[id]))
       found.push_back({id, members});
   return found;
 }
 
 Span place_of_only_service(const Model& model) {
-  const auto services = model.of_kind(schema::Shape::service);
+  const auto services = model.of_kind(schema::BlockType::service);
   return services.size() == 1 ? model[services.front()].span : Span{};
 }
 
 void add_procedures(artifact::Lines& lines, const Model& model) {
-  if (model.of_kind(schema::Shape::service).empty()) return;
+  if (model.of_kind(schema::BlockType::service).empty()) return;
   const auto found = ensembles(model);
   if (!found.empty()) add_ensembles(lines, model, found);
   artifact::Lines of_any(model[model.cluster].span);

@@ -108,7 +108,7 @@ std::string directory(const Model& model, const model::Value& path) {
 void add_machines(artifact::Lines& lines, const backend::Input& input) {
   const auto& model = input.model;
   lines.add("").add("## Machines");
-  for (const auto group : model.of_kind(schema::Shape::machines)) {
+  for (const auto group : model.of_kind(schema::BlockType::machines)) {
     lines.add("").add(fmt::format("`{}`:", model[group].name), model[group].span).add("");
     add_table(lines, {"machine", "address", "rack", "runs"});
     auto origins = places_of_services(input);
@@ -120,7 +120,7 @@ void add_machines(artifact::Lines& lines, const backend::Input& input) {
       lines.add(row({host.name, host.address, rack, services_of(input, id)}), origins);
     }
   }
-  for (const auto pool : model.of_kind(schema::Shape::slaves)) add_pool(lines, model, pool);
+  for (const auto pool : model.of_kind(schema::BlockType::slaves)) add_pool(lines, model, pool);
 }
 
 void add_start_order(artifact::Lines& lines, const backend::Input& input) {
@@ -134,7 +134,7 @@ void add_start_order(artifact::Lines& lines, const backend::Input& input) {
   head.add(
       "hand on a new machine, the script of its group runs the scripts of its services one after the other:");
   lines.append(head, std::array{place_of_only_service(model)});
-  for (const auto group : model.of_kind(schema::Shape::machines)) {
+  for (const auto group : model.of_kind(schema::BlockType::machines)) {
     const auto services = services_of_group(input, group);
     if (services.empty()) continue;
     artifact::Lines table(model[group].span);
@@ -148,7 +148,7 @@ void add_start_order(artifact::Lines& lines, const backend::Input& input) {
 
 void add_data(artifact::Lines& lines, const Model& model) {
   std::optional<Span> first;
-  for (const auto id : model.of_kind(schema::Shape::service))
+  for (const auto id : model.of_kind(schema::BlockType::service))
     for (const auto& [target, value] : model::map(model[id], field::service::mounts)) {
       const auto& mount = *value.get<model::Record>();
       const auto& volume = model[*mount.find(field::mount::volume)->get<DeclId>()];

@@ -12,7 +12,7 @@ class ErrorStrategy final : public antlr4::ANTLRErrorStrategy {
  public:
   explicit ErrorStrategy(std::span<const Token> tokens) : tokens_(tokens) {}
 
-  std::vector<Mistake> mistakes;
+  std::vector<ParseError> mistakes;
 
   void reset(antlr4::Parser*) override { unwinding_ = false; }
   antlr4::Token* recoverInline(antlr4::Parser* parser) override;

@@ -27,7 +27,7 @@ struct Node {
 };
 
 /// The parser could not go on at `token`.
-struct Mistake {
+struct ParseError {
   std::uint32_t token = 0;
   std::uint32_t item = 0;  ///< first token of the item or map entry around it
   Rule rule = Rule::file;  ///< the innermost that was being read
@@ -35,7 +35,7 @@ struct Mistake {
 
 struct Parsed {
   Node file;
-  std::vector<Mistake> mistakes;
+  std::vector<ParseError> mistakes;
   std::string failure;  ///< of the parser itself; then nothing else counts
 };
 

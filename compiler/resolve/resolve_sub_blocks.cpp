@@ -1,0 +1,194 @@
+#include "compiler/resolve/resolve_sub_blocks.h"
+
+#include <fmt/format.h>
+
+#include "compiler/base/spelling.h"
+#include "compiler/resolve/kind_words.h"
+#include "compiler/resolve/sub_blocks.h"
+#include "compiler/resolve/types.h"
+#include "compiler/resolve/unordered_references.h"
+#include "compiler/types/wording.h"
+
+namespace herdc::sema {
+namespace {
+
+/// What is inside `any` is `any` again.
+bool is_open(const schema::Type& type) {
+  return type.form == schema::Type::Form::scalar && type.scalar == schema::Scalar::any;
+}
+
+bool has_entries(const schema::Type& type) {
+  return type.form == schema::Type::Form::map || type.form == schema::Type::Form::record || is_open(type);
+}
+
+/// The component below `blueprint` that has the param.
+const BlockDecl* component_with(const BlockDecl& blueprint, const std::string& param) {
+  for (const auto* component : chain_of(blueprint))
+    if (const auto entry = component->names.find(param);
+        entry != component->names.end() && entry->second.param != nullptr)
+      return component;
+  return nullptr;
+}
+
+}  // namespace
+
+void refuse_twice(const ast::Name& name, std::map<std::string, Span>& written, DiagnosticSink& sink) {
+  const auto [known, fresh] = written.emplace(name.text, name.span);
+  if (!fresh)
+    sink.report(catalog::field_written_twice, name.span, name.text)
+        .with_note(known->second, "it is written here first")
+        .with_fix(diagnostics::removal_fix(name.span));
+}
+
+void SubBlockResolver::check(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
+                             std::map<std::string, Span>& written) {
+  if (may_be_param(block, blueprint)) return param_block(block, blueprint, scope, written);
+  const auto id = schema::find_field(blueprint.kind, block.kind.text);
+  if (!id || !writes_field(block, blueprint.kind)) return;
+  const auto& type = schema::info(*id).type;
+  if (is_entry(block)) {
+    unknown_entry_ = block.body.broken;
+    entry_block(block, type.element.front(), scope, written);
+    if (unknown_entry_) blueprint.broken_parts.push_back(block.body.span);
+    return;
+  }
+  if (schema::info(*id).is(schema::keyed)) {
+    blueprint.broken = true;
+    sink_.report(catalog::unnamed_block, block.kind.span, block.kind.text)
+        .with_hint(
+            fmt::format("write `{} \"…\"{} {{ … }}`", block.kind.text, block.condition ? " if …" : ""));
+    return;
+  }
+  body_of(block, type, blueprint, scope, written);
+}
+
+void SubBlockResolver::body_of(const ast::Block& block, const schema::Type& type, BlockDecl& blueprint,
+                               const Scope& scope, std::map<std::string, Span>& written) {
+  if (!sub_block_header(block, type, scope)) return;
+  unknown_entry_ = block.body.broken;
+  std::map<std::string, Span> alone;  // another block may be there instead: see repeated_keys.cpp
+  sub_block(block.body, type, block.kind.text, scope, block.condition ? alone : written);
+  if (unknown_entry_) blueprint.broken_parts.push_back(block.body.span);
+}
+
+/// `options { … }` for a param that is a map merges into it, as it does for a field.
+void SubBlockResolver::param_block(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
+                                   std::map<std::string, Span>& written) {
+  const auto* component = component_with(blueprint, block.kind.text);
+  if (component == nullptr) {
+    if (blueprint.from != nullptr && blueprint.component == nullptr) return;  // one mistake
+    blueprint.broken |= misspelt_sub_block(block, blueprint.kind, sink_);
+    return;
+  }
+  const auto& param = *component->names.at(block.kind.text).param;
+  const auto type = type_of(param.type, outline_, *component->home, sink_);
+  if (type && has_entries(*type)) return body_of(block, *type, blueprint, scope, written);
+  blueprint.broken = true;
+  if (type) refuse_block(block, *type, sink_);
+}
+
+/// `route "x" { … }`, `route for k, v in x { … }`
+void SubBlockResolver::entry_block(const ast::Block& block, const schema::Type& type, const Scope& scope,
+                                   std::map<std::string, Span>& written) {
+  if (block.from) refuse_from(block);
+  if (!block.for_clause) return entry_body(block, type, scope, written);
+  const auto& loop = *block.for_clause;
+  expressions_.resolve(loop.source, scope);
+  expressions_.loop_variable(loop.first, scope);
+  const Locals first{&loop.first, scope.locals};
+  if (loop.second) expressions_.loop_variable(*loop.second, scope.with(first));
+  const Locals second{loop.second ? &*loop.second : nullptr, &first};
+  entry_body(block, type, scope.with(loop.second ? second : first), written);
+}
+
+void SubBlockResolver::entry_body(const ast::Block& block, const schema::Type& type, const Scope& scope,
+                                  std::map<std::string, Span>& written) {
+  if (block.condition) expressions_.resolve(*block.condition, scope);
+  if (block.label) entry_label(*block.label, scope, block.condition ? nullptr : &written);
+  std::map<std::string, Span> fields;
+  sub_block(block.body, type, block.kind.text, scope, fields);
+  const auto host = fields.find("host");
+  if (block.label && host != fields.end())
+    sink_.report(catalog::field_written_twice, host->second, "host")
+        .with_note(block.label->span, "the name in front of `{` says it already");
+  if (!block.label && host == fields.end() && !block.body.broken)
+    sink_.report(catalog::missing_field, block.kind.span, fmt::format("this {}", block.kind.text), "`host`")
+        .with_hint("with `for`, each element says its own: `host = …`");
+}
+
+void SubBlockResolver::entry_label(const ast::Key& label, const Scope& scope,
+                                   std::map<std::string, Span>* written) {
+  const auto* text = std::get_if<ast::Text>(&label.value);
+  if (text != nullptr) expressions_.resolve(*text, scope);
+  const auto* constant = text == nullptr ? &std::get<ast::Name>(label.value).text : text->constant();
+  if (written != nullptr && constant != nullptr) refuse_twice({*constant, label.span}, *written, sink_);
+}
+
+void SubBlockResolver::refuse_from(const ast::Block& block) {
+  sink_.report(catalog::misplaced_item, block.from->span, "`from`")
+      .with_hint("a sub-block merges into a field; it is no instance of a component");
+}
+
+bool SubBlockResolver::sub_block_header(const ast::Block& block, const schema::Type& type,
+                                        const Scope& scope) {
+  if (refuse_entries(block, type, sink_)) return false;
+  if (block.condition) expressions_.resolve(*block.condition, scope);
+  if (block.from) refuse_from(block);
+  return true;
+}
+
+void SubBlockResolver::sub_block(const ast::Body& body, const schema::Type& type, std::string_view name,
+                                 const Scope& scope, std::map<std::string, Span>& written) {
+  for (const auto& item : body.items) {
+    if (const auto* field = std::get_if<ast::Field>(&item.node)) {
+      expressions_.resolve(field->value, scope);
+      refuse_unordered(field->value, type, name, sink_);
+      entry_key(field->key, type, written);
+    } else if (const auto* block = std::get_if<ast::Block>(&item.node)) {
+      nested_block(*block, type, scope, written);
+    } else {
+      sink_.report(catalog::misplaced_item, item.span, fmt::format("this, inside `{}`,", name))
+          .with_hint("a sub-block holds `key = value` only");
+    }
+  }
+}
+
+void SubBlockResolver::nested_block(const ast::Block& block, const schema::Type& type, const Scope& scope,
+                                    std::map<std::string, Span>& written) {
+  const auto* inner = entry_type(type, block.kind);
+  if (inner == nullptr || !sub_block_header(block, *inner, scope)) return;
+  if (!has_entries(*inner)) return refuse_block(block, *inner, sink_);
+  refuse_twice(block.kind, written, sink_);
+  std::map<std::string, Span> inner_written;
+  sub_block(block.body, *inner, block.kind.text, scope, inner_written);
+}
+
+void SubBlockResolver::entry_key(const ast::Key& key, const schema::Type& type,
+                                 std::map<std::string, Span>& written) {
+  if (const auto* name = std::get_if<ast::Name>(&key.value)) {
+    refuse_twice(*name, written, sink_);
+    entry_type(type, *name);
+    return;
+  }
+  const auto& text = std::get<ast::Text>(key.value);
+  if (type.form == schema::Type::Form::record)
+    sink_
+        .report(catalog::unknown_field, key.span, with_article(type.to_text()),
+                fmt::format("\"{}\"", text.constant() != nullptr ? *text.constant() : "…"))
+        .with_hint("fields are written without quotes");
+  if (const auto* constant = text.constant()) refuse_twice({*constant, key.span}, written, sink_);
+}
+
+/// Type of the entry `name` of a map or record; reports a field that a record does not have.
+const schema::Type* SubBlockResolver::entry_type(const schema::Type& type, const ast::Name& name) {
+  if (type.form == schema::Type::Form::map) return &type.element.front();
+  if (is_open(type)) return &type;
+  const auto shape = type.shapes.front();
+  if (const auto id = schema::find_field(shape, name.text)) return &schema::info(*id).type;
+  sink_.report(catalog::unknown_field, name.span, with_article(schema::info(shape).name), name.text)
+      .with_hint(record_field_hint(shape, name.text));
+  unknown_entry_ = true;
+  return nullptr;
+}
+
+}  // namespace herdc::sema

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "compiler/resolve/outline.h"
+
+/// Blocks inside a body that declare nothing: they write a field.
+namespace herdc::sema {
+
+/// `route "x" { … }`, `route for k in x { … }`: the block is one entry of a map, or one for each element.
+inline bool is_entry(const ast::Block& block) {
+  return block.label.has_value() || block.for_clause.has_value();
+}
+
+/// Whether `block`, in the body of a `kind`, writes a field: `env { … }`, or an entry of a keyed one.
+inline bool writes_field(const ast::Block& block, schema::BlockType kind) {
+  const auto field = schema::find_field(kind, block.kind.text);
+  if (!field) return false;
+  const auto& row = schema::info(*field);
+  return is_entry(block) ? row.is(schema::keyed) : row.is_sub_block();
+}
+
+/// `options { … }`, which may be for a param that is a map: known when components are.
+inline bool may_be_param(const ast::Block& block, const BlockDecl& blueprint) {
+  const bool has_below = blueprint.from != nullptr || blueprint.role == BlockDecl::Role::change;
+  return has_below && !is_entry(block) && !schema::find_kind(block.kind.text) &&
+         !schema::find_field(blueprint.kind, block.kind.text);
+}
+
+}  // namespace herdc::sema

@@ -1,0 +1,120 @@
+#include "compiler/types/host_pattern.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/base/decimal.h"
+#include "compiler/base/text.h"
+
+namespace herdc::sema {
+namespace {
+
+using HostNames = std::vector<std::string>;
+
+std::string_view trimmed(std::string_view text) {
+  const auto first = text.find_first_not_of(' ');
+  return first == std::string_view::npos ? "" : text.substr(first, text.find_last_not_of(' ') - first + 1);
+}
+
+std::optional<std::int64_t> integer(std::string_view text) {
+  if (text.empty() || text.size() > 12 || !std::all_of(text.begin(), text.end(), is_digit))
+    return std::nullopt;
+  return Decimal::parse(text)->floor();
+}
+
+Failure bad(std::string_view part, std::string_view why) {
+  return {fmt::format("`[{}]`: {}", part, why)};
+}
+
+Result<HostNames> expand_range(std::string_view part, std::size_t limit) {
+  const auto dots = part.find("..");
+  const auto step_word = part.find(" step ");
+  const auto first_text = trimmed(part.substr(0, dots));
+  const auto last_text =
+      trimmed(part.substr(dots + 2, step_word == std::string_view::npos ? step_word : step_word - dots - 2));
+  const auto first = integer(first_text), last = integer(last_text);
+  const auto step = step_word == std::string_view::npos ? 1 : integer(trimmed(part.substr(step_word + 6)));
+  if (!first || !last)
+    return bad(part, "a range is written `first..last` or `first..last step n`, with digits on both sides");
+  if (!step || *step == 0) return bad(part, "the step is a whole number from 1");
+  if (*last < *first) return bad(part, "the range ends before it begins");
+  const auto is_padded = [](std::string_view text) { return text.size() > 1 && text[0] == '0'; };
+  const bool padded = is_padded(first_text) || is_padded(last_text);
+  if (padded && first_text.size() != last_text.size())
+    return bad(part, "with leading zeros both ends have the same width");
+  HostNames names;
+  for (auto i = *first; i <= *last && names.size() <= limit; i += *step)
+    names.push_back(fmt::format("{:0{}}", i, padded ? first_text.size() : 1));
+  return names;
+}
+
+/// "100-120" and "100:120", as other tools write a range: where its sign stands.
+std::optional<std::size_t> sign_of_range(std::string_view part) {
+  const auto sign = part.find_first_of("-:");
+  const bool range = sign != std::string_view::npos && integer(trimmed(part.substr(0, sign))) &&
+                     integer(trimmed(part.substr(sign + 1)));
+  return range ? std::optional(sign) : std::nullopt;
+}
+
+Result<HostNames> expand_part(std::string_view part, std::size_t limit) {
+  if (part.find("..") != std::string_view::npos) return expand_range(part, limit);
+  if (const auto sign = sign_of_range(part))
+    return bad(part,
+               fmt::format("a range is written `{}..{}`", part.substr(0, *sign), part.substr(*sign + 1)));
+  HostNames names;
+  for (const auto& word : split(part, ",")) names.emplace_back(trimmed(word));
+  if (std::find(names.begin(), names.end(), "") != names.end()) return bad(part, "an empty element");
+  return names;
+}
+
+HostNames combine_names(const HostNames& heads, const HostNames& tails, std::size_t limit) {
+  HostNames result;
+  for (const auto& head : heads)
+    for (const auto& tail : tails) {
+      result.push_back(head + tail);
+      if (result.size() > limit) return result;
+    }
+  return result;
+}
+
+}  // namespace
+
+std::string host_name_problem(std::string_view name) {
+  if (name.empty()) return "it is empty";
+  if (name.size() > 63) return "it is longer than 63 characters";
+  const auto fits = [](char c) { return is_lower(c) || is_digit(c) || c == '-'; };
+  if (name.find(',') != std::string_view::npos)
+    return "several hosts are a list of texts, or alternatives in brackets: \"ops[1,2]\"";
+  if (name.find("${") != std::string_view::npos) return "`$` and `{` put no value into a text here";
+  if (name.find('{') != std::string_view::npos)
+    return "ranges and alternatives stand in square brackets: \"ops[1..3]\", \"ops[a,b]\"";
+  if (!std::all_of(name.begin(), name.end(), fits))
+    return "a host name holds small letters, digits and dashes";
+  if (name.front() == '-' || name.back() == '-') return "a host name does not begin or end with a dash";
+  return "";
+}
+
+Result<HostNames> expand_hosts(std::string_view pattern, std::size_t limit) {
+  HostNames names{""};
+  for (std::size_t at = 0; at < pattern.size();) {
+    if (pattern[at] != '[') {
+      const auto end = std::min(pattern.find('[', at), pattern.size());
+      names = combine_names(names, {std::string(pattern.substr(at, end - at))}, limit);
+      at = end;
+      continue;
+    }
+    const auto close = pattern.find(']', at);
+    if (close == std::string_view::npos) return Failure{"`[` is not closed"};
+    const auto part = expand_part(pattern.substr(at + 1, close - at - 1), limit);
+    if (!part) return part;
+    names = combine_names(names, *part, limit);
+    at = close + 1;
+  }
+  for (const auto& name : names)
+    if (const auto problem = host_name_problem(name); !problem.empty())
+      return Failure{fmt::format("`{}`: {}", name, problem)};
+  return names;
+}
+
+}  // namespace herdc::sema
