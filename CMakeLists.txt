@@ -16,10 +16,13 @@ include(CTest)
 
 find_package(fmt REQUIRED)
 find_library(NETTLE nettle REQUIRED)
+find_library(RE2 re2 REQUIRED)
+find_library(UTF8PROC utf8proc REQUIRED)
 find_package(Boost REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(yaml-cpp REQUIRED)
+find_package(tomlplusplus REQUIRED)
 find_package(Threads REQUIRED)
 find_package(mimalloc REQUIRED)
 

@@ -1,6 +1,6 @@
 # Each layer may include those named here and nothing else; docs/architecture.md holds the same table and
 # tests/architecture/layers.py compares both with the sources.
-herdc_layer(base FENCE ${NETTLE} nlohmann_json::nlohmann_json yaml-cpp)
+herdc_layer(base FENCE ${NETTLE} ${RE2} ${UTF8PROC} nlohmann_json::nlohmann_json yaml-cpp)
 herdc_layer(source INCLUDES base)
 herdc_layer(diagnostics INCLUDES source)
 herdc_layer(syntax INCLUDES diagnostics)

@@ -13,6 +13,7 @@ build_set=(
   g++ cmake ninja-build pkg-config
   antlr4 libantlr4-runtime-dev uuid-dev # the parser generator (with its Java), its C++ runtime, what that links
   libfmt-dev nlohmann-json3-dev libyaml-cpp-dev libboost-graph-dev libcli11-dev nettle-dev libmimalloc-dev
+  libre2-dev libtomlplusplus-dev libutf8proc-dev
   catch2 python3                        # the tests are configured with everything else
 )
 

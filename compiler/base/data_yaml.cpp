@@ -8,10 +8,10 @@
 #include <istream>
 #include <map>
 #include <optional>
-#include <regex>
 #include <streambuf>
 
 #include "compiler/base/data.h"
+#include "compiler/base/regex.h"
 #include "compiler/base/text.h"
 
 /// The fence of yaml-cpp: its events become nodes. The library decides what is a scalar, and this file what a
@@ -51,11 +51,11 @@ bool starts_like_number(std::string_view text) {
 // 1e3, .5, +1, 2026-01-31.
 bool is_twisted_number(std::string_view text) {
   if (!starts_like_number(text) || text.size() > 40) return false;
-  static const std::regex twisted(
+  static const Regex twisted(
       R"([-+]?0[0-7_]+|[-+]?0[0-9]+|[-+]?0x[0-9a-fA-F_]+|[-+]?0o[0-7_]+|[-+]?0b[01_]+|[-+]?[0-9][0-9_]*|)"
       R"([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|[-+]?([0-9][0-9_]*)?\.?[0-9_]*([eE][-+]?[0-9]+)?|)"
       R"([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ].*)?)");
-  return text != "-" && text != "+" && text != "." && std::regex_match(text.begin(), text.end(), twisted);
+  return text != "-" && text != "+" && text != "." && twisted.matches(text);
 }
 
 bool is_twisted_word(std::string_view text) {

@@ -30,6 +30,22 @@ std::string replace_all(std::string_view text, std::string_view from, std::strin
   return std::move(result.append(text));
 }
 
+std::string_view trim(std::string_view text, std::string_view characters) {
+  const auto first = text.find_first_not_of(characters);
+  if (first == std::string_view::npos) return text.substr(text.size());
+  return text.substr(first, text.find_last_not_of(characters) - first + 1);
+}
+
+std::string count_noun(std::size_t count, std::string_view singular, std::string_view plural) {
+  if (count == 1) return fmt::format("1 {}", singular);
+  return plural.empty() ? fmt::format("{} {}s", count, singular) : fmt::format("{} {}", count, plural);
+}
+
+std::string escape_xml(std::string_view text) {
+  const auto content = replace_all(replace_all(replace_all(text, "&", "&amp;"), "<", "&lt;"), ">", "&gt;");
+  return replace_all(content, "\"", "&quot;");
+}
+
 std::string to_lower(std::string_view text) {
   std::string result(text);
   for (char& c : result) c = is_upper(c) ? static_cast<char>(c - 'A' + 'a') : c;

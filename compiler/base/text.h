@@ -9,6 +9,13 @@ namespace herdc {
 std::vector<std::string> split(std::string_view text, std::string_view separator);
 std::string join(const std::vector<std::string>& parts, std::string_view separator);
 std::string replace_all(std::string_view text, std::string_view from, std::string_view to);
+/// Returns `text` without leading and trailing bytes from `characters`. The result points into `text`.
+std::string_view trim(std::string_view text, std::string_view characters = " \t");
+/// Formats a count with its noun: "1 file", "2 files". `plural` defaults to `singular` followed by "s".
+std::string count_noun(std::size_t count, std::string_view singular, std::string_view plural = {});
+/// Escapes `&`, `<`, `>` and `"` for XML content and attribute values. Pass untrusted input through
+/// `printable` first, because XML cannot represent control characters.
+std::string escape_xml(std::string_view text);
 /// ASCII letters only, whatever the locale.
 std::string to_lower(std::string_view text);
 std::string to_upper(std::string_view text);

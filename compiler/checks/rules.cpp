@@ -3,8 +3,6 @@
 #include <array>
 #include <utility>
 
-#include "compiler/base/in_pieces.h"
-
 namespace herdc::checks {
 namespace {
 
@@ -46,9 +44,11 @@ constexpr std::array rules = {host_networking,
                               absent_secrets,
                               missing_programs,
                               docker_bridge_overlap,
-                              replicas};
-/// Half of the time. They look at nothing that others have found, and no other at what they find.
-constexpr std::array rules_apart = {literal_secrets, zookeeper_paths, unexpanded_variables, service_names};
+                              replicas,
+                              literal_secrets,
+                              zookeeper_paths,
+                              unexpanded_variables,
+                              service_names};
 
 struct Optional {
   int number;
@@ -61,17 +61,7 @@ constexpr std::array optional_rules = {Optional{catalog::any_disk.code.number, a
 }  // namespace
 
 void check(const model::Model& model, const Selected& selected, DiagnosticSink& sink) {
-  constexpr std::size_t many = 500;  // declarations, for which a thread is worth its while
-  std::array<DiagnosticSink, rules_apart.size()> apart;
-  Turns turns(apart.size());
-  const auto beside = [&] { turns.take([&](std::size_t i) { rules_apart[i](model, apart[i]); }); };
-  const auto here = [&] {
-    for (const auto rule : rules) rule(model, sink);
-    beside();
-  };
-  both_if(model.declarations.size() >= many, here, beside);
-  for (auto& one : apart)
-    for (auto& found : one.take_since(0)) sink.add(std::move(found));
+  for (const auto rule : rules) rule(model, sink);
   for (const auto& [number, rule] : optional_rules)
     if (selected.contains(number)) rule(model, sink);
 }

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <regex>
 
+#include "compiler/base/regex.h"
 #include "compiler/base/text.h"
 
 namespace herdc::checks {
@@ -32,26 +32,15 @@ void add_attributes(const Value& value, Slave& slave) {
   }
 }
 
-/// What Java and C++ read alike, and match in no time: no groups, and two repetitions at most.
-bool is_common(std::string_view expression) {
-  constexpr std::size_t longest = 1024;  // the Marathon backend rejects longer expressions
-  constexpr std::string_view signs = "-_.|[]*+?";
-  const auto repeats = std::count_if(expression.begin(), expression.end(),
-                                     [](char c) { return c == '*' || c == '+' || c == '?'; });
-  return repeats <= 2 && expression.size() <= longest &&
-         std::all_of(expression.begin(), expression.end(), [&](char c) {
-           return is_letter(c) || is_digit(c) || signs.find(c) != std::string_view::npos;
-         });
-}
-
-/// Nothing for an expression that is not looked at; the backend says what is wrong with it.
-std::optional<std::regex> read_expression(const std::string& text) {
-  if (!is_common(text)) return std::nullopt;
-  try {
-    return std::regex(text);
-  } catch (const std::regex_error&) {
-    return std::nullopt;
-  }
+/// Compiles the pattern of a LIKE or UNLIKE constraint, which Marathon evaluates with `java.util.regex`.
+///
+/// Returns std::nullopt if the pattern is invalid, which the Marathon backend reports, or if it uses syntax
+/// that RE2 might read differently: inline flags, nested or intersected classes, and uncommon escapes.
+std::optional<Regex> compile_java_pattern(const std::string& pattern) {
+  static const Regex portable(R"((\\[dDwW[:punct:]]|\[\^?(\\[dw[:punct:]]|[^][\\&])+\]|[^[\\])*)");
+  if (!portable.matches(pattern) || pattern.find("(?") != std::string::npos) return std::nullopt;
+  const Regex regex(pattern);
+  return regex.valid() ? std::optional(regex) : std::nullopt;
 }
 
 /// One constraint, ready to be asked for many slaves.
@@ -59,7 +48,7 @@ class Condition {
  public:
   explicit Condition(const Constraint& constraint) : constraint_(constraint) {
     if (constraint.operation == "LIKE" || constraint.operation == "UNLIKE")
-      expression_ = read_expression(constraint.value);
+      expression_ = compile_java_pattern(constraint.value);
   }
 
   bool admits(const Slave& slave) const {
@@ -68,14 +57,12 @@ class Condition {
     if (constraint_.value.empty()) return true;
     if (constraint_.operation == "IS" || constraint_.operation == "CLUSTER")
       return found->second == constraint_.value;
-    // The library's matcher goes one step deeper with each character.
-    return !expression_ || found->second.size() > 255 ||
-           std::regex_match(found->second, *expression_) == (constraint_.operation == "LIKE");
+    return !expression_ || expression_->matches(found->second) == (constraint_.operation == "LIKE");
   }
 
  private:
   const Constraint& constraint_;
-  std::optional<std::regex> expression_;
+  std::optional<Regex> expression_;
 };
 
 }  // namespace

@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-#include "compiler/base/words.h"
 
 /// Shell text as commands, as far as it can be seen without running it. Not a shell's parser: quotes count
 /// for nothing, so that what is handed to `sh -c '…'` is seen, too.
@@ -29,7 +28,7 @@ std::vector<Pipeline> split_commands(const std::vector<std::string>& words);
 
 template <std::size_t n>
 bool is_one_of(const std::array<std::string_view, n>& list, std::string_view word) {
-  return std::ranges::any_of(list, [&](std::string_view one) { return same_word(one, word); });
+  return std::ranges::any_of(list, [&](std::string_view one) { return one == word; });
 }
 
 inline constexpr std::array<std::string_view, 6> shells = {"sh", "bash", "dash", "ash", "ksh", "zsh"};

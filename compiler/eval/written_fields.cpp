@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "compiler/base/text.h"
-#include "compiler/base/words.h"
 #include "compiler/eval/writes.h"
 #include "compiler/resolve/sub_blocks.h"
 
@@ -23,12 +22,12 @@ const ast::Field* as_field(const ast::Item& item, std::string_view name) {
   const auto* field = std::get_if<ast::Field>(&item.node);
   if (field == nullptr) return nullptr;
   const auto* key = std::get_if<ast::Name>(&field->key.value);
-  return key != nullptr && same_word(key->text, name) ? field : nullptr;
+  return key != nullptr && key->text == name ? field : nullptr;
 }
 
 const ast::Block* as_sub_block(const ast::Item& item, std::string_view name) {
   const auto* block = std::get_if<ast::Block>(&item.node);
-  return block != nullptr && !block->label && same_word(block->kind.text, name) ? block : nullptr;
+  return block != nullptr && !block->label && block->kind.text == name ? block : nullptr;
 }
 
 /// `keyed`: blocks of that name with a label are entries of the field.

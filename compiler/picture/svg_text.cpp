@@ -25,10 +25,7 @@ int width_of(char32_t letter) {
 }  // namespace
 
 std::string escaped(std::string_view text) {
-  auto result = replace_all(printable(text), "&", "&amp;");
-  result = replace_all(result, "<", "&lt;");
-  result = replace_all(result, ">", "&gt;");
-  return replace_all(result, "\"", "&quot;");
+  return escape_xml(printable(text));
 }
 
 int width_of(std::string_view text, Font font) {

@@ -30,8 +30,8 @@ std::string copies(const Node& node) {
 }  // namespace
 
 std::string counted(std::int64_t count, std::string_view thing) {
-  if (count == 1 || thing.ends_with('s')) return fmt::format("{} {}", count, thing);
-  return thing == "proxy" ? fmt::format("{} proxies", count) : fmt::format("{} {}s", count, thing);
+  const auto plural = thing == "proxy" ? "proxies" : thing.ends_with('s') ? thing : "";
+  return count_noun(static_cast<std::size_t>(count), thing, plural);
 }
 
 std::string title(const Node& node) {

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "compiler/base/line_diff.h"
+#include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
 
 namespace herdc::plan {
@@ -26,15 +27,10 @@ bool is_digest(std::string_view line) {
   return line.starts_with("  description herd-");
 }
 
-std::string_view trimmed(std::string_view line) {
-  line.remove_prefix(std::min(line.find_first_not_of(line_whitespace), line.size()));
-  return line.substr(0, line.find_last_not_of(line_whitespace) + 1);
-}
-
 /// How far it is indented. What is below a `[heading]` is further in than that, and so is the brace that ends
 /// a section.
 std::size_t depth_of(std::string_view line) {
-  const auto words = trimmed(line);
+  const auto words = trim(line, line_whitespace);
   const bool is_heading = words.starts_with('[') && words.ends_with(']');
   const bool is_end = std::string_view("}])").find(words.front()) != std::string_view::npos;
   return line.find_first_not_of(line_whitespace) * 2 + (is_heading ? 0 : is_end ? 2 : 1);
@@ -92,7 +88,7 @@ std::string_view contents(const Lines& lines, std::size_t at) {
 
 /// "backend " of `backend www.example.com`; "" for what is no word and a name.
 std::string_view word_before_name(std::string_view line) {
-  const auto words = trimmed(line);
+  const auto words = trim(line, line_whitespace);
   const auto blank = words.find_first_of(line_whitespace);
   const bool is_one = blank != std::string_view::npos && blank == words.find_last_of(line_whitespace);
   return is_one ? words.substr(0, blank + 1) : std::string_view();
@@ -116,7 +112,7 @@ struct Partners {
 /// `spec: > containers:`; a brace alone is no name.
 std::string below(const std::string& section, std::string_view line) {
   constexpr std::size_t longest = 100;
-  const auto name = utf8::shortened(trimmed(line), longest);
+  const auto name = utf8::shortened(trim(line, line_whitespace), longest);
   if (name.find_first_not_of("{[(") == std::string::npos) return section;
   return section.empty() ? name : fmt::format("{} > {}", section, name);
 }

@@ -58,10 +58,6 @@ void add_once(std::vector<T>& all, const T& one) {
   if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(one);
 }
 
-std::string counted(std::size_t count, std::string_view one, std::string_view many) {
-  return fmt::format("{} {}", count, count == 1 ? one : many);
-}
-
 struct Noun {
   std::string_view kind, one, many;
 };
@@ -155,7 +151,7 @@ std::vector<std::string> counted_sentences(const std::vector<Step>& steps) {
       const auto action = static_cast<Action>(i);
       const auto count = noun.kind == "service" ? 0 : count_of(steps, noun, action);
       if (count > 0)
-        texts.push_back(fmt::format("{} {}", counted(count, noun.one, noun.many), is_done(action, count)));
+        texts.push_back(fmt::format("{} {}", count_noun(count, noun.one, noun.many), is_done(action, count)));
     }
   return texts;
 }
@@ -166,7 +162,7 @@ std::string kept_things(const std::vector<Step>& steps, bool all) {
   for (const auto& noun : nouns) {
     const auto count = noun.kind == "members of" ? 0 : count_of(steps, noun, Action::keep);
     if (count > 0 && (all || noun.kind == "slaves" || noun.kind == "app"))
-      texts.push_back(counted(count, noun.one, noun.many));
+      texts.push_back(count_noun(count, noun.one, noun.many));
   }
   return join(texts, ", ");
 }

@@ -6,7 +6,6 @@
 #include <array>
 
 #include "compiler/base/text.h"
-#include "compiler/base/words.h"
 
 namespace herdc::schema {
 namespace {
@@ -104,17 +103,12 @@ constexpr std::array later_rows = {
 #include "compiler/schema/blocks.def"
 };
 
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(' ');
-  return first == std::string_view::npos ? "" : text.substr(first, text.find_last_not_of(' ') - first + 1);
-}
-
 Type parse_type(std::string_view text);
 
 Type parse_alternatives(const std::vector<std::string>& parts) {
   Type type;
   for (const auto& part : parts) {
-    const auto word = trimmed(part);
+    const auto word = trim(part);
     if (word.starts_with('"')) {
       type.form = Type::Form::choice;
       type.words.emplace_back(word.substr(1, word.size() - 2));
@@ -137,14 +131,14 @@ Type parse_map(std::string_view inner) {
   Type type;
   type.form = Type::Form::map;
   const auto comma = inner.find(',');
-  if (comma != std::string_view::npos) type.key = find_type(trimmed(inner.substr(0, comma))).value().scalar;
+  if (comma != std::string_view::npos) type.key = find_type(trim(inner.substr(0, comma))).value().scalar;
   type.element = {parse_type(comma == std::string_view::npos ? inner : inner.substr(comma + 1))};
   return type;
 }
 
 // The table's own notation; a row that does not parse ends in the unit test of the schema.
 Type parse_type(std::string_view text) {
-  text = trimmed(text);
+  text = trim(text);
   if (const auto parts = split(text, "|"); parts.size() > 1 || text.starts_with('"'))
     return parse_alternatives(parts);
   if (text.starts_with("list(")) return parse_list(text.substr(5, text.size() - 6));
@@ -242,8 +236,7 @@ std::optional<FieldId> find_field(BlockType owner, std::string_view name) {
   }();
   if (name.empty()) return std::nullopt;
   for (auto at = place(owner, name); table[at] != 0; ++at)
-    if (const auto& row = field_rows[table[at] - 1]; row.owner == owner && same_word(row.name, name))
-      return row.id;
+    if (const auto& row = field_rows[table[at] - 1]; row.owner == owner && row.name == name) return row.id;
   return std::nullopt;
 }
 

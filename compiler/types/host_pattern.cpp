@@ -12,11 +12,6 @@ namespace {
 
 using HostNames = std::vector<std::string>;
 
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(' ');
-  return first == std::string_view::npos ? "" : text.substr(first, text.find_last_not_of(' ') - first + 1);
-}
-
 std::optional<std::int64_t> integer(std::string_view text) {
   if (text.empty() || text.size() > 12 || !std::all_of(text.begin(), text.end(), is_digit))
     return std::nullopt;
@@ -30,11 +25,11 @@ Failure bad(std::string_view part, std::string_view why) {
 Result<HostNames> expand_range(std::string_view part, std::size_t limit) {
   const auto dots = part.find("..");
   const auto step_word = part.find(" step ");
-  const auto first_text = trimmed(part.substr(0, dots));
+  const auto first_text = trim(part.substr(0, dots));
   const auto last_text =
-      trimmed(part.substr(dots + 2, step_word == std::string_view::npos ? step_word : step_word - dots - 2));
+      trim(part.substr(dots + 2, step_word == std::string_view::npos ? step_word : step_word - dots - 2));
   const auto first = integer(first_text), last = integer(last_text);
-  const auto step = step_word == std::string_view::npos ? 1 : integer(trimmed(part.substr(step_word + 6)));
+  const auto step = step_word == std::string_view::npos ? 1 : integer(trim(part.substr(step_word + 6)));
   if (!first || !last)
     return bad(part, "a range is written `first..last` or `first..last step n`, with digits on both sides");
   if (!step || *step == 0) return bad(part, "the step is a whole number from 1");
@@ -52,8 +47,8 @@ Result<HostNames> expand_range(std::string_view part, std::size_t limit) {
 /// "100-120" and "100:120", as other tools write a range: where its sign stands.
 std::optional<std::size_t> sign_of_range(std::string_view part) {
   const auto sign = part.find_first_of("-:");
-  const bool range = sign != std::string_view::npos && integer(trimmed(part.substr(0, sign))) &&
-                     integer(trimmed(part.substr(sign + 1)));
+  const bool range = sign != std::string_view::npos && integer(trim(part.substr(0, sign))) &&
+                     integer(trim(part.substr(sign + 1)));
   return range ? std::optional(sign) : std::nullopt;
 }
 
@@ -63,7 +58,7 @@ Result<HostNames> expand_part(std::string_view part, std::size_t limit) {
     return bad(part,
                fmt::format("a range is written `{}..{}`", part.substr(0, *sign), part.substr(*sign + 1)));
   HostNames names;
-  for (const auto& word : split(part, ",")) names.emplace_back(trimmed(word));
+  for (const auto& word : split(part, ",")) names.emplace_back(trim(word));
   if (std::find(names.begin(), names.end(), "") != names.end()) return bad(part, "an empty element");
   return names;
 }

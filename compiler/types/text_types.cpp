@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <regex>
 
+#include "compiler/base/regex.h"
 #include "compiler/base/text.h"
 #include "compiler/types/declared_names.h"
 #include "compiler/types/host_pattern.h"
@@ -29,8 +29,8 @@ bool is_word(char c) {
 }
 
 /// The library's matcher recurses over its input, so that is kept short.
-bool matches(std::string_view text, const std::regex& grammar) {
-  return text.size() <= 1024 && std::regex_match(text.begin(), text.end(), grammar);
+bool matches(std::string_view text, const Regex& grammar) {
+  return text.size() <= 1024 && grammar.matches(text);
 }
 
 /// Nothing but digits, no leading zero, at most `most`.
@@ -133,7 +133,7 @@ std::string registry_problem(std::string_view text) {
 }
 
 bool is_repository_component(std::string_view part) {
-  static const std::regex grammar("[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*");
+  static const Regex grammar("[a-z0-9]+((\\.|_|__|-+)[a-z0-9]+)*");
   return part.size() <= 128 && matches(part, grammar);
 }
 
@@ -194,8 +194,7 @@ std::string restart_problem(std::string_view text) {
 // A dash at the end of a name, and a dash or plus at the end of a version, tell apt-get to remove or to
 // install.
 std::string package_problem(std::string_view text) {
-  static const std::regex grammar(
-      "[a-z0-9][a-z0-9+.-]*[a-z0-9+.](:[a-z0-9]+)?(=[A-Za-z0-9.+:~-]*[A-Za-z0-9.~])?");
+  static const Regex grammar("[a-z0-9][a-z0-9+.-]*[a-z0-9+.](:[a-z0-9]+)?(=[A-Za-z0-9.+:~-]*[A-Za-z0-9.~])?");
   return matches(text, grammar) ? "" : "write a Debian package, with =VERSION behind it if you like";
 }
 
@@ -213,7 +212,7 @@ std::string signal_problem(std::string_view text) {
       "URG",  "XCPU", "XFSZ", "VTALRM", "PROF",   "WINCH", "IO",   "PWR",  "SYS"};
   const bool known =
       text.starts_with("SIG") && std::find(names.begin(), names.end(), text.substr(3)) != names.end();
-  static const std::regex real_time("SIGRT(MIN([+]([0-9]|1[0-5]))?|MAX(-([0-9]|1[0-4]))?)");
+  static const Regex real_time("SIGRT(MIN([+]([0-9]|1[0-5]))?|MAX(-([0-9]|1[0-4]))?)");
   return known || matches(text, real_time) ? "" : "write a signal of Linux, such as SIGTERM";
 }
 
@@ -245,7 +244,7 @@ std::string shell_problem(std::string_view text) {
 }
 
 std::string url_problem(std::string_view text) {
-  static const std::regex grammar("[a-z][a-z0-9+.-]*://[^\\s\\x00-\\x1f\\x7f]+");
+  static const Regex grammar("[a-z][a-z0-9+.-]*://[^\\s\\x00-\\x1f\\x7f]+");
   if (!matches(text, grammar)) return "write scheme://host/path";
   const auto rest = text.substr(text.find("://") + 3);
   const auto at = rest.find('@');
@@ -255,7 +254,7 @@ std::string url_problem(std::string_view text) {
 }
 
 std::string date_problem(std::string_view text) {
-  static const std::regex grammar("[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])");
+  static const Regex grammar("[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])");
   if (!matches(text, grammar)) return "write it as in 2026-05-31";
   const auto part = [&](std::size_t at, std::size_t size) {
     return static_cast<unsigned>(std::stoul(std::string(text.substr(at, size))));

@@ -23,6 +23,8 @@ FENCES = {
     "boost/": ["compiler/graph/dependency_graph.cpp"],
     "CLI/": ["compiler/driver/options.cpp", "compiler/driver/command_options.cpp"],
     "yaml-cpp/": ["compiler/base/data_yaml.cpp"],
+    "re2/": ["compiler/base/regex.cpp"],
+    "utf8proc.h": ["compiler/base/utf8.cpp"],
     "mimalloc": ["compiler/memory.cpp"],
     "catch2/": ["tests/unit/"],
 }

@@ -9,7 +9,7 @@
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/backend/marathon/marathons.h"
 #include "compiler/backend/marathon/rules.h"
-#include "compiler/base/in_pieces.h"
+#include "compiler/base/parallel.h"
 #include "compiler/model/marathons.h"
 
 namespace herdc::marathon {
@@ -44,41 +44,27 @@ class Emission {
 
   void run() {
     const auto& order = input_.graph.launch_order;
-    auto parts = in_pieces(order, [&](auto begin, auto end) { return decide_all(begin, end); });
     if (order.empty()) return;
-    if (json_size_ > input_.max_size) tree_.size += json_size_;  // `decide_all` has discarded files
-    launch_.apps.reserve(order.size());
-    artifact::Artifact script;
-    const auto launch = [&] {
-      for (auto& part : parts) add_to_launch(part);
-      together_.check_groups();
-      script = launch_file();
-    };
-    both_if(parts.size() > 1, launch, [&] {
-      for (auto& part : parts) add_files(part);
+    std::vector<std::optional<Decided>> apps(order.size());
+    std::vector<DiagnosticSink> sinks(order.size());
+    parallel_for(order.size(), [&](std::size_t i) {
+      auto& file = apps[i].emplace(decide_one(order[i], sinks[i])).file;
+      if ((json_size_ += file.bytes.size()) > input_.max_size) file = {};
     });
-    add_file(std::move(script));
+    if (json_size_ > input_.max_size) tree_.size += json_size_;  // counts the discarded files
+    for (std::size_t i = 0; i < apps.size(); ++i) {
+      for (auto& found : sinks[i].take_since(0)) sink_.add(std::move(found));
+      together_.add(apps[i]->app, apps[i]->claims);
+      launch_.apps.push_back(std::move(apps[i]->launch));
+      tree_.add(std::move(apps[i]->file));
+    }
+    together_.check_groups();
+    tree_.add(launch_file());
   }
 
  private:
-  struct Part {
-    std::vector<Decided> apps;
-    DiagnosticSink sink;
-  };
-
-  template <class Iterator>
-  Part decide_all(Iterator begin, Iterator end) const {
-    Part part;
-    part.apps.reserve(static_cast<std::size_t>(std::distance(begin, end)));
+  Decided decide_one(model::DeclId id, DiagnosticSink& sink) const {
     artifact::Lines text({});
-    for (auto id = begin; id != end; ++id) {
-      auto& file = part.apps.emplace_back(decide_one(*id, text, part.sink)).file;
-      if ((json_size_ += file.bytes.size()) > input_.max_size) file = {};
-    }
-    return part;
-  }
-
-  Decided decide_one(model::DeclId id, artifact::Lines& text, DiagnosticSink& sink) const {
     const auto draft = decide(surroundings_, id, sink);
     const auto& app = draft.app();
     json_text(draft.document, text);
@@ -103,20 +89,6 @@ class Emission {
     launch.origins.insert(launch.origins.end(), waits.begin(), waits.end());
     return launch;
   }
-
-  void add_to_launch(Part& part) {
-    for (auto& found : part.sink.take_since(0)) sink_.add(std::move(found));
-    for (auto& [app, file, launch, claims] : part.apps) {
-      together_.add(app, claims);
-      launch_.apps.push_back(std::move(launch));
-    }
-  }
-
-  void add_files(Part& part) {
-    for (auto& app : part.apps) add_file(std::move(app.file));
-  }
-
-  void add_file(artifact::Artifact&& file) { tree_.add(std::move(file)); }
 
   artifact::Artifact launch_file() {
     const auto& cluster = model_[model_.cluster];

@@ -28,7 +28,7 @@ double Number::approximately() const {
 Json& Json::put(std::string_view name, Json value) {
   marks.set(mark_of(name));
   const auto place = members()->lower_bound(name);
-  if (place != members()->end() && same_word(place->first, name)) return place->second = std::move(value);
+  if (place != members()->end() && place->first == name) return place->second = std::move(value);
   return members()->emplace_hint(place, name, std::move(value))->second;
 }
 

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "compiler/base/decimal.h"
-#include "compiler/base/words.h"
 #include "compiler/source/span.h"
 
 namespace herdc::marathon {
@@ -26,7 +25,7 @@ struct Number {
 /// sorted by their bytes, as `jq -S` sorts them.
 struct Json {
   using Items = std::vector<Json>;
-  using Members = std::map<std::string, Json, WordLess>;
+  using Members = std::map<std::string, Json, std::less<>>;
   std::variant<bool, Number, std::string, Items, Members> data;
   Span span;
   bool assumed = false;         ///< nobody wrote it: whoever does takes its place

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+
+namespace herdc {
+
+/// Calls `body(i)` once for each `i` in [0, count), on up to one thread per CPU, and waits for all calls.
+///
+/// The calls run in no particular order and must not share mutable state. The calling thread takes part, so
+/// the work is also done if no thread can be created. The other threads have a stack of 64 MiB, which is
+/// enough to parse at the default nesting limit. If `body` throws, the remaining indices are skipped and one
+/// of the exceptions is rethrown.
+void parallel_for(std::size_t count, const std::function<void(std::size_t)>& body);
+
+/// Runs `work` on a new thread with a stack of `stack_bytes`, and waits for it.
+///
+/// Returns false without running `work` if the thread cannot be created. Rethrows what `work` throws.
+bool run_on_new_thread(std::size_t stack_bytes, const std::function<void()>& work);
+
+}  // namespace herdc
