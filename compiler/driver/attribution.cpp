@@ -171,7 +171,7 @@ std::vector<Span> Attribution::origins_of(const Line& line) const {
 std::vector<Span> Attribution::users_of(const artifact::Artifact& file) const {
   std::vector<Span> users;
   if (const auto owner = owners_.find(file.owner); owner != owners_.end())
-    for (const auto place : owner->second.users) users.push_back(origins_.plain(place));
+    for (const auto place : owner->second.users) users.push_back(place.without_provenance());
   return users;
 }
 

@@ -258,7 +258,7 @@ class Blame {
       for (const auto& line : lines_of(file))
         if (reach.reaches(line)) reached.push_back(line);
       if (reached.empty()) continue;
-      text += fmt::format("{}{}:{}\n", run_.compilation.parts.empty() ? "" : output.tree.name + "/", path,
+      text += fmt::format("{}{}:{}\n", run_.compilation.parts.size() == 1 ? "" : output.tree.name + "/", path,
                           describe(reached));
       json::Value::Array numbers;
       for (const auto& line : reached) numbers.emplace_back(static_cast<std::int64_t>(line.number + 1));

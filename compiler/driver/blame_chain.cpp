@@ -45,7 +45,7 @@ class Chain {
   const sema::Program& program_;
   const SourceMap& sources_;
   const Origins& origins_;
-  std::set<Span> seen_;
+  std::set<Span, ProvenanceLess> seen_;
   std::set<std::pair<FileId, std::uint32_t>> lines_;
   std::vector<Reason> reasons_;
 };

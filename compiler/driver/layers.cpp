@@ -10,7 +10,7 @@ int print_layers(const Project& project, const Options& options, Environment& en
   Run run;
   std::optional<Result<std::string>> text;
   const auto finish = [&](sema::Session& session, const Compilation& c) {
-    if (!run.sink.has_errors()) text = session.layers(options.layers, c.lowered.model);
+    if (!run.sink.has_errors()) text = session.layers(options.layers, c.lowered.project_model());
   };
   const Inputs inputs{*project.files, standard_library(), project.entry, options.choices, options.limits};
   run.compilation = compile(inputs, Phase::model, run.sink, {}, finish);

@@ -126,8 +126,8 @@ int lock(const Options& options, Environment& environment) {
   compile_only.print = Phase::graph;
   const auto run = compile_project(*project, compile_only, environment);
   if (!can_mend(*run, options)) return show_diagnostics(*run, options, environment);
-  const auto bases = bases_of(run->compilation.lowered.model);
-  const auto images = images_of(run->compilation.lowered.model);
+  const auto bases = bases_of(run->compilation.lowered.project_model());
+  const auto images = images_of(run->compilation.lowered.project_model());
   const auto packages = packages_of(run->compilation.program);
   if (const auto problem = unknown_refresh(options, bases, images, packages))
     return could_not_run(*problem, environment);

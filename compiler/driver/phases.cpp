@@ -112,29 +112,14 @@ void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inpu
   name_instances();
 }
 
-/// The one cluster, or each of several.
 void check_and_emit(Compilation& c, Phase last, const Inputs& inputs, DiagnosticSink& sink,
                     const Watch& ended) {
-  if (c.lowered.views.empty())
-    check_and_emit({c.lowered.model, c.lowered.tree, c.graph, c.images, c.tree}, c.sources, last, inputs,
-                   sink, ended);
-  for (auto& view : c.lowered.views) {
+  c.parts.clear();
+  for (auto& cluster : c.lowered.clusters) {
     auto& part = c.parts.emplace_back();
-    part.model = std::move(view.model);
-    part.tree.name = view.tree;
-    check_and_emit({part.model, view.tree, part.graph, part.images, part.tree}, c.sources, last, inputs, sink,
-                   ended);
-  }
-}
-
-/// For who reads them, a place is a part of the source and nothing else.
-void make_places_plain(const Origins& origins, DiagnosticSink& sink) {
-  for (auto& found : sink.take_since(0)) {
-    found.span = origins.plain(found.span);
-    for (auto& note : found.notes) note.span = origins.plain(note.span);
-    for (auto& fix : found.fixes)
-      for (auto& edit : fix.edits) edit.span = origins.plain(edit.span);
-    sink.add(std::move(found));
+    part.tree.name = cluster.tree;
+    check_and_emit({cluster.model, cluster.tree, part.graph, part.images, part.tree}, c.sources, last, inputs,
+                   sink, ended);
   }
 }
 
@@ -180,8 +165,9 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     report_unused_allowances(c.sources, sink);
     forget_earlier_builds(c);
   }
-  if (inputs.origins != nullptr) make_places_plain(*inputs.origins, sink);
-  if (finish && c.lowered.model.cluster.valid()) finish(session, c);  // else there is nothing to ask
+
+  if (finish && c.lowered.project_model().cluster.valid())
+    finish(session, c);  // else there is nothing to ask
   return c;
 }
 
@@ -199,25 +185,26 @@ std::vector<std::string> phase_names() {
 }
 
 std::vector<Output> outputs(const Compilation& c) {
-  if (c.parts.empty()) return {{c.lowered.model, c.graph, c.images, c.tree}};
   std::vector<Output> all;
-  for (const auto& part : c.parts) all.push_back({part.model, part.graph, part.images, part.tree});
+  for (std::size_t i = 0; i < c.parts.size(); ++i)
+    all.push_back({c.lowered.clusters[i].model, c.parts[i].graph, c.parts[i].images, c.parts[i].tree});
   return all;
 }
 
 namespace {
 
 std::string graphs(const Compilation& c) {
-  if (c.parts.empty()) return graph::dump(c.lowered.model, c.graph);
   std::string text;
-  for (const auto& part : c.parts)
-    text += fmt::format("cluster {}\n{}", part.tree.name, graph::dump(part.model, part.graph));
+  for (const auto& output : outputs(c)) {
+    if (c.parts.size() > 1) text += fmt::format("cluster {}\n", output.tree.name);
+    text += graph::dump(output.model, output.graph);
+  }
   return text;
 }
 
 /// Of several trees, each line begins with the tree's name, as the path on the disk does.
 std::string artifacts(const Compilation& c) {
-  if (c.parts.empty()) return artifact::dump(c.tree, c.sources);
+  if (c.parts.size() == 1) return artifact::dump(c.parts.front().tree, c.sources);
   std::string text;
   for (const auto& part : c.parts)
     for (const auto& line : split(artifact::dump(part.tree, c.sources), "\n"))
@@ -236,7 +223,7 @@ std::string print(const Compilation& c, Phase phase) {
     case Phase::program:
       return sema::dump(c.program, c.sources);
     case Phase::model:
-      return sema::dump(c.lowered.model);
+      return sema::dump(c.lowered.project_model());
     case Phase::graph:
       return graphs(c);
     case Phase::artifacts:

@@ -38,17 +38,13 @@ struct Compilation {
   sema::Program program;
   sema::Lock lock;        ///< as herd.lock says
   sema::Lowered lowered;  ///< the model, and herd.lock as it should be
-  graph::DependencyGraph graph;
-  image::Contexts images;
-  artifact::Tree tree;
-  /// Of several clusters, by the names of their trees; then `graph`, `images` and `tree` are empty.
+                          /// The results for one cluster. `parts[i]` belongs to `lowered.clusters[i]`.
   struct Part {
-    model::Model model;
     graph::DependencyGraph graph;
     image::Contexts images;
     artifact::Tree tree;
   };
-  std::vector<Part> parts;
+  std::vector<Part> parts = std::vector<Part>(1);
   std::shared_ptr<const void> left_over;  ///< for nobody to use: freeing it early takes time
 };
 

@@ -1,7 +1,7 @@
 #include "compiler/driver/reference_json.h"
 
 #include "compiler/base/json.h"
-#include "compiler/eval/builtins/functions.h"
+#include "compiler/resolve/functions.h"
 #include "compiler/schema/schema.h"
 #include "compiler/syntax/tokens.h"
 #include "compiler/syntax/units.h"

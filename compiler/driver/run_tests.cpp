@@ -18,7 +18,7 @@ sema::Emitted emitted_files(const Compilation& c) {
   sema::Emitted files;
   for (const auto& output : outputs(c))
     for (const auto& [path, file] : output.tree.artifacts)
-      files[c.parts.empty() ? path : output.tree.name + "/" + path] = {file.bytes, file.executable};
+      files[c.parts.size() == 1 ? path : output.tree.name + "/" + path] = {file.bytes, file.executable};
   return files;
 }
 
@@ -110,7 +110,7 @@ void compile(Tried& tried, const Inputs& inputs, const std::vector<sema::TestBlo
     const auto files = emitted_files(c);
     for (const auto& [path, file] : files) tried.files[path] = std::string(file.text);
     for (std::size_t i = 0; i < tried.tests.size(); ++i)
-      wrong[i] = session.run(session.tests()[tried.tests[i]], c.lowered.model, files);
+      wrong[i] = session.run(session.tests()[tried.tests[i]], c.lowered.project_model(), files);
   };
   const auto c = compile(inputs, Phase::artifacts, sink, {}, finish);
   tried.reported = sink.sorted();

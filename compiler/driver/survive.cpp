@@ -126,7 +126,7 @@ int show_table(const Run& run, std::size_t most, Environment& environment) {
     const auto losses = checks::losses(output.model, most);
     if (!losses) return could_not_run(losses.failure().message, environment);
     if (!text.empty()) text += "\n";
-    if (!run.compilation.parts.empty()) text += output.tree.name + "\n\n";
+    if (run.compilation.parts.size() > 1) text += output.tree.name + "\n\n";
     text += table_of(*losses, most);
   }
   environment.out << text;

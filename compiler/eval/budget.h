@@ -7,6 +7,9 @@
 
 namespace herdc::sema {
 
+/// The number of bytes that one list element or map entry counts towards the `bytes` limit.
+inline constexpr std::size_t value_cost = 64;
+
 /// What evaluation may use up. In goes what is spent, out comes whether it may go on. That it may not is said
 /// once; everything after it is silent.
 class Budget {

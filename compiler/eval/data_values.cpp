@@ -1,5 +1,7 @@
 #include "compiler/eval/data_values.h"
 
+#include "compiler/eval/budget.h"
+
 namespace herdc::sema {
 namespace {
 
@@ -64,7 +66,7 @@ std::optional<Value> to_value(const Node& node, FileId file, const Refuse& refus
 }
 
 std::size_t weight(const Node& node) {
-  std::size_t total = sizeof(Value);
+  std::size_t total = value_cost;
   if (const auto* text = std::get_if<std::string>(&node.data)) total += text->size();
   if (const auto* list = std::get_if<Node::List>(&node.data))
     for (const auto& item : *list) total += weight(item);

@@ -33,10 +33,6 @@ class Evaluator {
   /// Makes all declarations, their headers evaluated, and tries what nobody uses. Gives back how many
   /// declarations there are: what it makes after those is no result.
   std::size_t prepare();
-  /// Knows from here on what another evaluator of the same outline has found out about the declarations from
-  /// `first` on, and `spent` on that. Nothing of it was reported. False when this one would not have come to
-  /// the same, or may not; then nothing changes.
-  bool take_over(Evaluator& other, DeclId first, const Budget::Spent& spent);
 
   // Results, for lowering.
   const std::deque<Instance>& entities() const { return entities_; }
@@ -359,5 +355,8 @@ class Evaluator {
   std::vector<Active> active_;
   Context context_;
 };
+
+/// Returns the names of the generated directories of all clusters in all environments.
+std::set<std::string> trees_of(Evaluator& evaluator);
 
 }  // namespace herdc::sema

@@ -99,7 +99,7 @@ EvalResult Evaluator::visit(const ast::List& node, Span span, const Frame& frame
     failed |= !value;
     if (value) items.push_back(std::move(*value));
   }
-  if (failed || !budget_.spend_bytes(items.size() * sizeof(Value), span)) return std::nullopt;
+  if (failed || !budget_.spend_bytes(items.size() * value_cost, span)) return std::nullopt;
   return model::make_shared_value(std::move(items), span);
 }
 
@@ -120,7 +120,7 @@ EvalResult Evaluator::visit(const ast::Map& node, Span span, const Frame& frame)
       failed = true;
     }
   }
-  if (failed || !budget_.spend_bytes(entries.size() * sizeof(Value), span)) return std::nullopt;
+  if (failed || !budget_.spend_bytes(entries.size() * value_cost, span)) return std::nullopt;
   return model::make_shared_value(std::move(entries), span);
 }
 
@@ -146,7 +146,7 @@ EvalResult Evaluator::visit(const ast::Comprehension& node, Span span, const Fra
     if (!fine) return std::nullopt;
   }
   context_.trace = trace;
-  if (!budget_.spend_bytes((list.size() + map.size()) * sizeof(Value), span)) return std::nullopt;
+  if (!budget_.spend_bytes((list.size() + map.size()) * value_cost, span)) return std::nullopt;
   return node.key ? model::make_shared_value(std::move(map), span)
                   : model::make_shared_value(std::move(list), span);
 }
@@ -247,7 +247,7 @@ EvalResult Evaluator::visit(const ast::EveryKind& every, Span span, const Frame&
   for (const auto id : finished_->of_kind(*kind))
     if (!finished_->proxies.contains(id))
       found[clusters_.size() > 1 ? entity(id).path : (*finished_)[id].name] = Value{id, span};
-  if (!budget_.spend_bytes(found.size() * sizeof(Value), span)) return std::nullopt;
+  if (!budget_.spend_bytes(found.size() * value_cost, span)) return std::nullopt;
   return model::make_shared_value(std::move(found), span);
 }
 
@@ -256,7 +256,8 @@ EvalResult Evaluator::visit(const ast::Call& call, Span span, const Frame& frame
   if (function == nullptr || call.arguments.size() < function->fewest ||
       call.arguments.size() > function->most)
     return std::nullopt;
-  if (function->special != nullptr) return function->special(*this, frame, call, span);
+  const auto* builtin = find_builtin(function->name);
+  if (builtin->special != nullptr) return builtin->special(*this, frame, call, span);
   Arguments arguments;
   for (const auto& argument : call.arguments) {
     auto value = evaluate(argument, frame);
@@ -264,7 +265,7 @@ EvalResult Evaluator::visit(const ast::Call& call, Span span, const Frame& frame
     if (value) arguments.push_back(std::move(*value));
   }
   if (arguments.size() != call.arguments.size()) return std::nullopt;
-  auto value = sema::apply(*function, *this, frame, call, span, arguments);
+  auto value = sema::apply(*builtin, *this, frame, call, span, arguments);
   readings_.own_parts(value, span);
   return value;
 }

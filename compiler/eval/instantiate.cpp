@@ -231,4 +231,15 @@ void Evaluator::declare_owned(DeclId id) {
     }
 }
 
+std::set<std::string> trees_of(Evaluator& evaluator) {
+  std::set<std::string> trees;
+  const auto& environments = evaluator.outline().project->environments;
+  for (const auto cluster : evaluator.clusters()) {
+    const auto name = evaluator.emitted_name(cluster);
+    if (environments.empty()) trees.insert(name);
+    for (const auto* environment : environments) trees.insert(tree_name(name, environment->name.text));
+  }
+  return trees;
+}
+
 }  // namespace herdc::sema

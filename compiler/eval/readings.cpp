@@ -46,15 +46,15 @@ void ProvenanceRecorder::settle(Value& part) const {
 void ProvenanceRecorder::own_parts(std::optional<Value>& value, Span at) const {
   if (open_.empty() || !value || !is_container(*value)) return;
   change_parts(*value, [&](Value& part) {
-    if (part.span == at) part.span = origins_->derive(at, open_.back().all);
+    if (is_identical(part.span, at)) part.span = origins_->derive(at, open_.back().all);
   });
 }
 
 void ProvenanceRecorder::come_by(Value& value, Span place) const {
   if (!on() || !place.known() || !is_container(value)) return;
-  const std::vector named_at{origins_->plain(place)};
+  const std::vector named_at{place.without_provenance()};
   change_parts(value, [&](Value& part) {
-    if (!part.span.known() || is_inside(origins_->plain(part.span), named_at.front())) return;
+    if (!part.span.known() || is_inside(part.span, named_at.front())) return;
     part.span = origins_->derive(part.span, named_at);
     spread(part, named_at);
   });

@@ -20,15 +20,6 @@ Evaluator::Evaluator(const SymbolTable& outline, const Lock& lock, const FileSys
       files_(project, standard, sources, budget_, sink),
       writes_(outline, sources, entities_) {}
 
-bool Evaluator::take_over(Evaluator& other, DeclId first, const Budget::Spent& spent) {
-  if (!budget_.has_left(spent) || !hosts_.begin_with(other.hosts_)) return false;
-  budget_.add(spent);
-  compared_.add(other.compared_);
-  for (auto i = first.index; i < other.entities_.size(); ++i)
-    entities_[i].slots.merge(other.entities_[i].slots);
-  return true;
-}
-
 std::string SlotName::text() const {
   const auto whole = owner.empty() ? std::string(name) : fmt::format("{}.{}", owner, name);
   return entry.empty() ? whole : fmt::format("{}[\"{}\"]", whole, entry);

@@ -119,6 +119,7 @@ bool WrittenFields::is_default(DeclId id, schema::FieldId field) const {
 }
 
 Span WrittenFields::given_at(DeclId id, schema::FieldId field, Span place) const {
+  if (place.provenance.valid()) return {};  // the provenance leads there already
   const auto written = sources_.text(place);
   const bool name = std::all_of(written.begin(), written.end(),
                                 [](char c) { return is_lower(c) || is_digit(c) || c == '_'; });

@@ -46,28 +46,16 @@ void mark_use(Model& view, DeclId cluster, const Evaluator& evaluator) {
 
 }  // namespace
 
-std::set<std::string> trees_of(Evaluator& evaluator) {
-  std::set<std::string> trees;
-  const auto& environments = evaluator.outline().project->environments;
-  for (const auto cluster : evaluator.clusters()) {
-    const auto name = evaluator.emitted_name(cluster);
-    if (environments.empty()) trees.insert(name);
-    for (const auto* environment : environments) trees.insert(tree_name(name, environment->name.text));
-  }
-  return trees;
-}
-
-Model cluster_view(const Model& whole, DeclId cluster, const Evaluator& evaluator) {
-  Model view = whole;
+Model cluster_view(Model view, DeclId cluster, const Evaluator& evaluator) {
   view.cluster = cluster;
   mark_use(view, cluster, evaluator);
-  std::erase_if(view.edges, [&](const auto& edge) { return !view[edge.from].in_use; });
-  std::copy_if(whole.edges.begin(), whole.edges.end(), std::back_inserter(view.outside_edges),
-               [&](const auto& edge) { return whole[edge.from].in_use && !view[edge.from].in_use; });
+  const auto is_outside = [&](const model::Edge& edge) { return !view[edge.from].in_use; };
+  std::ranges::copy_if(view.edges, std::back_inserter(view.outside_edges), is_outside);
+  std::erase_if(view.edges, is_outside);
   for (auto& edge : view.edges)
     if (!view[edge.to].in_use) edge.kind = model::EdgeKind::reads;
   for (const auto& [service, numbers] : evaluator.ordinals())
-    if (view[service].in_use) view.ordinals[view[service].name] = numbers;
+    if (!evaluator.is_trial(service) && view[service].in_use) view.ordinals[view[service].name] = numbers;
   add_proxy_services(view, evaluator.readings());
   sort_edges(view);
   return view;

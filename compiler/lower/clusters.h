@@ -8,12 +8,9 @@
 
 namespace herdc::sema {
 
-/// The names of the trees that the project builds, in all its environments.
-std::set<std::string> trees_of(Evaluator& evaluator);
-
 /// What one of several clusters is of the whole model: what it owns, and what of that which stands beside the
 /// clusters it uses. Ids are the whole's. Reading another cluster brings no start order.
-model::Model cluster_view(const model::Model& whole, DeclId cluster, const Evaluator& evaluator);
+model::Model cluster_view(model::Model view, DeclId cluster, const Evaluator& evaluator);
 
 /// A cluster has a tree of its own, and a name in it is of that tree. Values of another one can be read; what
 /// it declares cannot be used, nor can its machines.

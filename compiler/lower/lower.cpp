@@ -12,8 +12,7 @@
 #include "compiler/eval/requirements.h"
 #include "compiler/lower/edges.h"
 #include "compiler/lower/lower_declaration.h"
-#include "compiler/lower/proxy_services.h"
-#include "compiler/lower/second_half.h"
+
 #include "compiler/types/declared_names.h"
 #include "compiler/types/text_types_engines.h"
 #include "compiler/types/wording.h"
@@ -31,50 +30,34 @@ constexpr std::size_t longest_app_name = 200;  // it becomes a file name, which 
 class Lowering {
  public:
   /// Of the first `count` entities.
-  Lowering(Evaluator& evaluator, std::size_t count, SecondHalf* second_half, const SymbolTable& outline,
-           DiagnosticSink& sink)
+  Lowering(Evaluator& evaluator, std::size_t count, const SymbolTable& outline, DiagnosticSink& sink)
       : evaluator_(evaluator),
         count_(count),
         outline_(outline),
         sink_(sink),
-        lowering_(evaluator, outline, sink),
-        second_half_(second_half) {}
+        lowering_(evaluator, outline, sink) {}
 
   Model run() {
     add_declarations();
     report_missing_fields(evaluator_, count_, lowering_.lacking(), sink_);
     if (!evaluator_.clusters().empty()) model_.cluster = evaluator_.clusters().front();
-    const bool several = evaluator_.clusters().size() > 1;
+
     copy_new_files();
     add_edges(evaluator_, model_);
-    if (several) read_other_clusters();
+    read_other_clusters();
     add_hosts();
     mark_use();
     refuse_name_collisions();
     check_requirements(evaluator_, outline_, model_, sink_);
-    if (!several) finish_only_cluster();
-    sort_edges(model_);
+
     copy_new_files();
     return std::move(model_);
   }
 
  private:
-  /// Of the second half, apps may have been made meanwhile.
   void add_declarations() {
     model_.declarations.reserve(count_);
-    lower_until(second_half_ == nullptr ? count_ : SecondHalf::first_of(count_));
-    auto apps = second_half_ == nullptr ? SecondHalf::Apps{} : second_half_->take(evaluator_);
-    for (auto& [id, app] : apps) {
-      lower_until(id.index);
-      model_.declarations.push(std::move(app));
-    }
-    lower_until(count_);
-  }
-
-  void lower_until(std::size_t end) {
-    while (model_.declarations.size() < end)
-      model_.declarations.push(
-          lowering_.lower(DeclId{static_cast<std::uint32_t>(model_.declarations.size())}));
+    for (DeclId id{0}; id.index < count_; ++id.index) model_.declarations.push(lowering_.lower(id));
   }
 
   /// Copies, since requirements and tests, which are evaluated over the finished model, read data files, too.
@@ -82,13 +65,6 @@ class Lowering {
     const auto& files = evaluator_.files().all();
     for (auto i = static_cast<std::uint32_t>(model_.files.size()); i < files.size(); ++i)
       model_.files.push(files[model::InputFileId{i}]);
-  }
-
-  /// Of several, each is finished by itself (`cluster_view`).
-  void finish_only_cluster() {
-    for (const auto& [service, numbers] : evaluator_.ordinals())
-      model_.ordinals[model_[service].name] = numbers;
-    add_proxy_services(model_, evaluator_.readings());
   }
 
   /// Nobody waits for another cluster.
@@ -211,15 +187,14 @@ class Lowering {
   const SymbolTable& outline_;
   DiagnosticSink& sink_;
   DeclarationLowering lowering_;
-  SecondHalf* second_half_;  ///< null when there is none
+
   Model model_;
 };
 
 }  // namespace
 
-Model build_model(Evaluator& evaluator, std::size_t count, SecondHalf* second_half,
-                  const SymbolTable& outline, DiagnosticSink& sink) {
-  return Lowering(evaluator, count, second_half, outline, sink).run();
+Model build_model(Evaluator& evaluator, std::size_t count, const SymbolTable& outline, DiagnosticSink& sink) {
+  return Lowering(evaluator, count, outline, sink).run();
 }
 
 std::string lock_name(const Declaration& base) {

@@ -5,27 +5,31 @@
 
 namespace herdc::sema {
 
-class SecondHalf;
-
-/// The model, and herd.lock as it should be after this build: with the ordinals that were added.
-struct Lowered {
+/// One cluster, ready to be checked and emitted.
+struct LoweredCluster {
+  std::string tree;  ///< the name of its generated directory
+  /// Has all declarations of the project under the same ids. Those of other clusters are not `in_use`.
   model::Model model;
-  Lock lock;
-  std::string tree;  ///< name of the cluster's tree
-  /// Of several clusters, each as a model of its own; then `model` is the whole, and `tree` empty.
-  struct View {
-    model::Model model;
-    std::string tree;
-  };
-  std::vector<View> views = {};
-  std::set<std::string> trees = {};               ///< of all its clusters and environments
-  std::vector<model::RemovedField> removed = {};  ///< only where origins are kept
+};
+
+/// The result of lowering a project.
+struct Lowered {
+  /// Sorted by `tree`, and never empty: if an error left the project without a cluster, there is one entry
+  /// whose `model.cluster` is invalid.
+  std::vector<LoweredCluster> clusters = std::vector<LoweredCluster>(1);
+  Lock lock;                    ///< the new contents of herd.lock, including newly assigned ordinals
+  std::set<std::string> trees;  ///< the generated directories of all clusters in all environments
+  std::vector<model::RemovedField> removed;  ///< filled only if provenance is recorded
+  std::optional<model::Model> combined;      ///< see `project_model`; empty if there is only one cluster
+
+  /// Returns a model in which the declarations of all clusters are in use.
+  const model::Model& project_model() const { return combined ? *combined : clusters.front().model; }
 };
 
 /// Every declaration with all its fields evaluated, the edges between them, and what of it is in use.
-/// Of the first `count` entities: the others only try components that nobody uses. `second_half` may be null.
-model::Model build_model(Evaluator& evaluator, std::size_t count, SecondHalf* second_half,
-                         const SymbolTable& outline, DiagnosticSink& sink);
+/// Of the first `count` entities: the others only try components that nobody uses.
+model::Model build_model(Evaluator& evaluator, std::size_t count, const SymbolTable& outline,
+                         DiagnosticSink& sink);
 
 /// Phase 4: names resolved, layers stacked, headers expanded, every field of every declaration evaluated and
 /// of the schema's type. `lock` is what herd.lock says; a base in use that it does not pin is reported.

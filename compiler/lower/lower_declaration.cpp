@@ -85,21 +85,7 @@ void DeclarationLowering::add_fields(DeclId id, Declaration& declaration) {
 bool DeclarationLowering::add_field(DeclId id, schema::FieldId field, Declaration& declaration) {
   const auto& row = schema::info(field);
   if (!row.is(schema::required) && evaluator_.writes().is_unwritten(id, row)) return true;
-  const bool may_repeat =
-      declaration.kind == BlockType::app && !evaluator_.readings().on() && !outline_.program->broken;
-  const auto* item = may_repeat ? evaluator_.writes().only_item(id, row) : nullptr;
-  return item != nullptr ? add_repeated(id, row, *item, declaration) : add_evaluated(id, row, declaration);
-}
-
-bool DeclarationLowering::add_repeated(DeclId id, const schema::Field& row, const ast::Item& item,
-                                       Declaration& declaration) {
-  auto& fields = declaration.fields;
-  if (auto known = repeated_.recall(item, id)) return fields.push_back(std::move(*known)), true;
-  const auto spent = evaluator_.budget().spent();
-  const auto said = sink_.mark(), before = fields.size();
-  const bool fine = add_evaluated(id, row, declaration);
-  if (fields.size() > before && sink_.mark() == said) repeated_.remember(item, fields.back(), spent);
-  return fine;
+  return add_evaluated(id, row, declaration);
 }
 
 bool DeclarationLowering::add_evaluated(DeclId id, const schema::Field& row, Declaration& declaration) {

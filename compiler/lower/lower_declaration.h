@@ -4,7 +4,6 @@
 
 #include "compiler/eval/evaluator.h"
 #include "compiler/lower/missing_fields.h"
-#include "compiler/lower/repeated_fields.h"
 
 namespace herdc::sema {
 
@@ -12,10 +11,7 @@ namespace herdc::sema {
 class DeclarationLowering {
  public:
   DeclarationLowering(Evaluator& evaluator, const SymbolTable& outline, DiagnosticSink& sink)
-      : evaluator_(evaluator),
-        outline_(outline),
-        sink_(sink),
-        repeated_(evaluator.sources(), evaluator.budget()) {}
+      : evaluator_(evaluator), outline_(outline), sink_(sink) {}
 
   /// With all of its fields and outputs. It is not sound when something in it is wrong or missing.
   model::Declaration lower(DeclId id);
@@ -26,8 +22,7 @@ class DeclarationLowering {
   model::Declaration without_fields(DeclId id);
   void add_fields(DeclId id, model::Declaration& declaration);
   bool add_field(DeclId id, schema::FieldId field, model::Declaration& declaration);
-  bool add_repeated(DeclId id, const schema::Field& row, const ast::Item& item,
-                    model::Declaration& declaration);
+
   bool add_evaluated(DeclId id, const schema::Field& row, model::Declaration& declaration);
   bool is_missing(DeclId id, const schema::Field& row, const model::Declaration& declaration);
   void note_missing(DeclId id);
@@ -40,7 +35,7 @@ class DeclarationLowering {
   Evaluator& evaluator_;
   const SymbolTable& outline_;
   DiagnosticSink& sink_;
-  RepeatedFields repeated_;
+
   FieldRows missing_;              ///< required ones, of the declaration at hand
   std::size_t fields_before_ = 0;  ///< of the one before: neighbours are alike
   std::vector<Lacking> lacking_;

@@ -8,6 +8,7 @@
 #include "compiler/base/text.h"
 #include "compiler/eval/requirements.h"
 #include "compiler/lower/clusters.h"
+#include "compiler/lower/edges.h"
 #include "compiler/lower/layers.h"
 #include "compiler/lower/removed_fields.h"
 #include "compiler/resolve/unused_names.h"
@@ -122,38 +123,29 @@ Lowered Session::lower() {
   mentions_ = resolve(outline_, sink_);
   check_clusters(outline_, program_, sink_);
   refuse_changed_packages(program_, lock_, sink_);
-  if (!chosen) return {{}, lock_, {}};
-  begin_second_half(outline_.project->blueprints.size());
-  const auto count = evaluator_.prepare();
-  if (evaluator_.files().all().size() > 0) second_half_.reset();  // it lacks what they say
-  begin_second_half(count);                                       // one `for` may have made them all
-  Lowered result{build_model(evaluator_, count, second_half_.get(), outline_, sink_), lock_, {}};
+  Lowered result;
+  result.lock = lock_;
+  if (!chosen) return result;
+  auto model = build_model(evaluator_, evaluator_.prepare(), outline_, sink_);
   if (evaluator_.readings().on())
     for (const auto& entity : evaluator_.entities())
       std::ranges::move(removed_fields(entity), std::back_inserter(result.removed));
   evaluator_.report_misspelt_texts();
   refuse_unlocked_packages(program_, lock_, sink_);
-  pin_bases(result.model, lock_, sink_);
-  if (!result.model.cluster.valid()) return result;
+  pin_bases(model, lock_, sink_);
   result.trees = trees_of(evaluator_);
-  if (evaluator_.clusters().size() > 1) {
-    refuse_other_clusters(result.model, evaluator_, sink_);
-    add_views(result);
-    return result;
+  auto clusters = evaluator_.clusters();
+  if (clusters.empty()) clusters.emplace_back();  // reported already; the checks can still find other errors
+  if (clusters.size() > 1) {
+    refuse_other_clusters(model, evaluator_, sink_);
+    sort_edges(model);
+    result.combined = model;
   }
-  result.tree = tree_name(result.model[result.model.cluster].name, outline_.environment_name());
-  recall(result.model, result.tree, lock_);
-  for (const auto& [service, numbers] : result.model.ordinals)
-    result.lock.ordinals[result.tree][service] = numbers;
+  result.clusters.clear();
+  for (std::size_t i = 0; i + 1 < clusters.size(); ++i) add_cluster(model, clusters[i], result);
+  add_cluster(std::move(model), clusters.back(), result);
+  std::ranges::sort(result.clusters, {}, &LoweredCluster::tree);
   return result;
-}
-
-/// Once there are many. Who wants to know what values come from asks the one evaluator that noted it, and who
-/// has made a mistake is told what that one finds.
-void Session::begin_second_half(std::size_t declarations) {
-  if (second_half_ != nullptr || declarations < SecondHalf::many) return;
-  if (evaluator_.readings().on() || sink_.has_errors()) return;
-  second_half_ = std::make_unique<SecondHalf>(evaluator_, lock_);
 }
 
 void Session::report_unused_names() {
@@ -161,17 +153,12 @@ void Session::report_unused_names() {
   report_literal_names(mentions_, sink_);
 }
 
-void Session::add_views(Lowered& lowered) const {
-  for (const auto cluster : evaluator_.clusters()) {
-    lowered.views.push_back({cluster_view(lowered.model, cluster, evaluator_),
-                             tree_name(lowered.model[cluster].name, outline_.environment_name())});
-    auto& view = lowered.views.back();
-    recall(view.model, view.tree, lock_);
-    for (const auto& [service, numbers] : view.model.ordinals)
-      lowered.lock.ordinals[view.tree][service] = numbers;
-  }
-  std::sort(lowered.views.begin(), lowered.views.end(),
-            [](const auto& a, const auto& b) { return a.tree < b.tree; });
+void Session::add_cluster(Model model, DeclId cluster, Lowered& lowered) const {
+  auto tree = cluster.valid() ? tree_name(model[cluster].name, outline_.environment_name()) : "";
+  model = cluster_view(std::move(model), cluster, evaluator_);
+  recall(model, tree, lock_);
+  for (const auto& [service, numbers] : model.ordinals) lowered.lock.ordinals[tree][service] = numbers;
+  lowered.clusters.push_back({std::move(tree), std::move(model)});
 }
 
 std::vector<diagnostics::Diagnostic> Session::run(const TestBlock& test, const Model& model,

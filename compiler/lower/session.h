@@ -5,7 +5,6 @@
 #include "compiler/base/result.h"
 #include "compiler/eval/evaluator.h"
 #include "compiler/lower/lower.h"
-#include "compiler/lower/second_half.h"
 
 namespace herdc::sema {
 
@@ -33,8 +32,7 @@ class Session {
   Result<std::string> layers(std::string_view words, const model::Model& model);
 
  private:
-  void begin_second_half(std::size_t declarations);
-  void add_views(Lowered& lowered) const;
+  void add_cluster(model::Model model, DeclId cluster, Lowered& lowered) const;
 
   const Program& program_;
   const BuildConfig& choices_;
@@ -44,7 +42,6 @@ class Session {
   SymbolTable outline_;
   Evaluator evaluator_;
   References mentions_;
-  std::unique_ptr<SecondHalf> second_half_;  ///< of many declarations
 };
 
 }  // namespace herdc::sema

@@ -50,7 +50,7 @@ class Causes {
   const OtherWords words_;
   mutable std::set<std::string> other_heads_;  ///< what views of them point into
   mutable std::map<FileId, Versions> versions_;
-  mutable std::map<Span, std::vector<Span>> known_;
+  mutable std::map<Span, std::vector<Span>, ProvenanceLess> known_;
 };
 
 }  // namespace herdc::plan

@@ -233,7 +233,7 @@ std::vector<Reasons::Reason> Reasons::by_machine(const std::string& host) const 
   for (const auto& fields : {addresses, hosts}) {
     auto now = origins_of_machine(after_, host, fields);
     for (auto& place : now)
-      if (new_.is_new(place)) place = after_.origins.plain(place);  // which says all
+      if (new_.is_new(place)) place = place.without_provenance();  // which says all
     if (auto found = changes_behind(origins_of_machine(before_, host, fields), now); !found.empty())
       return found;
   }

@@ -8,7 +8,7 @@
 #include "compiler/base/decimal.h"
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
-#include "compiler/eval/builtins/functions.h"
+#include "compiler/resolve/functions.h"
 #include "compiler/resolve/written_hosts.h"
 #include "compiler/types/declared_names.h"
 #include "compiler/types/text_types.h"

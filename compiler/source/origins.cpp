@@ -7,70 +7,73 @@
 namespace herdc {
 namespace {
 
-void sort_once(std::vector<Span>& spans) {
-  std::sort(spans.begin(), spans.end());
-  spans.erase(std::unique(spans.begin(), spans.end()), spans.end());
+void sort_unique(std::vector<Span>& spans) {
+  std::sort(spans.begin(), spans.end(), ProvenanceLess{});
+  spans.erase(std::unique(spans.begin(), spans.end(), is_identical), spans.end());
 }
 
 }  // namespace
 
-std::size_t Origins::Origin::hash() const {
+bool Origins::Node::operator==(const Node& other) const {
+  return location == other.location && std::ranges::equal(inputs, other.inputs, is_identical);
+}
+
+std::size_t Origins::Node::hash() const {
   static_assert(std::has_unique_object_representations_v<Span>);
-  const std::string_view bytes(reinterpret_cast<const char*>(from.data()), from.size() * sizeof(Span));
-  return std::hash<std::string_view>{}(bytes) + place.begin + (std::size_t{place.file.index} << 24);
+  const std::string_view bytes(reinterpret_cast<const char*>(inputs.data()), inputs.size() * sizeof(Span));
+  return std::hash<std::string_view>{}(bytes) + location.begin + (std::size_t{location.file.index} << 24);
 }
 
-Span Origins::derive(Span place, std::span<const Span> from) {
-  const auto written = plain(place);
-  const auto is_other = [&](Span span) { return span.known() && span != place && span != written; };
-  if (!place.known() || std::ranges::none_of(from, is_other)) return place;
-  Origin origin{written, {}};
-  std::ranges::copy_if(from, std::back_inserter(origin.from), is_other);
-  if (place != written) origin.from.push_back(place);
-  sort_once(origin.from);
-  return {place.file, place.begin, first + remember(std::move(origin))};
+Span Origins::derive(Span span, std::span<const Span> inputs) {
+  if (!span.known()) return span;
+  Node node{span.without_provenance(), {}};
+  std::ranges::copy_if(inputs, std::back_inserter(node.inputs), [&](Span input) {
+    return input.known() && !is_identical(input, span) && !is_identical(input, node.location);
+  });
+  if (node.inputs.empty()) return span;
+  if (span.provenance.valid()) node.inputs.push_back(span);
+  sort_unique(node.inputs);
+  span.provenance = intern(std::move(node));
+  return span;
 }
 
-std::uint32_t Origins::remember(Origin origin) {
-  const auto hash = origin.hash();
-  for (auto [known, end] = numbers_.equal_range(hash); known != end; ++known)
-    if (origins_[known->second] == origin) return known->second;
-  origins_.push_back(std::move(origin));
-  return numbers_.emplace(hash, static_cast<std::uint32_t>(origins_.size() - 1))->second;
+ProvenanceId Origins::intern(Node node) {
+  const auto hash = node.hash();
+  for (auto [candidate, end] = ids_by_hash_.equal_range(hash); candidate != end; ++candidate)
+    if (nodes_[candidate->second] == node) return candidate->second;
+  return ids_by_hash_.emplace(hash, nodes_.push(std::move(node)))->second;
 }
 
 std::span<const Span> Origins::behind(Span span) const {
-  if (!is_derived(span)) return {};
-  return origins_[number(span)].from;
+  if (!span.provenance.valid()) return {};
+  return nodes_[span.provenance].inputs;
 }
 
-/// What is derived comes after what it is derived from, so one pass is enough.
-std::vector<bool> Origins::reached_by(const Wanted& wanted) const {
-  std::vector<bool> reached;
-  reached.reserve(origins_.size());
-  for (const auto& origin : origins_)
-    reached.push_back(wanted(origin.place) ||
-                      std::any_of(origin.from.begin(), origin.from.end(),
-                                  [&](Span span) { return is_reached(span, reached, wanted); }));
-  return reached;
-}
-
-std::vector<Span> Origins::all_behind(std::span<const Span> places) const {
-  std::vector<Span> open(places.begin(), places.end()), found;
-  std::vector<bool> seen(origins_.size());
-  while (!open.empty()) {
-    const auto span = open.back();
-    open.pop_back();
-    if (is_derived(span)) {
-      if (seen[number(span)]) continue;
-      seen[number(span)] = true;
+std::vector<Span> Origins::all_behind(std::span<const Span> spans) const {
+  std::vector<Span> pending(spans.begin(), spans.end()), found;
+  std::vector<bool> visited(nodes_.size());
+  while (!pending.empty()) {
+    const auto span = pending.back();
+    pending.pop_back();
+    if (span.provenance.valid()) {
+      if (visited[span.provenance.index]) continue;
+      visited[span.provenance.index] = true;
+      std::ranges::copy(nodes_[span.provenance].inputs, std::back_inserter(pending));
     }
-    const auto more = behind(span);
-    open.insert(open.end(), more.begin(), more.end());
-    if (span.known()) found.push_back(plain(span));
+    if (span.known()) found.push_back(span.without_provenance());
   }
-  sort_once(found);
+  sort_unique(found);
   return found;
+}
+
+// A node is always created after its inputs, so one pass is enough.
+std::vector<bool> Origins::reached_by(const Wanted& predicate) const {
+  std::vector<bool> reached;
+  reached.reserve(nodes_.size());
+  const auto is_input_reached = [&](Span input) { return is_reached(input, reached, predicate); };
+  for (const auto& node : nodes_)
+    reached.push_back(predicate(node.location) || std::ranges::any_of(node.inputs, is_input_reached));
+  return reached;
 }
 
 }  // namespace herdc

@@ -9,41 +9,41 @@
 
 namespace herdc {
 
-/// Remembers what stands behind places: which others were read to make the value that is written there. The
-/// place that `derive` gives begins where the one that it was given begins, and can be asked.
+/// The graph of which source locations each value was computed from, for `herdc blame` and `herdc plan`.
+///
+/// A span refers to a node through `Span::provenance`. The inputs of a node are spans again.
 class Origins {
  public:
-  Span derive(Span place, std::span<const Span> from);
-  /// Nothing for a place that nothing else went into.
+  /// Returns `span` with a provenance that includes `inputs` and its previous provenance.
+  ///
+  /// Returns `span` unchanged if it is unknown or if `inputs` adds nothing. Equal nodes share one id.
+  Span derive(Span span, std::span<const Span> inputs);
+  /// Returns the direct inputs of `span`; empty if it has no provenance.
   std::span<const Span> behind(Span span) const;
-  Span plain(Span span) const { return is_derived(span) ? origins_[number(span)].place : span; }
-  /// The places themselves and all that is behind them, without the derived ones.
-  std::vector<Span> all_behind(std::span<const Span> places) const;
+  /// Returns the locations of `spans` and of all their direct and indirect inputs, sorted and unique.
+  std::vector<Span> all_behind(std::span<const Span> spans) const;
+  Span plain(Span span) const { return span.without_provenance(); }
 
-  /// The other way round: which derived places have one behind them that is `wanted`, by their numbers.
   using Wanted = std::function<bool(Span)>;
-  std::vector<bool> reached_by(const Wanted& wanted) const;
-  bool is_reached(Span span, const std::vector<bool>& reached, const Wanted& wanted) const {
-    return is_derived(span) ? reached[number(span)] : span.known() && wanted(span);
+  /// Returns, for each node, whether its location or one of its transitive inputs satisfies `predicate`.
+  std::vector<bool> reached_by(const Wanted& predicate) const;
+  /// Returns the same for one span. `reached` must be the result of `reached_by(predicate)`.
+  bool is_reached(Span span, const std::vector<bool>& reached, const Wanted& predicate) const {
+    return span.provenance.valid() ? reached[span.provenance.index] : span.known() && predicate(span);
   }
 
  private:
-  struct Origin {
-    Span place;
-    std::vector<Span> from;  ///< sorted
-    bool operator==(const Origin&) const = default;
+  struct Node {
+    Span location;
+    std::vector<Span> inputs;  ///< sorted by `ProvenanceLess`
+    bool operator==(const Node& other) const;
     std::size_t hash() const;
   };
 
-  /// Instead of its end a derived place has a number; no source is so long that this could be an end.
-  static constexpr std::uint32_t first = 1u << 31;
-  static bool is_derived(Span span) { return span.known() && span.end >= first; }
-  static std::size_t number(Span span) { return span.end - first; }
-  /// Its number: the same for equal ones.
-  std::uint32_t remember(Origin origin);
+  ProvenanceId intern(Node node);
 
-  std::vector<Origin> origins_;
-  std::unordered_multimap<std::size_t, std::uint32_t> numbers_;  ///< by the hash of their origins
+  IdVector<ProvenanceId, Node> nodes_;
+  std::unordered_multimap<std::size_t, ProvenanceId> ids_by_hash_;
 };
 
 }  // namespace herdc

@@ -43,7 +43,6 @@ set(subjects
     readme
     reads
     reference
-    repeated_fields
     replication
     safe_fixes
     secrets

@@ -1,4 +1,4 @@
-"""Of many apps, another thread lowers half. Nobody can tell: not by what is written, nor by what is said."""
+"""Output and diagnostics do not depend on how many other apps a project has."""
 import json
 import shutil
 
@@ -39,7 +39,7 @@ service zookeeper from std.zookeeper.server {
 """
 OURS = ["first", "store", "front", "each-a", "each-b", "last"]
 MISTAKES = {
-    "one in the first half": ("http = 8080", "http = 80800"),
+    "a port out of range": ("http = 8080", "http = 80800"),
     "a misspelt field": ("cpus = first.cpus", "cpuz = first.cpus"),
     "a missing field": ("memory = 64MiB, env", "env"),
     "a wrong type": ("memory = 64MiB, env", 'memory = "much", env'),
@@ -101,7 +101,7 @@ class ManyApps(Case):
                 self.assert_code(result, 1)
 
     def test_limits(self):
-        """It is one budget: what is allowed for half of it is not enough."""
+        """The step limit is exact and is reported once."""
         text = HEAD + blocks(3000) + TAIL
         enough = self.lowest(text)
         for limit in enough - 1, enough, enough + 1, 2 * enough - 1, 2 * enough, 3 * enough:
@@ -138,7 +138,7 @@ class ManyApps(Case):
         self.assertEqual(*trees)
 
     def test_a_text_that_one_row_has(self):
-        """Each half sees some of the rows, and only both together know that none has it."""
+        """The warning appears only if no row of the data file has the string."""
         for more, said in ({}, 1), ({"aaa": "retial"}, 0), ({"zzz": "retial"}, 0):
             with self.subTest(str(more)):
                 self.rows_of_data(3000, **more)

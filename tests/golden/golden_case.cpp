@@ -97,7 +97,7 @@ class Golden {
   /// file come from, then each other line with its own. `*` on both sides: line n comes from line n.
   /// By its path in the one tree, or behind the name of one of several.
   static const artifact::Artifact& artifact_at(const driver::Compilation& c, const std::string& path) {
-    if (c.parts.empty()) return c.tree.artifacts.at(path);
+    if (c.parts.size() == 1) return c.parts.front().tree.artifacts.at(path);
     const auto slash = path.find('/');
     for (const auto& part : c.parts)
       if (part.tree.name == path.substr(0, slash)) return part.tree.artifacts.at(path.substr(slash + 1));

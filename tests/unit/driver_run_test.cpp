@@ -77,7 +77,8 @@ TEST_CASE("what failed without a message is a defect of herdc: exit code 2, and 
     run.compilation =
         compile({tool.files, standard_library(), "cluster.herd"}, Phase::artifacts, run.sink, lose);
     auto environment = tool.environment();
-    return std::pair{show_diagnostics(run, {}, environment), run.compilation.tree.artifacts.empty()};
+    return std::pair{show_diagnostics(run, {}, environment),
+                     run.compilation.parts.front().tree.artifacts.empty()};
   };
   CHECK(compile_losing("") == std::pair{exit_fine, false});
   CHECK(compile_losing("resolve, lower") == std::pair{exit_could_not_run, true});

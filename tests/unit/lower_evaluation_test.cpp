@@ -44,8 +44,8 @@ std::string value_of(const std::string& expression) {
                         "\nmachines ops { hosts = \"x\\(shown)\", address = \"10.0.0.1\" }\n");
   INFO(project.messages());
   REQUIRE_FALSE(project.sink.has_errors());
-  REQUIRE(project.lowered.model.hosts.size() == 1);
-  return project.lowered.model.hosts.begin()->name.substr(1);
+  REQUIRE(project.lowered.project_model().hosts.size() == 1);
+  return project.lowered.project_model().hosts.begin()->name.substr(1);
 }
 
 std::variant<model::Value::Data, Refusal> apply(Operator op, model::Value::Data left,
@@ -125,7 +125,7 @@ TEST_CASE("who uses what reads a service starts after that service") {
   INFO(project.messages());
   CHECK_FALSE(project.sink.has_errors());
   std::string starts;
-  const auto& model = project.lowered.model;
+  const auto& model = project.lowered.project_model();
   for (const auto& edge : model.edges)
     if (edge.kind == model::EdgeKind::starts)
       starts += model[edge.from].path + " " + model[edge.to].path +
@@ -257,7 +257,7 @@ TEST_CASE("every default of the schema has the type of its field") {
       {}, Lock{{{"docker.io/library/debian:12", "sha256:" + std::string(64, 'a')}}, {}});
   INFO(project.messages());
   CHECK_FALSE(project.sink.has_errors());
-  const auto text = dump(project.lowered.model);
+  const auto text = dump(project.lowered.project_model());
   for (const auto& field : schema::all_fields())
     if (!field.fallback.empty()) {
       CAPTURE(field.name);

@@ -27,7 +27,7 @@ std::string description(const Lines& rest) {
 
 /// Of all its lines, each place once.
 std::vector<Span> origins_of(const Lines& rest, Span routes) {
-  std::set<Span> all{routes};
+  std::set<Span, ProvenanceLess> all{routes};
   const auto file = rest.finish("", "", false);
   all.insert(file.origins.all().begin(), file.origins.all().end());
   return {all.begin(), all.end()};

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "compiler/model/value.h"
+#include "compiler/resolve/functions.h"
 #include "compiler/source/span.h"
 
 namespace herdc::ast {
@@ -24,18 +25,14 @@ using EvalResult = std::optional<model::Value>;
 
 /// A built-in function. Ordinary ones get evaluated arguments; special forms (`exists`, `at`, `unordered`)
 /// look at the call itself.
-struct Function {
+struct Builtin {
   std::string_view name;
-  std::size_t fewest;
-  std::size_t most;
   EvalResult (*apply)(const CallContext& given);
-  EvalResult (*special)(Evaluator& evaluator, const Frame& frame, const ast::Call& call, Span span) = nullptr;
-  std::string_view doc = "";
+  EvalResult (*special)(Evaluator& evaluator, const Frame& frame, const ast::Call& call, Span span);
 };
 
-EvalResult apply(const Function& function, Evaluator& evaluator, const Frame& frame, const ast::Call& call,
+EvalResult apply(const Builtin& function, Evaluator& evaluator, const Frame& frame, const ast::Call& call,
                  Span span, const Arguments& arguments);
 
-const Function* find_function(std::string_view name);
-std::vector<std::string> function_names();
+const Builtin* find_builtin(std::string_view name);
 }  // namespace herdc::sema

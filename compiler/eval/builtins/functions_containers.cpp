@@ -106,7 +106,7 @@ EvalResult flatten_list(const CallContext& given) {
   for (const auto& item : *list) {
     const auto* inner = item.get<List>();
     if (inner == nullptr) return given.wrong(0, "a list of lists");
-    if (!given.evaluator.budget().spend_bytes(inner->size() * sizeof(Value), given.span)) return std::nullopt;
+    if (!given.evaluator.budget().spend_bytes(inner->size() * value_cost, given.span)) return std::nullopt;
     result.insert(result.end(), inner->begin(), inner->end());
   }
   return given.give(std::move(result));
@@ -116,7 +116,7 @@ EvalResult concat_lists(const CallContext& given) {
   List result;
   for (std::size_t i = 0; i < given.size(); ++i) {
     const auto* list = given.list(i);
-    if (list == nullptr || !given.evaluator.budget().spend_bytes(list->size() * sizeof(Value), given.span))
+    if (list == nullptr || !given.evaluator.budget().spend_bytes(list->size() * value_cost, given.span))
       return std::nullopt;
     result.insert(result.end(), list->begin(), list->end());
   }
@@ -129,7 +129,7 @@ EvalResult merge_maps(const CallContext& given) {
   std::uint32_t next = 0;
   for (std::size_t i = 0; i < given.size(); ++i) {
     const auto* map = given.map(i);
-    if (map == nullptr || !given.evaluator.budget().spend_bytes(map->size() * sizeof(Value), given.span))
+    if (map == nullptr || !given.evaluator.budget().spend_bytes(map->size() * value_cost, given.span))
       return std::nullopt;
     for (const auto* entry : model::in_written_order(*map))
       model::set_entry(result, entry->first, entry->second, next);
@@ -182,28 +182,19 @@ EvalResult all_of(const CallContext& given) {
   return fold_truth(given, false);
 }
 
-constexpr std::size_t many = 1000;
-
 constexpr std::array container_table = {
-    Function{"count", 1, 1, count_of, nullptr, "count(list)"},
-    Function{"sum", 1, 1, sum_of, nullptr, "sum(list)"},
-    Function{"min", 1, many, min_of, nullptr, "min(list) or min(a, b)"},
-    Function{"max", 1, many, max_of, nullptr, "max(list) or max(a, b)"},
-    Function{"distinct", 1, 1, distinct_of, nullptr, "distinct(list)"},
-    Function{"sort", 1, 1, sort_list, nullptr, "sort(list)"},
-    Function{"flatten", 1, 1, flatten_list, nullptr, "flatten(list of lists)"},
-    Function{"concat", 1, many, concat_lists, nullptr, "concat(list, list)"},
-    Function{"merge", 1, many, merge_maps, nullptr, "merge(map, map)"},
-    Function{"keys", 1, 1, keys_of, nullptr, "keys(map)"},
-    Function{"values", 1, 1, values_of, nullptr, "values(map)"},
-    Function{"get", 3, 3, get_element, nullptr, "get(map, key, default)"},
-    Function{"any", 1, 1, any_of, nullptr, "any(list of true and false)"},
-    Function{"all", 1, 1, all_of, nullptr, "all(list of true and false)"},
+    Builtin{"count", count_of, nullptr},       Builtin{"sum", sum_of, nullptr},
+    Builtin{"min", min_of, nullptr},           Builtin{"max", max_of, nullptr},
+    Builtin{"distinct", distinct_of, nullptr}, Builtin{"sort", sort_list, nullptr},
+    Builtin{"flatten", flatten_list, nullptr}, Builtin{"concat", concat_lists, nullptr},
+    Builtin{"merge", merge_maps, nullptr},     Builtin{"keys", keys_of, nullptr},
+    Builtin{"values", values_of, nullptr},     Builtin{"get", get_element, nullptr},
+    Builtin{"any", any_of, nullptr},           Builtin{"all", all_of, nullptr},
 };
 
 }  // namespace
 
-std::span<const Function> container_functions() {
+std::span<const Builtin> container_functions() {
   return container_table;
 }
 

@@ -24,13 +24,13 @@ EvalResult json_file(const CallContext& given) {
 }
 
 constexpr std::array data_table = {
-    Function{"yaml", 1, 1, yaml_file, nullptr, "yaml(\"apps.yml\")"},
-    Function{"json", 1, 1, json_file, nullptr, "json(\"apps.json\")"},
+    Builtin{"yaml", yaml_file, nullptr},
+    Builtin{"json", json_file, nullptr},
 };
 
 }  // namespace
 
-std::span<const Function> data_functions() {
+std::span<const Builtin> data_functions() {
   return data_table;
 }
 

@@ -95,19 +95,15 @@ EvalResult cidr_host_of(const CallContext& given) {
 }
 
 constexpr std::array number_table = {
-    Function{"div", 2, 2, div_integers, nullptr, "div(7, 2) is 3"},
-    Function{"mod", 2, 2, mod_integers, nullptr, "mod(7, 2) is 1"},
-    Function{"floor", 1, 1, floor_number, nullptr, "floor(number)"},
-    Function{"ceil", 1, 1, ceil_number, nullptr, "ceil(number)"},
-    Function{"quorum", 1, 1, quorum_of, nullptr, "quorum(self.hosts)"},
-    Function{"mib", 1, 1, mib_of, nullptr, "mib(2GiB) is 2048"},
-    Function{"seconds", 1, 1, seconds_of, nullptr, "seconds(2min) is 120"},
-    Function{"cidr_host", 2, 2, cidr_host_of, nullptr, "cidr_host(\"10.0.0.0/24\", 5) is \"10.0.0.5\""},
+    Builtin{"div", div_integers, nullptr},   Builtin{"mod", mod_integers, nullptr},
+    Builtin{"floor", floor_number, nullptr}, Builtin{"ceil", ceil_number, nullptr},
+    Builtin{"quorum", quorum_of, nullptr},   Builtin{"mib", mib_of, nullptr},
+    Builtin{"seconds", seconds_of, nullptr}, Builtin{"cidr_host", cidr_host_of, nullptr},
 };
 
 }  // namespace
 
-std::span<const Function> number_functions() {
+std::span<const Builtin> number_functions() {
   return number_table;
 }
 

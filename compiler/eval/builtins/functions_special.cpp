@@ -20,15 +20,15 @@ EvalResult artifact_form(Evaluator& evaluator, const Frame& frame, const ast::Ca
 }
 
 constexpr std::array special_table = {
-    Function{"exists", 1, 1, nullptr, exists_form, "exists(NAME)"},
-    Function{"at", 2, 2, nullptr, at_form, "at(value, \"host\")"},
-    Function{"artifact", 1, 1, nullptr, artifact_form, "artifact(\"core/NAME.sh\")"},
-    Function{"unordered", 1, 1, nullptr, unordered_form, "unordered(value)"},
+    Builtin{"exists", nullptr, exists_form},
+    Builtin{"at", nullptr, at_form},
+    Builtin{"artifact", nullptr, artifact_form},
+    Builtin{"unordered", nullptr, unordered_form},
 };
 
 }  // namespace
 
-std::span<const Function> special_forms() {
+std::span<const Builtin> special_forms() {
   return special_table;
 }
 

@@ -97,20 +97,16 @@ EvalResult ends_with_text(const CallContext& given) {
 }
 
 constexpr std::array string_table = {
-    Function{"join", 2, 2, join_texts, nullptr, "join(list, separator)"},
-    Function{"split", 2, 2, split_text, nullptr, "split(text, separator)"},
-    Function{"replace", 3, 3, replace_text, nullptr, "replace(text, from, to)"},
-    Function{"upper", 1, 1, upper_text, nullptr, "upper(text)"},
-    Function{"lower", 1, 1, lower_text, nullptr, "lower(text)"},
-    Function{"pad", 2, 2, pad_number, nullptr, "pad(7, 5) is \"00007\""},
-    Function{"contains", 2, 2, contains_text, nullptr, "contains(text, part)"},
-    Function{"starts_with", 2, 2, starts_with_text, nullptr, "starts_with(text, part)"},
-    Function{"ends_with", 2, 2, ends_with_text, nullptr, "ends_with(text, part)"},
+    Builtin{"join", join_texts, nullptr},          Builtin{"split", split_text, nullptr},
+    Builtin{"replace", replace_text, nullptr},     Builtin{"upper", upper_text, nullptr},
+    Builtin{"lower", lower_text, nullptr},         Builtin{"pad", pad_number, nullptr},
+    Builtin{"contains", contains_text, nullptr},   Builtin{"starts_with", starts_with_text, nullptr},
+    Builtin{"ends_with", ends_with_text, nullptr},
 };
 
 }  // namespace
 
-std::span<const Function> text_functions() {
+std::span<const Builtin> text_functions() {
   return string_table;
 }
 

@@ -49,10 +49,10 @@ struct CallContext {
 };
 
 // The built-in functions by subject, each with its rows for the table.
-std::span<const Function> text_functions();
-std::span<const Function> container_functions();
-std::span<const Function> number_functions();
-std::span<const Function> data_functions();
-std::span<const Function> special_forms();
+std::span<const Builtin> text_functions();
+std::span<const Builtin> container_functions();
+std::span<const Builtin> number_functions();
+std::span<const Builtin> data_functions();
+std::span<const Builtin> special_forms();
 
 }  // namespace herdc::sema

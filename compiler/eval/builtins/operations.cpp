@@ -129,8 +129,8 @@ EvalResult range(Evaluator& evaluator, const Value& from, const Value& to, Span 
   }
   model::List items;
   const auto count = subtract(*last, *first);
-  if (!count || !evaluator.budget().spend_bytes(
-                    *count < 0 ? 0 : static_cast<std::size_t>(*count) * sizeof(Value), span))
+  if (!count ||
+      !evaluator.budget().spend_bytes(*count < 0 ? 0 : static_cast<std::size_t>(*count) * value_cost, span))
     return std::nullopt;
   for (std::int64_t i = 0; i <= *count; ++i) items.push_back(Value{*first + i, span});
   return model::make_shared_value(std::move(items), span);
