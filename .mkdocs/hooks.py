@@ -1,0 +1,52 @@
+"""MkDocs hooks that turn Markdown written for the repository and the terminal into site pages."""
+import os
+import re
+from pathlib import Path
+
+from mkdocs.structure.files import File
+
+ROOT = Path(__file__).resolve().parents[1]
+DOCS = ROOT / "docs"
+
+# Pages outside docs/, with their paths in the site.
+EXTERNAL_PAGES = {ROOT / "stdlib/README.md": "reference/stdlib.md", ROOT / "CONTRIBUTING.md": "contributing/index.md"}
+
+# Pygments has no lexer for herd. Ruby's handles its comments, strings, numbers and most keywords.
+LEXERS = {"herd": "ruby", "layers": "text"}
+
+# Titles for the tags of code blocks, which tests/cli/docs.py describes. Any other tag is a file name.
+TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerpt": "From", "host": "On the host",
+          "repository": "In the herdc repository", "fails": "", "prelude": ""}
+
+
+def on_files(files, config):
+    """Adds the pages that live outside docs/."""
+    for source, path in EXTERNAL_PAGES.items():
+        file = File(path, config["docs_dir"], config["site_dir"], config["use_directory_urls"])
+        file.abs_src_path = str(source)
+        files.append(file)
+    return files
+
+
+def on_page_markdown(markdown, page, **_):
+    """Adapts the links and code fences of a page, and appends the index to the diagnostics page."""
+    source = Path(page.file.abs_src_path)
+
+    def relative(target):
+        return os.path.relpath(DOCS / EXTERNAL_PAGES.get(target, target), (DOCS / page.file.src_path).parent)
+
+    def fence(match):
+        indent, language, tags = match.groups()
+        title = " ".join(TITLES.get(tag, tag) for tag in tags.split())
+        return f"{indent}```{LEXERS.get(language, language)}" + (f' title="{title}"' if title else "")
+
+    markdown = re.sub(r"(?<=\]\()[\w./-]+\.md", lambda m: relative((source.parent / m[0]).resolve()), markdown)
+    # Diagnostic pages are also printed by `herdc explain`, so they name other pages by their repository path.
+    markdown = re.sub(r"(?<!\[)`(docs/[a-z_/-]+\.md)`", lambda m: f"[{m[1]}]({relative(ROOT / m[1])})", markdown)
+    markdown = re.sub(r"^( *)```(\w+)(.*)$", fence, markdown, flags=re.MULTILINE)
+    if source == DOCS / "diagnostics/README.md":
+        markdown += "\n## All codes\n\n| Code | Description |\n|---|---|\n"
+        for path in sorted(source.parent.glob("HERD*.md")):
+            title = path.read_text().splitlines()[0].split(": ", 1)[1]
+            markdown += f"| [{path.stem}]({path.name}) | {title} |\n"
+    return markdown

@@ -1,0 +1,92 @@
+# Build or preview the documentation with Debian's mkdocs and mkdocs-material packages:
+#
+#   mkdocs serve -f .mkdocs/mkdocs.yml
+#   mkdocs build --strict -f .mkdocs/mkdocs.yml     # Writes build/site
+site_name: herdc
+site_description: An infrastructure-as-code compiler for Docker hosts
+docs_dir: ../docs
+site_dir: ../build/site
+hooks: [hooks.py]
+
+theme:
+  name: material
+  font: false  # The site loads nothing from other servers.
+  features: [navigation.tabs, navigation.top, search.highlight]
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: blue grey
+      toggle: {icon: material/weather-night, name: Switch to dark mode}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: blue grey
+      toggle: {icon: material/weather-sunny, name: Switch to light mode}
+
+markdown_extensions:
+  - tables
+  - toc: {permalink: true}
+  - pymdownx.highlight
+  - pymdownx.superfences
+
+nav:
+  - Home:
+      - index.md
+      - limitations.md
+  - Tutorials:
+      - tutorial/first-service.md
+      - tutorial/cluster.md
+  - How-to guides:
+      - how-to/install.md
+      - how-to/images.md
+      - how-to/secrets.md
+      - how-to/proxy.md
+      - how-to/plan.md
+      - how-to/blame.md
+      - how-to/graph.md
+      - how-to/survive.md
+      - how-to/test.md
+      - how-to/ci.md
+      - how-to/merge.md
+      - how-to/deploy.md
+      - how-to/adopt.md
+      - how-to/zookeeper.md
+      - how-to/upgrade-docker.md
+      - how-to/troubleshoot.md
+  - Reference:
+      - reference/language.md
+      - reference/types.md
+      - reference/functions.md
+      - reference/blocks.md
+      - Fields: reference/fields.md
+      - reference/components.md
+      - Standard library: reference/stdlib.md
+      - reference/formatting.md
+      - reference/grammar.md
+      - reference/limits.md
+      - reference/cli.md
+      - reference/reports.md
+      - reference/scripts.md
+      - reference/proxy.md
+      - reference/mesos.md
+  - Diagnostics: diagnostics/README.md
+  - Concepts:
+      - concepts/overview.md
+      - concepts/images.md
+      - concepts/rolling-updates.md
+      - concepts/performance.md
+      - concepts/failure-testing.md
+  - Contributing:
+      - contributing/index.md
+      - Architecture: architecture.md
+      - contributing/adding_a_field.md
+      - contributing/adding_a_diagnostic.md
+      - contributing/adding_a_backend.md
+      - contributing/adding_a_stdlib_service.md
+      - Design decisions:
+          - decisions/README.md
+          - decisions/compiler.md
+          - decisions/language.md
+          - decisions/output.md
+          - decisions/containers.md
+          - decisions/proxy.md
+          - decisions/mesos.md
