@@ -3,6 +3,7 @@
 #
 #   tests/packages.sh build         what it takes to build herdc
 #   tests/packages.sh build test    and what it takes to run the whole test suite
+#   tests/packages.sh docs          the tools that build the documentation site
 #   tests/packages.sh --list SET…   only prints the names
 #
 # Works as root or through sudo. No service is started, neither now nor at the next boot: several of the test
@@ -45,8 +46,9 @@ wanted() {
   for set in "$@"; do
     case $set in
       build) printf '%s\n' "${build_set[@]}" ;;
+      docs) printf '%s\n' mkdocs mkdocs-material python3-pymdownx ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "no package set is called '$set'; there are: build test" ;;
+      *) fail "no package set is called '$set'; there are: build test docs" ;;
     esac
   done
 }
@@ -91,7 +93,7 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "which set? (build, test)"
+  (($# > 0)) || fail "which set? (build, test, docs)"
   local list name
   local -a missing=()
   list=$(wanted "$@")

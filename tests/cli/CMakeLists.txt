@@ -12,6 +12,7 @@ set(subjects
     contexts
     corpus
     dangerous_values
+    docs
     editors
     evil
     files
@@ -40,7 +41,6 @@ set(subjects
     plan_reasons
     plan_several
     pre_commit
-    readme
     reads
     reference
     replication

@@ -97,12 +97,12 @@ service web for name in ["a", "b"] {
             self.assertIn(said, result.err)
 
     def test_the_manual_has_them_all(self):
-        page = (ROOT / "docs/reference/language.md").read_text()
+        page = (ROOT / "docs/reference/limits.md").read_text()
         rows = re.findall(r"^LIMIT\((\w+), ([\d']+)(?:u << 20)?,", (ROOT / "compiler/base/limits.def").read_text(), re.M)
         self.assertGreater(len(rows), 9)
         for name, value in rows:
             row = next((line for line in page.splitlines() if f" | `{name}`" in line), None)
-            self.assertIsNotNone(row, f"docs/reference/language.md has no row for {name}")
+            self.assertIsNotNone(row, f"docs/reference/limits.md has no row for {name}")
             self.assertIn(f"{int(value.replace(chr(39), '')):,}", row)
 
 

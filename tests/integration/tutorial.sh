@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# Runs the `sh host` blocks of the first tutorial against a real dockerd. tests/cli/docs.py runs its other blocks.
+#
+# The tutorial's host is a simulated machine without network access, so the image is built beforehand by another dockerd
+# that shares its data directory.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/integration/engine/lib.sh
+source "$here/engine/lib.sh"
+
+if [[ ${1-} == --on-host ]]; then
+  WORK=$2
+  start dockerd-host dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
+  trap 'stop "$started"' EXIT
+  until_true 60 "dockerd on the host" "$docker" version
+  cd "$WORK/shop"
+  while read -r command <&3; do
+    say "$command"
+    # As the tutorial explains, prepare.sh exits with status 3 when it leaves a manual step.
+    bash -c "$command" || [[ $? == 3 && $command == */prepare.sh ]] || fail "$command failed"
+  done 3<"$WORK/commands" | tee "$WORK/output"
+  grep -qF -f index.html "$WORK/output" || fail "curl did not print the page"
+  exit
+fi
+
+need_herdc
+need "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl
+contained "$@"
+
+# Prints the contents of the tutorial's code blocks that have the tags $1.
+blocks() { awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$root/docs/tutorial/first-service.md"; }
+
+data=$WORK/docker-data
+mkdir -p "$WORK/shop" "$data" "$WORK/client"
+blocks "herd cluster.herd" >"$WORK/shop/cluster.herd"
+blocks "html index.html" >"$WORK/shop/index.html"
+blocks "sh host" >"$WORK/commands"
+export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
+
+say "build the image from a local registry's base"
+registry "$WORK/registry"
+engine building
+base "$registry/library/debian:bookworm-20260824-slim"
+"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
+mirror_for_skopeo "$WORK/home"
+HOME=$WORK/home "$HERDC" lock "$WORK/shop/cluster.herd"
+"$HERDC" build "$WORK/shop/cluster.herd"
+"$WORK/shop/generated/shop/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "$(tail -n 30 "$WORK/build.log")"
+stop "$dockerd"
+stop "$registry_pid"
+
+unset DOCKER_HOST
+"$here/machine.sh" --name web1 --address 10.0.0.1/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
+  "$here/tutorial.sh" --on-host "$WORK"
