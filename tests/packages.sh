@@ -46,7 +46,7 @@ wanted() {
   for set in "$@"; do
     case $set in
       build) printf '%s\n' "${build_set[@]}" ;;
-      docs) printf '%s\n' mkdocs mkdocs-material python3-pymdownx ;;
+      docs) printf '%s\n' mkdocs mkdocs-material ;;
       test) printf '%s\n' "${test_set[@]}" ;;
       *) fail "no package set is called '$set'; there are: build test docs" ;;
     esac

@@ -58,7 +58,7 @@ class Repository(Case):
         for page in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
             blocks = re.findall(r"^```herd([^\n]*)\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE)
             for number, (_, text) in enumerate(blocks):
-                self.write(f"{page.stem}-{number}.herd", text)
+                self.write(f"{page.parent.name}-{page.stem}-{number}.herd", text)
         result = self.herdc("fmt", "--check")
         self.assertEqual(result.out, "", "name and number of each block that is not formatted")
         self.assertNotIn("defect", result.err)
