@@ -12,6 +12,7 @@ option(HERDC_UNITY "Compile each folder as one translation unit" ON)
 include(cmake/ccache.cmake)
 include(cmake/layer.cmake)
 include(cmake/embed.cmake)
+include(cmake/views.cmake)
 include(CTest)
 
 find_package(fmt REQUIRED)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/base/assert.h"
+
 namespace herdc::model {
 namespace {
 
@@ -45,6 +47,14 @@ const Value* Declaration::find(schema::FieldId field) const {
 bool Declaration::is_set(schema::FieldId field) const {
   return std::any_of(fields.begin(), fields.end(),
                      [&](const auto& f) { return f.field == field && !f.is_default; });
+}
+
+DeclId Model::id_of(const Declaration& declaration) const {
+  const auto* first = std::to_address(declarations.begin());
+  HERDC_ASSERT(
+      !std::less<>()(&declaration, first) && std::less<>()(&declaration, first + declarations.size()),
+      "the declaration must belong to this model");
+  return DeclId{static_cast<std::uint32_t>(&declaration - first)};
 }
 
 std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {

@@ -121,6 +121,8 @@ struct Model {
   std::vector<std::vector<DeclId>> by_kind;          ///< empty until `index_kinds`
 
   const Declaration& operator[](DeclId id) const { return declarations[id]; }
+  /// Returns the id of `declaration`, which must be an element of `declarations` and not a copy.
+  DeclId id_of(const Declaration& declaration) const;
   /// Those in use, sorted by name.
   std::vector<DeclId> of_kind(schema::BlockType kind) const;
   /// The hosts of a service (`on`) or of machines (`hosts`), in order. None for an app: it runs anywhere.

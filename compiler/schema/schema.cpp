@@ -71,10 +71,26 @@ constexpr std::array scalar_names = {
 constexpr std::array shape_rows = {
 #define KIND(name, doc) BlockTypeInfo{BlockType::name, #name, doc, true, "", {}},
 #define RECORD(name, short_form, doc) BlockTypeInfo{BlockType::name, #name, doc, false, #short_form, {}},
-#define FIELD(owner, name, type, fallback, rules, doc)
-#define LATER(word, what)
 #include "compiler/schema/blocks.def"
 };
+
+/// A column of a WORKLOAD row that differs between services and apps.
+template <class T>
+struct ByKind {
+  T of_service, of_app;
+};
+template <class T>
+constexpr ByKind<T> by_kind(T of_service, T of_app) {
+  return {of_service, of_app};
+}
+template <class T>
+constexpr T column(BlockType /*owner*/, T value) {
+  return value;
+}
+template <class T>
+constexpr T column(BlockType owner, ByKind<T> values) {
+  return owner == BlockType::app ? values.of_app : values.of_service;
+}
 
 struct FieldRow {
   FieldId id;
@@ -84,11 +100,14 @@ struct FieldRow {
   std::string_view doc;
 };
 constexpr std::array field_rows = {
-#define KIND(name, doc)
-#define RECORD(name, short_form, doc)
 #define FIELD(owner, name, type, fallback, rules, doc) \
-  FieldRow{FieldId::owner##_##name, BlockType::owner, #name, type, fallback, rules, doc},
-#define LATER(word, what)
+  FieldRow{FieldId::owner##_##name,                    \
+           BlockType::owner,                           \
+           #name,                                      \
+           column(BlockType::owner, type),             \
+           column(BlockType::owner, fallback),         \
+           column(BlockType::owner, rules),            \
+           column(BlockType::owner, doc)},
 #include "compiler/schema/blocks.def"
 };
 
@@ -96,9 +115,6 @@ struct LaterRow {
   std::string_view word, what;
 };
 constexpr std::array later_rows = {
-#define KIND(name, doc)
-#define RECORD(name, short_form, doc)
-#define FIELD(owner, name, type, fallback, rules, doc)
 #define LATER(word, what) LaterRow{#word, what},
 #include "compiler/schema/blocks.def"
 };

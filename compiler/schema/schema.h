@@ -14,28 +14,20 @@ namespace herdc::schema {
 enum class BlockType : std::uint8_t {
 #define KIND(name, doc) name,
 #define RECORD(name, short_form, doc) name,
-#define FIELD(owner, name, type, fallback, rules, doc)
-#define LATER(word, what)
 #include "compiler/schema/blocks.def"
 };
 
 /// One row FIELD of the table: `FieldId::service_memory`, also as `field::service::memory`.
 enum class FieldId : std::uint16_t {
-#define KIND(name, doc)
-#define RECORD(name, short_form, doc)
 #define FIELD(owner, name, type, fallback, rules, doc) owner##_##name,
-#define LATER(word, what)
 #include "compiler/schema/blocks.def"
 };
 
 namespace field {
-#define KIND(name, doc)
-#define RECORD(name, short_form, doc)
 #define FIELD(owner, name, type, fallback, rules, doc)     \
   namespace owner {                                        \
   inline constexpr FieldId name = FieldId::owner##_##name; \
   }
-#define LATER(word, what)
 #include "compiler/schema/blocks.def"
 }  // namespace field
 

@@ -10,13 +10,11 @@ import sys
 import time
 import unittest
 
-from herdc import BASES, ROOT, Case, main
+from herdc import BASES, ROOT, Case, main, reference
 
 sys.path.insert(0, str(ROOT / "tests/integration"))
 from hostile import evil_rows, literal  # noqa: E402
 
-FIELD = re.compile(r'^FIELD\((\w+), (\w+), "((?:[^"\\]|\\.)*)", "(?:[^"\\]|\\.)*", ([\w |]+), ')
-OWNER = re.compile(r"^(KIND|RECORD)\((\w+), ")
 BASE = b"""\
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
 machines ops { hosts = "ops[1..2]", address = "10.0.0.\\(host.number)", cpus = 4, memory = 8GiB }
@@ -51,16 +49,10 @@ SECONDS, BYTES = 60, 1 << 30
 
 
 def schema():
-    """owner → {field: (type, rules)}, and which owners are records."""
-    fields, records = {}, set()
-    for line in (ROOT / "compiler/schema/blocks.def").read_text().splitlines():
-        if owner := OWNER.match(line):
-            fields[owner[2]] = {}
-            if owner[1] == "RECORD":
-                records.add(owner[2])
-        elif field := FIELD.match(line):
-            fields[field[1]][field[2]] = (re.sub(r"\\(.)", r"\1", field[3]), field[4])
-    return fields, records
+    """Returns owner → {field: (type, whether it may vary by host)}, and the set of owners that are records."""
+    table = reference()
+    return ({owner: {name: (field["type"], field["varies"]) for name, field in block["fields"].items()}
+             for owner, block in (table["kinds"] | table["records"]).items()}, set(table["records"]))
 
 
 SCHEMA, RECORDS = schema()

@@ -33,6 +33,11 @@ class Result:
         return f"exit code {self.code}\nout: {self.out}\nerr: {self.err}"
 
 
+def reference():
+    """Returns the schema as printed by `herdc reference --json`."""
+    return json.loads(subprocess.run([HERDC, "reference", "--json"], capture_output=True, check=True).stdout)
+
+
 def unwrapped(text):
     """Messages without the line feeds that make them fit 80 columns."""
     return re.sub(r"\n {4,}(?=[^\s|])", " ", text)

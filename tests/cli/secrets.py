@@ -2,7 +2,7 @@
 import re
 import shutil
 
-from herdc import ROOT, Case, main
+from herdc import ROOT, Case, main, reference
 
 HEAD = """\
 cluster demo { domain = "example.com", registry = "registry.example.com:5000" }
@@ -67,8 +67,9 @@ EXPRESSIONS = [
 
 def fields():
     """(owner, name, type) of each row of the schema."""
-    text = (ROOT / "compiler/schema/blocks.def").read_text()
-    return re.findall(r'^FIELD\((\w+), (\w+), "((?:[^"\\]|\\.)*)"', text, re.M)
+    table = reference()
+    return [(owner, name, field["type"]) for owner, block in (table["kinds"] | table["records"]).items()
+            for name, field in block["fields"].items()]
 
 
 def written(name, kind, value):
