@@ -54,8 +54,9 @@ bool is_private_key(std::string_view bytes) {
 bool is_environment_file(std::string_view path) {
   constexpr std::array<std::string_view, 4> templates = {"example", "sample", "template", "dist"};
   const auto name = to_lower(path.substr(path.rfind('/') + 1));
-  if (!name.ends_with(".env") && !name.starts_with(".env.") && name != ".envrc") return false;
-  const auto parts = split(name, ".");
+  if (!name.ends_with(".env") && !name.starts_with(".env.") && !name.starts_with(".env-") && name != ".envrc")
+    return false;
+  const auto parts = split(replace_all(name, "-", "."), ".");
   return std::none_of(parts.begin(), parts.end(),
                       [&](const auto& part) { return is_one_of(templates, part); });
 }

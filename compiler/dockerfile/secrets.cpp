@@ -33,7 +33,8 @@ constexpr auto secret_key_kinds =
 constexpr auto secret_qualifiers =
     word_list("value", "base", "b64", "base64", "hex", "hash", "json", "pem", "data", "string", "plain",
               "admin", "root", "master", "default", "old", "new", "prod", "production", "staging", "dev",
-              "test", "mysql", "postgres", "redis", "github");
+              "test", "mysql", "postgres", "redis", "github", "ro", "rw", "readonly", "readwrite", "replica",
+              "replication", "backup", "slack");
 // After a secret word, these make the name a setting about a secret: PASSWORD_FILE, TOKEN_TTL.
 constexpr auto setting_words =
     word_list("realm", "service", "endpoint", "region", "attribute", "field", "column", "encryption",
@@ -92,7 +93,11 @@ bool is_literal(std::string_view value) {
 bool looks_generated(std::string_view value) {
   const auto unit = value.substr(std::min(value.find_first_not_of("0123456789."), value.size()));
   const bool quantity = std::ranges::all_of(unit, is_letter) && unit.size() <= 7;
-  return value.size() >= 6 && !quantity && std::ranges::any_of(value, is_digit) &&
+  // In a CamelCase identifier, far fewer than a third of the letters are uppercase.
+  const auto third = std::ssize(value) / 3;
+  const bool random_case = value.size() >= 12 && std::ranges::count_if(value, is_upper) >= third &&
+                           std::ranges::count_if(value, is_lower) >= third;
+  return value.size() >= 6 && !quantity && (random_case || std::ranges::any_of(value, is_digit)) &&
          std::ranges::any_of(value, is_letter) && value.find_first_of(" :") == std::string_view::npos;
 }
 

@@ -2,6 +2,7 @@
 
 #include "compiler/base/git_names.h"
 #include "compiler/base/git_text.h"
+#include "compiler/dockerfile/git_ignore.h"
 #include "compiler/load/file_trees.h"
 
 namespace herdc::sema {
@@ -88,6 +89,7 @@ Suggestion InputFiles::near(const std::string& path, Span place, const Module* h
 Result<model::Files> InputFiles::read_all(const Named& named, const Result<ContextListing>& listing) {
   if (!listing) return listing.failure();
   model::Files result{prefix_of(named.standard) + *named.path, {}};
+  result.git_ignored = dockerfile::git_ignored_files(named.files, listing->files);
   for (const auto& path : listing->files) {
     const auto id = read(named, path);
     if (!id) return id.failure();

@@ -99,6 +99,13 @@ void report_secret_files(const model::Model& model, const model::Value& value,
     if (file.path != named.path) diagnostic.with_hint("exclude the file in `.dockerignore`");
     diagnostic.with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");
   }
+  if (!named.git_ignored.empty() && sink.mark() == mark) {
+    auto& diagnostic = sink.report(catalog::git_ignored_file, value.span, named.git_ignored.front())
+                           .with_note(owner.span, "in this block");
+    if (named.git_ignored.size() > 1)
+      diagnostic.with_label(fmt::format("contains {} ignored files", named.git_ignored.size()));
+    diagnostic.with_hint("exclude the file in `.dockerignore`, or commit it if the image needs it");
+  }
   model::attach_owner(owner, mark, sink);
 }
 

@@ -50,7 +50,8 @@ struct Record {
 /// A file or a directory of the project that goes into an image.
 struct Files {
   std::string path;  ///< as named, relative to the project root ("std:…" in the standard library)
-  std::vector<InputFileId> files;  ///< the file, or everything below the directory, sorted by path
+  std::vector<InputFileId> files;             ///< the file, or everything below the directory, sorted by path
+  std::vector<std::string> git_ignored = {};  ///< Paths of the `files` that a `.gitignore` excludes.
 };
 
 /// One value for each host of the service, in the order of its `on`; not all of them are equal.

@@ -107,6 +107,19 @@ class Contexts(Case):
         self.write("app/Dockerfile", "FROM debian\nCOPY .gitignore /app/\n")
         self.assert_one(self.herdc("build"), "HERD6010")
 
+    def test_files_that_git_ignores_are_reported(self):
+        self.write(".gitignore", "dist/\n*.log\n/top\ncache/\n")
+        self.write("app/.gitignore", "/secrets.json\r\n!keep.log\n!dist/a.js\ndocs/**/*.tmp\n")
+        self.git("init", "--quiet")
+        for name in ("secrets.json", "lib/secrets.json", "a.log", "lib/b.log", "keep.log", "dist/a.js", "lib/dist/b.js",
+                     "top", "cache", "docs/a.tmp", "docs/x/y/a.tmp", "a.tmp"):
+            with self.subTest(name):
+                path = self.write("app/" + name, "x")
+                ignored = self.git("ls-files", "--others", "--ignored", "--exclude-per-directory=.gitignore", "app")
+                result = self.herdc("check")
+                path.unlink()
+                self.assertEqual("HERD6046" in result.err, bool(ignored), result)
+
     def test_secrets_are_errors(self):
         for name, text in [
             ("tls.key", KEY), ("ssh/deploy", armored("OPENSSH PRIVATE KEY")),
@@ -114,7 +127,7 @@ class Contexts(Case):
             ("signing.asc", armored("PGP PRIVATE KEY BLOCK")),
             ("account.json", '{"private_key": "%s"}' % KEY.replace("\n", "\\n")),
             ("key.der", b"\x30\x2e\x02\x01\x00" + bytes(43)),
-            (".env", CANARY), ("config/.env.production", CANARY), ("db.env", CANARY),
+            (".env", CANARY), ("config/.env.production", CANARY), ("db.env", CANARY), (".env-staging", CANARY),
         ]:
             with self.subTest(name):
                 path = self.write("app/" + name, text)

@@ -216,6 +216,8 @@ TEST_CASE("settings that only mention a secret word are not secrets") {
     CHECK_FALSE(looks_like_secret(name, value));
   for (const auto& [name, value] : {Setting{"PGPASSWORD", "abc"},
                                     {"PASSWORD_ADMIN", "abc"},
+                                    {"DB_PASSWORD_RO", "changeme"},
+                                    {"API_TOKEN_BILLING", "AbCdEfGhIjKlMnOp"},
                                     {"PASSWORD_2", "abc"},
                                     {"SECRET_KEY_BASE", "abc"},
                                     {"TOKEN_ACME", "f3a9c1d2"},
