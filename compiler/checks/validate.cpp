@@ -130,8 +130,8 @@ void check_raw_names(const Declaration& app, DiagnosticSink& sink) {
   using schema::Scalar;
   const auto check_string = [&](Scalar type, const std::string& text, Span span) {
     if (text.find('\0') != std::string::npos) return;  // reported by the backend, for any string
-    if (const auto problem = text_type_problem(type, text); !problem.empty())
-      sink.report(catalog::bad_text, span, text, text_type_title(type), problem);
+    if (const auto problem = sema::text_type_problem(type, text); !problem.empty())
+      sink.report(catalog::bad_text, span, text, sema::text_type_title(type), problem);
   };
   for (const auto& [name, value] : model::raw_variables(app))
     check_string(Scalar::app_env_name, name, value.key_place());
@@ -142,7 +142,7 @@ void check_raw_names(const Declaration& app, DiagnosticSink& sink) {
 }
 
 /// What a service needs, and what a machine has.
-struct Amount {
+struct MachineResource {
   schema::FieldId needed, there;
   bool (*larger)(const model::Value&, const model::Value&);
 };
@@ -151,11 +151,11 @@ bool is_larger(const model::Value& left, const model::Value& right) {
   return *left.get<T>() > *right.get<T>();
 }
 constexpr std::array amounts = {
-    Amount{field::service::memory, field::machines::memory, is_larger<model::Bytes>},
-    Amount{field::service::cpus, field::machines::cpus, is_larger<Decimal>},
+    MachineResource{field::service::memory, field::machines::memory, is_larger<model::Bytes>},
+    MachineResource{field::service::cpus, field::machines::cpus, is_larger<Decimal>},
 };
 
-bool is_too_large(const Declaration& service, const Declaration& machines, const Amount& amount) {
+bool is_too_large(const Declaration& service, const Declaration& machines, const MachineResource& amount) {
   const auto* need = service.find(amount.needed);
   const auto* has = machines.find(amount.there);
   return need != nullptr && has != nullptr && amount.larger(*need, *has);
@@ -167,7 +167,7 @@ std::set<model::DeclId> groups_of(const Model& model, model::DeclId service) {
   return groups;
 }
 
-std::string needs(const Declaration& service, const Amount& amount) {
+std::string needs(const Declaration& service, const MachineResource& amount) {
   return fmt::format("`{}` needs {}", service.path, shown(*service.find(amount.needed)));
 }
 
@@ -198,7 +198,7 @@ TooSmall check_sizes(const Model& model, DiagnosticSink& sink) {
 
 /// One container alone must fit on each machine that it runs on; what they need together is a rule of its
 /// own.
-void check_fits(const Declaration& service, const Declaration& machines, const Amount& amount,
+void check_fits(const Declaration& service, const Declaration& machines, const MachineResource& amount,
                 DiagnosticSink& sink) {
   if (!is_too_large(service, machines, amount)) return;
   const auto& need = *service.find(amount.needed);

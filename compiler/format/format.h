@@ -16,6 +16,7 @@ struct Formatted {
 
 /// The canonical form of a file (docs/reference/formatting.md). Nothing when the file has mistakes; they are
 /// in `sink`.
-std::optional<Formatted> format(const SourceMap& sources, FileId file, Sink& sink, syntax::Shapes& shapes);
+std::optional<Formatted> format(const SourceMap& sources, FileId file, DiagnosticSink& sink,
+                                syntax::ParseCache& shapes);
 
 }  // namespace herdc::format
