@@ -1,17 +1,16 @@
 #!/bin/bash
-# Entry point of the keepalived image: several machines hold one address in turn, so that it answers while one of them
-# works. It needs the machine's own network, and the capabilities NET_ADMIN and NET_RAW.
+# Entry point of the keepalived image. Keeps a virtual IP address on one healthy host of a group. Requires host
+# networking and the capabilities NET_ADMIN and NET_RAW.
 #
-#   ADDRESS    the shared address
-#   MACHINES   the machines' own addresses, separated by commas; the first ones are preferred when none holds it
-#   CHECKS     ports of this machine, separated by commas, that have to accept connections; a machine whose port does
-#              not gives the address away
-#   GROUP_ID   number from 1 to 255 that no other such group in this network has; absent: the last part of ADDRESS
+#   ADDRESS    The virtual IP address
+#   MACHINES   The hosts' own addresses, comma-separated, in order of priority
+#   CHECKS     Local TCP ports, comma-separated. A host releases the address if one of them refuses connections
+#   GROUP_ID   VRRP router ID from 1 to 255, unique in the network (default: the last octet of ADDRESS)
 #
-#   keepalived-start           runs until it is told to stop
-#   keepalived-start check     0 while the ports accept connections
-#   keepalived-start health    0 while keepalived knows whether this machine holds the address
-#   keepalived-start holds     0 while this machine holds the address
+#   keepalived-start           Run until stopped
+#   keepalived-start check     Exit with status 0 if the ports accept connections
+#   keepalived-start health    Exit with status 0 if keepalived has reported a state
+#   keepalived-start holds     Exit with status 0 if this host holds the address
 set -euo pipefail
 export LC_ALL=C
 
@@ -19,22 +18,22 @@ readonly config=/run/keepalived/keepalived.conf
 readonly state=/run/keepalived/state
 readonly lifetime=5 # seconds
 
-refuse() {
+die() {
   printf 'keepalived-start: %s\n' "$*" >&2
   exit 1
 }
 
 require_address() { # NAME VALUE
-  [[ $2 =~ ^([0-9]{1,3}\.){3}[0-9]{1,3}$ ]] || refuse "$1 is $(printf %q "$2"); it must be an IPv4 address"
+  [[ $2 =~ ^([0-9]{1,3}\.){3}[0-9]{1,3}$ ]] || die "$1 is $(printf %q "$2"); it must be an IPv4 address"
 }
 
 require_number() { # NAME VALUE MOST
   if [[ ! $2 =~ ^[1-9][0-9]{0,4}$ ]] || (($2 > $3)); then
-    refuse "$1 is $(printf %q "$2"); it must be a number from 1 to $3"
+    die "$1 is $(printf %q "$2"); it must be a number from 1 to $3"
   fi
 }
 
-# Sets `own`, `interface`, `peers` and `priority`: which of the machines this is, and how it reaches the others.
+# Finds this host in MACHINES, and sets `own`, `interface`, `peers` and `priority`.
 own='' interface='' priority=''
 peers=()
 find_machine() {
@@ -44,22 +43,22 @@ find_machine() {
   while read -r _ name _ found _; do interface_of[${found%%/*}]=$name; done < <(ip -o -4 addr show)
   IFS=, read -r -a all <<<"$MACHINES"
   for machine in "${all[@]}"; do
-    require_address "a machine in MACHINES" "$machine"
+    require_address "an address in MACHINES" "$machine"
     if [[ -n ${interface_of[$machine]-} ]]; then own=$machine interface=${interface_of[$machine]}; else peers+=("$machine"); fi
   done
-  [[ -n $own ]] || refuse "this machine has none of the addresses in MACHINES ($MACHINES)"
-  ((${#peers[@]} == ${#all[@]} - 1)) || refuse "this machine has several of the addresses in MACHINES ($MACHINES)"
-  priority=$((200 - $(place_of "$own" "${all[@]}")))
+  [[ -n $own ]] || die "this machine has none of the addresses in MACHINES ($MACHINES)"
+  ((${#peers[@]} == ${#all[@]} - 1)) || die "this machine has several of the addresses in MACHINES ($MACHINES)"
+  priority=$((200 - $(index_of "$own" "${all[@]}")))
 }
 
-place_of() { # WORD WORDS...
-  local wanted=$1 place=0
-  while shift && [[ $1 != "$wanted" ]]; do place=$((place + 1)); done
-  echo "$place"
+index_of() { # WORD WORDS...
+  local wanted=$1 index=0
+  while shift && [[ $1 != "$wanted" ]]; do index=$((index + 1)); done
+  echo "$index"
 }
 
-# Nobody takes the address from one who holds it and works: each move costs connections. Who holds it says so every two
-# seconds: while a killed machine still had it, others may have learned the wrong way again.
+# Preemption is off, because every failover drops connections. The master repeats its gratuitous ARP every two seconds,
+# because neighbours may have relearned the address from a host where keepalived was killed.
 write_config() {
   cat >"$config" <<END
 global_defs {
@@ -96,7 +95,7 @@ $(printf '    %s\n' ${peers[@]+"${peers[@]}"})
 END
 }
 
-# The ports are asked on this machine's own address: that is where a container publishes them.
+# Checks the ports on the host's own address, where containers publish them.
 check() {
   local own interface port
   local -a ports
@@ -109,10 +108,10 @@ check() {
   renew "$interface"
 }
 
-# The kernel takes the address off when nobody renews it. Without that a machine whose container was killed for good
-# would have it for ever, and another machine as well.
+# Renews the lifetime of the address. If the container is killed, the kernel removes the address when it expires, so two
+# hosts cannot keep it indefinitely.
 renew() { # INTERFACE
-  # keepalived may take it off in between; then this puts it back, for one lifetime and no longer.
+  # If keepalived removes the address concurrently, this restores it for at most one lifetime.
   ! holds || [[ -z $(ip -o addr show dev "$1" to "$ADDRESS/32") ]] ||
     ip addr change "$ADDRESS/32" dev "$1" valid_lft "$lifetime" preferred_lft "$lifetime"
 }
@@ -125,7 +124,7 @@ note() {
   renew "$interface"
 }
 
-health() { [[ -s $state ]] || refuse "keepalived has not said yet whether this machine holds $ADDRESS"; }
+health() { [[ -s $state ]] || die "keepalived has not yet reported whether this host holds $ADDRESS"; }
 holds() { [[ $(cat "$state" 2>/dev/null) == MASTER ]]; }
 
 main() {
@@ -138,11 +137,11 @@ main() {
   IFS=, read -r -a ports <<<"$CHECKS"
   for port in "${ports[@]}"; do require_number "a port in CHECKS" "$port" 65535; done
   find_machine
-  rm -rf "${config%/*}" # with the number of a process that was killed, keepalived would take itself for running
+  rm -rf "${config%/*}" # a stale PID file would prevent keepalived from starting
   mkdir -p "${config%/*}"
   printf '%s %s\n' "$own" "$interface" >"$state.own"
   write_config
-  # Who was killed while holding it still has it, and another machine does as well.
+  # Remove an address left by a killed instance, because another host has taken it over.
   ip addr del "$ADDRESS/32" dev "$interface" 2>/dev/null || true
   exec keepalived --dont-fork --log-console --vrrp --use-file "$config" --pid /run/keepalived/pid --vrrp_pid /run/keepalived/vrrp.pid
 }
@@ -151,5 +150,5 @@ case ${1-} in
   '') main ;;
   check | health | holds) "$1" ;;
   note) note "${@:2}" ;;
-  *) refuse "there is no command $(printf %q "$1"): check, health, holds" ;;
+  *) die "unknown command $(printf %q "$1"); expected check, health or holds" ;;
 esac

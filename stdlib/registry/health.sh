@@ -1,5 +1,5 @@
 #!/bin/bash
-# Passes while the registry runs and reaches its data. Its own port for this is plain HTTP, with TLS as without.
+# Health check: succeeds if the registry is running and can access its storage. The debug port never uses TLS.
 set -euo pipefail
 
 exec 3<>/dev/tcp/127.0.0.1/5001

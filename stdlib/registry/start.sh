@@ -1,27 +1,27 @@
 #!/bin/bash
-# Entry point of the registry's image: writes the configuration, then becomes the registry.
+# Entry point of the registry image. Writes the configuration and executes the registry.
 #
-#   ALLOW_DELETE     yes: whoever reaches the port may delete images (no)
-#   COLLECT_GARBAGE  yes: what belongs to deleted images leaves the disk now, before anybody can push (no)
+#   ALLOW_DELETE     `yes` lets any client delete images (default: no)
+#   COLLECT_GARBAGE  `yes` frees the storage of deleted images at startup, before any push (default: no)
 #
-# /data holds the images. With the secrets `registry-certificate` (the whole chain) and `registry-key` it speaks TLS,
-# without them plain HTTP. It asks nobody for a password.
+# Images are stored in /data. The registry uses TLS if the secrets `registry-certificate` (the full chain) and
+# `registry-key` exist, and plain HTTP otherwise. It has no authentication.
 set -euo pipefail
 export LC_ALL=C
 
 readonly config=/run/registry/config.yml
 readonly certificate=/run/secrets/registry-certificate key=/run/secrets/registry-key
 
-refuse() {
+die() {
   printf 'registry: %s\n' "$*" >&2
   exit 1
 }
 
-truth_of() { # NAME VALUE
+parse_boolean() { # NAME VALUE
   case $2 in
     yes) echo true ;;
     no | '') echo false ;;
-    *) refuse "$1 is $(printf %q "$2"); it must be yes or no" ;;
+    *) die "$1 is $(printf %q "$2"); it must be yes or no" ;;
   esac
 }
 
@@ -29,7 +29,7 @@ tls() {
   if [[ -r $certificate && -r $key ]]; then
     printf '  tls: { certificate: %s, key: %s, minimumtls: tls1.2 }\n' "$certificate" "$key"
   elif [[ -e $certificate || -e $key ]]; then
-    refuse "for TLS it needs both secrets, registry-certificate and registry-key"
+    die "TLS requires both secrets, registry-certificate and registry-key"
   fi
 }
 
@@ -51,12 +51,12 @@ END
   tls
 }
 
-deletes=$(truth_of ALLOW_DELETE "${ALLOW_DELETE-}")
-collects=$(truth_of COLLECT_GARBAGE "${COLLECT_GARBAGE-}")
-[[ -w /data ]] || refuse "/data cannot be written by user $(id -u)"
+deletes=$(parse_boolean ALLOW_DELETE "${ALLOW_DELETE-}")
+collects=$(parse_boolean COLLECT_GARBAGE "${COLLECT_GARBAGE-}")
+[[ -w /data ]] || die "/data is not writable by user $(id -u)"
 write_config >"$config"
 
-# Images without a tag stay: hosts ask for them by digest. An empty registry has nothing to look through.
+# Untagged images are kept, because hosts pull by digest. An empty registry is skipped.
 if [[ $collects == true && -d /data/docker/registry/v2/repositories ]]; then
   docker-registry garbage-collect "$config" | tail -n 1
 fi

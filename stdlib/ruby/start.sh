@@ -1,75 +1,75 @@
 #!/bin/bash
-# Entry point of the Ruby image: gets an application, installs its gems, becomes its program.
+# Entry point of the Ruby image. Fetches an application, installs its gems and executes it.
 #
-#   GITHUB_REPO   repository that is cloned into /app, https://... or git@host:path; absent: what is in the image
-#   GIT_BRANCH    branch or tag of it (master)
-#   GIT_PATH      directory in the repository that holds the application
-#   PORT          what a Rack application listens on; absent: $PORT0, which Marathon gives, or 8080
+#   GITHUB_REPO   Repository to clone into /app, https://... or git@host:path (default: use /app from the image)
+#   GIT_BRANCH    Branch or tag (default: master)
+#   GIT_PATH      Directory of the application within the repository
+#   PORT          Port of a Rack application (default: $PORT0 from Marathon, or 8080)
 #
-# The arguments are the program and its own: a name is looked for in the application's bin/ first. Without arguments a
-# Rack application (config.ru) is served. A deploy key for git@ is read from /run/secrets/deploy-key.
+# The arguments are the command to run, which is looked up in the application's bin/ first. Without arguments, the Rack
+# application in config.ru is served. A deploy key for SSH is read from /run/secrets/deploy-key.
 set -euo pipefail
 export LC_ALL=C.UTF-8
 
 readonly app=/app key=/run/secrets/deploy-key
 
-refuse() {
+die() {
   printf 'ruby: %s\n' "$*" >&2
   exit 1
 }
 
-require_port() { # value
+require_port() { # VALUE
   if [[ ! $1 =~ ^[1-9][0-9]{0,4}$ ]] || (($1 > 65535)); then
-    refuse "PORT is $(printf %q "$1"); it must be a port"
+    die "PORT is $(printf %q "$1"); it must be a port"
   fi
 }
 
-# Cloned beside its place and moved there whole: a container that was stopped meanwhile begins anew.
+# Clones into a temporary directory first, so that an interrupted clone is restarted from scratch.
 fetch() {
   local branch=${GIT_BRANCH:-master} copy=$HOME/clone
   [[ $GITHUB_REPO == https://?* || $GITHUB_REPO =~ ^[a-z][a-z0-9_-]*@[A-Za-z0-9.-]+:[^:]+$ || $GITHUB_REPO == ssh://?* ]] ||
-    refuse "GITHUB_REPO is $(printf %q "$GITHUB_REPO"); it must be https://..., ssh://... or git@host:path"
-  [[ $branch != -* ]] || refuse "GIT_BRANCH is $(printf %q "$branch"), which no branch is called"
+    die "GITHUB_REPO is $(printf %q "$GITHUB_REPO"); it must be https://..., ssh://... or git@host:path"
+  [[ $branch != -* ]] || die "GIT_BRANCH is $(printf %q "$branch"); it must not start with a hyphen"
   if [[ -r $key ]]; then
-    # ssh refuses a key that others may read.
+    # ssh rejects a key that other users can read.
     install -m 600 "$key" "$HOME/deploy-key"
     export GIT_SSH_COMMAND="ssh -i $HOME/deploy-key -o IdentitiesOnly=yes -o StrictHostKeyChecking=accept-new"
   fi
   rm -rf "$copy"
   GIT_TERMINAL_PROMPT=0 git clone --quiet --depth 1 --branch "$branch" -- "$GITHUB_REPO" "$copy" ||
-    refuse "the branch $branch of $GITHUB_REPO could not be fetched"
+    die "failed to fetch branch $branch of $GITHUB_REPO"
   find "$app" -mindepth 1 -maxdepth 1 -exec rm -rf {} +
   find "$copy" -mindepth 1 -maxdepth 1 -exec mv -t "$app" {} +
 }
 
 enter() {
   local directory
-  directory=$(realpath -e -- "$app/${GIT_PATH-}" 2>/dev/null) || refuse "the repository has no directory $(printf %q "${GIT_PATH-}")"
-  [[ $directory == "$app" || $directory == "$app"/* ]] || refuse "GIT_PATH leads out of the repository"
+  directory=$(realpath -e -- "$app/${GIT_PATH-}" 2>/dev/null) || die "the repository has no directory $(printf %q "${GIT_PATH-}")"
+  [[ $directory == "$app" || $directory == "$app"/* ]] || die "GIT_PATH points outside the repository"
   cd "$directory"
 }
 
 install_gems() {
   [[ -e Gemfile ]] || return 0
   export BUNDLE_PATH=$HOME/gems BUNDLE_WITHOUT=development:test
-  bundle check >/dev/null 2>&1 || bundle install --quiet || refuse "the gems of the application could not be installed"
+  bundle check >/dev/null 2>&1 || bundle install --quiet || die "failed to install the application's gems"
 }
 
 serve() {
   local port=${PORT:-${PORT0:-8080}}
   require_port "$port"
-  [[ -e config.ru ]] || refuse "there is no config.ru to serve; say a program as arguments"
+  [[ -e config.ru ]] || die "config.ru not found; pass a command as arguments"
   exec bundle exec rackup --host 0.0.0.0 --port "$port"
 }
 
-# Becomes the program, so that the stop signal reaches it.
-become() {
+# Replaces the shell with the command, so that it receives the stop signal.
+exec_command() {
   PATH=$PWD/bin:$PATH
-  command -v -- "$1" >/dev/null || refuse "there is no program $(printf %q "$1"), neither in bin/ of the application nor in the image"
+  command -v -- "$1" >/dev/null || die "command $(printf %q "$1") not found in the application's bin/ or in the image"
   if [[ -e Gemfile ]]; then exec bundle exec "$@"; else exec "$@"; fi
 }
 
 [[ -z ${GITHUB_REPO-} ]] || fetch
 enter
 install_gems
-if (($# == 0)); then serve; else become "$@"; fi
+if (($# == 0)); then serve; else exec_command "$@"; fi

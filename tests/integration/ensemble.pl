@@ -10,13 +10,13 @@ my ($config, %state, $failed);
     no warnings qw(redefine once);
     *get_node   = sub { $config };
     *connect_to = sub { };
-    *measure    = sub { $state{$_[0]} ? {zk_server_state => $state{$_[0]}, zk_synced_followers => 2} : {} };
+    *read_metrics = sub { $state{$_[0]} ? {zk_server_state => $state{$_[0]}, zk_synced_followers => 2} : {} };
 }
 
 # is WHAT, EXPECTED, HOST...: the problem that is seen when HOSTs may be missing.
 sub is {
     my ($what, $expected, @spared) = @_;
-    my ($problem) = look_at_ensemble(@spared);
+    my ($problem) = check_ensemble(@spared);
     return if $problem eq $expected;
     print "$what: '$problem', expected '$expected'\n";
     $failed = 1;

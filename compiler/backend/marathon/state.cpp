@@ -23,7 +23,7 @@ std::string text_of(const Json& value) {
   return std::get<bool>(value.data) ? "true" : "false";
 }
 
-/// As since Marathon 1.5, which is how launch.sh compares (`one_spelling` in scripts/normal.sh).
+/// As since Marathon 1.5, which is how launch.sh compares (`current_fields` in scripts/normal.sh).
 Property in_one_spelling(Property property) {
   auto& name = property.name;
   if (name == "container.docker.network") {

@@ -1,4 +1,4 @@
-# Chronos 3.0.2 from its own repository, at the commit that its tag names.
+# Chronos 3.0.2, built from source at the commit of its release tag.
 FROM std.debian.base AS build
 RUN mkdir -p /usr/share/man/man1 && apt-get update && apt-get install --yes --no-install-recommends \
       ca-certificates default-jdk-headless git maven \

@@ -1,4 +1,4 @@
-# Marathon 1.10.26 from its own repository, at the commit that its tag names.
+# Marathon 1.10.26, built from source at the commit of its release tag.
 FROM std.debian.base AS build
 RUN mkdir -p /usr/share/man/man1 && apt-get update && apt-get install --yes --no-install-recommends \
       ca-certificates default-jdk-headless git maven \
@@ -6,7 +6,7 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update && apt-get install --yes --no
 RUN git init --quiet /source && cd /source \
     && git fetch --quiet --depth 1 https://github.com/mesosphere/marathon 0513cddcac83bd4082d48098d489e69686695998 \
     && git checkout --quiet --detach 0513cddcac83bd4082d48098d489e69686695998
-# The launcher of its build tool, in the version that the source names, by way of Debian's Maven.
+# Fetch the sbt launcher with Debian's Maven, in the version that the source specifies.
 RUN cd /source && version=$(sed -n 's/^sbt.version *= *//p' project/build.properties) && test -n "$version" \
     && mvn --batch-mode --quiet org.apache.maven.plugins:maven-dependency-plugin:copy \
        -Dartifact=org.scala-sbt:sbt-launch:"$version" -DoutputDirectory=/sbt -Dmdep.stripVersion=true

@@ -1,3 +1,3 @@
 #!/bin/bash
-# Passes while the server takes connections.
+# Health check: succeeds if the server accepts connections.
 exec pg_isready --quiet --host=/run/postgresql

@@ -1,17 +1,17 @@
 # shellcheck shell=bash
-# --- building ------------------------------------------------------------------------------------------------
+# --- Building images ---
 
-cluster=''           # name of the cluster
-registry=''          # where its images are pushed; may be empty
-bases=()             # images of others, by digest
-images=()            # "directory reference [Dockerfile]", in the order in which they are built
-declare -A recorded=() # by directory: "id [digest]" of what was built before
-again=()             # directories of those that are built again on purpose
+cluster=''           # cluster name
+registry=''          # registry to push to; may be empty
+bases=()             # external base images, pinned by digest
+images=()            # "directory reference [Dockerfile]", in build order
+declare -A recorded=() # "id [digest]" of the build that herd.lock records, by directory
+again=()             # directories of the images to rebuild without the build cache
 
 images_directory=$(dirname -- "${BASH_SOURCE[0]}")
 plan=''
 push=''
-bundle='' # all, or names of images with a blank on both sides
+bundle='' # `all`, or image names with a space on both sides
 build_flags=()
 declare -A built=() # image IDs by reference: images that this script built, or fetched for herd.lock
 builds_file=$images_directory/built.json
@@ -21,31 +21,33 @@ build_usage() {
   cat <<END
 Usage: ${0##*/} [--plan] [--network NAME] [--push] [--bundle[=IMAGE]]
 
-Builds the images of cluster $cluster on this machine's docker, each after those that it is built on. An image's tag
-is made from what goes into it. An image that herd.lock records is fetched, since building it again would make another image.
-The ID of each image is written to built.json, for \`herdc lock --built\`. An image is reused only if built.json has its ID:
-an image that merely carries the tag, such as the result of \`docker commit\`, is replaced by a new build.
+Build the images of cluster $cluster with the local Docker engine, in dependency order.
 
-  --plan            only say what would be done
-  --network NAME    network of the steps that run during a build, such as host
-  --push            push each image to ${registry:-a registry (but cluster $cluster names none)}
-  --bundle          save each image as a file in bundle/, for machines that reach no registry
-  --bundle=IMAGE    only this one; may be given several times
-  --help            this text
+Tags are derived from the build inputs. Image builds are not reproducible, so an image that herd.lock records is fetched
+instead of rebuilt. The ID of each image is written to built.json, for \`herdc lock --built\`. An image is reused only if
+built.json has its ID: an image that merely carries the tag, such as the result of \`docker commit\`, is rebuilt.
 
-Exit codes: 0 done, 1 failed, 2 could not run.
+Options:
+  --plan            Show what would be done (dry run)
+  --network NAME    Network for RUN instructions, such as host
+  --push            Push each image to ${registry:-the registry (cluster $cluster has none)}
+  --bundle          Save each image to a file in bundle/, for hosts without access to a registry
+  --bundle=IMAGE    Save only this image; can be repeated
+  --help            Show this help and exit
+
+Exit status: 0 success, 1 failure, 2 could not run.
 END
 }
 
-say() { line "$directory: $*"; }
+log() { print_line "$directory: $*"; }
 
-# Bases are named by digest: nobody can put something else under that name.
+# Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
   local base
   for base in "${bases[@]}"; do
-    if ! is_here "$base"; then
-      line "$base: pull"
-      [[ -n $plan ]] || quietly pull "$base" || stop_with "$failed" "cannot pull $base (docker's reason is above)"
+    if ! find_local_image "$base"; then
+      print_line "$base: pull"
+      [[ -n $plan ]] || docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
     fi
   done
 }
@@ -64,18 +66,18 @@ build() {
   local work context
   local -a flags=("${build_flags[@]}" --label "org.herdc.built-for=$cluster" "${@:4}")
   work=$(mktemp -d) || return
-  # shellcheck disable=SC2064 # this directory, not a later one
+  # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -rf -- '$work'" EXIT
   context=$work/context
   cp -R -- "$images_directory/$1/." "$context/" || return
   chmod -R u=rwX,go=rX -- "$context" || return
   apply_ignore_file "$context" "$3" || return
   docker build "${flags[@]}" --iidfile "$work/id" --file "$context/$3" --tag "$2" "$context" 2>&1 | cat -v || return
-  is_here "$(<"$work/id")" || return
+  find_local_image "$(<"$work/id")" || return
   rm -rf -- "$work"
 }
 
-# Of the image at hand: a row of the table, and of what herd.lock knows.
+# The current image: its row in `images` and its entry in `recorded`.
 directory='' reference='' dockerfile='' id='' digest=''
 
 build_images() {
@@ -92,15 +94,15 @@ build_images() {
 # Images are looked up by ID only, because any user of the engine can move a tag.
 provide_image() {
   local known=${id:-${built[$reference]-}}
-  if [[ -n $known ]] && is_here "$reference" "$known" "$digest"; then
-    say "already built ($reference)"
+  if [[ -n $known ]] && find_local_image "$reference" "$known" "$digest"; then
+    log "already built ($reference)"
   elif [[ -n $id ]]; then
     fetch_image
   else
     build_image
   fi
   [[ -z $plan ]] || return 0
-  put_tag
+  apply_tag
   if [[ ${built[$reference]-} != "$found_id" ]]; then
     built[$reference]=$found_id
     write_builds # now, so that the build is not forgotten if a later step fails
@@ -110,51 +112,51 @@ provide_image() {
 build_image() {
   local -a flags=()
   [[ " ${again[*]} " != *" $directory "* ]] || flags=(--no-cache)
-  if is_here "$reference"; then
-    say "ignoring $found_id: it has the tag, but built.json has no record that this script built it"
+  if find_local_image "$reference"; then
+    log "ignoring $found_id: it has the tag, but built.json has no record that this script built it"
     flags=(--no-cache) # the classic builder can take a committed container for a cached step
   fi
-  say "build ($reference)"
+  log "build ($reference)"
   [[ -n $plan ]] || build "$directory" "$reference" "${dockerfile:-Dockerfile}" "${flags[@]}" ||
-    stop_with "$failed" "image $directory was not built (docker's reason is above); those before it are here"
+    die "$failed" "failed to build image $directory (see Docker's error above); the images before it are available"
 }
 
 fetch_image() {
   local get=get_image
   [[ -z $plan ]] || get=plan_image
   "$get" "$reference" "$id" "$digest" ||
-    stop_with "$failed" "herd.lock knows a build of $directory that is gone: \`herdc lock --refresh $directory\` has it built anew"
+    die "$failed" "the build of $directory that herd.lock records is not available; run \`herdc lock --refresh $directory\` to rebuild it"
 }
 
-# The images that are built on this one name it by its tag.
-put_tag() {
+# Tags the image, because dependent images refer to it by tag.
+apply_tag() {
   if [[ $(id_of_image "$reference") != "$found_id" ]]; then
-    say "tag $found_id as $reference"
-    quietly tag "$found_id" "$reference" || stop_with "$failed" "docker did not tag $found_id"
+    log "tag $found_id as $reference"
+    docker_quiet tag "$found_id" "$reference" || die "$failed" "failed to tag $found_id"
   fi
 }
 
 push_image() {
-  say "push ($reference)"
-  [[ -n $plan ]] || quietly push "$reference" || stop_with "$failed" "$reference was not pushed (docker's reason is above)"
+  log "push ($reference)"
+  [[ -n $plan ]] || docker_quiet push "$reference" || die "$failed" "failed to push $reference (see Docker's error above)"
 }
 
-# --- as files --------------------------------------------------------------------------------------------------
+# --- Bundles ---
 
-# Written aside and renamed: a bundle is whole, or it is not there. Git does not see them unless .gitignore goes.
+# Saves the current image to a bundle, atomically. A .gitignore file keeps bundles out of Git.
 bundle_image() {
   local file sum
   file=$(bundle_of "$reference")
-  is_here "${built[$reference]:-$id}" || true # with --plan it may not be built yet
-  if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$found_id $reference" ]] && is_whole "$file"; then
-    say "already in $file"
+  find_local_image "${built[$reference]:-$id}" || true # with --plan it may not be built yet
+  if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$found_id $reference" ]] && checksum_matches "$file"; then
+    log "already saved to $file"
     return
   fi
-  say "save to $file"
+  log "save to $file"
   [[ -z $plan ]] || return 0
   mkdir -p -- "$bundles"
   [[ -e $bundles/.gitignore ]] || printf '*\n' >"$bundles/.gitignore"
-  quietly save --output "$file.herd-new" "$reference" || stop_with "$failed" "docker did not save $reference"
+  docker_quiet save --output "$file.herd-new" "$reference" || die "$failed" "failed to save $reference"
   sum=$(sha256sum <"$file.herd-new")
   printf '# %s %s\n%s  %s\n' "$found_id" "$reference" "${sum%% *}" "${file##*/}" >"$file.sha256.herd-new"
   mv -T -- "$file.herd-new" "$file"
@@ -183,7 +185,7 @@ describe_builds() {
   for row in "${images[@]}"; do
     read -r directory reference _ <<<"$row"
     [[ -n ${built[$reference]-} ]] || continue
-    is_here "${built[$reference]}" || continue
+    find_local_image "${built[$reference]}" || continue
     names=$(docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' "$found_id")
     digest=$(grep -m 1 -F -- "${reference%:*}@" <<<"$names") || digest='' # not pushed
     printf '%s\n    "%s": {\n' "$comma" "$directory"
@@ -194,21 +196,21 @@ describe_builds() {
   printf '\n  },\n  "version": 1\n}\n'
 }
 
-# Written whole or not at all, and only when it says something new.
+# Writes built.json atomically, if its content has changed.
 write_builds() {
   local file=$builds_file text
   text=$(describe_builds) || exit "$failed"
   [[ ! -f $file || $text != "$(<"$file")" ]] || return 0
   if ! { printf '%s\n' "$text" >"$file.herd-new" && mv -T -- "$file.herd-new" "$file"; }; then
-    stop_with "$failed" "the images are built, and $file could not be written"
+    die "$failed" "the images were built, but $file could not be written"
   fi
   builds_changed=yes
 }
 
-# --- the command -----------------------------------------------------------------------------------------------
+# --- Command line ---
 
-take_bundle() { # IMAGE
-  [[ " ${images[*]%% *} " == *" $1 "* ]] || stop_with "$could_not_run" "there is no image $1; there are ${images[*]%% *}"
+select_bundle() { # IMAGE
+  [[ " ${images[*]%% *} " == *" $1 "* ]] || die "$could_not_run" "unknown image $1; available images: ${images[*]%% *}"
   [[ $bundle == all ]] || bundle+=" $1 "
 }
 
@@ -218,25 +220,25 @@ build_main() {
       --plan) plan=yes ;;
       --push) push=yes ;;
       --bundle) bundle=all ;;
-      --bundle=*) take_bundle "${1#*=}" ;;
+      --bundle=*) select_bundle "${1#*=}" ;;
       --network)
-        (($# > 1)) || stop_with "$could_not_run" "--network takes a name"
+        (($# > 1)) || die "$could_not_run" "--network requires a name"
         build_flags+=("--network=$2")
         shift
         ;;
       --network=*) build_flags+=("$1") ;;
       --help | -h) build_usage && return ;;
-      *) stop_with "$could_not_run" "there is no option $1; see --help" ;;
+      *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac
     shift
   done
   if [[ -n $push && -z $registry ]]; then
-    stop_with "$could_not_run" "the cluster names no registry to push to"
+    die "$could_not_run" "cannot push: the cluster has no registry"
   fi
   require_docker
   fetch_bases
   read_builds
   build_images
   [[ -n $plan || ${#images[@]} == 0 ]] || write_builds
-  [[ -z $builds_changed ]] || line "wrote $builds_file: \`herdc lock --built\` takes it into herd.lock"
+  [[ -z $builds_changed ]] || print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
 }

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# --- the commands ----------------------------------------------------------------------------------------
+# --- Commands ---
 
 plan() {
-  look
-  require_same_places
+  list_containers
+  require_same_mounts
   directories
   if exists "$service.next" || exists "$service.prev" || was_adopting; then
-    say "an earlier run was cut off here, or waits for other hosts; a run without --plan goes on with that first"
+    log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
   fi
   if exists "$service.prev" && ! exists "$service"; then
     id_of[$service]=${id_of[$service.prev]}
@@ -18,15 +18,15 @@ plan() {
 }
 
 status() {
-  look
+  list_containers
   if ! exists "$service"; then
-    say "absent"
+    log "absent"
     return "$failed"
   fi
   decide
-  local definition='as written'
-  [[ $action == keep || $action == restart ]] || definition="differs from what is written ($action)"
-  say "$(live_state_words), started $live_started, definition $definition"
+  local definition='up to date'
+  [[ $action == keep || $action == restart ]] || definition="out of date ($action)"
+  log "$(describe_state), started $live_started, definition $definition"
   if [[ $action != keep || $live_state != running ]]; then
     return "$failed"
   elif [[ $live_health != healthy && $live_health != none ]]; then
@@ -35,13 +35,13 @@ status() {
 }
 
 up() {
-  take_lock "$cluster-$service"
-  find_inputs # again: a run that had the lock may have changed what is there
-  look
-  require_same_places
+  acquire_lock "$cluster-$service"
+  find_inputs # again, because the previous holder of the lock may have changed the files
+  list_containers
+  require_same_mounts
   directories
-  trap '' PIPE # at Ctrl-C or a lost connection, what reads our words ends first
-  trap 'give_up interrupted' INT TERM HUP
+  trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
+  trap 'abort interrupted' INT TERM HUP
   repair
   decide
   report
@@ -52,8 +52,8 @@ up() {
       ;;
     reload) stage_inputs ;;
   esac
-  trap 'ended "$?"' EXIT
-  take_name_back
+  trap 'on_exit "$?"' EXIT
+  restore_name
   case $action in
     add) add ;;
     adopt) adopt ;;
@@ -69,55 +69,58 @@ finish() {
   local result=0
   await || result=$?
   case $result in
-    "$failed") give_up "container $service does not work (it is $(live_state_words))" ;;
-    "$waiting") say "$answering of ${#hosts[@]} hosts answer on port $ready_port; run me on ${missing[*]}" ;;
-    *) say "works" ;;
+    "$failed") abort "container $service is unhealthy (state: $(describe_state))" ;;
+    "$waiting") log "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port; run this script on ${missing[*]}" ;;
+    *) log "healthy" ;;
   esac
   trap - EXIT
   if [[ $result == "$waiting" && -n $stopped_old$adopted ]]; then
-    note_inputs # the next run goes on, and can still go back
+    record_inputs # the next run resumes from here and can still roll back
     return "$result"
   fi
-  [[ -z $stopped_old$adopted$inputs_put ]] || trap '' INT TERM HUP # there is no way back from here
-  [[ -z $inputs_put ]] || keep_inputs
+  [[ -z $stopped_old$adopted$inputs_installed ]] || trap '' INT TERM HUP # no rollback after this point
+  [[ -z $inputs_installed ]] || commit_inputs
   [[ -z $adopted ]] || end_adoption
   ((result == converged)) || return "$result"
-  remember_image || complain "cannot write to $kept/state: images/gc.sh may remove the image of before"
-  [[ -z $stopped_old ]] || remove_earlier
-  pass_turn works || return "$?"
+  record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
+  [[ -z $stopped_old ]] || remove_previous
+  leave_gate works || return "$?"
 }
 
-remove_earlier() {
-  quietly rm "$service.prev" || stop_with "$failed" "cannot remove $service.prev"
-  if exists "$service.failed"; then quietly rm "$service.failed" || true; fi
+remove_previous() {
+  docker_quiet rm "$service.prev" || die "$failed" "cannot remove $service.prev"
+  if exists "$service.failed"; then docker_quiet rm "$service.failed" || true; fi
 }
 
 usage() {
   cat <<END
 Usage: ${0##*/} [--plan | --status | --leave | --break-lock] [OPTION...]
 
-Brings service $service on this host to what this script says; a second run changes nothing.
-Runs on: ${hosts[*]}
+Create or update the container of service $service on this host. The script is idempotent.
+Hosts: ${hosts[*]}
 
-  --plan          only say what would be done
-  --status        one line about the container
-  --wait SECONDS  how long to wait until it works (60), and for its turn where one goes after the other
-  --adopt         a container of this name that somebody else made is stopped and kept as $service.pre-herd
-  --leave         on a host that the service left: remove its container; data stays
-  --ungated       start or replace it without asking the others, such as when they are gone for good
-  --break-lock    only take the roll lock from a host that will not give it back, and forget hosts that left for good
-  --init-volume   the data of this service is gone from this host: begin with empty directories
-  --help          this text
+Options:
+  --plan          Show what would be done (dry run)
+  --status        Print the status of the container
+  --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
+  --leave         Remove the container from a host that was removed from the service; data is kept
+  --force         Bypass the rolling-update gate, for example when the other members are permanently lost
+  --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
+  --init-volume   Start with empty volumes after the data on this host has been lost
+  --help          Show this help and exit
 
-HERD_HOST=NAME takes NAME for the name of this host.
-Exit codes: 0 done, 1 failed (of a replaced service the earlier container is back), 2 could not run, 3 runs and waits
-for other hosts, or for its turn to be replaced.
+Environment:
+  HERD_HOST       Name of this host (default: the short host name)
+
+Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
+for the rolling-update gate.
 END
 }
 
-take_seconds() {
+parse_wait() {
   if [[ ! $1 =~ ^[0-9]{1,5}$ ]]; then
-    stop_with "$could_not_run" "--wait takes a number of seconds, not $1"
+    die "$could_not_run" "--wait requires a number of seconds, got $1"
   fi
   wait_seconds=$((10#$1))
 }
@@ -129,12 +132,12 @@ parse_options() {
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
-      --ungated) ungated=yes ;;
+      --force | --ungated) force=yes ;; # --ungated is an undocumented alias
       --init-volume) init_volume=yes ;;
-      --wait) take_seconds "${2-}" && shift ;;
-      --wait=*) take_seconds "${1#*=}" ;;
+      --wait) parse_wait "${2-}" && shift ;;
+      --wait=*) parse_wait "${1#*=}" ;;
       --help | -h) usage && exit 0 ;;
-      *) stop_with "$could_not_run" "there is no option $1; see --help" ;;
+      *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac
     shift
   done
@@ -142,14 +145,14 @@ parse_options() {
 
 service_main() {
   parse_options "$@"
-  if this_host_left; then
-    left_main
+  if is_removed_host; then
+    removed_host_main
     return
   fi
   find_host
   require_docker
-  find_roll_digest # before find_wanted, which may have to call the image by its id on this host
-  find_wanted
+  find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
+  compute_desired
   find_inputs
   "$mode"
 }

@@ -1,106 +1,106 @@
 # shellcheck shell=bash
-# --- what a service script says ----------------------------------------------------------------------------
+# --- Settings that each service script provides ---
 
-cluster=''    # name of the cluster
-service=''    # name of the service, and of its container
-hosts=()      # the hosts it runs on
-image=''      # reference of its image
-recorded_id=''     # what was built of it, from herd.lock; may be empty
-recorded_digest='' # the same in the registry; may be empty
-flags=()      # flags of `docker create` on this host, each as one word: --name=value
-args=()       # words after the image
-ready_port='' # a port that answers once the service runs; may be empty
-config_files=()     # configuration that the container reads, as files of the tree
-config_directory='' # where it reads them
-config_validate=()  # run in a container of the image: 0 when they are right
-config_verify=()    # run in the container after the signal: 0 when the process uses them
-config_reload=''    # signal that makes the process read them again
-secret_names=()     # files of this host that it reads as /run/secrets/NAME
-secret_files=()     # where they are
-# ... and its functions `at_host NAME` (sets `address` and what else differs by host; fails for a name that is not
-# in its table), `definition` (sets `flags` and `args`) and `directories` (calls `directory`).
+cluster=''    # cluster name
+service=''    # name of the service and of its container
+hosts=()      # hosts that run the service
+image=''      # image reference
+recorded_id=''     # image ID from herd.lock; may be empty
+recorded_digest='' # registry digest from herd.lock; may be empty
+flags=()      # flags for `docker create` on this host, each a single word: --name=value
+args=()       # arguments that follow the image
+ready_port='' # port that accepts connections once the service is up; may be empty
+config_files=()     # configuration files, relative to the generated directory
+config_directory='' # their directory in the container
+config_validate=()  # command that validates the files in a temporary container
+config_verify=()    # command that verifies a reload in the running container
+config_reload=''    # signal that reloads the configuration
+secret_names=()     # secrets, mounted as /run/secrets/NAME
+secret_files=()     # their source files on this host
+# A service script also defines three functions: `at_host NAME` sets `address` and the other per-host variables, and
+# fails for an unknown host; `definition` sets `flags` and `args`; `directories` calls `directory` for each volume.
 
-# --- what is found out here --------------------------------------------------------------------------------
+# --- State of this run ---
 
 mode=up
 wait_seconds=60
-init_volume='' # set when a volume may begin anew
-settle_seconds=3 # a container without a health command must have been up for so long
+init_volume='' # set by --init-volume
+settle_seconds=3 # uptime after which a container without a health check counts as healthy
 image_id=''
-wanted_digest=''
-stopped_old='' # set while the container that is being replaced stands aside
-give_up_status='' # overrides the exit status of give_up
+desired_digest=''
+stopped_old='' # set while the previous container is stopped for a replacement
+abort_status='' # overrides the exit status of abort
 
-say() { line "$host $service: $*"; }
+log() { print_line "$host $service: $*"; }
 
 show_log() {
-  complain "the last lines that container $1 wrote:"
+  log_error "last log lines of container $1:"
   docker logs --tail 30 "$1" 2>&1 | cat -v | sed 's/^/  | /' >&2
-  local answers
-  answers=$(docker container inspect "$1" \
+  local health_output
+  health_output=$(docker container inspect "$1" \
     --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | cat -v)
-  if [[ -n $answers ]]; then
-    complain "the last answers of its health command:"
-    grep . <<<"$answers" | tail -n 5 | sed 's/^/  | /' >&2
+  if [[ -n $health_output ]]; then
+    log_error "last health check output:"
+    grep . <<<"$health_output" | tail -n 5 | sed 's/^/  | /' >&2
   fi
 }
 
-lock='' # its descriptor
+lock='' # file descriptor of the lock file
 
-# One run at a time. Taken for everything that changes something, and held until the script ends.
-take_lock() {
-  mkdir -p /run/herd || stop_with "$could_not_run" "cannot make /run/herd; run this as root"
-  exec {lock}>"/run/herd/$1.lock" || stop_with "$could_not_run" "cannot open /run/herd/$1.lock"
-  flock --wait "$wait_seconds" "$lock" || stop_with "$could_not_run" "another run of this script on this machine is not done after $wait_seconds s (it holds /run/herd/$1.lock); nothing was changed"
+# acquire_lock NAME: serializes the runs that make changes on this host. The lock is held until the script exits.
+acquire_lock() {
+  mkdir -p /run/herd || die "$could_not_run" "cannot create /run/herd; run this script as root"
+  exec {lock}>"/run/herd/$1.lock" || die "$could_not_run" "cannot open /run/herd/$1.lock"
+  flock --wait "$wait_seconds" "$lock" || die "$could_not_run" "timed out after $wait_seconds s waiting for another run of this script to release /run/herd/$1.lock; nothing was changed"
 }
 
-# --- what is wanted, and what there is -------------------------------------------------------------------
+# --- Desired and live state ---
 
-# Sets `image_id`. A run that changes something has the image on this machine afterwards.
+# Sets `image_id`. In `up` mode, also fetches the image if it is missing.
 find_image() {
-  local -a wanted=("$image" "$recorded_id" "$recorded_digest")
+  local -a desired=("$image" "$recorded_id" "$recorded_digest")
   case $mode in
-    up) get_image "${wanted[@]}" || exit "$could_not_run" ;;
-    plan) plan_image "${wanted[@]}" || exit "$could_not_run" ;;
-    *) is_here "${wanted[@]}" || true ;;
+    up) get_image "${desired[@]}" || exit "$could_not_run" ;;
+    plan) plan_image "${desired[@]}" || exit "$could_not_run" ;;
+    *) find_local_image "${desired[@]}" || true ;;
   esac
   image_id=${found_id:-$recorded_id}
-  [[ $mode != up || -z $recorded_id ]] || name_image
+  [[ $mode != up || -z $recorded_id ]] || tag_image
 }
 
-# The tag is for people. Where somebody put another image under it, the container is made from the id.
-name_image() {
+# Tags the image for convenience. If the tag already points to another image, the container is created from the ID.
+tag_image() {
   local named
-  named=$(id_of_image "$image") || { quietly tag "$image_id" "$image" && return; }
+  named=$(id_of_image "$image") || { docker_quiet tag "$image_id" "$image" && return; }
   if [[ $named != "$image_id" ]]; then
-    say "the tag $image is on another image here; taking $image_id"
+    log "tag $image points to a different image on this host; using $image_id"
     image=$image_id
   fi
 }
 
-# images/gc.sh leaves the images of this definition and of the one before it: they are the way back.
-remember_image() {
-  local file=$kept/state/$service.images last=''
+# Records the current and the previous image, which images/gc.sh keeps for rollbacks.
+record_image() {
+  local file=$state_root/state/$service.images last=''
   [[ ! -r $file ]] || read -r last <"$file" || true
   [[ $last != "$image_id" ]] || return 0
-  install -d -m 0755 -- "$kept" &&
-    install -d -m 0700 -- "$kept/state" &&
+  install -d -m 0755 -- "$state_root" &&
+    install -d -m 0700 -- "$state_root/state" &&
     printf '%s\n' "$image_id" "$last" >"$file.herd-new" &&
     mv -T -- "$file.herd-new" "$file"
 }
 
-# The canonical form of what `docker create` gets. Its first word is the version of this form.
-find_wanted() {
+# Sets `desired_digest`, a hash of the arguments of `docker create`. The first hashed word is a format version.
+compute_desired() {
   find_image
   definition
-  wanted_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" -- "${args[@]}" | sha256sum)
-  wanted_digest="sha256:${wanted_digest%% *}"
+  desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" -- "${args[@]}" | sha256sum)
+  desired_digest="sha256:${desired_digest%% *}"
 }
 
-# The same for people: one shell word a line. Kept as a label, to say later what changed.
-describe_wanted() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${args[@]}"; }
+# Prints the desired definition, one shell word per line. It is stored in a label, so later runs can list changes.
+describe_desired() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${args[@]}"; }
 
-# flag_value NAME: the value of the last flag --NAME=value.
+# flag_value NAME: prints the value of the last --NAME=value flag.
 flag_value() {
   local flag value=''
   for flag in "${flags[@]}"; do
@@ -111,7 +111,7 @@ flag_value() {
   printf '%s' "$value"
 }
 
-# What docker shows for a size such as 2g, and for a number of cpus such as 0.5.
+# Convert a size such as 2g and a CPU count such as 0.5 to the units of `docker inspect`.
 bytes_of() {
   case $1 in
     *k) echo $((${1%k} << 10)) ;;
@@ -129,24 +129,24 @@ nano_of() {
   echo $((10#$whole * 1000000000 + 10#${part:0:9}))
 }
 
-# Container names of this service, with their ids.
+# IDs of this service's containers, by name.
 declare -A id_of=()
-renamed='' # what somebody calls its container instead
+renamed='' # current name of the container, if it was renamed manually
 
-# take_own_name NAMES: sets `name`. A container that others link to has their names for it, too: `other/alias,web`.
-take_own_name() {
+# pick_primary_name NAMES: sets `name`. A linked container also has its aliases in the list: `other/alias,web`.
+pick_primary_name() {
   name=''
   for name in ${1//,/ }; do
     [[ $name == */* ]] || return 0
   done
 }
 
-look() {
+list_containers() {
   local name names id labels listed other='' format='{{.Names}} {{.ID}} {{.Label "org.herdc.cluster"}} {{.Label "org.herdc.service"}}'
-  listed=$(docker ps --all --no-trunc --format "$format") || stop_with "$could_not_run" "docker does not list its containers"
+  listed=$(docker ps --all --no-trunc --format "$format") || die "$could_not_run" "failed to list containers"
   id_of=() renamed=''
   while read -r names id labels; do
-    take_own_name "$names"
+    pick_primary_name "$names"
     case $name in
       "$service" | "$service".next | "$service".prev | "$service".failed | "$service".pre-herd) id_of[$name]=$id ;;
       "$service".*) ;;
@@ -160,15 +160,15 @@ look() {
   fi
 }
 
-take_name_back() {
-  [[ -z $renamed ]] || quietly rename "$renamed" "$service" || stop_with "$failed" "docker did not rename $renamed"
+restore_name() {
+  [[ -z $renamed ]] || docker_quiet rename "$renamed" "$service" || die "$failed" "failed to rename $renamed"
 }
 
 exists() { [[ -n ${id_of[$1]-} ]]; }
 
-# inspect NAME: fills the variables live_*.
+# inspect NAME: sets the live_* variables.
 live_state='' live_health='' live_restarts='' live_cluster='' live_service='' live_digest=''
-live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_end=''
+live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
 
 inspect() {
   local -a found
@@ -182,35 +182,35 @@ inspect() {
 {{.HostConfig.NanoCPUs}}
 {{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}
 {{.State.StartedAt}}
-{{if .State.OOMKilled}}killed for want of memory{{else}}exit code {{.State.ExitCode}}{{end}}
+{{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
 {{index .Config.Labels "org.herdc.definition"}}'
-  text=$(docker container inspect --format "$format" "${id_of[$1]}") || stop_with "$could_not_run" "cannot inspect container $1"
+  text=$(docker container inspect --format "$format" "${id_of[$1]}") || die "$could_not_run" "cannot inspect container $1"
   mapfile -t found <<<"$text"
   live_state=${found[0]} live_health=${found[1]} live_restarts=${found[2]}
   live_cluster=${found[3]} live_service=${found[4]} live_digest=${found[5]}
-  live_memory=${found[6]% *} live_swap=${found[6]#* } live_cpus=${found[7]} live_restart=${found[8]%:0} live_started=${found[9]%.*} live_end=${found[10]}
+  live_memory=${found[6]% *} live_swap=${found[6]#* } live_cpus=${found[7]} live_restart=${found[8]%:0} live_started=${found[9]%.*} live_exit_reason=${found[10]}
   live_description=$(printf '%s\n' "${found[@]:11}")
 }
 
-# The state in words: of one that is not running also how it ended.
-live_state_words() {
+# Prints the container's state, with its health or its exit reason.
+describe_state() {
   case $live_state in
     running) printf 'running, health %s' "$live_health" ;;
-    exited | dead | restarting) printf '%s, %s' "$live_state" "$live_end" ;;
+    exited | dead | restarting) printf '%s, %s' "$live_state" "$live_exit_reason" ;;
     *) printf '%s' "$live_state" ;;
   esac
 }
 
-# A container that bears our name but is not ours is somebody's work: it is never touched.
-require_ours() {
+# Exits if the container is not managed by this service. Unmanaged containers are never modified.
+require_managed() {
   inspect "$1"
-  is_ours || stop_with "$could_not_run" "container $1 was not made for service $service of cluster $cluster: rename or remove it first, or run me with --adopt"
+  is_managed || die "$could_not_run" "container $1 is not managed by service $service of cluster $cluster; rename or remove it, or use --adopt"
 }
 
-# --- what is to do ---------------------------------------------------------------------------------------
+# --- Choosing an action ---
 
-action=''    # keep, add, update in place, reload, restart, replace; adopt, which is said as replace
-changes=()   # the reasons, in words
+action=''    # keep, add, update in place, reload, restart, replace, or adopt (reported as replace)
+changes=()   # reasons for the action
 
 decide() {
   changes=()
@@ -219,20 +219,20 @@ decide() {
     return
   fi
   inspect "$service"
-  if [[ -n $adopting ]] && ! is_ours; then
-    action=adopt changes+=("somebody else's container $service becomes $service.pre-herd")
+  if [[ -n $adopting ]] && ! is_managed; then
+    action=adopt changes+=("the unmanaged container $service is renamed to $service.pre-herd")
     return
   fi
-  require_ours "$service"
+  require_managed "$service"
   if [[ $live_state == paused ]]; then
-    stop_with "$could_not_run" "container $service is paused: \`docker unpause $service\` first, if nobody needs it so"
+    die "$could_not_run" "container $service is paused; run \`docker unpause $service\` first"
   fi
-  decide_for_ours
+  decide_for_managed
 }
 
-decide_for_ours() {
+decide_for_managed() {
   compare name "${renamed:-$service}" "$service"
-  if [[ $live_digest != "$wanted_digest" ]]; then
+  if [[ $live_digest != "$desired_digest" ]]; then
     action=replace
     find_differences
     inputs_changed || true
@@ -241,7 +241,7 @@ decide_for_ours() {
   find_drift
   case $live_state in
     running | restarting) action=keep ;;
-    *) action=restart changes+=("it is $(live_state_words)") ;;
+    *) action=restart changes+=("state: $(describe_state)") ;;
   esac
   if [[ $action == keep && ${#changes[@]} -gt 0 ]]; then
     action='update in place'
@@ -251,7 +251,7 @@ decide_for_ours() {
   fi
 }
 
-# A process that cannot be told, or does not stay up, reads its files when it starts.
+# Chooses a reload if the container is running and supports one, and a restart otherwise.
 decide_for_inputs() {
   action=restart
   if [[ -n $config_reload && $live_state == running ]]; then
@@ -259,7 +259,7 @@ decide_for_inputs() {
   fi
 }
 
-# What somebody changed behind our back, as far as `docker update` can mend it.
+# Detects drift in the settings that `docker update` can change.
 find_drift() {
   compare memory "$live_memory" "$(bytes_of "$(flag_value memory)")"
   swap_is_unknown || compare memory-swap "$live_swap" "$(bytes_of "$(flag_value memory-swap)")"
@@ -267,16 +267,16 @@ find_drift() {
   compare restart "$live_restart" "$(flag_value restart)"
 }
 
-# A kernel that does not count swap: docker takes the limit away, and no update would bring it back.
+# Tests whether the kernel lacks swap accounting. Docker then drops the swap limit, and no update can restore it.
 swap_is_unknown() { [[ $live_swap == -1 && $(docker info --format '{{.SwapLimit}}' 2>/dev/null) != true ]]; }
 
 compare() {
   [[ $2 == "$3" ]] || changes+=("$1: $2 -> $3")
 }
 
-# Splits a flag into `key` and `value`. Flags that may be given several times are keys of their own.
+# Splits a flag into `key` and `value`. Each occurrence of a repeatable flag is a separate key.
 split_flag() {
-  if [[ $1 == "$'"* ]]; then # a word with unprintable bytes
+  if [[ $1 == "$'"* ]]; then # a word with non-printable bytes
     set -- "${1:2:-1}"
   fi
   case $1 in
@@ -289,12 +289,12 @@ split_flag() {
   esac
 }
 
-# Words for a new definition: each setting that differs between the label of the live container and what is wanted.
+# Adds to `changes` each setting that differs between the live container's label and the desired definition.
 find_differences() {
   local -A old=() new=()
   local flag key value
-  if [[ -z $live_description ]]; then # it was too long for a label
-    changes+=("the definition")
+  if [[ -z $live_description ]]; then # the definition was too long for a label
+    changes+=("definition changed")
     return
   fi
   while IFS= read -r flag; do
@@ -305,7 +305,7 @@ find_differences() {
     split_flag "$flag"
     new[$key]=$value
     [[ ${old[$key]-none} == "$value" ]] || changes+=("$key: ${old[$key]-none} -> $value")
-  done < <(describe_wanted)
+  done < <(describe_desired)
   for key in "${!old[@]}"; do
     [[ -n ${new[$key]+known} ]] || changes+=("$key: ${old[$key]} -> none")
   done
@@ -314,232 +314,232 @@ find_differences() {
 report() {
   local change what=${action/adopt/replace}
   if [[ $what == re* && $what != reload ]] && is_gated; then what+=' (gated)'; fi
-  say "$what"
+  log "$what"
   for change in "${changes[@]}"; do
-    line "  $change"
+    print_line "  $change"
   done
 }
 
-# --- doing it --------------------------------------------------------------------------------------------
+# --- Applying the action ---
 
-# create NAME [FLAG...]: later flags win over earlier ones.
+# create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description
-  description=$(describe_wanted)
-  # A label that long would not fit into a command line. Without it a change is noticed, but not put in words.
+  description=$(describe_desired)
+  # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
   ((${#description} < 100000)) || description=''
-  # For --prune, when no script knows the service any more.
+  # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
-  quietly create --pull=never --name="$1" "${flags[@]}" "${@:2}" \
+  docker_quiet create --pull=never --name="$1" "${flags[@]}" "${@:2}" \
     --label=org.herdc.cluster="$cluster" --label=org.herdc.service="$service" \
-    --label=org.herdc.digest="$wanted_digest" --label=org.herdc.definition="$description" \
+    --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${args[@]}"
 }
 
 add() {
   may_join || exit "$waiting"
-  put_inputs
-  create "$service" || stop_with "$failed" "docker did not create container $service"
-  start_container "$service" || stop_with "$failed" "docker did not start container $service"
+  install_inputs
+  create "$service" || die "$failed" "failed to create container $service"
+  start_container "$service" || die "$failed" "failed to start container $service"
 }
 
 update_in_place() {
-  quietly update --memory="$(flag_value memory)" --memory-swap="$(flag_value memory-swap)" \
+  docker_quiet update --memory="$(flag_value memory)" --memory-swap="$(flag_value memory-swap)" \
     --cpus="$(flag_value cpus)" --restart="$(flag_value restart)" "$service" ||
-    stop_with "$failed" "docker did not update container $service"
+    die "$failed" "failed to update container $service"
 }
 
 restart() {
-  take_turn || exit "$waiting"
+  enter_gate || exit "$waiting"
   update_in_place
   if has_inputs; then
-    quietly stop "$service" || stop_with "$failed" "docker did not stop container $service"
-    put_inputs
-    start_container "$service" || give_up "docker did not start container $service"
+    docker_quiet stop "$service" || die "$failed" "failed to stop container $service"
+    install_inputs
+    start_container "$service" || abort "failed to start container $service"
     return
   fi
-  start_container "$service" || stop_with "$failed" "docker did not start container $service"
+  start_container "$service" || die "$failed" "failed to start container $service"
 }
 
-# The new container is created while the old one runs: what docker refuses costs nothing. Whichever of the two
-# stands aside has the restart policy `no`, so that a reboot in between never starts both.
+# Replaces the container. The new one is created first, so an invalid definition causes no downtime. The inactive
+# container always has the restart policy `no`, so a reboot cannot start both.
 replace() {
-  create "$service.next" --restart=no || stop_with "$failed" "docker did not create the new container; the old one was not touched"
-  take_turn || step_back
+  create "$service.next" --restart=no || die "$failed" "failed to create the new container; the existing container was not changed"
+  enter_gate || postpone
   stopped_old=yes
-  quietly update --restart=no "$service" || give_up "docker did not update $service"
-  quietly stop "$service" || give_up "docker did not stop $service"
-  put_inputs
-  quietly rename "$service" "$service.prev" || give_up "docker did not rename $service"
+  docker_quiet update --restart=no "$service" || abort "failed to update $service"
+  docker_quiet stop "$service" || abort "failed to stop $service"
+  install_inputs
+  docker_quiet rename "$service" "$service.prev" || abort "failed to rename $service"
   start_next
 }
 
 start_next() {
-  quietly rename "$service.next" "$service" || give_up "docker did not rename $service.next"
-  quietly update --restart="$(flag_value restart)" "$service" || give_up "docker did not update the new container"
-  start_container "$service" || give_up "docker did not start the new container"
+  docker_quiet rename "$service.next" "$service" || abort "failed to rename $service.next"
+  docker_quiet update --restart="$(flag_value restart)" "$service" || abort "failed to update the new container"
+  start_container "$service" || abort "failed to start the new container"
 }
 
-# Ends a run that must not replace the container now.
-step_back() {
+# Removes the new container and exits, because the gate did not allow the replacement.
+postpone() {
   trap '' INT TERM
-  quietly rm "$service.next" || stop_with "$failed" "cannot remove $service.next"
+  docker_quiet rm "$service.next" || die "$failed" "cannot remove $service.next"
   exit "$waiting"
 }
 
-# Ends a run that failed: the container that stood aside takes its place again.
-give_up() {
+# abort REASON: rolls back a failed run and exits.
+abort() {
   trap '' INT TERM HUP
   trap - EXIT
-  set +e # from here on every step is worth trying
-  complain "$1"
-  if ! docker_answers; then
-    [[ -z $stopped_old$adopted ]] || stop_with "$failed" "$service DOES NOT RUN on $host: run me again when docker answers"
-    stop_with "$failed" "$service may not run on $host: run me again when docker answers"
+  set +e # attempt every remaining step, even if one fails
+  log_error "$1"
+  if ! wait_for_docker; then
+    [[ -z $stopped_old$adopted ]] || die "$failed" "$service IS NOT RUNNING on $host; run this script again when Docker responds"
+    die "$failed" "$service may not be running on $host; run this script again when Docker responds"
   fi
-  look
+  list_containers
   if exists "$service" && [[ $1 != interrupted ]]; then
     show_log "$service"
   fi
   if exists "$service.next"; then
-    quietly rm --force "$service.next"
+    docker_quiet rm --force "$service.next"
   fi
-  take_inputs_back
-  [[ -z $stopped_old ]] || bring_back "$1"
-  unadopt "$1"
-  [[ $action != restart ]] || ! has_inputs || quietly restart "$service"
-  if [[ $1 == interrupted ]]; then pass_turn back; else pass_turn failed; fi
-  exit "${give_up_status:-$failed}"
+  roll_back_inputs
+  [[ -z $stopped_old ]] || roll_back "$1"
+  roll_back_adoption "$1"
+  [[ $action != restart ]] || ! has_inputs || docker_quiet restart "$service"
+  if [[ $1 == interrupted ]]; then leave_gate back; else leave_gate failed; fi
+  exit "${abort_status:-$failed}"
 }
 
-# However else a run ends half-way, such as on a full disk. One that waits has left everything in its place.
-ended() { # EXIT_CODE
-  [[ $1 == "$waiting" || -z $stopped_old$adopted$inputs_put ]] || give_up "a step failed"
+# Rolls back after an unexpected exit, such as on a full disk. Status 3 leaves a consistent state and needs no rollback.
+on_exit() { # EXIT_CODE
+  [[ $1 == "$waiting" || -z $stopped_old$adopted$inputs_installed ]] || abort "a command failed"
 }
 
-# start_again REASON: docker goes on stopping a container when its client was interrupted, and does not start it meanwhile.
+# start_again REASON: starts the container. After an interrupt, a stop may still be in progress and has to finish first.
 start_again() {
-  [[ $1 != interrupted ]] || quietly stop "$service"
+  [[ $1 != interrupted ]] || docker_quiet stop "$service"
   start_container "$service"
 }
 
-# set_aside REASON: a new container that failed is kept, stopped, for whoever wants to know why; until the next one works.
-set_aside() {
-  quietly update --restart=no "$service"
-  quietly stop "$service"
-  if exists "$service.failed"; then quietly rm --force "$service.failed"; fi
-  if [[ $1 != interrupted ]] && quietly rename "$service" "$service.failed"; then
-    complain "the new container is kept as $service.failed"
+# keep_failed REASON: stops the failed container and keeps it for debugging, until the next successful replacement.
+keep_failed() {
+  docker_quiet update --restart=no "$service"
+  docker_quiet stop "$service"
+  if exists "$service.failed"; then docker_quiet rm --force "$service.failed"; fi
+  if [[ $1 != interrupted ]] && docker_quiet rename "$service" "$service.failed"; then
+    log_error "the new container is kept as $service.failed"
   else
-    quietly rm --force "$service"
+    docker_quiet rm --force "$service"
   fi
 }
 
-bring_back() { # REASON
-  complain "bringing the earlier container back"
+roll_back() { # REASON
+  log_error "rolling back to the previous container"
   if exists "$service.prev"; then
-    if exists "$service"; then set_aside "$1"; fi
-    quietly rename "$service.prev" "$service"
+    if exists "$service"; then keep_failed "$1"; fi
+    docker_quiet rename "$service.prev" "$service"
   fi
-  look
+  list_containers
   if ! exists "$service"; then
-    complain "there is no container $service to bring back: $service DOES NOT RUN on $host; run me again"
+    log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; run this script again"
     return
   fi
-  run_earlier "$1"
+  start_previous "$1"
 }
 
-# The container that was to be replaced has its name, and gets back its files and its restart policy.
-run_earlier() { # REASON
+# Restores the files and the restart policy of the previous container, which has its name back, and starts it.
+start_previous() { # REASON
   local policy
-  require_ours "$service"
-  if has_earlier_copies; then
-    inputs_put=yes
-    take_inputs_back
+  require_managed "$service"
+  if has_previous_copies; then
+    inputs_installed=yes
+    roll_back_inputs
   fi
   policy=$(recorded_flag restart)
-  quietly update --restart="${policy:-always}" "$service" || true
+  docker_quiet update --restart="${policy:-always}" "$service" || true
   if start_again "$1"; then
-    say "the earlier container runs again"
+    log "the previous container is running again"
   else
-    complain "the earlier container did not start (docker's reason is above): $service DOES NOT RUN on $host"
+    log_error "failed to start the previous container (see Docker's error above): $service IS NOT RUNNING on $host"
   fi
 }
 
-# A flag as the live container recorded it.
+# Prints the value of a flag from the live container's definition label.
 recorded_flag() {
   sed -n "s/^--$1=//p" <<<"$live_description" | tail -n 1
 }
 
-# After a run that was killed: what stands aside is removed, or takes its place again.
+# Recovers from an interrupted run by removing or restoring the containers that it left behind.
 repair() {
   if exists "$service.next"; then
-    require_ours "$service.next"
+    require_managed "$service.next"
     repair_stopped
-    say "a run was cut off: removing $service.next, which never ran"
-    quietly rm --force "$service.next" || stop_with "$failed" "cannot remove $service.next"
+    log "recovering from an interrupted run: removing $service.next, which was never started"
+    docker_quiet rm --force "$service.next" || die "$failed" "cannot remove $service.next"
   fi
   if exists "$service.prev"; then
-    require_ours "$service.prev"
+    require_managed "$service.prev"
     repair_previous
   fi
   repair_adoption
-  look
+  list_containers
 }
 
-# Stopped to be replaced, and not yet renamed.
+# Restarts a container that was stopped for a replacement but not yet renamed.
 repair_stopped() {
   exists "$service" && ! exists "$service.prev" || return 0
   inspect "$service"
-  if is_ours && [[ $live_restart == no && $(recorded_flag restart) != no ]]; then run_earlier cut-off; fi
+  if is_managed && [[ $live_restart == no && $(recorded_flag restart) != no ]]; then start_previous recovery; fi
 }
 
 repair_previous() {
   if exists "$service"; then
-    require_ours "$service"
-    if [[ $live_state == running && $live_digest == "$wanted_digest" ]]; then
-      stopped_old=yes # as if this run had replaced it: what remains is to see whether it works
-      if has_earlier_copies; then inputs_put=yes; fi
+    require_managed "$service"
+    if [[ $live_state == running && $live_digest == "$desired_digest" ]]; then
+      stopped_old=yes # resume the replacement; only the health check remains
+      if has_previous_copies; then inputs_installed=yes; fi
       return
     fi
-    take_turn || exit "$waiting" # nobody saw it working, and yet the others may need it
-    say "a run was cut off: removing the new container, which nobody saw working"
-    quietly stop "$service" || true
-    quietly rm --force "$service" || stop_with "$failed" "cannot remove $service"
+    enter_gate || exit "$waiting" # it never passed a health check, but the quorum may depend on it
+    log "recovering from an interrupted run: removing the new container, which never passed a health check"
+    docker_quiet stop "$service" || true
+    docker_quiet rm --force "$service" || die "$failed" "cannot remove $service"
   fi
-  say "a run was cut off: $service.prev takes its place again"
-  quietly rename "$service.prev" "$service" || stop_with "$failed" "cannot rename $service.prev"
-  look
-  run_earlier cut-off # before anything else: whatever this run comes to, the service is there
+  log "recovering from an interrupted run: restoring $service.prev"
+  docker_quiet rename "$service.prev" "$service" || die "$failed" "cannot rename $service.prev"
+  list_containers
+  start_previous recovery # first, so that the service runs even if the rest of this run fails
 }
 
-# --- waiting until it works ------------------------------------------------------------------------------
+# --- Health checks ---
 
-# Sets `now`, in seconds. SECONDS jumps with the clock, which is set just after a boot.
+# Sets `now` to the uptime in seconds. SECONDS follows the wall clock, which may jump shortly after boot.
 now=0
-look_at_time() {
+read_uptime() {
   read -r now _ </proc/uptime
   now=${now%.*}
 }
 
-# Returns 0 when the container works, 1 when it does not, 3 when it runs and other hosts are missing.
+# Waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
 await() {
-  local deadline up_since restarts patience
-  look_at_time
+  local deadline up_since restarts start_period
+  read_uptime
   deadline=$((now + wait_seconds)) up_since=$now
-  look
+  list_containers
   inspect "$service"
-  restarts=$live_restarts patience=$(starting_seconds)
+  restarts=$live_restarts start_period=$(starting_seconds)
   while :; do
-    look_at_time
+    read_uptime
     if [[ $live_state != running || $live_restarts != "$restarts" ]]; then
       return "$failed"
     elif [[ $live_health == healthy ]]; then
       return "$converged"
-    elif [[ $live_health == none ]] && { was_seen_working || ((now - up_since >= settle_seconds)); }; then
+    elif [[ $live_health == none ]] && { was_healthy || ((now - up_since >= settle_seconds)); }; then
       return "$converged"
     elif ((now >= deadline)) &&
-      { [[ $live_health != starting ]] || ((now - up_since >= patience)) || some_host_is_missing; }; then
+      { [[ $live_health != starting ]] || ((now - up_since >= start_period)) || some_host_is_missing; }; then
       break
     fi
     sleep 1
@@ -549,28 +549,28 @@ await() {
   return "$waiting"
 }
 
-# For so long docker calls a container `starting` whose health command fails, and nobody knows yet whether it works.
+# Prints how many seconds Docker reports a container as `starting` while its health check fails.
 starting_seconds() {
   local period interval format='{{with .Config.Healthcheck}}{{printf "%d %d" .StartPeriod .Interval}}{{end}}'
   read -r period interval < <(docker container inspect --format "$format" "$service") || true
-  ((interval > 0)) || interval=30000000000 # docker's own
+  ((interval > 0)) || interval=30000000000 # Docker's default, in nanoseconds
   echo $(((period + interval) / 1000000000))
 }
 
-was_seen_working() { [[ $action == keep && -z $stopped_old$adopted ]]; }
+was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 
-# Which of the service's hosts answer. Sets `answering` and `missing`, others that do not. Only members that go one after
-# the other may need the others to be healthy; anything else that is not gives way to the container that stands aside.
-answering=0
+# Tests whether another host of the service is unreachable, and sets `reachable_count` and `missing`. During a
+# replacement, only a gated service may wait for its peers; any other unhealthy container is rolled back.
+reachable_count=0
 missing=()
 
 some_host_is_missing() {
   local peer
-  answering=0 missing=()
+  reachable_count=0 missing=()
   [[ -n $ready_port ]] && { ((${#gate[@]} > 0)) || [[ -z $stopped_old$adopted ]]; } || return 1
   for peer in "${hosts[@]}"; do
-    if answers "$peer"; then
-      answering=$((answering + 1))
+    if is_reachable "$peer"; then
+      reachable_count=$((reachable_count + 1))
     elif [[ $peer != "$host" ]]; then
       missing+=("$peer")
     fi
@@ -578,7 +578,7 @@ some_host_is_missing() {
   ((${#missing[@]} > 0))
 }
 
-answers() (
+is_reachable() (
   at_host "$1"
   # shellcheck disable=SC2016 # the inner shell expands these
   timeout 2 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$address" "$ready_port" 2>/dev/null

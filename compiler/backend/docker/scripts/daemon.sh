@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # --- /etc/docker/daemon.json ---
 #
-# What others wrote there stays byte for byte. What is missing is put behind the first brace, so that no line of theirs
-# has to be understood, only the names at the top.
+# Existing content is preserved byte for byte. Missing settings are inserted after the opening brace, so only the
+# top-level keys have to be parsed.
 
 readonly daemon_file=/etc/docker/daemon.json
 
-# read_settings TEXT: fills `settings` with the members of the outermost object, by name. Fails when TEXT is no such
-# object; what stands deeper is only counted by its brackets.
+# read_settings JSON: fills `settings` with the top-level members, by key. Fails if JSON is not an object. Nested values
+# are checked only for balanced brackets.
 declare -A settings=()
 read_settings() {
   local rest=$1 token depth=0 name='' value=''
@@ -39,45 +39,46 @@ read_settings() {
 
 pid_of_dockerd() { if [[ -r /run/docker.pid ]]; then cat /run/docker.pid; fi; }
 
-# Whether dockerd was started with --NAME: the same in the file would keep it from starting.
+# Tests whether dockerd was started with --NAME. dockerd refuses to start if a setting is both a flag and in the file.
 is_flag_of_dockerd() {
   local pid
   pid=$(pid_of_dockerd)
   [[ -n $pid && -r /proc/$pid/cmdline ]] && grep -qzE -- "^--$1(=|\$)" "/proc/$pid/cmdline"
 }
 
-# want_setting NAME VALUE WHY [OTHER-NAME]: adds it to `additions` unless it is there, as a flag perhaps.
+# ensure_setting NAME VALUE REASON [FLAG]: appends the setting to `additions`, unless the file or a flag already sets
+# it.
 additions=''
-want_setting() {
+ensure_setting() {
   local there=${settings[$1]-}
   if [[ -z $there ]]; then
     if ! is_flag_of_dockerd "${4-$1}"; then
       additions+="  \"$1\": $2"$',\n'
     fi
   elif [[ $there != "${2//[[:space:]]/}" && -z ${4-} ]]; then
-    left_to_do "left to you: $daemon_file says \"$1\": $there, and $3; herdc did not write that, so it stays"
+    manual_step "manual step: $daemon_file sets \"$1\": $there, but $3; herdc does not overwrite existing settings"
   fi
 }
 
-# Also while dockerd does not run.
+# Tests whether this host is a swarm node. Works while dockerd is stopped.
 is_in_swarm() {
   local data=${settings[data-root]-/var/lib/docker}
   [[ -e ${data//\"/}/swarm/docker-state.json || $(docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) == active ]]
 }
 
-# Containers live on while dockerd restarts, and those that nobody here describes have a bound for their logs, too.
-want_settings() {
+# Enables live restore, and limits the log size of all containers, including unmanaged ones.
+ensure_settings() {
   additions=''
-  is_in_swarm || # there dockerd would not start with it
-    want_setting live-restore true "with it containers live on while dockerd restarts"
+  is_in_swarm || # swarm mode is incompatible with live restore
+    ensure_setting live-restore true "containers survive a restart of dockerd only if it is true"
   case ${settings[log-driver]-'"json-file"'} in
     '"json-file"' | '"local"')
-      want_setting log-opts '{ "max-size": "10m", "max-file": "3" }' '' log-opt
+      ensure_setting log-opts '{ "max-size": "10m", "max-file": "3" }' '' log-opt
       ;;
   esac
 }
 
-# Prints the file with `additions` behind its first brace.
+# Prints the JSON text with `additions` inserted after the opening brace.
 with_additions() { # TEXT
   local rest=${1#*\{}
   if ((${#settings[@]} == 0)); then
@@ -88,51 +89,51 @@ with_additions() { # TEXT
 }
 
 prepare_daemon() {
-  local text='' wanted
+  local text='' desired
   if [[ -e $daemon_file ]]; then text=$(<"$daemon_file"); fi
   [[ $text == *[![:space:]]* ]] || text='{}'
   if ! read_settings "$text"; then
-    left_to_do "left to you: $daemon_file is not what dockerd could read; nothing was changed in it"
+    manual_step "manual step: fix $daemon_file, which is not a valid JSON object; the file was not changed"
     return
   fi
-  want_settings
+  ensure_settings
   if [[ -z $additions ]]; then
-    tell_dockerd
+    reload_if_stale
     return
   fi
-  todo "update in place: $(names_of_additions) in $daemon_file" || return 0
-  wanted=$(with_additions "$text")
-  read_settings "$wanted" || stop_with "$failed" "the new $daemon_file would not be right; the old one stays"
-  [[ $additions != *'"log-opts"'* ]] || note_unbounded
-  put_daemon_file "$wanted"
+  begin_change "update in place: $(names_of_additions) in $daemon_file" || return 0
+  desired=$(with_additions "$text")
+  read_settings "$desired" || die "$failed" "the new $daemon_file would be invalid; the file was not changed"
+  [[ $additions != *'"log-opts"'* ]] || record_unlimited_logs
+  install_daemon_file "$desired"
 }
 
-# A run that was cut off wrote the file, and dockerd was not told.
-tell_dockerd() {
+# Reloads dockerd if an interrupted run wrote the file but did not reload it.
+reload_if_stale() {
   [[ ${settings[live-restore]-} == true && $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == false ]] || return 0
-  todo "update in place: dockerd reads $daemon_file again" || return 0
-  reload_docker || left_to_do "left to you: dockerd does not take $daemon_file (its log says why)"
+  begin_change "update in place: reload dockerd to apply $daemon_file" || return 0
+  reload_docker || manual_step "manual step: dockerd does not accept $daemon_file; see its log"
 }
 
-# dockerd takes the bounds of logs when it starts, not when it reads the file again. This says which one has none.
-readonly unbounded=/run/herd/unbounded
+# dockerd applies log limits only at startup, not on reload. This file has the PID of a dockerd that runs without them.
+readonly unlimited_logs_file=/run/herd/unbounded
 
-note_unbounded() {
-  mkdir -p -- "${unbounded%/*}"
-  pid_of_dockerd >"$unbounded"
+record_unlimited_logs() {
+  mkdir -p -- "${unlimited_logs_file%/*}"
+  pid_of_dockerd >"$unlimited_logs_file"
 }
 
-name_unbounded() {
+report_unlimited_logs() {
   local pid
   pid=$(pid_of_dockerd)
-  [[ -n $pid && -r $unbounded && $(<"$unbounded") == "$pid" ]] && kill -0 "$pid" 2>/dev/null || return 0
-  left_to_do "left to you: systemctl restart docker; until then the logs of containers have no bounds, unless they bring their own"
+  [[ -n $pid && -r $unlimited_logs_file && $(<"$unlimited_logs_file") == "$pid" ]] && kill -0 "$pid" 2>/dev/null || return 0
+  manual_step "manual step: run systemctl restart docker; until then, container logs have no default size limit"
 }
 
 names_of_additions() { sed -n 's/^  "\([^"]*\)": .*/\1/p' <<<"$additions" | sed ':a;N;$!ba;s/\n/ and /'; }
 
-# The old file is back when dockerd does not take the new one.
-put_daemon_file() {
+# Writes the file and reloads dockerd. Restores the previous file if dockerd rejects the new one.
+install_daemon_file() {
   local mode=0644
   mkdir -p /etc/docker
   rm -f "$daemon_file.herd-old"
@@ -144,31 +145,31 @@ put_daemon_file() {
   chmod "$mode" "$daemon_file.herd-new"
   if ! is_valid_for_dockerd "$daemon_file.herd-new"; then
     rm -f "$daemon_file.herd-new" "$daemon_file.herd-old"
-    stop_with "$failed" "dockerd does not take the new $daemon_file (its reasons are above); the old one stays"
+    die "$failed" "dockerd rejects the new $daemon_file (see the error above); the file was not changed"
   fi
   mv -T "$daemon_file.herd-new" "$daemon_file"
   if ! reload_docker; then
     if [[ -e $daemon_file.herd-old ]]; then mv -T "$daemon_file.herd-old" "$daemon_file"; else rm -f "$daemon_file"; fi
     reload_docker || true
-    stop_with "$failed" "dockerd did not take the new $daemon_file (its log says why); the old one is back"
+    die "$failed" "dockerd did not accept the new $daemon_file (see its log); the previous file was restored"
   fi
   rm -f "$daemon_file.herd-old"
 }
 
-# From docker 23 on dockerd can be asked.
+# Validates a configuration file. `dockerd --validate` requires Docker 23 or later.
 is_valid_for_dockerd() {
   if [[ $(dockerd --help 2>&1) == *--validate* ]]; then dockerd --validate --config-file="$1" >/dev/null; fi
 }
 
-# What runs keeps its settings until it is told; a dockerd that does not run reads the file when it starts.
+# Reloads a running dockerd and waits for the new setting. A stopped dockerd reads the file when it starts.
 reload_docker() {
-  local pid tries wanted=${settings[live-restore]-}
+  local pid tries desired=${settings[live-restore]-}
   pid=$(pid_of_dockerd)
   if [[ -z $pid ]] || ! kill -HUP "$pid" 2>/dev/null; then return 0; fi
-  [[ -n $wanted ]] || return 0 # nothing that dockerd would show
+  [[ -n $desired ]] || return 0 # `docker info` shows none of the changed settings
   for ((tries = 0; tries < 20; ++tries)); do
     sleep 0.5
-    [[ $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) != "$wanted" ]] || return 0
+    [[ $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) != "$desired" ]] || return 0
   done
   return 1
 }

@@ -1,59 +1,61 @@
 # shellcheck shell=bash
-# --- removing images ---------------------------------------------------------------------------------------
+# --- Removing unused images ---
 
-# `images` has "reference [id]" here.
-declare -A kept=() # by id or reference: why it stays
+# In this script, each element of `images` is "reference [id]".
+declare -A kept=() # reason for keeping an image, by ID or reference
 
 gc_usage() {
   cat <<END
 Usage: ${0##*/} [--plan]
 
-Removes from this machine the images that images/build.sh made for cluster $cluster and nobody needs. These stay: what a
-container is made from, running or not; what this tree names; what the services of this host had before their last change;
-and every image of others.
+Remove unused images that images/build.sh built for cluster $cluster from this host.
 
-  --plan   only say what would be removed
-  --help   this text
+An image is kept if a running or stopped container uses it, if the generated directory refers to it, or if a service on
+this host used it before its last change. Images from other sources are never removed.
 
-Exit codes: 0 done, 1 docker did not remove one, 2 could not run.
+Options:
+  --plan   Show what would be removed (dry run)
+  --help   Show this help and exit
+
+Exit status: 0 success, 1 an image could not be removed, 2 could not run.
 END
 }
 
-# One that cannot be found out stops the script: what it does not know of, it would remove.
+# Fills `kept`. Exits if a source cannot be read, because an incomplete list would cause images in use to be removed.
 find_kept() {
   local row word listed ids
   local -a containers
   for row in "${images[@]}"; do
-    for word in $row; do kept[$word]="this tree names it"; done
+    for word in $row; do kept[$word]="in the current configuration"; done
   done
-  listed=$(docker ps --all --quiet --no-trunc) || stop_with "$could_not_run" "docker does not list its containers"
+  listed=$(docker ps --all --quiet --no-trunc) || die "$could_not_run" "failed to list containers"
   if [[ -n $listed ]]; then
     mapfile -t containers <<<"$listed"
     ids=$(docker container inspect --format '{{.Image}}' "${containers[@]}") ||
-      stop_with "$could_not_run" "a container came or went meanwhile; run me again"
-    for word in $ids; do kept[$word]="a container is made from it"; done
+      die "$could_not_run" "the list of containers changed during the scan; run this script again"
+    for word in $ids; do kept[$word]="used by a container"; done
   fi
   for row in /var/lib/herd/state/*.images; do
     [[ -e $row ]] || continue
-    ids=$(cat -- "$row") || stop_with "$could_not_run" "cannot read $row; run this as root"
-    for word in $ids; do kept[$word]=${kept[$word]-"the way back of a service"}; done
+    ids=$(cat -- "$row") || die "$could_not_run" "cannot read $row; run this script as root"
+    for word in $ids; do kept[$word]=${kept[$word]-"needed for a rollback"}; done
   done
 }
 
-# Ours bear a label. An image that somebody built on one of ours inherits it, and does not have a tag like ours.
+# Selects images by label and by tag format, because images that are derived from ours inherit the label.
 remove_images() {
   local listed reference id why result=$converged
   listed=$(docker image ls --no-trunc --filter "label=org.herdc.built-for=$cluster" \
-    --format '{{.Repository}}:{{.Tag}} {{.ID}}') || stop_with "$could_not_run" "docker does not list its images"
+    --format '{{.Repository}}:{{.Tag}} {{.ID}}') || die "$could_not_run" "failed to list images"
   while read -r reference id; do
     [[ ${reference##*:} =~ ^[0-9a-f]{32}$ ]] || continue
     why=${kept[$reference]-${kept[$id]-}}
     if [[ -n $why ]]; then
-      line "$reference: keep ($why)"
+      print_line "$reference: keep ($why)"
       continue
     fi
-    line "$reference: remove"
-    [[ -n $plan ]] || quietly image rm "$reference" || result=$failed
+    print_line "$reference: remove"
+    [[ -n $plan ]] || docker_quiet image rm "$reference" || result=$failed
   done <<<"$listed"
   return "$result"
 }
@@ -63,12 +65,12 @@ gc_main() {
     case $1 in
       --plan) plan=yes ;;
       --help | -h) gc_usage && return ;;
-      *) stop_with "$could_not_run" "there is no option $1; see --help" ;;
+      *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac
     shift
   done
   require_docker
-  ((EUID == 0)) || stop_with "$could_not_run" "run this as root: what services had before is in /var/lib/herd"
+  ((EUID == 0)) || die "$could_not_run" "run this script as root: it reads the rollback images of services from /var/lib/herd"
   find_kept
   remove_images
 }

@@ -1,45 +1,48 @@
 # shellcheck shell=bash
-# --- all services of a machine group -------------------------------------------------------------------------
+# --- All services of a machine group ---
 
-group=''    # name of the machines
-pruning=''  # --prune
-directory='' # where the scripts of the services are
-services=() # "service host host ...", in the order in which they start
+group=''    # name of the machine group
+pruning=''  # set by --prune
+directory='' # directory of the service scripts
+services=() # "service host host ...", in start order
 
-# What is said on the command line goes on to each service's script.
 group_usage() {
   cat <<END
 Usage: ${0##*/} [--plan | --status] [OPTION...]
 
-Runs the script of every service that $group runs on this host, in the order in which they start, with the same
-options.
+Run the script of each service that machine group $group has on this host, in start order. Options are passed on to
+each script.
 
-  --plan          only say what would be done
-  --status        one line about each container
-  --wait SECONDS  how long each service may take until it works (60)
-  --prune         remove containers of this cluster that nothing here declares any more; their data stays
-  --ungated       start, replace and remove without asking the others, such as when they are gone for good
-  --help          this text
+Options:
+  --plan          Show what would be done (dry run)
+  --status        Print the status of each container
+  --wait SECONDS  Timeout for each service to become healthy (default: 60)
+  --prune         Remove this cluster's containers that are no longer declared for this host; data is kept
+  --force         Bypass the rolling-update gates, for example when the other members are permanently lost
+  --help          Show this help and exit
 
-The exit code is the worst of theirs: 0 done, 3 runs and waits for other hosts, 2 could not run, 1 failed.
-HERD_HOST=NAME takes NAME for the name of this host.
+Environment:
+  HERD_HOST       Name of this host (default: the short host name)
+
+The exit status is the worst among the scripts. From best to worst: 0 success, 3 waiting for other hosts, 2 could not
+run, 1 failure.
 END
 }
 
-# Sets `here`, the services of this host.
-here=()
+# Sets `host_services` to the services that run on this host.
+host_services=()
 find_services() {
   local row
-  here=()
+  host_services=()
   for row in "${services[@]}"; do
     case " ${row#* } " in
-      *" $host "*) here+=("${row%% *}") ;;
+      *" $host "*) host_services+=("${row%% *}") ;;
     esac
   done
 }
 
-# worse_of A B: failed is worse than could not run, that is worse than waiting. Any other code, such as that of a script
-# that was killed, is a failure.
+# worse_of A B: prints the worse of two exit statuses, in the order 0, 3, 2, 1. Any other status, such as that of a
+# killed script, counts as 1.
 worse_of() {
   case $1,$2 in
     0,0) echo "$converged" ;;
@@ -49,39 +52,39 @@ worse_of() {
   esac
 }
 
-# Containers of this cluster that no service of this host is behind any more are named, and removed with --prune.
-find_leftovers() {
+# Reports this cluster's containers that belong to no service of this host, and removes them with --prune.
+handle_orphans() {
   local name names owner listed code worst=0
   listed=$(docker ps --all --filter "label=org.herdc.cluster=$cluster" \
     --format '{{.Names}} {{.Label "org.herdc.service"}}') || return 0
   while read -r names owner; do
-    take_own_name "$names"
-    [[ -n $names && " ${here[*]} " != *" $owner "* ]] || continue
+    pick_primary_name "$names"
+    [[ -n $names && " ${host_services[*]} " != *" $owner "* ]] || continue
     code=0
-    leftover "$name" "$owner" </dev/null || code=$?
+    handle_orphan "$name" "$owner" </dev/null || code=$?
     worst=$(worse_of "$worst" "$code")
   done <<<"$listed"
   return "$worst"
 }
 
-leftover() { # CONTAINER SERVICE
+handle_orphan() { # CONTAINER SERVICE
   if [[ $1 == "$2" ]] && runs_elsewhere "$2"; then
     leave_service "$2"
   elif [[ -z $pruning || $mode != up ]]; then
-    line "$host $2: remove: nothing here declares container $1 any more; --prune removes it, its data stays"
+    print_line "$host $2: remove: container $1 is no longer declared for this host; --prune removes it and keeps its data"
   else
     prune "$@"
   fi
 }
 
-# The script of a service that goes on elsewhere has something to plan here only when this host left it.
+# Tests whether the service still exists and this host was removed from it. Only then does its script accept this host.
 runs_elsewhere() { [[ -e $directory/$1.sh ]] && HERD_HOST=$host "$directory/$1.sh" --plan >/dev/null 2>&1; }
 
 leave_service() { # SERVICE
   local -a how=()
   case $mode in
     plan | status) how=("--$mode") ;;
-    up) [[ -z $pruning ]] || how=(--leave ${ungated:+--ungated}) ;;
+    up) [[ -z $pruning ]] || how=(--leave ${force:+--force}) ;;
   esac
   HERD_HOST=$host "$directory/$1.sh" "${how[@]}"
 }
@@ -89,13 +92,13 @@ leave_service() { # SERVICE
 prune() { # CONTAINER SERVICE
   id_of[$1]=$1
   inspect "$1"
-  # Its script is gone, so the container itself says whom to ask, and by which names.
+  # The service's script is gone, so the gate and the host names come from the container's labels.
   mapfile -t gate < <(docker container inspect --format '{{index .Config.Labels "org.herdc.gate"}}' "$1" | grep .)
   read -r gate_image gate_id gate_digest <<<"${gate[0]-}" || true
   gate=("${gate[@]:1}")
   mapfile -t flags < <(grep -E '^--(add-host|network)=' <<<"$live_description")
   may_leave "$1" "$2" || return
-  remove_for_good "$1" "$2"
+  remove_container "$1" "$2"
 }
 
 group_main() {
@@ -105,24 +108,24 @@ group_main() {
     case $name in
       --help | -h) group_usage && return ;;
       --prune) pruning=yes ;;
-      --init-volume) stop_with "$could_not_run" "--init-volume is about the data of one service: say it to that service's script" ;;
+      --init-volume) die "$could_not_run" "--init-volume applies to a single service; pass it to the script of that service" ;;
       *) passed+=("$name") ;;
     esac
   done
   set -- "${passed[@]}"
-  parse_options "$@" # a wrong one is known before anything runs
+  parse_options "$@" # reject invalid options before any service script runs
   find_host
   require_docker
   find_services
   directory=$(dirname -- "$0")
-  [[ ${#here[@]} -gt 0 ]] || line "$host: no service runs here"
-  trap 'stop_with "$failed" "interrupted: no other service is looked at"' INT # once the script that runs has put things right
-  for name in "${here[@]}"; do
+  [[ ${#host_services[@]} -gt 0 ]] || print_line "$host: no services are declared for this host"
+  trap 'die "$failed" "interrupted; the remaining services were skipped"' INT # runs after the current script has rolled back
+  for name in "${host_services[@]}"; do
     code=0
     HERD_HOST=$host "$directory/$name.sh" "$@" || code=$?
     worst=$(worse_of "$worst" "$code")
   done
   code=0
-  find_leftovers || code=$?
+  handle_orphans || code=$?
   return "$(worse_of "$worst" "$code")"
 }

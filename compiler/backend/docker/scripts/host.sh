@@ -1,22 +1,22 @@
 # shellcheck shell=bash
-# --- this host -------------------------------------------------------------------------------------------
+# --- Identifying this host ---
 
 host=''
 address=''
 
-# Sets `host` from HERD_HOST or the host name, and its row of the table.
+# Sets `host` from HERD_HOST or the host name, and loads its per-host variables.
 find_host() {
   host=${HERD_HOST:-$(hostname -s)}
   host=${host,,}
-  at_host "$host" || stop_with "$could_not_run" "the name of this machine is $host, and this script is not for a host of that name (HERD_HOST=NAME names another)"
+  at_host "$host" || die "$could_not_run" "this script does not apply to host $host; set HERD_HOST=NAME to override the host name"
   case $address in
-    127.* | ::1) stop_with "$could_not_run" "the table gives $host the loopback address $address" ;;
+    127.* | ::1) die "$could_not_run" "host $host is declared with the loopback address $address" ;;
   esac
-  # Two machines that both take themselves for one host would be a split brain.
-  [[ -z $address ]] || has_address "$address" || stop_with "$could_not_run" "$host has the address $address, and this machine has none but ${addresses[*]}"
+  # Two machines that act as the same host would cause a split brain.
+  [[ -z $address ]] || has_address "$address" || die "$could_not_run" "host $host is declared with address $address, but this machine only has ${addresses[*]}"
 }
 
-# Sets `addresses`, those of this machine.
+# has_address ADDRESS: tests whether this machine has ADDRESS, and sets `addresses` to all of its addresses.
 addresses=()
 has_address() {
   local family found

@@ -1,58 +1,59 @@
 # shellcheck shell=bash
-# --- images, wherever they are -----------------------------------------------------------------------------
+# --- Fetching images ---
 #
-# Anybody can move a tag, so an image that herd.lock knows is found by its id: on this machine, in the registry by its
-# digest, in its bundle. Of one that was not recorded yet there is only the tag, for this machine and for its bundle.
+# Tags are mutable, so an image that herd.lock records is looked up by ID: locally, then in the registry by digest, then
+# in its bundle. An image that is not recorded yet is looked up by tag, locally and in its bundle.
 
 bundles=$(realpath --canonicalize-missing --no-symlinks -- "$(dirname -- "${BASH_SOURCE[0]}")/../images/bundle")
-found_id='' # of the image that was looked for last
-tried=()    # where it was looked for, and why it did not come from there
+found_id='' # ID of the most recently found image
+tried=()    # each source that was tried, and why it failed
 
 id_of_image() { docker image inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
-# One that came by its digest is right under whatever id: those of docker's containerd store are not those of its older one.
-is_here() { # REFERENCE [ID [DIGEST]]
+# Looks up a local image and sets `found_id`. A match by digest is accepted with any ID, because Docker's containerd
+# image store and its classic store assign different IDs.
+find_local_image() { # REFERENCE [ID [DIGEST]]
   found_id=$(id_of_image "${2:-$1}") ||
     { [[ -n ${3-} ]] && found_id=$(id_of_image "$(name_in_registry "$1" "$3")"); }
 }
 
-# get_image REFERENCE ID DIGEST: ID and DIGEST may be empty. Afterwards the image is here, and `found_id` is its id.
+# get_image REFERENCE ID DIGEST: makes the image available locally and sets `found_id`. ID and DIGEST may be empty.
 get_image() {
-  ! is_here "$@" || return 0
-  tried=("this machine: does not have it")
-  pull_image "$@" || load_image "$@" || no_image "$@"
+  ! find_local_image "$@" || return 0
+  tried=("local: not found")
+  pull_image "$@" || load_image "$@" || report_missing_image "$@"
 }
 
-# plan_image REFERENCE ID DIGEST: says what get_image would do. The registry is knocked at, and asked nothing.
+# plan_image REFERENCE ID DIGEST: prints what get_image would do. Only tests that the registry accepts a TCP connection.
 plan_image() {
   local name
-  ! is_here "$@" || return 0
-  tried=("this machine: does not have it")
-  if name=$(name_in_registry "$1" "$3") && registry_answers "$name"; then
-    say "image: pull $name"
+  ! find_local_image "$@" || return 0
+  tried=("local: not found")
+  if name=$(name_in_registry "$1" "$3") && registry_is_reachable "$name"; then
+    log "image: pull $name"
     return
   fi
-  tried+=("registry: ${name:-herd.lock has no digest of it}${name:+ does not answer}")
+  tried+=("registry: ${name:-no digest in herd.lock}${name:+ is unreachable}")
   if check_bundle "$1" "$2"; then
-    say "image: load $(bundle_of "$1")"
+    log "image: load $(bundle_of "$1")"
     return
   fi
-  no_image "$@"
+  report_missing_image "$@"
 }
 
-no_image() {
+report_missing_image() {
   local place
-  complain "the image $1${2:+ ($2)} is nowhere to be had:"
+  log_error "image $1${2:+ ($2)} not found locally, in the registry or in a bundle:"
   for place in "${tried[@]}"; do
-    line "  | $place" >&2
+    print_line "  | $place" >&2
   done
-  complain "on the machine that built it: images/build.sh --push and \`herdc lock --built\`; or images/build.sh --bundle, and copy images/bundle here"
+  log_error "on the build host, run images/build.sh --push and \`herdc lock --built\`, or run images/build.sh --bundle and copy images/bundle to this host"
   return 1
 }
 
-# --- the registry ------------------------------------------------------------------------------------------
+# --- Registry ---
 
-# What the registry is asked for; fails when nobody knows a digest.
+# Prints the reference to pull, pinned by digest. Fails if no digest is known.
 name_in_registry() { # REFERENCE DIGEST
   case $1 in
     *@sha256:*) printf '%s' "$1" ;;
@@ -60,7 +61,7 @@ name_in_registry() { # REFERENCE DIGEST
   esac
 }
 
-registry_answers() { # NAME
+registry_is_reachable() { # NAME
   local place=${1%%/*} port=443
   if [[ $place == *:* ]]; then port=${place##*:} place=${place%:*}; fi
   # shellcheck disable=SC2016 # the inner shell expands these
@@ -70,27 +71,27 @@ registry_answers() { # NAME
 pull_image() { # REFERENCE ID DIGEST
   local name reason
   if ! name=$(name_in_registry "$1" "$3"); then
-    tried+=("registry: herd.lock has no digest of it")
+    tried+=("registry: no digest in herd.lock")
     return 1
   fi
-  say "image: pull $name"
+  log "image: pull $name"
   if ! reason=$(docker pull --quiet "$name" 2>&1 >/dev/null); then
     tried+=("registry: $name: ${reason##*$'\n'}")
     return 1
   fi
-  is_here "$name" || { tried+=("registry: $name was pulled, and docker does not find it") && return 1; }
+  find_local_image "$name" || { tried+=("registry: $name was pulled, but Docker cannot find it") && return 1; }
 }
 
-# --- bundles -----------------------------------------------------------------------------------------------
+# --- Bundles ---
 #
-# images/bundle/IMAGE.tar is the image as a file. IMAGE.tar.sha256 beside it says what is in it, and its digest.
+# images/bundle/IMAGE.tar is the output of `docker save`. IMAGE.tar.sha256 identifies the image and has the checksum.
 
 bundle_of() { # REFERENCE
   local name=${1##*/}
   printf '%s/%s.tar' "$bundles" "${name%%[:@]*}"
 }
 
-# What stands beside a bundle: the id and the reference of its image, and the digest of the file.
+# Contents of the .sha256 file: the image's ID and reference, and the archive's checksum.
 bundled_id='' bundled_reference='' bundled_digest=''
 
 read_bundle() { # FILE
@@ -99,18 +100,18 @@ read_bundle() { # FILE
   { read -r _ bundled_id bundled_reference && read -r bundled_digest _; } <"$1.sha256"
 }
 
-is_whole() { [[ $(sha256sum <"$1") == "$bundled_digest  -" ]]; } # FILE
+checksum_matches() { [[ $(sha256sum <"$1") == "$bundled_digest  -" ]]; } # FILE
 
-# Whether the bundle holds this image, and whole.
+# Tests whether the bundle contains this image and matches its checksum.
 check_bundle() { # REFERENCE ID
   local file
   file=$(bundle_of "$1")
   if ! read_bundle "$file"; then
-    tried+=("bundle: $file, with its .sha256, is not there")
+    tried+=("bundle: $file or its .sha256 file not found")
   elif [[ ${2:-$1} != "$bundled_id" && ${2:-$1} != "$bundled_reference" ]]; then
-    tried+=("bundle: $file holds another image, $bundled_reference ($bundled_id)")
-  elif ! is_whole "$file"; then
-    tried+=("bundle: $file is damaged: its digest is not the one in $file.sha256")
+    tried+=("bundle: $file contains a different image, $bundled_reference ($bundled_id)")
+  elif ! checksum_matches "$file"; then
+    tried+=("bundle: $file is corrupt: its checksum does not match $file.sha256")
   else
     return 0
   fi
@@ -121,11 +122,11 @@ load_image() { # REFERENCE ID
   local file
   check_bundle "$1" "$2" || return 1
   file=$(bundle_of "$1")
-  say "image: load $file"
-  if ! quietly load --input "$file"; then
-    tried+=("bundle: docker does not load $file")
-  elif ! is_here "$bundled_id"; then
-    tried+=("bundle: $file gave another image than $bundled_id")
+  log "image: load $file"
+  if ! docker_quiet load --input "$file"; then
+    tried+=("bundle: failed to load $file")
+  elif ! find_local_image "$bundled_id"; then
+    tried+=("bundle: loading $file did not produce image $bundled_id")
   else
     return 0
   fi

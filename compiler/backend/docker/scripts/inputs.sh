@@ -1,26 +1,26 @@
 # shellcheck shell=bash
-# --- files that a container reads from this host ------------------------------------------------------------
+# --- Configuration files and secrets ---
 #
-# Configuration from the tree and secrets of this host are copied to where the container reads them: the tree is
-# exchanged as a whole, and a file that is mounted by itself stays the old one after a rename. Copies change together
-# with the process that reads them; the earlier ones are kept until it works with the new.
+# Containers mount directories with copies of these files. The originals cannot be mounted: the generated directory is
+# replaced as a whole, and a bind-mounted file keeps its old content after a rename. The copies are updated together
+# with a reload or restart, and the previous copies are kept until the service is healthy with the new ones.
 
 readonly tree=${BASH_SOURCE[0]%/*}/..
-readonly kept=/var/lib/herd
-wanted_inputs='' # a line for each file: what it is, its name, its digest
-inputs_put=''    # set while copies are new and nobody has seen the process work with them
-signalled=''     # set when the process was told to read them
+readonly state_root=/var/lib/herd
+desired_inputs='' # one line per file: kind, name and digest
+inputs_installed=''    # set while new copies are installed but not yet known to be good
+signalled=''     # set once the reload signal has been sent
 
 has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} > 0)); }
 
-# What this service has; a proxy without secrets has a place for them, so that the first one is a reload, too.
-kinds() {
+# Prints the kinds of input directories. `secrets` exists even if empty, so adding the first secret needs only a reload.
+input_kinds() {
   ((${#config_files[@]} == 0)) || echo config
   ! has_inputs || echo secrets
 }
 
-# Where the copies of KIND are: config or secrets.
-place_of() { printf '%s/%s/%s' "$kept" "$1" "$service"; }
+# input_dir KIND: prints the directory of the copies. KIND is `config` or `secrets`.
+input_dir() { printf '%s/%s/%s' "$state_root" "$1" "$service"; }
 
 # Prints KIND, NAME and SOURCE of each file, separated by NUL.
 each_input() {
@@ -33,24 +33,24 @@ each_input() {
   done
 }
 
-# Before anything is stopped: every file is there. Sets `wanted_inputs`.
+# Checks that every file is readable, before anything is stopped. Sets `desired_inputs`.
 find_inputs() {
   local kind name source salt
   has_inputs || return 0
   while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
     if [[ ! -f $source || ! -r $source ]]; then
       [[ $mode != status ]] || return 0
-      stop_with "$could_not_run" "the file $source of ${kind/%s/} $name is missing, or cannot be read"
+      die "$could_not_run" "file $source for ${kind/%s/} $name is missing or unreadable"
     fi
   done < <(each_input)
   salt=$(state_salt)
-  wanted_inputs=$(describe_inputs "$salt")
+  desired_inputs=$(describe_inputs "$salt")
 }
 
-# Digests have a salt of this host, so that nobody finds a short secret by trying.
+# Prints the salt for the file digests. The salt prevents precomputed attacks on short secrets.
 state_salt() {
   local word salt=''
-  if [[ -r $kept/state/$service ]]; then read -r word salt <"$kept/state/$service"; fi
+  if [[ -r $state_root/state/$service ]]; then read -r word salt <"$state_root/state/$service"; fi
   [[ ${word-} == salt && $salt =~ ^[0-9a-f]{32}$ ]] || salt=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
   printf '%s' "$salt"
 }
@@ -63,114 +63,115 @@ describe_inputs() { # SALT
   done < <(each_input)
 }
 
-# Whether the process works with other files than those that are wanted; adds to `changes` which.
+# Tests whether the files differ from those that the service last loaded, and adds the differences to `changes`.
 inputs_changed() {
   local -A before=()
   local kind name digest unchanged=1
-  [[ -n $wanted_inputs ]] || return 1
-  if [[ -r $kept/state/$service ]]; then
+  [[ -n $desired_inputs ]] || return 1
+  if [[ -r $state_root/state/$service ]]; then
     while read -r kind name digest; do
       before["$kind $name"]=$digest
-    done <"$kept/state/$service"
+    done <"$state_root/state/$service"
   fi
   while read -r kind name digest; do
-    [[ $kind == salt || ${before["$kind $name"]-} == "$digest" ]] || note_input "$kind" "$name" "${before["$kind $name"]+changed}"
+    [[ $kind == salt || ${before["$kind $name"]-} == "$digest" ]] || add_input_change "$kind" "$name" "${before["$kind $name"]+changed}"
     unset "before[$kind $name]"
-  done <<<"$wanted_inputs"
+  done <<<"$desired_inputs"
   for name in "${!before[@]}"; do
-    [[ $name == 'salt '* ]] || note_input "${name% *}" "${name#* }" gone
+    [[ $name == 'salt '* ]] || add_input_change "${name% *}" "${name#* }" gone
   done
-  if [[ $unchanged == 1 ]] && { copies_differ || copies_unproven; }; then
-    changes+=("an earlier run was cut off, or somebody changed the copies in $kept")
+  if [[ $unchanged == 1 ]] && { copies_differ || copies_unverified; }; then
+    changes+=("a previous run was interrupted, or the copies in $state_root were modified")
     unchanged=0
   fi
   return "$unchanged"
 }
 
-note_input() { # KIND NAME HOW
+add_input_change() { # KIND NAME HOW
   unchanged=0
   changes+=("${1/%s/} $2: ${3:-new}")
 }
 
-# Where the earlier container stands aside as well, a run goes on with both as they are.
-copies_unproven() { ! exists "$service.prev" && has_earlier_copies; }
+# Tests for copies from an interrupted run. If the previous container also exists, the replacement resumes instead.
+copies_unverified() { ! exists "$service.prev" && has_previous_copies; }
 
-has_earlier_copies() { [[ -d $(place_of config).prev || -d $(place_of secrets).prev ]]; }
+has_previous_copies() { [[ -d $(input_dir config).prev || -d $(input_dir secrets).prev ]]; }
 
 copies_differ() {
   local kind name source
   while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    cmp --silent -- "$source" "$(place_of "$kind")/$name" || return 0
+    cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
   done < <(each_input)
   return 1
 }
 
-# --- new copies, checked before anything is touched ----------------------------------------------------------
+# --- Staging and validating new copies ---
 
-# A directory of secrets is closed to everybody on this host, and open to the users inside the container.
-make_places() { # KIND
+# The parent directory of the secrets is private to root. The mounted directory is readable by any user in the
+# container.
+make_input_dirs() { # KIND
   local mode=0755
   [[ $1 == config ]] || mode=0700
-  install -d -m 0755 -- "$kept"
-  install -d -m "$mode" -- "$kept/$1"
-  install -d -m 0755 -- "$(place_of "$1")" "$(place_of "$1").next"
+  install -d -m 0755 -- "$state_root"
+  install -d -m "$mode" -- "$state_root/$1"
+  install -d -m 0755 -- "$(input_dir "$1")" "$(input_dir "$1").next"
 }
 
 stage_inputs() {
   local kind name source
-  for kind in $(kinds); do
-    rm -rf -- "$(place_of "$kind").next"
-    make_places "$kind"
+  for kind in $(input_kinds); do
+    rm -rf -- "$(input_dir "$kind").next"
+    make_input_dirs "$kind"
   done
   while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    install -m 0444 -- "$source" "$(place_of "$kind").next/$name"
+    install -m 0444 -- "$source" "$(input_dir "$kind").next/$name"
   done < <(each_input)
   validate_inputs
 }
 
-# In a container of the image that is going to read them.
+# Runs the validation command on the staged files, in a temporary container of the service's image.
 validate_inputs() {
   local output kind target user
   local -a words=(run --rm --pull=never --network=none --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   user=$(flag_value user)
   [[ -z $user ]] || words+=("--user=$user")
-  for kind in $(kinds); do
+  for kind in $(input_kinds); do
     target=/run/secrets
     [[ $kind == secrets ]] || target=$config_directory
-    words+=("--mount=type=bind,source=$(place_of "$kind").next,target=$target,readonly")
+    words+=("--mount=type=bind,source=$(input_dir "$kind").next,target=$target,readonly")
   done
   words+=("--entrypoint=${config_validate[0]}" "$image" "${config_validate[@]:1}")
   if ! output=$(docker "${words[@]}" 2>&1 </dev/null); then
-    complain "the new files are not valid:"
+    log_error "the new configuration is invalid:"
     cat -v <<<"$output" | tail -n 30 | sed 's/^/  | /' >&2
-    rm -rf -- "$(place_of config).next" "$(place_of secrets).next"
-    stop_with "$failed" "nothing was touched"
+    rm -rf -- "$(input_dir config).next" "$(input_dir secrets).next"
+    die "$failed" "nothing was changed"
   fi
 }
 
-# --- moving them in, and out again ----------------------------------------------------------------------------
+# --- Installing and rolling back copies ---
 
-# What an earlier run that was cut off had set aside is what worked last, so it stays.
-put_inputs() {
-  local kind place
+# Installs the staged files. A backup from an interrupted run is kept, because it is the last known good version.
+install_inputs() {
+  local kind copies
   has_inputs || return 0
-  inputs_put=yes
-  for kind in $(kinds); do
-    place=$(place_of "$kind")
-    if [[ ! -d $place.prev ]]; then
-      rm -rf -- "$place.aside"
-      cp -a -- "$place" "$place.aside"
-      mv -T -- "$place.aside" "$place.prev"
+  inputs_installed=yes
+  for kind in $(input_kinds); do
+    copies=$(input_dir "$kind")
+    if [[ ! -d $copies.prev ]]; then
+      rm -rf -- "$copies.aside"
+      cp -a -- "$copies" "$copies.aside"
+      mv -T -- "$copies.aside" "$copies.prev"
     fi
-    same_files "$place.next" "$place"
-    rm -rf -- "$place.next"
+    sync_files "$copies.next" "$copies"
+    rm -rf -- "$copies.next"
   done
 }
 
-# same_files FROM TO: TO gets the files of FROM, each by a rename, and loses all others.
-same_files() (
-  shopt -s dotglob # also .web.conf, and what a copy that was cut off left
+# sync_files FROM TO: copies each file of FROM to TO atomically, and deletes all other files in TO.
+sync_files() (
+  shopt -s dotglob # include dotfiles, and temporary files of an interrupted copy
   for file in "$1"/*; do
     [[ -e $file ]] || continue
     cp -a -- "$file" "$2/.${file##*/}.herd-new" || return 1
@@ -181,63 +182,63 @@ same_files() (
   done
 )
 
-# They work: there is no way back from here.
-keep_inputs() {
-  note_inputs || complain "cannot write to $kept/state: the next run takes these files for new ones"
-  rm -rf -- "$(place_of config).prev" "$(place_of secrets).prev"
-  inputs_put=''
+# Commits the new files and deletes the backup.
+commit_inputs() {
+  record_inputs || log_error "cannot write to $state_root/state: the next run will treat these files as changed"
+  rm -rf -- "$(input_dir config).prev" "$(input_dir secrets).prev"
+  inputs_installed=''
 }
 
-# What the process works with, for the next run.
-note_inputs() {
+# Records the digests of the files in use, for the next run.
+record_inputs() {
   has_inputs || return 0
-  install -d -m 0700 -- "$kept/state" &&
-    (umask 077 && printf '%s\n' "$wanted_inputs" >"$kept/state/.$service.herd-new") &&
-    mv -T -- "$kept/state/.$service.herd-new" "$kept/state/$service"
+  install -d -m 0700 -- "$state_root/state" &&
+    (umask 077 && printf '%s\n' "$desired_inputs" >"$state_root/state/.$service.herd-new") &&
+    mv -T -- "$state_root/state/.$service.herd-new" "$state_root/state/$service"
 }
 
-# Part of giving up: the earlier files are back, and the process knows.
-take_inputs_back() {
-  local kind place
-  [[ -n $inputs_put ]] || return 0
-  inputs_put=''
-  complain "putting the earlier files back"
+# Restores the previous files during a rollback, and reloads the service if it was signalled before.
+roll_back_inputs() {
+  local kind copies
+  [[ -n $inputs_installed ]] || return 0
+  inputs_installed=''
+  log_error "restoring the previous files"
   for kind in config secrets; do
-    place=$(place_of "$kind")
-    rm -rf -- "$place.next"
-    if [[ -d $place.prev ]]; then
-      same_files "$place.prev" "$place" && rm -rf -- "$place.prev"
+    copies=$(input_dir "$kind")
+    rm -rf -- "$copies.next"
+    if [[ -d $copies.prev ]]; then
+      sync_files "$copies.prev" "$copies" && rm -rf -- "$copies.prev"
     fi
   done
   [[ -n $signalled ]] || return 0
-  if signal_process && process_took_them; then
-    say "runs with the earlier files"
+  if signal_process && verify_reload; then
+    log "reloaded with the previous files"
   else
-    complain "the process does not say that it runs with the earlier files"
+    log_error "could not verify that the service reloaded the previous files"
   fi
 }
 
-# Not `docker kill`, which would also take the container's restart policy away until its next start.
-# Its own user may always signal a process; root may not where capabilities were dropped.
+# Sends the reload signal. `docker kill` is avoided because it disables the restart policy until the next start. The
+# container's own user is tried first, because root cannot signal the process if capabilities were dropped.
 signal_process() {
   # shellcheck disable=SC2016 # the shell in the container expands it
   local -a words=("$service" /bin/sh -c 'kill -s "$1" 1' sh "${config_reload#SIG}")
   signalled=yes
-  docker exec "${words[@]}" >/dev/null 2>&1 </dev/null || quietly exec --user=0 "${words[@]}"
+  docker exec "${words[@]}" >/dev/null 2>&1 </dev/null || docker_quiet exec --user=0 "${words[@]}"
 }
 
-# Without a program that could say so, a process that lives on has taken them.
-process_took_them() {
+# Verifies a reload. Without a verification command, the reload counts as successful if the process keeps running.
+verify_reload() {
   local output
   if ((${#config_verify[@]} == 0)); then
-    lives_on
+    stays_running
   elif ! output=$(docker exec "$service" "${config_verify[@]}" 2>&1 </dev/null); then
     cat -v <<<"$output" | tail -n 10 | sed 's/^/  | /' >&2
     return 1
   fi
 }
 
-lives_on() {
+stays_running() {
   local before after format='{{.State.StartedAt}} {{.State.Running}}'
   before=$(docker container inspect --format "$format" "$service")
   sleep "$settle_seconds"
@@ -247,7 +248,7 @@ lives_on() {
 
 reload() {
   update_in_place
-  put_inputs
-  signal_process || give_up "cannot signal the process of $service"
-  process_took_them || give_up "the process of $service did not take the new files"
+  install_inputs
+  signal_process || abort "failed to send the reload signal to $service"
+  verify_reload || abort "$service failed to reload the new files"
 }

@@ -1,131 +1,131 @@
 # shellcheck shell=bash
-# --- containers of others, and hosts that left ---------------------------------------------------------------
+# --- Adopting unmanaged containers ---
 
-adopting=''  # --adopt: a container of our name that somebody else made steps aside
-adopted=''   # set while it does, to its restart policy; also in a file, which outlives a run that is killed
-left=()      # hosts that the service ran on earlier
+adopting=''  # set by --adopt
+adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
+left=()      # hosts that were removed from the service
 
-is_ours() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
+is_managed() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
 
-# Before anything else: theirs may keep its data elsewhere than ours would look for it, or not outlive a stop.
-require_same_places() {
+# Exits if adoption would lose data: the unmanaged container has different mounts, or is deleted when it stops.
+require_same_mounts() {
   local source target flag ours
   [[ -n $adopting ]] && exists "$service" || return 0
   inspect "$service"
-  ! is_ours || return 0
+  ! is_managed || return 0
   [[ $(docker container inspect --format '{{.HostConfig.AutoRemove}}' "${id_of[$service]}") != true ]] ||
-    stop_with "$could_not_run" "container $service was started with --rm: once stopped it would be gone, and could not come back; nothing was changed: start it again without --rm, or stop it yourself"
+    die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while IFS=$'\t' read -r source target; do
     for flag in "${flags[@]//\"/}"; do
       [[ $flag, == --mount=*",target=$target,"* ]] || continue
       ours=${flag#*,source=} ours=${ours%%,target=*}
-      [[ $source -ef $ours ]] || stop_with "$could_not_run" "container $service has its $target in $source, and here that is $ours; nothing was changed: write that path into the source, or move the data"
+      [[ $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
     done
   done < <(docker container inspect --format '{{range .Mounts}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}' "${id_of[$service]}")
 }
 
-# It keeps its data and its name with .pre-herd, and is back at once when ours does not work.
+# Replaces an unmanaged container. It is kept as SERVICE.pre-herd, and is restored if the new container is unhealthy.
 adopt() {
-  ! exists "$service.pre-herd" || stop_with "$could_not_run" "there is a container $service.pre-herd already: rename or remove it first"
-  create "$service.next" --restart=no || stop_with "$failed" "docker did not create the new container; the other one was not touched"
-  take_turn || step_back
-  note_adoption
-  quietly update --restart=no "$service" || give_up "docker did not update $service"
-  quietly stop "$service" || give_up "docker did not stop $service"
-  quietly rename "$service" "$service.pre-herd" || give_up "docker did not rename $service"
-  put_inputs
+  ! exists "$service.pre-herd" || die "$could_not_run" "container $service.pre-herd already exists; rename or remove it first"
+  create "$service.next" --restart=no || die "$failed" "failed to create the new container; the existing container was not changed"
+  enter_gate || postpone
+  begin_adoption
+  docker_quiet update --restart=no "$service" || abort "failed to update $service"
+  docker_quiet stop "$service" || abort "failed to stop $service"
+  docker_quiet rename "$service" "$service.pre-herd" || abort "failed to rename $service"
+  install_inputs
   start_next
-  say "the earlier container is kept as $service.pre-herd"
+  log "the previous container is kept as $service.pre-herd"
 }
 
-adoption_file() { printf '%s' "$kept/state/$service.adoption"; }
+adoption_file() { printf '%s' "$state_root/state/$service.adoption"; }
 
 was_adopting() { [[ -r $(adoption_file) ]]; }
 
-note_adoption() {
-  install -d -m 0700 -- "$kept/state"
-  printf '%s\n' "${live_restart:-no}" >"$(adoption_file).herd-new" # one that was made without a word about it may have none
+begin_adoption() {
+  install -d -m 0700 -- "$state_root/state"
+  printf '%s\n' "${live_restart:-no}" >"$(adoption_file).herd-new" # the policy may be empty if none was specified
   mv -T -- "$(adoption_file).herd-new" "$(adoption_file)"
   adopted=${live_restart:-no}
 }
 
-# They work: the container of before stays as it is.
+# Ends the adoption, which can then no longer be rolled back.
 end_adoption() {
   adopted=''
   rm -f -- "$(adoption_file)"
 }
 
-# Part of giving up.
-unadopt() { # REASON
+# Restores the unmanaged container during a rollback.
+roll_back_adoption() { # REASON
   [[ -n $adopted ]] || return 0
-  complain "bringing the container of before herdc back"
+  log_error "rolling back to the unmanaged container"
   if exists "$service.pre-herd"; then
     if exists "$service"; then
-      quietly stop "$service" || true
-      quietly rm --force "$service"
+      docker_quiet stop "$service" || true
+      docker_quiet rm --force "$service"
     fi
-    quietly rename "$service.pre-herd" "$service"
+    docker_quiet rename "$service.pre-herd" "$service"
   fi
-  quietly update --restart="$adopted" "$service"
-  start_again "$1" || complain "it did not start (docker's reason is above): $service DOES NOT RUN on $host"
+  docker_quiet update --restart="$adopted" "$service"
+  start_again "$1" || log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
   end_adoption
 }
 
-# After a run that was killed: ours goes on if it runs, otherwise the container of before takes its place again.
+# Recovers from an interrupted adoption: resumes if the new container is running, and rolls back otherwise.
 repair_adoption() {
   was_adopting || return 0
   adopted=$(<"$(adoption_file)")
-  adopted=${adopted:-always} # a power cut may have left the file empty
+  adopted=${adopted:-always} # a power failure may have left the file empty
   if exists "$service"; then
     inspect "$service"
-    ! is_ours || [[ $live_state != running || $live_digest != "$wanted_digest" ]] || return 0
-    ! is_ours || take_turn || exit "$waiting" # the others may need it
+    ! is_managed || [[ $live_state != running || $live_digest != "$desired_digest" ]] || return 0
+    ! is_managed || enter_gate || exit "$waiting" # the quorum may depend on it
   fi
-  say "a run was cut off while it took over from somebody else's container"
-  unadopt "cut off"
+  log "recovering from an interrupted adoption"
+  roll_back_adoption "recovery"
 }
 
-# --- a host that the service does not run on any more ---
+# --- Hosts that were removed from the service ---
 
-this_host_left() {
+is_removed_host() {
   host=${HERD_HOST:-$(hostname -s)}
   host=${host,,}
   [[ " ${left[*]} " == *" $host "* ]]
 }
 
-# What service_main is on such a host.
-left_main() {
+# Replaces service_main on a removed host.
+removed_host_main() {
   require_docker
-  look
+  list_containers
   if ! exists "$service"; then
-    [[ $mode != leave ]] || rm -f -- "$rolls/$service" # somebody removed it by hand; should it come back, it asks first
-    say "left the service; no container of it is here"
+    [[ $mode != leave ]] || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
+    log "this host was removed from the service and has no container"
     return 0
   fi
-  require_ours "$service"
+  require_managed "$service"
   case $mode in
     leave) leave ;;
-    plan) say "remove: $host left $service; a run with --leave does it, data stays" ;;
-    *) say "left the service, and its container is still here: run core/$service.sh --leave" && return "$waiting" ;;
+    plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
+    *) log "this host was removed from the service but still has its container; run core/$service.sh --leave" && return "$waiting" ;;
   esac
 }
 
 leave() {
-  this_host_left || stop_with "$could_not_run" "$host still belongs to $service: take it out of the source first"
-  take_lock "$cluster-$service"
-  at_host "${hosts[0]}" # for the names of the others; this host has no row any more
+  is_removed_host || die "$could_not_run" "$host is still a host of $service; remove it from the source first"
+  acquire_lock "$cluster-$service"
+  at_host "${hosts[0]}" # this host is no longer in the table; any other host provides the members' names
   definition
   may_leave "$service" "$service" || return
-  remove_for_good "$service" "$service"
+  remove_container "$service" "$service"
 }
 
-# The container goes, its data stays, and is named.
-remove_for_good() { # CONTAINER SERVICE
-  local places
-  rm -f -- "$rolls/$2" # the others have forgotten this host
-  places=$(docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$1" | grep . | LC_ALL=C sort | tr '\n' ' ') || true
-  quietly update --restart=no "$1" || stop_with "$failed" "docker did not update $1"
-  quietly stop "$1" || stop_with "$failed" "docker did not stop $1"
-  quietly rm "$1" || stop_with "$failed" "docker did not remove $1"
-  line "$host $1: removed; its data stays${places:+ in ${places% }}"
+# Removes the container and prints where its data remains.
+remove_container() { # CONTAINER SERVICE
+  local mounts
+  rm -f -- "$roll_state_dir/$2" # the gate has deleted its record of this host
+  mounts=$(docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$1" | grep . | LC_ALL=C sort | tr '\n' ' ') || true
+  docker_quiet update --restart=no "$1" || die "$failed" "failed to update container $1"
+  docker_quiet stop "$1" || die "$failed" "failed to stop $1"
+  docker_quiet rm "$1" || die "$failed" "failed to remove $1"
+  print_line "$host $1: removed; data is kept${mounts:+ in ${mounts% }}"
 }

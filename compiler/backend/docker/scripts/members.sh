@@ -1,46 +1,50 @@
 # shellcheck shell=bash
-# --- who belongs to an ensemble ------------------------------------------------------------------------------
+# --- Ensemble membership ---
 
-members=() # the program that knows, in the service's container, and its first arguments
+members=() # membership command and its first arguments; runs in the service's container
 
 members_usage() {
   cat <<END
 Usage: ${0##*/} [--plan]
 
-Brings the members of the ensemble $service to what the source says: ${hosts[*]}.
-One change after the other, each only while every member that stays serves. Run it on one host that is a member already.
-A new host first needs the container: core/$service.sh there. One that leaves is removed here first, and then stops its
-container: core/$service.sh --leave there, unless that host is gone for good.
+Change the membership of ensemble $service to the declared hosts: ${hosts[*]}.
 
-  --plan   only say what would be done
-  --help   this text
+Run this script on one current member. Changes are applied one at a time, and only while all remaining members are
+healthy. To add a host, run core/$service.sh on it first. To remove a host, run this script first, and then
+core/$service.sh --leave on that host, unless it is permanently lost.
 
-HERD_HOST=NAME takes NAME for the name of this host.
-Exit codes: 0 done, 1 failed, 2 could not run, 3 something has to happen first.
+Options:
+  --plan     Show what would be done (dry run)
+  --help     Show this help and exit
+
+Environment:
+  HERD_HOST  Name of this host (default: the short host name)
+
+Exit status: 0 success, 1 failure, 2 could not run, 3 another step is required first.
 END
 }
 
 members_main() {
-  local question=apply code=0
+  local operation=apply code=0
   case ${1-} in
     '') ;;
-    --plan) question=plan ;;
+    --plan) operation=plan ;;
     --help | -h) members_usage && return ;;
-    *) stop_with "$could_not_run" "there is no option $1; see --help" ;;
+    *) die "$could_not_run" "unknown option $1; see --help" ;;
   esac
   find_host
   require_docker
-  look
-  exists "$service" || stop_with "$could_not_run" "$service has no container on $host: run me on a host that is a member"
-  require_ours "$service"
-  [[ $live_state == running ]] || stop_with "$could_not_run" "$service is $(live_state_words) here: run me on a host where it works"
-  [[ $question == plan ]] || learn_members
-  docker exec "$service" "${members[@]}" "$question" 2>&1 </dev/null | print_members || code=$?
-  ((code != 0)) || say "$([[ $question == plan ]] && echo 'nothing else differs' || echo 'the members are as written')"
+  list_containers
+  exists "$service" || die "$could_not_run" "$service has no container on $host; run this script on a current member"
+  require_managed "$service"
+  [[ $live_state == running ]] || die "$could_not_run" "$service is not running on this host ($(describe_state)); run this script on a healthy member"
+  [[ $operation == plan ]] || update_container_hosts
+  docker exec "$service" "${members[@]}" "$operation" 2>&1 </dev/null | print_members || code=$?
+  ((code != 0)) || log "$([[ $operation == plan ]] && echo 'no further changes' || echo 'membership is up to date')"
   return "$code"
 }
 
 print_members() {
   local text
-  while IFS= read -r text; do say "$text"; done
+  while IFS= read -r text; do log "$text"; done
 }

@@ -1,48 +1,52 @@
 # shellcheck shell=bash
-# --- preparing a machine -------------------------------------------------------------------------------------
+# --- Preparing a host ---
 
 mode=up
 result=$converged
-quiet=yes # nothing was said
+quiet=yes # cleared by the first message
 
-say() {
+log() {
   quiet=''
-  line "$host: $*"
+  print_line "$host: $*"
 }
 
 prepare_usage() {
   cat <<END
 Usage: ${0##*/} [--plan]
 
-Makes this machine ready for the containers of cluster $cluster: the names of its machines in /etc/hosts (and off the
-loopback lines there), the directories that were asked for, docker installed, held and set up, a clock that is kept right,
-the services started at boot, memory accounting in the kernel.
-A second run changes nothing. Never reboots.
+Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
-  --plan   only say what would be done
-  --help   this text
+It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, creates the declared
+directories, installs, holds and configures Docker, sets up time synchronization, installs a unit that starts the
+services at boot, and enables memory accounting in the kernel.
 
-HERD_HOST=NAME takes NAME for the name of this host.
-Exit codes: 0 done, 1 failed, 2 could not run, 3 something is left to do by hand, such as a reboot.
+Options:
+  --plan     Show what would be done (dry run)
+  --help     Show this help and exit
+
+Environment:
+  HERD_HOST  Name of this host (default: the short host name)
+
+Exit status: 0 success, 1 failure, 2 could not run, 3 a manual step is required, such as a reboot.
 END
 }
 
-# todo WORDS...: says what is done, or with --plan would be; fails when it must not be done now.
-todo() {
-  say "$*"
+# begin_change MESSAGE...: reports a change. Returns 0 if the caller should apply it, and 1 in a dry run.
+begin_change() {
+  log "$*"
   [[ $mode == up ]]
 }
 
-left_to_do() {
-  say "$*"
+manual_step() {
+  log "$*"
   result=$waiting
 }
 
-# --- names ---
+# --- Host names ---
 
-hosts_file='' # the text of /etc/hosts
+hosts_file='' # contents of /etc/hosts
 
-# Sets `machine_names`: every name of every machine, in lower case.
+# Fills `machine_names` with every name of every host, in lowercase.
 declare -A machine_names=()
 find_machine_names() {
   local row name
@@ -51,14 +55,14 @@ find_machine_names() {
       machine_names[${name,,}]=yes
     done
   done
-  unset 'machine_names[localhost]' # whoever is called so: this name is never touched
+  unset 'machine_names[localhost]' # never remove `localhost`, even if a host has that name
 }
 
-# look_at_line LINE: sets `rest`, what the line should be, and `taken`, the names of machines that it loses. A resolver
-# answers with loopback addresses first, in whatever order the file has them, so that a machine must not have one.
-# (Debian's installer writes `127.0.1.1 NAME`.) What stood there is kept in a comment.
+# rewrite_line LINE: removes the cluster's host names from a loopback entry, such as the `127.0.1.1 NAME` that Debian's
+# installer writes, because resolvers return loopback addresses first regardless of line order. Sets `rest` to the new
+# line, which keeps the original in a comment, and `taken` to the removed names.
 rest='' taken=()
-look_at_line() {
+rewrite_line() {
   local -a words kept=()
   local word
   rest=$1 taken=()
@@ -72,15 +76,15 @@ look_at_line() {
   done
   ((${#taken[@]})) || return 0
   rest="# herd: was $1"
-  if ((${#kept[@]} > 1)); then rest="${kept[*]} $rest"; fi # more than the address: names of others stay
+  if ((${#kept[@]} > 1)); then rest="${kept[*]} $rest"; fi # keep the entry if it has other names
 }
 
 print_block() { printf '%s\n' "# herd begin $cluster" "${names[@]}" "# herd end $cluster"; }
-print_rest() { look_at_line "$1" && printf '%s\n' "$rest"; }
-print_taken() { look_at_line "$1" && { ((${#taken[@]} == 0)) || printf '%s\n' "${taken[@]}"; }; }
+print_rest() { rewrite_line "$1" && printf '%s\n' "$rest"; }
+print_taken() { rewrite_line "$1" && { ((${#taken[@]} == 0)) || printf '%s\n' "${taken[@]}"; }; }
 
-# for_each_line OTHERS BLOCK: hands each line outside our block to OTHERS, and calls BLOCK where the block begins.
-# Fails when the block has no end, since it would swallow the rest of the file.
+# for_each_line OTHERS BLOCK: calls OTHERS for each line outside the managed block, and BLOCK where the block begins.
+# Fails if the block has no end marker, because the rest of the file would be lost.
 for_each_line() {
   local text inside=''
   while IFS= read -r text; do
@@ -93,53 +97,53 @@ for_each_line() {
   [[ -z $inside ]]
 }
 
-# /etc/hosts as it should be: our block in its old place, or at the top.
-hosts_file_wanted() {
+# Prints the desired /etc/hosts. The managed block stays in place, or is added at the top.
+desired_hosts_file() {
   grep -qxF -- "# herd begin $cluster" <<<"$hosts_file" || print_block
   for_each_line print_rest print_block
 }
 
 prepare_names() {
-  local wanted there moved change=''
+  local desired there moved change=''
   if [[ -e /etc/hosts ]]; then
-    hosts_file=$(</etc/hosts) || stop_with "$could_not_run" "cannot read /etc/hosts"
+    hosts_file=$(</etc/hosts) || die "$could_not_run" "cannot read /etc/hosts"
   fi
   find_machine_names
-  wanted=$(hosts_file_wanted) ||
-    stop_with "$could_not_run" "/etc/hosts has a line '# herd begin $cluster' without its end: mend it by hand"
+  desired=$(desired_hosts_file) ||
+    die "$could_not_run" "/etc/hosts has the line '# herd begin $cluster' but no end marker; fix the file manually"
   there=$(sed -n "/^# herd begin $cluster\$/,/^# herd end $cluster\$/p" <<<"$hosts_file")
-  if [[ $there != "$(print_block)" ]] && todo "update in place: the machines of $cluster in /etc/hosts"; then
+  if [[ $there != "$(print_block)" ]] && begin_change "update in place: the hosts of $cluster in /etc/hosts"; then
     change=yes
   fi
   moved=$(for_each_line print_taken true | sort -u | tr '\n' ' ')
-  if [[ -n $moved ]] && todo "update in place: ${moved}off the loopback lines of /etc/hosts; comments keep what they were"; then
+  if [[ -n $moved ]] && begin_change "update in place: remove ${moved}from the loopback entries of /etc/hosts; the original lines are kept as comments"; then
     change=yes
   fi
   [[ -n $change ]] || return 0
-  printf '%s\n' "$wanted" >/etc/hosts.herd-new
+  printf '%s\n' "$desired" >/etc/hosts.herd-new
   chmod 0644 /etc/hosts.herd-new
   mv -T /etc/hosts.herd-new /etc/hosts
 }
 
-# --- directories ---
+# --- Directories ---
 
-# Made and never removed; one that exists is left as it is.
+# Creates missing directories. Existing directories are never changed or removed.
 prepare_directories() {
   local directory
   for directory in ${directories[@]+"${directories[@]}"}; do
     if [[ -d $directory ]]; then
       continue
     elif [[ -e $directory ]]; then
-      left_to_do "left to you: $directory is there, and is no directory"
-    elif todo "add: the directory $directory"; then
+      manual_step "manual step: $directory exists but is not a directory"
+    elif begin_change "add: the directory $directory"; then
       mkdir -p -- "$directory"
     fi
   done
 }
 
-# --- docker ---
+# --- Docker ---
 
-is_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?i* ]]; } # also one that is held
+is_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?i* ]]; } # includes held packages
 
 is_half_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?[HUFWt]* ]]; }
 
@@ -148,56 +152,56 @@ install_package() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get ins
 prepare_docker() {
   local package held
   if ! command -v dockerd >/dev/null || is_half_installed docker.io; then
-    if todo "add: the package docker.io"; then
+    if begin_change "add: the package docker.io"; then
       install_package docker.io ||
-        stop_with "$failed" "apt-get did not install docker.io (its reasons are above); run me again when it can"
+        die "$failed" "failed to install docker.io (see the error above); fix the problem and run this script again"
     fi
   fi
-  # An upgrade in the night would come to all machines at once.
+  # Hold the packages, because an unattended upgrade would reach all hosts at once.
   held=$(apt-mark showhold)
   for package in docker.io docker-ce containerd containerd.io runc; do
-    if is_installed "$package" && ! grep -qxF "$package" <<<"$held" && todo "update in place: hold the package $package"; then
-      apt-mark hold "$package" >/dev/null || stop_with "$failed" "apt-mark did not hold $package"
+    if is_installed "$package" && ! grep -qxF "$package" <<<"$held" && begin_change "update in place: hold the package $package"; then
+      apt-mark hold "$package" >/dev/null || die "$failed" "failed to hold the package $package"
     fi
   done
   if runs_replaced_dockerd; then
-    left_to_do "left to you: dockerd was upgraded, and the one of before still runs: systemctl restart docker, then core/*-up.sh, and only then the next machine"
+    manual_step "manual step: dockerd was upgraded, but the previous version is still running; run systemctl restart docker and then core/*-up.sh, on one host at a time"
   fi
 }
 
-# Debian's docker.io does not restart it.
+# Tests whether dockerd runs a deleted executable. Debian's docker.io package does not restart it on upgrade.
 runs_replaced_dockerd() {
   [[ -r /run/docker.pid && $(readlink -- "/proc/$(</run/docker.pid)/exe") == *' (deleted)' ]]
 }
 
-# --- memory accounting ---
+# --- Memory accounting ---
 
 readonly accounting='cgroup_enable=memory swapaccount=1'
 
-# Only cgroup v1 needs to be asked for it, by the kernel's command line.
+# Enables memory accounting. Only cgroup v1 needs this, on the kernel command line.
 prepare_kernel() {
   if [[ -e /sys/fs/cgroup/cgroup.controllers || -e /sys/fs/cgroup/memory/memory.memsw.limit_in_bytes ]]; then
     return 0
   elif [[ ! -e /etc/default/grub ]]; then
-    left_to_do "left to you: boot the kernel with $accounting (this machine has no /etc/default/grub)"
+    manual_step "manual step: boot the kernel with $accounting (/etc/default/grub does not exist)"
   elif [[ ! -e /etc/default/grub.herd-old ]] && grep -q '^GRUB_CMDLINE_LINUX=.*swapaccount=1' /etc/default/grub; then
-    left_to_do "left to you: a reboot, for $accounting"
-  elif todo "update in place: $accounting in /etc/default/grub"; then
+    manual_step "manual step: reboot to apply $accounting"
+  elif begin_change "update in place: $accounting in /etc/default/grub"; then
     edit_grub
-    left_to_do "left to you: a reboot, for $accounting"
+    manual_step "manual step: reboot to apply $accounting"
   fi
 }
 
-# A line of its own behind the others: a shell reads the file, whatever quotes they have.
+# Appends a line instead of editing one. A shell reads the file, so this works with any existing quoting.
 edit_grub() {
-  [[ ! -e /etc/default/grub.herd-old ]] || mv -T /etc/default/grub.herd-old /etc/default/grub # of a run that was cut off
+  [[ ! -e /etc/default/grub.herd-old ]] || mv -T /etc/default/grub.herd-old /etc/default/grub # left by an interrupted run
   cp -p /etc/default/grub /etc/default/grub.herd-old
   cp -p /etc/default/grub /etc/default/grub.herd-new
   printf '\nGRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX %s"\n' "$accounting" >>/etc/default/grub.herd-new
   mv -T /etc/default/grub.herd-new /etc/default/grub
   if ! update-grub; then
-    mv -T /etc/default/grub.herd-old /etc/default/grub # the next run has to try again
-    stop_with "$failed" "update-grub failed (its reasons are above); /etc/default/grub is as it was"
+    mv -T /etc/default/grub.herd-old /etc/default/grub # so that the next run tries again
+    die "$failed" "update-grub failed (see the error above); /etc/default/grub was restored"
   fi
   rm -f /etc/default/grub.herd-old
 }
@@ -208,22 +212,22 @@ prepare_main() {
     case $word in
       --plan) mode=plan ;;
       --help | -h) prepare_usage && return ;;
-      *) stop_with "$could_not_run" "there is no option $word; see --help" ;;
+      *) die "$could_not_run" "unknown option $word; see --help" ;;
     esac
   done
   find_host
   if [[ $mode == up && $EUID != 0 ]]; then
-    stop_with "$could_not_run" "only root can prepare a machine"
+    die "$could_not_run" "run this script as root"
   fi
   prepare_names
   prepare_directories
-  prepare_daemon # a dockerd that is installed now starts with it
+  prepare_daemon # first, so that a newly installed dockerd starts with these settings
   prepare_docker
-  name_unbounded
+  report_unlimited_logs
   prepare_clock
   prepare_boot
   prepare_kernel
-  [[ -z $quiet ]] || say keep
+  [[ -z $quiet ]] || log keep
   [[ $mode == up ]] || return 0
   return "$result"
 }

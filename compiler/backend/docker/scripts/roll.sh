@@ -1,30 +1,32 @@
 # shellcheck shell=bash
-# --- one member after the other ------------------------------------------------------------------------------
+# --- Rolling updates ---
 #
-# Before a container that runs is stopped, the program `gate` says whether this host may go: the others all work, and
-# none of them is being replaced. It keeps a lock that outlives this script. What does not run is started unasked.
+# Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
+# none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
+# is started without the gate.
 
-gate_image='' # what the program runs in
-gate_id='' gate_digest='' # what was built of it; may be empty
-gate=()       # the program and its first arguments; empty: nobody is asked
-ungated=''    # --ungated: go without asking
+gate_image='' # image that contains the gate command
+gate_id='' gate_digest='' # its ID and digest from herd.lock; may be empty
+gate=()       # gate command and its first arguments; empty if the service has no gate
+force=''    # set by --force
 roll_digest=''
 
-# What this host has to tell the others: `waits` from before the lock is taken, then the definition that it runs. It
-# tells a later run whether there is something to give back, without asking anybody. A host without never ran the service.
-readonly rolls=/var/lib/herd/roll
+# One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
+# digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
+# without the file has never run the service.
+readonly roll_state_dir=/var/lib/herd/roll
 
-note_roll() {
-  mkdir -p -- "$rolls" &&
-    printf '%s\n' "$1" >"$rolls/.$service.herd-new" &&
-    mv -T -- "$rolls/.$service.herd-new" "$rolls/$service"
+write_roll_state() {
+  mkdir -p -- "$roll_state_dir" &&
+    printf '%s\n' "$1" >"$roll_state_dir/.$service.herd-new" &&
+    mv -T -- "$roll_state_dir/.$service.herd-new" "$roll_state_dir/$service"
 }
 
-noted_roll() { cat -- "$rolls/$service" 2>/dev/null || true; }
+read_roll_state() { cat -- "$roll_state_dir/$service" 2>/dev/null || true; }
 
-# The definition as all hosts know it: the leader goes last, when the others run the same. By image name, since an
-# image that was built on each host has an id of its own there. Another number in `herd-roll-2` makes each host tell the
-# others anew what it runs: gates of before left out the quorum.
+# Sets `roll_digest`, a hash of the definition that is equal on all hosts. The gate uses it to update the leader last.
+# It covers the image reference, because locally built images have a different ID on each host. Changing the version in
+# `herd-roll-2` makes every host report its definition to the gate again.
 find_roll_digest() {
   ((${#gate[@]} > 0)) || return 0
   roll_digest=$(
@@ -37,7 +39,7 @@ find_roll_digest() {
   roll_digest=${roll_digest%% *}
 }
 
-# HOST@ADDRESS:PORT of each member, separated by commas.
+# Prints HOST@ADDRESS:PORT for each member, separated by commas.
 members() (
   list=''
   for name in "${hosts[@]}"; do
@@ -47,9 +49,10 @@ members() (
   [[ -z $ready_port ]] || printf '%s' "${list#,}"
 )
 
-# Docker gives a container its names when it makes it. One that has to stay, such as while a member is gone for good,
-# learns here where the members are; otherwise nobody could take that member's place. Lost when it starts again.
-learn_members() {
+# Adds the current members to /etc/hosts in the running container, until its next start. Docker fixes these entries at
+# creation, so a container that cannot be replaced yet, such as after the loss of a member, could not reach a new
+# member.
+update_container_hosts() {
   local name before after
   before=$(docker exec "$service" cat /etc/hosts 2>/dev/null </dev/null) || return 0
   after=$before
@@ -58,7 +61,7 @@ learn_members() {
       at_host "$name"
       ending="[[:space:]]${name//./\\.}\$"
       if grep -qE "^${address//./\\.}([[:space:]].*)?$ending" <<<"$after"; then
-        printf '%s\n' "$after" # with `network = "host"` it has the lines of this machine, which may have more names
+        printf '%s\n' "$after" # with `network = "host"` the entry comes from the host and may have aliases
       else
         grep -v "$ending" <<<"$after"
         printf '%s\t%s\n' "$address" "$name"
@@ -66,94 +69,96 @@ learn_members() {
     )
   done
   [[ $after == "$before" ]] || docker exec --interactive --user=0 "$service" /bin/sh -c 'cat >/etc/hosts' <<<"$after" >/dev/null 2>&1 ||
-    complain "the container $service cannot be told where new members are: its /etc/hosts is read-only"
+    log_error "cannot add the new members to /etc/hosts in container $service: the file is read-only"
 }
 
-# ask_gate QUESTION [WORD...]: in a container of its own, on the service's network and with the names it knows, so that
-# it also works where the service's own container does not, or is older than the program.
-ask_gate() {
+# run_gate OPERATION [ARG...]: runs the gate in a temporary container with the service's network and host entries. This
+# works even if the service's own container is broken or predates the gate command.
+run_gate() {
   local flag
   local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
   for flag in "${flags[@]}"; do
     case $1:$flag in
       *:--network=* | *:--add-host=* | data:--env=* | data:--user=*) words+=("$flag") ;;
-      data:--mount=*"source=$kept/"*) ;; # configuration and secrets are no data, and may not be there yet
+      data:--mount=*"source=$state_root/"*) ;; # skip configuration and secrets, which may not exist yet
       data:--mount=*) words+=("$flag,readonly") ;;
     esac
   done
-  get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # it may be another service's, which does not run here
+  get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # the image may belong to a service that does not run on this host
   docker "${words[@]}" --entrypoint="${gate[0]}" "$found_id" "${gate[@]:1}" "$@" "$(members)" 2>&1 </dev/null | cat -v
 }
 
-# Before anything is stopped or started: the data on this host may be another member's. Only a clear no counts.
+# Exits if the gate reports that the data on this host belongs to another member. Other gate errors are ignored.
 require_own_member() {
   local reason code=0
   ((${#gate[@]} > 0)) || return 0
-  reason=$(ask_gate data "$service" "$host" "$roll_digest" 0) || code=$?
-  ((code != waiting)) || stop_with "$could_not_run" "nothing was changed: $reason"
+  reason=$(run_gate data "$service" "$host" "$roll_digest" 0) || code=$?
+  ((code != waiting)) || die "$could_not_run" "nothing was changed: $reason"
 }
 
 is_gated() { ((${#gate[@]} > 0)) && [[ $live_state == running ]]; }
 
-# Before a running container is stopped. Returns 3 when it has to stay.
-take_turn() {
+# Passes the gate and takes the rolling-update lock before a running container is stopped. Returns 3 if the gate
+# refuses.
+enter_gate() {
   local reason code=0
   is_gated || return 0
-  if [[ -n $ungated ]]; then
-    say "goes without asking, as --ungated says"
+  if [[ -n $force ]]; then
+    log "bypassing the rolling-update gate (--force)"
     return 0
   fi
-  if ! note_roll waits; then
-    complain "not replaced now: cannot write to $rolls"
+  if ! write_roll_state waits; then
+    log_error "update postponed: cannot write to $roll_state_dir"
     return "$waiting"
   fi
-  reason=$(ask_gate take "$service" "$host" "$roll_digest" "$wait_seconds") || code=$?
+  reason=$(run_gate take "$service" "$host" "$roll_digest" "$wait_seconds") || code=$?
   ((code != 0)) || return 0
-  complain "not replaced now: ${reason:-the program ${gate[0]} failed with exit code $code}"
-  complain "the container that runs was not touched: run me again later, or with --ungated if nobody is left to wait for"
-  learn_members
+  log_error "update postponed: ${reason:-${gate[0]} exited with status $code}"
+  log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"
+  update_container_hosts
   return "$waiting"
 }
 
-# Before the service runs here for the first time. Where there is no ensemble yet, the program says yes; when it cannot
-# be asked, nobody knows, and a member too many may be a second majority.
+# Passes the gate before the first start on this host. The gate allows it if no ensemble exists yet. A gate error blocks
+# the start, because an extra member could create a second quorum.
 may_join() {
   local reason code=0
-  ((${#gate[@]} > 0)) && [[ -z $ungated && -z $(noted_roll) ]] || return 0
-  reason=$(ask_gate join "$service" "$host" "$roll_digest" 0) || code=$?
+  ((${#gate[@]} > 0)) && [[ -z $force && -z $(read_roll_state) ]] || return 0
+  reason=$(run_gate join "$service" "$host" "$roll_digest" 0) || code=$?
   ((code != 0)) || return 0
-  complain "not started: ${reason:-nobody could be asked (exit code $code)}; --ungated starts it all the same"
+  log_error "not started: ${reason:-the gate exited with status $code}; use --force to start it anyway"
   return "$waiting"
 }
 
-# may_leave CONTAINER SERVICE: whether the others go on without this host.
+# may_leave CONTAINER SERVICE: checks with the gate that the other members can continue without this host.
 may_leave() {
   local reason code=0
   if [[ $live_state == paused ]]; then
-    complain "container $1 is paused: \`docker unpause $1\` first, if nobody needs it so"
+    log_error "container $1 is paused; run \`docker unpause $1\` first"
     return "$could_not_run"
   fi
   ((${#gate[@]} > 0)) || return 0
-  reason=$(ask_gate leave "$2" "$host" - 0) || code=$? # also where a no does not count: the others forget this host
-  ((code != 0)) && [[ -z $ungated ]] || return 0
-  complain "$1 stays: ${reason:-nobody could be asked (exit code $code)}; --ungated removes it all the same"
+  reason=$(run_gate leave "$2" "$host" - 0) || code=$? # also with --force, so that the gate deletes this host's record
+  ((code != 0)) && [[ -z $force ]] || return 0
+  log_error "$1 was not removed: ${reason:-the gate exited with status $code}; use --force to remove it anyway"
   return "$waiting"
 }
 
-# pass_turn HOW: the new container works (works), or the earlier one again (failed, or back when nobody tried the new
-# one). Returns 3 when the lock stays here, because the others would still miss somebody.
-pass_turn() {
-  local reason noted code=0 seconds=0
+# leave_gate OUTCOME: reports the outcome and releases the lock. OUTCOME is `works` (the new container is healthy),
+# `failed` (rolled back) or `back` (rolled back without a health check). Returns 3 if the lock is kept because a member
+# is still missing.
+leave_gate() {
+  local reason state code=0 seconds=0
   ((${#gate[@]} > 0)) || return 0
-  noted=$(noted_roll)
-  [[ $noted != "$roll_digest" ]] || return 0
-  [[ $noted != waits ]] || seconds=$wait_seconds
-  reason=$(ask_gate "$1" "$service" "$host" "$roll_digest" "$seconds") || code=$?
+  state=$(read_roll_state)
+  [[ $state != "$roll_digest" ]] || return 0
+  [[ $state != waits ]] || seconds=$wait_seconds
+  reason=$(run_gate "$1" "$service" "$host" "$roll_digest" "$seconds") || code=$?
   if ((code == 0)); then
-    if [[ $1 == works ]]; then noted=$roll_digest; elif [[ -n $noted ]]; then noted=$1; fi
-    [[ -z $noted ]] || note_roll "$noted" || complain "cannot write to $rolls: the next run says again how this one ended"
-  elif [[ $noted == waits ]]; then
-    complain "keeps the roll lock: ${reason:-the program ${gate[0]} failed with exit code $code}; run me again"
+    if [[ $1 == works ]]; then state=$roll_digest; elif [[ -n $state ]]; then state=$1; fi
+    [[ -z $state ]] || write_roll_state "$state" || log_error "cannot write to $roll_state_dir: the next run will report this outcome again"
+  elif [[ $state == waits ]]; then
+    log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $code}; run this script again"
     return "$waiting"
   fi
 }
@@ -161,9 +166,9 @@ pass_turn() {
 break_lock() {
   local reason
   if ((${#gate[@]} == 0)); then
-    say "is replaced without asking the others: there is no lock"
+    log "the service has no rolling-update gate, so there is no lock"
     return 0
   fi
-  reason=$(ask_gate break "$service" "$host" - 0) || stop_with "$failed" "the roll lock is as it was: $reason"
-  say "the roll lock is free${reason:+; $reason}"
+  reason=$(run_gate break "$service" "$host" - 0) || die "$failed" "failed to release the rolling-update lock: $reason"
+  log "the rolling-update lock is released${reason:+; $reason}"
 }

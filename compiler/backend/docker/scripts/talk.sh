@@ -1,34 +1,34 @@
 # shellcheck shell=bash
-# --- talking ---------------------------------------------------------------------------------------------
+# --- Logging and exit statuses ---
 
-# Bytes are bytes in every locale, and `printf %q` shows each one that is not printable ASCII.
+# In the C locale, strings are bytes, and `printf %q` escapes every byte that is not printable ASCII.
 export LC_ALL=C
 
-# Exit codes of every script.
+# Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
-# One line for the reader: nothing but printable characters reaches a terminal.
-line() {
+# Prints one line, with non-printable characters replaced by `?`.
+print_line() {
   local text=$*
-  printf '%s\n' "${text//[![:print:]]/?}" || true # whoever reads it may be gone
+  printf '%s\n' "${text//[![:print:]]/?}" || true # the reader may have closed the pipe
 }
 
-complain() { line "${0##*/}: $*" >&2; }
+log_error() { print_line "${0##*/}: $*" >&2; }
 
-# stop_with EXIT_CODE WORDS...: ends the script.
-stop_with() {
-  complain "${@:2}"
+# die STATUS MESSAGE...: prints an error and exits.
+die() {
+  log_error "${@:2}"
   exit "$1"
 }
 
-# Runs docker without its output; what it complains about is shown, made printable.
-quietly() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
+# Runs docker, discards its standard output, and escapes non-printable characters in its errors.
+docker_quiet() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
 
-# One that hangs takes the connection and never answers.
-ask_docker() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
+# Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
+docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  local answer
-  command -v docker >/dev/null || stop_with "$could_not_run" "docker is not installed on this machine"
-  answer=$(ask_docker) || stop_with "$could_not_run" "docker does not answer: ${answer:-it hangs; its log may say why}"
+  local output
+  command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
+  output=$(docker_version) || die "$could_not_run" "Docker is not responding: ${output:-the request timed out; see the log of dockerd}"
 }

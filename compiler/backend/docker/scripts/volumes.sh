@@ -1,13 +1,14 @@
 # shellcheck shell=bash
-# --- directories of the host that outlive containers -----------------------------------------------------------
+# --- Volumes ---
 #
-# An empty directory where the data's disk should be mounted looks like a new service: it starts, and its data is gone.
-# So a mark beside each directory says whose data it is, and /var/lib/herd/volumes says which marks this host has seen.
+# If a data disk is not mounted, the service would start with an empty directory as if it were new. To detect this, a
+# marker file next to each directory records its owner, and /var/lib/herd/volumes lists the directories that this host
+# has marked.
 
-readonly seen=/var/lib/herd/volumes
+readonly volume_index=/var/lib/herd/volumes
 
-# directory PATH UID:GID MODE [mounted=PLACE] [read-only] [shared=SERVICE,SERVICE...]: is made when it is missing. One
-# that exists belongs to its data and stays as it is.
+# directory PATH UID:GID MODE [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...]: checks a volume, and
+# creates its directory if it is missing. The owner and mode of an existing directory are never changed.
 directory() {
   local path=$1 word writers=$service marked=yes
   for word in "${@:4}"; do
@@ -18,52 +19,53 @@ directory() {
     esac
   done
   if [[ ! -d $path && (-e $path || -L $path) ]]; then
-    stop_with "$could_not_run" "$path exists and is not a directory"
+    die "$could_not_run" "$path exists and is not a directory"
   fi
   [[ -z $marked ]] || require_own_data "$path" "$writers"
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
-    make_or_say "$@"
+    create_or_report "$@"
   fi
   if [[ -n $marked && $mode == up ]]; then
-    mark "$path"
+    write_marker "$path"
   fi
 }
 
 require_mounted() { # PATH PLACE
-  mountpoint -q -- "$2" || stop_with "$could_not_run" "no disk is mounted at $2, where $1 belongs; nothing was changed: mount it, then run me again"
+  mountpoint -q -- "$2" || die "$could_not_run" "no disk is mounted at $2, which volume $1 requires; nothing was changed. Mount the disk and run this script again"
 }
 
-make_or_say() { # PATH UID:GID MODE
+create_or_report() { # PATH UID:GID MODE
   if [[ $mode == up ]]; then
     make_directory "$@"
-    say "made the directory $1"
+    log "created the directory $1"
   else
-    say "add: the directory $1"
+    log "add: the directory $1"
   fi
 }
 
-# Made aside and renamed, so that a run cut off here leaves no directory with the wrong owner.
+# Creates the directory under a temporary name and renames it, so an interrupted run cannot leave the wrong owner.
 make_directory() {
-  local aside="$1.herd-new"
+  local temporary="$1.herd-new"
   mkdir -p -- "${1%/*}/"
-  rm -rf -- "$aside"
-  mkdir -m "$3" -- "$aside"
-  chown -- "$2" "$aside"
-  mv -T -- "$aside" "$1"
+  rm -rf -- "$temporary"
+  mkdir -m "$3" -- "$temporary"
+  chown -- "$2" "$temporary"
+  mv -T -- "$temporary" "$1"
 }
 
-# Containers that somebody started by hand mostly write as root, and ours could not go on with their data.
+# Checks the owner of adopted data. Manually started containers often write as root, unlike the service.
 require_owner() { # PATH UID:GID
   local owner
   owner=$(stat --format %u -- "$1")
-  [[ $2 == 0:0 || $owner == "${2%:*}" ]] || stop_with "$could_not_run" "$1 belongs to user $owner, and $service writes as user ${2%:*}; nothing was changed: chown -R $2 $1, then run me again"
+  [[ $2 == 0:0 || $owner == "${2%:*}" ]] || die "$could_not_run" "$1 is owned by user $owner, but $service runs as user ${2%:*}; nothing was changed. Run chown -R $2 $1, then run this script again"
 }
 
-# --- whose data it is ---
+# --- Marker files ---
 
-# Beside the directory, since some programs begin in empty directories only; inside it when a disk is mounted there.
-mark_of() { # PATH
+# Prints the path of the marker file. It is next to the directory, because some programs require an empty directory, or
+# inside it if the directory is a mount point.
+marker_path() { # PATH
   if mountpoint -q -- "$1"; then
     printf '%s/.herd-volume' "$1"
   else
@@ -71,34 +73,34 @@ mark_of() { # PATH
   fi
 }
 
-was_seen() { [[ -r $seen/$service ]] && grep -qxF -- "$1" "$seen/$service"; }
+is_known_volume() { [[ -r $volume_index/$service ]] && grep -qxF -- "$1" "$volume_index/$service"; }
 
 require_own_data() { # PATH WRITERS
-  local file its_cluster='' its_service='' its_host=''
-  file=$(mark_of "$1")
+  local file marker_cluster='' marker_service='' marker_host=''
+  file=$(marker_path "$1")
   if [[ -e $file ]]; then
-    [[ -s $file ]] || stop_with "$could_not_run" "$file is empty, as a power cut may leave it, and does not say any more whose data is in $1. Nothing was changed: if it is that of $service on $host, write \`$cluster $service $host\` into that file"
-    read -r its_cluster its_service its_host <"$file" || true
-    if [[ $its_cluster != "$cluster" || $its_host != "$host" || ",$2," != *",$its_service,"* ]]; then
-      stop_with "$could_not_run" "$1 holds data of service $its_service on $its_host in cluster $its_cluster, as $file says; nothing was changed: mount the right disk, or remove that file if the data is meant for $service on $host"
+    [[ -s $file ]] || die "$could_not_run" "marker file $file is empty, possibly after a power failure, so the owner of the data in $1 is unknown; nothing was changed. If the data belongs to $service on $host, write \`$cluster $service $host\` to the file"
+    read -r marker_cluster marker_service marker_host <"$file" || true
+    if [[ $marker_cluster != "$cluster" || $marker_host != "$host" || ",$2," != *",$marker_service,"* ]]; then
+      die "$could_not_run" "$1 contains data of service $marker_service on $marker_host in cluster $marker_cluster, according to $file; nothing was changed. Mount the correct disk, or remove the marker file if the data is meant for $service on $host"
     fi
-    [[ -d $1 || -n $init_volume ]] || stop_with "$could_not_run" "$service has had data in $1, and that directory is gone. Nothing was changed: put it back, or say --init-volume if the data is lost and $service may begin anew"
-  elif was_seen "$1" && [[ -z $init_volume ]]; then
-    stop_with "$could_not_run" "$service has had data in $1, and $file is gone: its disk is not mounted, or is another one. Nothing was changed: mount it, or say --init-volume if the data is lost and $service may begin anew"
+    [[ -d $1 || -n $init_volume ]] || die "$could_not_run" "the data directory $1 of $service no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+  elif is_known_volume "$1" && [[ -z $init_volume ]]; then
+    die "$could_not_run" "$service had data in $1, but the marker file $file is missing, so the disk is not mounted or is a different one; nothing was changed. Mount it, or use --init-volume to start $service with an empty volume"
   fi
 }
 
-# What is there already stays: the first service of several has written it.
-mark() { # PATH
+# Writes the marker file unless it exists. The marker of a shared volume names the first service that used it.
+write_marker() { # PATH
   local file
-  file=$(mark_of "$1")
+  file=$(marker_path "$1")
   if [[ ! -e $file ]]; then
     printf '%s %s %s\n' "$cluster" "$service" "$host" >"$file.new"
-    sync -- "$file.new" # or a power cut may leave an empty one
+    sync -- "$file.new" # otherwise a power failure can leave an empty file
     mv -T -- "$file.new" "$file"
   fi
-  if ! was_seen "$1"; then
-    mkdir -p -- "$seen"
-    printf '%s\n' "$1" >>"$seen/$service"
+  if ! is_known_volume "$1"; then
+    mkdir -p -- "$volume_index"
+    printf '%s\n' "$1" >>"$volume_index/$service"
   fi
 }

@@ -1,15 +1,15 @@
 # shellcheck shell=bash
-# --- Marathon's API --------------------------------------------------------------------------------------
+# --- Marathon API client ---
 
-addresses=()       # of the Marathon that is talked to
-credentials=''     # file with one line user:password
-retry_seconds=60   # how long to wait for a Marathon that does not answer, or elects its leader
-status=''          # of the last answer: an HTTP status, 000 when there was none
-work=''            # a directory for this run; $work/answer is the last answer
+addresses=()       # base URLs of the current Marathon
+credentials=''     # file that contains one line, user:password
+retry_seconds=60   # timeout for a Marathon that is unreachable or electing a leader
+status=''          # HTTP status of the last response; 000 if there was none
+work=''            # temporary directory; $work/response is the last response body
 
 make_work_directory() {
   umask 077
-  work=$(mktemp -d) || stop_with "$could_not_run" "cannot make a temporary directory"
+  work=$(mktemp -d) || die "$could_not_run" "cannot create a temporary directory"
   trap 'rm -rf -- "$work"' EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
@@ -18,15 +18,15 @@ make_work_directory() {
 check_credentials() {
   local mode
   [[ -n $credentials ]] || return 0
-  [[ -f $credentials && -r $credentials ]] || stop_with "$could_not_run" "cannot read the credentials $credentials"
+  [[ -f $credentials && -r $credentials ]] || die "$could_not_run" "cannot read the credentials file $credentials"
   mode=$(stat -L -c %a -- "$credentials")
   [[ $mode == *00 ]] ||
-    stop_with "$could_not_run" "others can read $credentials (mode $mode): chmod 600 it first"
+    die "$could_not_run" "$credentials is accessible to other users (mode $mode); run chmod 600 on it"
   [[ $(head -n 1 -- "$credentials") == ?*:* ]] ||
-    stop_with "$could_not_run" "the first line of $credentials is not user:password"
+    die "$could_not_run" "the first line of $credentials is not user:password"
 }
 
-# By way of a pipe: no argument of a program shows it.
+# Prints the credentials as a curl configuration. Passing it through a pipe keeps the password out of the process list.
 curl_configuration() {
   local text
   [[ -n $credentials ]] || return 0
@@ -35,36 +35,36 @@ curl_configuration() {
   printf 'user = "%s"\n' "${text//\"/\\\"}"
 }
 
-# ask METHOD ADDRESS PATH [BODY]: one request. Sets `status`; the exit code is curl's.
-ask() {
+# request METHOD ADDRESS PATH [BODY]: sends one request, sets `status` and returns curl's exit status.
+request() {
   local code=0
   local -a body=()
   [[ -z ${4-} ]] || body=(--data-binary "@$4")
-  : >"$work/answer"
+  : >"$work/response"
   status=$(curl --disable --silent --show-error --globoff --config <(curl_configuration) --connect-timeout 5 \
     --max-time 60 --request "$1" --header 'Accept: application/json' --header 'Content-Type: application/json' \
-    "${body[@]}" --output "$work/answer" --write-out '%{http_code}' "$2$3" 2>"$work/complaint") || code=$?
+    "${body[@]}" --output "$work/response" --write-out '%{http_code}' "$2$3" 2>"$work/stderr") || code=$?
   ((code == 0)) || status=000
   return "$code"
 }
 
 reason() {
   if [[ $status == 000 ]]; then
-    head -n 1 "$work/complaint"
+    head -n 1 "$work/stderr"
   else
     printf 'HTTP %s: %s' "$status" "$(message)"
   fi
 }
 
-# What Marathon says about a request that it refused.
+# Prints the error message from Marathon's last response.
 message() {
   jq -r '[.message // empty, (.details[]? | if type == "object" then "\(.path): \(.errors | join(", "))" else tostring end)]
-    | join("; ")' "$work/answer" 2>/dev/null || head -c 200 "$work/answer"
+    | join("; ")' "$work/response" 2>/dev/null || head -c 200 "$work/response"
 }
 
 is_electing() { [[ $status == 000 || $status == 502 || $status == 503 || $status == 504 ]]; }
 
-# The address that answered goes first from now on.
+# Moves a responsive address to the front of `addresses`.
 prefer() {
   local address
   local -a others=()
@@ -74,59 +74,60 @@ prefer() {
   addresses=("$1" "${others[@]}")
 }
 
-check_answer() {
+check_response() {
   case $status in
-    401 | 403) stop_with "$could_not_run" "Marathon does not let us in ($(reason)): --credentials FILE has one line user:password" ;;
-    3??) stop_with "$could_not_run" "${addresses[0]} sends us elsewhere (HTTP $status): give Marathon's own address with --marathon" ;;
+    401 | 403) die "$could_not_run" "Marathon denied access ($(reason)); pass --credentials with a file that contains user:password" ;;
+    3??) die "$could_not_run" "${addresses[0]} responded with a redirect (HTTP $status); pass Marathon's direct address with --marathon" ;;
     2?? | 404 | 409 | 400 | 422) ;;
-    *) stop_with "$failed" "${addresses[0]} answered $(reason)" ;;
+    *) die "$failed" "${addresses[0]} responded with $(reason)" ;;
   esac
-  [[ $status != 2?? ]] || require_answer 'type | . == "object" or . == "array"'
+  [[ $status != 2?? ]] || require_response 'type | . == "object" or . == "array"'
 }
 
-# require_answer CONDITION: one document that Marathon could have written.
-require_answer() {
-  jq --exit-status --slurp "length == 1 and (.[0] | $1)" "$work/answer" >/dev/null 2>&1 ||
-    stop_with "$could_not_run" "${addresses[0]} does not answer as Marathon does (HTTP $status; what it sent does not meet: $1)"
+# require_response CONDITION: exits unless the response is a single JSON document that satisfies the jq CONDITION.
+require_response() {
+  jq --exit-status --slurp "length == 1 and (.[0] | $1)" "$work/response" >/dev/null 2>&1 ||
+    die "$could_not_run" "unexpected response from ${addresses[0]}, which may not be Marathon (HTTP $status; failed check: $1)"
 }
 
-# read_from PATH CONDITION: GET, from whichever address answers, what meets the condition; or nothing, with status 404.
-read_from() {
-  local address since=$SECONDS told=''
+# api_get PATH CONDITION: sends a GET request, trying each address until one responds. On return, either the response
+# satisfies the jq CONDITION or `status` is 404.
+api_get() {
+  local address since=$SECONDS logged=''
   while :; do
     for address in "${addresses[@]}"; do
-      ask GET "$address" "$1" || true
+      request GET "$address" "$1" || true
       if ! is_electing; then
         prefer "$address"
-        check_answer
-        [[ $status == 404 || $status == 2?? ]] || stop_with "$failed" "$address answered $(reason) to a question"
-        [[ $status == 404 ]] || require_answer "$2"
+        check_response
+        [[ $status == 404 || $status == 2?? ]] || die "$failed" "$address responded to a GET request with $(reason)"
+        [[ $status == 404 ]] || require_response "$2"
         return 0
       fi
     done
     ((SECONDS - since < retry_seconds)) ||
-      stop_with "$could_not_run" "no Marathon answers at ${addresses[*]} ($(reason))"
-    [[ -n $told ]] || complain "no Marathon answers yet ($(reason)); trying again for $retry_seconds seconds"
-    told=yes
+      die "$could_not_run" "Marathon is unreachable at ${addresses[*]} ($(reason))"
+    [[ -n $logged ]] || log_error "Marathon is unreachable ($(reason)); retrying for $retry_seconds seconds"
+    logged=yes
     sleep 1
   done
 }
 
-# write_to METHOD PATH [BODY]: returns 1 when nobody knows whether it was done; then look again before another try.
-write_to() {
+# api_write METHOD PATH [BODY]: sends a change. Returns 1 if the outcome is unknown; reread the state before retrying.
+api_write() {
   local address code
   for address in "${addresses[@]}"; do
     code=0
-    ask "$1" "$address" "$2" "${3-}" || code=$?
+    request "$1" "$address" "$2" "${3-}" || code=$?
     case $code in
-      5 | 6 | 7) continue ;; # nobody was reached: nothing was done
+      5 | 6 | 7) continue ;; # no connection was made, so it is safe to try the next address
     esac
     prefer "$address"
     if is_electing; then return 1; fi
-    check_answer
+    check_response
     return 0
   done
   return 1
 }
 
-answer() { jq -r "$@" "$work/answer"; }
+query_response() { jq -r "$@" "$work/response"; }

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# --- the commands ----------------------------------------------------------------------------------------
+# --- Commands ---
 
 launch() {
   deadline=$((SECONDS + wait_seconds))
   deployment=''
   decide
   report
-  [[ $action == keep ]] || put "$work/wanted"
+  [[ $action == keep ]] || put "$work/desired"
   await
 }
 
@@ -16,64 +16,64 @@ plan() {
 }
 
 status_of() {
-  look
+  fetch_live
   if ! exists; then
-    say absent
+    log absent
     return "$failed"
   fi
-  find_wanted
-  local written='as written'
-  [[ -z $(find_changes) ]] || written='differs from what is written'
-  say "$(progress), $written$(live 'if (.deployments // []) == [] then "" else ", being deployed" end')"
-  [[ $written == 'as written' ]] || return "$failed"
-  works || return "$waiting"
+  compute_desired
+  local written='up to date'
+  [[ -z $(find_changes) ]] || written='out of date'
+  log "$(progress), $written$(live 'if (.deployments // []) == [] then "" else ", deployment in progress" end')"
+  [[ $written == 'up to date' ]] || return "$failed"
+  is_healthy || return "$waiting"
 }
 
-# The newest version whose configuration is another one; scaling alone makes versions, too.
-find_earlier() {
+# Sets `previous_version` to the newest older version with a different configuration. Scaling also creates versions.
+find_previous_version() {
   local version now other
-  look
-  exists || stop_with "$could_not_run" "$id does not run: there is nothing to go back from"
-  require_ours
-  now=$(program -S 'normal | del(.instances)' "$work/live")
-  read_from "/v2/apps$id/versions" '.versions | type == "array"'
-  for version in $(answer '.versions[]'); do
-    read_from "/v2/apps$id/versions/$version" 'type == "object"'
+  fetch_live
+  exists || die "$could_not_run" "cannot roll back $id: the app is not deployed"
+  require_managed
+  now=$(run_jq -S 'normal | del(.instances)' "$work/live")
+  api_get "/v2/apps$id/versions" '.versions | type == "array"'
+  for version in $(query_response '.versions[]'); do
+    api_get "/v2/apps$id/versions/$version" 'type == "object"'
     [[ $status == 200 ]] || continue
-    other=$(program -S 'normal | del(.instances)' "$work/answer")
+    other=$(run_jq -S 'normal | del(.instances)' "$work/response")
     if [[ $other != "$now" && $version < $(live .version) ]]; then
-      earlier=$version
+      previous_version=$version
       return 0
     fi
   done
-  stop_with "$could_not_run" "Marathon keeps no earlier version of $id"
+  die "$could_not_run" "Marathon has no previous version of $id"
 }
 
 rollback() {
   deadline=$((SECONDS + wait_seconds))
-  deployment='' earlier=''
-  find_earlier
-  program --argjson live "$(live '{instances}')" --arg keep "$instances" \
-    'normal | if $keep == "keep" then .instances = $live.instances else . end' "$work/answer" >"$work/wanted"
+  deployment='' previous_version=''
+  find_previous_version
+  run_jq --argjson live "$(live '{instances}')" --arg keep "$instances" \
+    'normal | if $keep == "keep" then .instances = $live.instances else . end' "$work/response" >"$work/desired"
   action=replace changes=$(find_changes)
-  say "back to version $earlier"
-  while IFS= read -r told; do
-    line "    $told"
+  log "roll back to version $previous_version"
+  while IFS= read -r logged; do
+    print_line "    $logged"
   done <<<"$changes"
   if $planning; then return 0; fi
-  put "$work/wanted"
+  put "$work/desired"
   await
 }
 
-# Ids of apps with our label that nothing declares.
+# Prints the IDs of this cluster's apps that are no longer declared.
 find_undeclared() {
   local row known=' '
   for row in "${apps[@]}"; do
     read -r _ id other <<<"$row"
     [[ $other != "$marathon" ]] || known+="$id "
   done
-  read_from /v2/apps '.apps | type == "array" and all(.[]; .id | type == "string")'
-  answer --arg cluster "$cluster" --arg known "$known" '.apps[]
+  api_get /v2/apps '.apps | type == "array" and all(.[]; .id | type == "string")'
+  query_response --arg cluster "$cluster" --arg known "$known" '.apps[]
     | select(.labels["org.herdc.cluster"] == $cluster) | .id | select(. as $id | $known | contains(" " + $id + " ") | not)'
 }
 
@@ -82,7 +82,7 @@ remove_undeclared() {
   listed=$(find_undeclared)
   for id in $listed; do
     if $planning || ! $prune; then
-      say "remove: nothing declares it any more$($prune || echo ' (--prune removes it)')"
+      log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
     else
       remove
     fi
@@ -91,14 +91,14 @@ remove_undeclared() {
 
 remove() {
   deadline=$((SECONDS + wait_seconds))
-  say "remove"
-  until write_to DELETE "/v2/apps$id?force=$force" && [[ $status == 200 || $status == 404 ]]; do
-    ((SECONDS < deadline)) || stop_with "$waiting" "time is up before Marathon removed $id"
+  log remove
+  until api_write DELETE "/v2/apps$id?force=$force" && [[ $status == 200 || $status == 404 ]]; do
+    ((SECONDS < deadline)) || die "$waiting" "timed out waiting for Marathon to remove $id"
     if [[ $status == 409 ]]; then await_unlocked; else sleep 1; fi
   done
-  deployment=$(answer '.deploymentId? // ""')
-  while deployment_runs; do
-    ((SECONDS < deadline)) || stop_with "$waiting" "deployment $deployment still removes $id"
+  deployment=$(query_response '.deploymentId? // ""')
+  while deployment_in_progress; do
+    ((SECONDS < deadline)) || die "$waiting" "timed out: deployment $deployment is still removing $id"
     sleep 1
   done
 }

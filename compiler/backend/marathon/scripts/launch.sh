@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# --- launching -------------------------------------------------------------------------------------------
+# --- Deploying apps ---
 
 mode=launch
 instances=keep
@@ -11,59 +11,59 @@ given_marathon=${HERD_MARATHON-}
 selected=()
 directory=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 
-name='' id='' marathon='' # of the app that is being looked at
+name='' id='' marathon='' # the current app
 action=''                 # keep, add, update in place, replace
-deployment=''             # that this run started
+deployment=''             # ID of the deployment that this run started
 
-say() { line "$id: $*"; }
+log() { print_line "$id: $*"; }
 
-# --- what there is, and what is wanted -------------------------------------------------------------------
+# --- Desired and live state ---
 
-# program OPTION... FILTER FILE: jq with the definitions above.
-program() {
-  jq "${@:1:$#-2}" "$normal_program ${*: -2:1}" "${@: -1}" || stop_with "$failed" "cannot compare $id"
+# run_jq OPTION... FILTER FILE: runs jq with the definitions in `normal_program`.
+run_jq() {
+  jq "${@:1:$#-2}" "$normal_program ${*: -2:1}" "${@: -1}" || die "$failed" "cannot compare $id"
 }
 
-# look: $work/live is the app as it is, empty when there is none.
-look() {
-  read_from "/v2/apps$id" '.app.id | type == "string"'
+# Writes the live app definition to $work/live. The file is empty if the app does not exist.
+fetch_live() {
+  api_get "/v2/apps$id" '.app.id | type == "string"'
   : >"$work/live"
-  [[ $status == 404 ]] || answer '.app' >"$work/live"
+  [[ $status == 404 ]] || query_response '.app' >"$work/live"
 }
 
 exists() { [[ -s $work/live ]]; }
 
 live() { jq -r "$1" "$work/live"; }
 
-# $work/wanted: the file, with the instances that somebody scaled to by hand.
-find_wanted() {
-  cp -- "$directory/$name.json" "$work/wanted" || stop_with "$could_not_run" "there is no $directory/$name.json"
+# Writes the desired definition to $work/desired. By default, it keeps the live instance count.
+compute_desired() {
+  cp -- "$directory/$name.json" "$work/desired" || die "$could_not_run" "cannot read $directory/$name.json"
   if exists && [[ $instances == keep ]]; then
-    jq --argjson n "$(live .instances)" '.instances = $n' "$work/wanted" >"$work/scaled"
-    mv -- "$work/scaled" "$work/wanted"
+    jq --argjson n "$(live .instances)" '.instances = $n' "$work/desired" >"$work/scaled"
+    mv -- "$work/scaled" "$work/desired"
   fi
 }
 
 find_changes() {
-  program -r --slurpfile wanted "$work/wanted" \
-    '($wanted[0] | normal) as $wanted | compared($wanted) | differences($wanted)' "$work/live"
+  run_jq -r --slurpfile desired "$work/desired" \
+    '($desired[0] | normal) as $desired | compared($desired) | differences($desired)' "$work/live"
 }
 
-# An app of the same id that is not ours is somebody's work.
-require_ours() {
+# Exits if an app with the same ID exists but is not managed by this cluster.
+require_managed() {
   local owner
   exists || return 0
   owner=$(live '.labels["org.herdc.cluster"] // ""')
   if [[ $owner == "$cluster" ]]; then return 0; fi
-  [[ -z $owner ]] || stop_with "$could_not_run" "$id belongs to cluster $owner"
+  [[ -z $owner ]] || die "$could_not_run" "$id belongs to cluster $owner"
   $adopt || [[ $mode != launch ]] ||
-    stop_with "$could_not_run" "$id was not launched by this script: --adopt takes it over"
+    die "$could_not_run" "$id is not managed by this script; use --adopt to take it over"
 }
 
 decide() {
-  look
-  require_ours
-  find_wanted
+  fetch_live
+  require_managed
+  compute_desired
   changes=''
   if ! exists; then
     action=add
@@ -81,112 +81,112 @@ decide() {
 
 report() {
   local change written
-  say "$action"
+  log "$action"
   while IFS= read -r change; do
-    [[ -z $change ]] || line "    $change"
+    [[ -z $change ]] || print_line "    $change"
   done <<<"$changes"
   exists || return 0
   written=$(jq .instances "$directory/$name.json")
   if [[ $instances == keep && $(live .instances) != "$written" ]]; then
-    line "    instances: $(live .instances) run, $written are written; kept (--instances=set changes that)"
+    print_line "    instances: $(live .instances) live, $written declared; keeping the live count (use --instances=set to change it)"
   fi
 }
 
-# --- changing --------------------------------------------------------------------------------------------
+# --- Applying changes ---
 
-# The deployment that holds the lock is somebody's, too: it is waited for, never forced by default.
+# Waits for the deployments that lock the app. They are overridden only with --force.
 await_unlocked() {
-  local ids told=''
-  ids=$(answer '[.deployments[]?.id] | join(" ")')
-  [[ -n $ids ]] || sleep 1 # Marathon did not say which
+  local ids logged=''
+  ids=$(query_response '[.deployments[]?.id] | join(" ")')
+  [[ -n $ids ]] || sleep 1 # the response did not name the deployments
   while :; do
-    read_from /v2/deployments 'type == "array" and all(.[]; type == "object")'
-    if [[ -z $(running_of "$ids") ]]; then return 0; fi
-    [[ -n $told ]] || say "locked by $(running_of "$ids"); waiting"
-    told=yes
+    api_get /v2/deployments 'type == "array" and all(.[]; type == "object")'
+    if [[ -z $(describe_deployments "$ids") ]]; then return 0; fi
+    [[ -n $logged ]] || log "locked by $(describe_deployments "$ids"); waiting"
+    logged=yes
     ((SECONDS < deadline)) ||
-      stop_with "$waiting" "$id is still locked by deployment $ids: run this again later, or with --force"
+      die "$waiting" "$id is still locked by deployment $ids; try again later, or use --force"
     sleep 1
   done
 }
 
-# running_of IDS: in words.
-running_of() {
-  answer --arg ids " $1 " '[.[] | select(.id as $id | $ids | contains(" " + $id + " "))
+# describe_deployments IDS: describes those of the given deployments that are still in progress.
+describe_deployments() {
+  query_response --arg ids " $1 " '[.[] | select(.id as $id | $ids | contains(" " + $id + " "))
     | "deployment \(.id) of \(.affectedApps // [] | join(", ")) (step \(.currentStep // "?") of \(.totalSteps // "?"))"]
     | join("; ")'
 }
 
-# put BODY: until Marathon took it, refused it, or time is up.
+# put BODY: sends the definition, and retries until Marathon accepts or rejects it or the deadline passes.
 put() {
   while :; do
-    if write_to PUT "/v2/apps$id?partialUpdate=false&force=$force" "$1"; then
+    if api_write PUT "/v2/apps$id?partialUpdate=false&force=$force" "$1"; then
       case $status in
         200 | 201) break ;;
         409) await_unlocked ;;
-        *) stop_with "$failed" "Marathon refuses $id: $(message)" ;;
+        *) die "$failed" "Marathon rejected $id: $(message)" ;;
       esac
     else
-      complain "no answer to the change of $id ($(reason)); looking again"
+      log_error "no response to the update of $id ($(reason)); checking its state"
       sleep 1
     fi
-    ((SECONDS < deadline)) || stop_with "$waiting" "time is up before Marathon took $id"
+    ((SECONDS < deadline)) || die "$waiting" "timed out waiting for Marathon to accept $id"
     [[ $mode != launch ]] || decide
     if [[ $mode == launch && $action == keep ]]; then return 0; fi
   done
-  deployment=$(answer '.deploymentId // (.deployments[0].id?) // ""')
+  deployment=$(query_response '.deploymentId // (.deployments[0].id?) // ""')
 }
 
-# --- waiting until it works ------------------------------------------------------------------------------
+# --- Waiting for the deployment ---
 
 progress() {
-  live '"\(.tasksRunning // 0) of \(.instances) run" + (if (.healthChecks // []) == [] then ""
+  live '"\(.tasksRunning // 0) of \(.instances) running" + (if (.healthChecks // []) == [] then ""
     else ", \(.tasksHealthy // 0) healthy, \(.tasksUnhealthy // 0) unhealthy" end)'
 }
 
-works() {
+is_healthy() {
   [[ $(live '(.deployments // []) == [] and (.tasksRunning // 0) >= .instances
     and ((.healthChecks // []) == [] or ((.tasksHealthy // 0) >= .instances and (.tasksUnhealthy // 0) == 0))') == true ]]
 }
 
-deployment_runs() {
+deployment_in_progress() {
   [[ -n $deployment ]] || return 1
-  read_from /v2/deployments 'type == "array" and all(.[]; type == "object")'
-  [[ -n $(running_of "$deployment") ]]
+  api_get /v2/deployments 'type == "array" and all(.[]; type == "object")'
+  [[ -n $(describe_deployments "$deployment") ]]
 }
 
 await() {
-  local told='' now
+  local logged='' now
   while :; do
-    look
-    exists || stop_with "$failed" "$id is gone: somebody removed it"
-    if works && ! deployment_runs; then break; fi
+    fetch_live
+    exists || die "$failed" "$id was removed during the deployment"
+    if is_healthy && ! deployment_in_progress; then break; fi
     now=$(progress)
-    [[ $now == "$told" ]] || say "$now"
-    told=$now
-    ((SECONDS < deadline)) || give_up
+    [[ $now == "$logged" ]] || log "$now"
+    logged=$now
+    ((SECONDS < deadline)) || report_timeout
     sleep 1
   done
   [[ $mode != launch || -z $(find_changes) ]] ||
-    stop_with "$failed" "$id is not as written, although its deployment ended: somebody cancelled or changed it"
-  say "works ($(progress))"
+    die "$failed" "$id is out of date although its deployment ended: the deployment was cancelled or the app was changed"
+  log "healthy ($(progress))"
 }
 
-# The reasons, as far as Marathon knows them. Tasks that fail are a failure; those that are not there yet are waited for.
-give_up() {
+# Reports a timeout with the causes that Marathon knows. Exits with status 1 if tasks failed, and 3 if they are pending.
+report_timeout() {
   local reasons
   reasons=$(live '. as $app | [
       (.tasks[]? | select(any(.healthCheckResults[]?; .alive == false)) | "task \(.id) on \(.host) is unhealthy: "
         + ([.healthCheckResults[]? | .lastFailureCause // empty] | join(", "))),
       (.lastTaskFailure // empty | select(.version == null or .version >= $app.version)
-        | "the last failure, on \(.host), \(.timestamp): \(.state) \(.message)")] | .[]')
-  complain "$id does not work after $wait_seconds seconds: $(progress)"
+        | "last task failure, on \(.host), \(.timestamp): \(.state) \(.message)")] | .[]')
+  log_error "$id is not healthy after $wait_seconds seconds: $(progress)"
   [[ $(live '(.deployments // []) | length') == 0 ]] ||
-    complain "  deployment $(live '[.deployments[].id] | join(", ")') still runs; Marathon goes on with it"
-  while IFS= read -r told; do
-    [[ -z $told ]] || complain "  $told"
+    log_error "  deployment $(live '[.deployments[].id] | join(", ")') is still in progress"
+  while IFS= read -r logged; do
+    [[ -z $logged ]] || log_error "  $logged"
   done <<<"$reasons"
-  complain "  \`${0##*/} --rollback $name\` brings the version before it back"
+  log_error "  run \`${0##*/} --rollback $name\` to restore the previous version"
   [[ -n $reasons ]] || exit "$waiting"
   exit "$failed"
 }

@@ -1,14 +1,15 @@
 # shellcheck shell=bash
-# --- when are two descriptions of an app the same --------------------------------------------------------
+# --- Comparing app definitions ---
 
-# Marathon answers with more than it was told: defaults, ports that it assigned, counters, older spellings.
+# Marathon returns more than it received: defaults, assigned ports, counters and legacy fields. These jq definitions
+# normalize both sides before a comparison.
 # shellcheck disable=SC2016 # jq expands these
 normal_program='
-def nothing: . == null or . == [] or . == {};
-def without_nothing: walk(if type == "object" then with_entries(select(.value | nothing | not)) else . end);
+def is_empty: . == null or . == [] or . == {};
+def without_empty: walk(if type == "object" then with_entries(select(.value | is_empty | not)) else . end);
 
-# One spelling: networks and portMappings as since 1.5, portDefinitions as since 1.1, fetch as since 0.15.
-def one_spelling:
+# Converts legacy fields to networks and portMappings (Marathon 1.5), portDefinitions (1.1) and fetch (0.15).
+def current_fields:
   (if .container.docker.network? then
      .networks = [{mode: ({HOST: "host", BRIDGE: "container/bridge"}[.container.docker.network] // "container")}]
      | del(.container.docker.network)
@@ -26,12 +27,12 @@ def one_spelling:
 def normal:
   del(.version, .versionInfo, .tasks, .tasksStaged, .tasksRunning, .tasksHealthy, .tasksUnhealthy, .deployments,
       .lastTaskFailure, .readinessCheckResults, .taskStats, .residency)
-  | without_nothing | one_spelling | without_nothing;
+  | without_empty | current_fields | without_empty;
 
-# Where Marathon decides when it is told nothing, or 0.
+# Matches the paths whose value Marathon assigns if it is absent or 0.
 def assigned: . == ".portDefinitions[].port" or . == ".container.portMappings[].servicePort";
 
-# What it answers for a field that it was told nothing of. Several: versions differ.
+# Default values by path. A path has several if they differ between Marathon versions.
 def defaults: {
   ".instances": [1], ".cpus": [1], ".mem": [128], ".disk": [0], ".gpus": [0], ".executor": [""], ".tty": [false],
   ".backoffFactor": [1.15], ".backoffSeconds": [1], ".maxLaunchDelaySeconds": [300, 3600], ".requirePorts": [false],
@@ -57,43 +58,43 @@ def defaults: {
   ".readinessChecks[].intervalSeconds": [30], ".readinessChecks[].timeoutSeconds": [10],
   ".readinessChecks[].httpStatusCodesForReady": [[200]], ".readinessChecks[].preserveLastResponse": [false]
 };
-def default_at($place):
-  . as $value | $place == ".role" or ($place | assigned)
-  or any(defaults[$place][]?; . == $value);
+def default_at($path):
+  . as $value | $path == ".role" or ($path | assigned)
+  or any(defaults[$path][]?; . == $value);
 
-# Live as far as it was asked for: what nobody asked for and Marathon always answers is left out.
-def as_asked($wanted; $place):
-  if type == "object" and ($wanted | type) == "object" then
+# Removes from a live definition the defaults and assigned values that the desired definition does not specify.
+def without_defaults($desired; $path):
+  if type == "object" and ($desired | type) == "object" then
     . as $live
     | reduce keys[] as $key ({};
-        ($place + "." + $key) as $inner
-        | if $wanted | has($key) then .[$key] = ($live[$key] | as_asked($wanted[$key]; $inner))
+        ($path + "." + $key) as $inner
+        | if $desired | has($key) then .[$key] = ($live[$key] | without_defaults($desired[$key]; $inner))
           elif $live[$key] | default_at($inner) then .
           else .[$key] = $live[$key] end)
-  elif type == "array" and ($wanted | type) == "array" and length == ($wanted | length) then
-    . as $live | [range(length) as $i | $live[$i] | as_asked($wanted[$i]; $place + "[]")]
-  elif $wanted == 0 and ($place | assigned) then 0
+  elif type == "array" and ($desired | type) == "array" and length == ($desired | length) then
+    . as $live | [range(length) as $i | $live[$i] | without_defaults($desired[$i]; $path + "[]")]
+  elif $desired == 0 and ($path | assigned) then 0
   else . end;
 
-# A task with a volume of its own is never given up; Marathon sees to that itself.
-def of_resident($wanted):
-  if .unreachableStrategy == "disabled" and ($wanted | has("unreachableStrategy") | not)
+# Marathon itself disables the unreachable strategy of an app with a persistent volume.
+def without_resident_defaults($desired):
+  if .unreachableStrategy == "disabled" and ($desired | has("unreachableStrategy") | not)
      and any(.container.volumes[]?; has("persistent")) then del(.unreachableStrategy) else . end;
 
-def compared($wanted): normal | of_resident($wanted) | as_asked($wanted; "");
+def compared($desired): normal | without_resident_defaults($desired) | without_defaults($desired; "");
 
-def leaves($place):
-  if type == "object" and length > 0 then to_entries[] | .key as $key | .value | leaves($place + [$key])
-  else {key: ($place | join(".")), value: .} end;
-def shown: tojson | if length > 70 then .[:70] + "..." else . end;
+def leaves($path):
+  if type == "object" and length > 0 then to_entries[] | .key as $key | .value | leaves($path + [$key])
+  else {key: ($path | join(".")), value: .} end;
+def abbreviated: tojson | if length > 70 then .[:70] + "..." else . end;
 
-# One line a field; of variables only the name, since somebody may have put a password there by hand.
-def differences($wanted):
-  ([leaves([])] | from_entries) as $old | ([$wanted | leaves([])] | from_entries) as $new
+# Outputs one line per changed field. Values of environment variables are omitted, because they may contain secrets.
+def differences($desired):
+  ([leaves([])] | from_entries) as $old | ([$desired | leaves([])] | from_entries) as $new
   | ([$old, $new] | add | keys[]) as $key
   | select($old[$key] != $new[$key] or ($old | has($key)) != ($new | has($key)))
   | if $key | startswith("env.") then $key + " changed"
-    elif $old | has($key) | not then $key + ": none -> " + ($new[$key] | shown)
-    elif $new | has($key) | not then $key + ": " + ($old[$key] | shown) + " -> none"
-    else $key + ": " + ($old[$key] | shown) + " -> " + ($new[$key] | shown) end;
+    elif $old | has($key) | not then $key + ": none -> " + ($new[$key] | abbreviated)
+    elif $new | has($key) | not then $key + ": " + ($old[$key] | abbreviated) + " -> none"
+    else $key + ": " + ($old[$key] | abbreviated) + " -> " + ($new[$key] | abbreviated) end;
 '

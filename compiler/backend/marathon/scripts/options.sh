@@ -1,33 +1,34 @@
 # shellcheck shell=bash
-# --- what it is told ------------------------------------------------------------------------------------
+# --- Command line ---
 
 usage() {
   cat <<END
 Usage: ${0##*/} [--plan | --status | --rollback] [OPTION]... [APP]...
 
-Brings the apps of cluster $cluster to what the JSON files beside this script say, in the order of their
-dependencies; a second run changes nothing. With names of apps, only those.
+Deploy the apps of cluster $cluster to Marathon in dependency order, from the JSON files next to this script. If APPs are
+given, only those are deployed. The script is idempotent.
 
-  --plan               only say what would be done
-  --status             one line for each app
-  --rollback           bring the named apps back to the version before the last change of their configuration
-  --prune              remove apps of this cluster that nothing declares any more
-  --instances=keep     keep a number of instances that somebody scaled to by hand (the default)
-  --instances=set      set it to what is written
-  --wait SECONDS       how long an app may take until it works ($wait_seconds)
-  --force              break the lock of a deployment that runs
-  --adopt              take over an app that was launched by hand
-  --marathon URL       another address of Marathon; HERD_MARATHON says the same
-  --credentials FILE   one line user:password, readable by its owner only
-  --help               this text
+Options:
+  --plan               Show what would be done (dry run)
+  --status             Print the status of each app
+  --rollback           Restore the previous configuration of the given apps
+  --prune              Remove this cluster's apps that are no longer declared
+  --instances=keep     Keep the instance count of manually scaled apps (default)
+  --instances=set      Reset the instance count to the declared value
+  --wait SECONDS       Timeout for each app to become healthy (default: $wait_seconds)
+  --force              Override a deployment that is in progress
+  --adopt              Take over an app that was deployed manually
+  --marathon URL       Use this Marathon address (default: \$HERD_MARATHON, or the declared addresses)
+  --credentials FILE   Read user:password from FILE, which must be accessible only to its owner
+  --help               Show this help and exit
 
 Apps:$(for row in "${apps[@]}"; do read -r name _ <<<"$row"; printf ' %s' "$name"; done)
-Exit codes: 0 done, 1 failed, 2 could not run, 3 started, and not there yet.
+Exit status: 0 success, 1 failure, 2 could not run, 3 timed out while a deployment is in progress.
 END
 }
 
 set_mode() {
-  [[ $mode == launch || $mode == "$1" ]] || stop_with "$could_not_run" "--$mode and --$1 exclude each other"
+  [[ $mode == launch || $mode == "$1" ]] || die "$could_not_run" "--$mode and --$1 are mutually exclusive"
   mode=$1
 }
 
@@ -41,14 +42,14 @@ parse_options() {
       --prune | --force | --adopt) printf -v "${1#--}" true ;;
       --instances=keep | --instances=set) instances=${1#*=} ;;
       --wait | --marathon | --credentials | --instances)
-        (($# > 1)) || stop_with "$could_not_run" "$1 takes a value"
+        (($# > 1)) || die "$could_not_run" "$1 requires a value"
         set -- "" "$1=$2" "${@:3}"
         ;;
       --wait=*) wait_seconds=${1#*=} ;;
       --marathon=*) given_marathon=${1#*=} ;;
       --credentials=*) credentials=${1#*=} ;;
       --help | -h) usage && exit 0 ;;
-      -*) stop_with "$could_not_run" "there is no option $1; see --help" ;;
+      -*) die "$could_not_run" "unknown option $1; see --help" ;;
       *) selected+=("$1") ;;
     esac
     shift
@@ -57,12 +58,12 @@ parse_options() {
 }
 
 check_options() {
-  [[ $wait_seconds =~ ^[0-9]{1,5}$ ]] || stop_with "$could_not_run" "--wait takes a number of seconds, not $wait_seconds"
+  [[ $wait_seconds =~ ^[0-9]{1,5}$ ]] || die "$could_not_run" "--wait requires a number of seconds, got $wait_seconds"
   wait_seconds=$((10#$wait_seconds))
   [[ $given_marathon =~ ^$|^https?://[^/@]+/?$ ]] ||
-    stop_with "$could_not_run" "--marathon takes http://HOST:PORT; credentials go into a file"
+    die "$could_not_run" "--marathon requires http://HOST:PORT; pass credentials with --credentials"
   if [[ $mode == rollback && ${#selected[@]} == 0 ]]; then
-    stop_with "$could_not_run" "--rollback takes the names of the apps that go back; see --help"
+    die "$could_not_run" "--rollback requires the names of the apps to roll back; see --help"
   fi
   check_selected
 }
@@ -83,11 +84,11 @@ check_selected() {
       read -r name id _ <<<"$row"
       [[ $one != "$name" && $one != "$id" ]] || continue 2
     done
-    stop_with "$could_not_run" "there is no app $one; see --help"
+    die "$could_not_run" "unknown app $one; see --help"
   done
 }
 
-# find_addresses MARATHON: `-` for the one that nothing declares.
+# find_addresses MARATHON: sets `addresses`. MARATHON is `-` if the cluster declares no Marathon.
 find_addresses() {
   local row
   local -a words
@@ -102,25 +103,25 @@ find_addresses() {
       return 0
     fi
   done
-  stop_with "$could_not_run" "nothing says where Marathon is: give --marathon http://HOST:PORT, or set HERD_MARATHON"
+  die "$could_not_run" "the address of Marathon is unknown; pass --marathon http://HOST:PORT or set HERD_MARATHON"
 }
 
-# One address cannot stand for two Marathons.
-given_name='' # of the one that --marathon stands for
-check_given() {
+# With --marathon, all selected apps must belong to the same Marathon.
+given_name='' # the Marathon that --marathon overrides
+check_marathon_option() {
   local row
   [[ -n $given_marathon ]] || return 0
   for row in "${apps[@]}"; do
     read -r name id marathon <<<"$row"
     is_selected "$name" "$id" || continue
     [[ -z $given_name || $given_name == "$marathon" ]] ||
-      stop_with "$could_not_run" "--marathon stands for one Marathon, and these apps run on $given_name and $marathon: name some apps"
+      die "$could_not_run" "--marathon applies to one Marathon, but the selected apps run on $given_name and $marathon; select apps by name"
     given_name=$marathon
   done
 }
 
-# Marathons whose apps were looked at, for what they no longer should run.
-look_for_undeclared() {
+# Reports or removes the undeclared apps of each Marathon, unless apps were selected by name.
+handle_undeclared() {
   local row
   [[ $mode == launch && ${#selected[@]} == 0 ]] || return 0
   for row in "${marathons[@]:--}"; do
@@ -137,7 +138,7 @@ launch_main() {
   require_programs
   make_work_directory
   check_credentials
-  check_given
+  check_marathon_option
   for row in "${apps[@]}"; do
     read -r name id marathon <<<"$row"
     is_selected "$name" "$id" || continue
@@ -150,6 +151,6 @@ launch_main() {
     esac
     ((code == converged || worst == failed)) || worst=$code
   done
-  look_for_undeclared
+  handle_undeclared
   return "$worst"
 }

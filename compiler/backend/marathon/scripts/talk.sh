@@ -1,22 +1,22 @@
 # shellcheck shell=bash
-# --- talking ---------------------------------------------------------------------------------------------
+# --- Logging and exit statuses ---
 
 export LC_ALL=C
-unset CDPATH # `cd` says nothing, and goes where it is told
+unset CDPATH # otherwise `cd` may print a path or choose another directory
 
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
-# One line for the reader: nothing but printable characters reaches a terminal.
-line() {
+# Prints one line, with non-printable characters replaced by `?`.
+print_line() {
   local text=$*
   printf '%s\n' "${text//[![:print:]]/?}"
 }
 
-complain() { line "${0##*/}: $*" >&2; }
+log_error() { print_line "${0##*/}: $*" >&2; }
 
-# stop_with EXIT_CODE WORDS...: ends the script.
-stop_with() {
-  complain "${@:2}"
+# die STATUS MESSAGE...: prints an error and exits.
+die() {
+  log_error "${@:2}"
   exit "$1"
 }
 
@@ -24,6 +24,6 @@ require_programs() {
   local program
   for program in curl jq; do
     command -v "$program" >/dev/null ||
-      stop_with "$could_not_run" "$program is not installed here; this script needs curl and jq (Debian: apt-get install curl jq)"
+      die "$could_not_run" "$program is not installed; this script requires curl and jq (Debian: apt-get install curl jq)"
   done
 }

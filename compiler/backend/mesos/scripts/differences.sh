@@ -1,34 +1,34 @@
 # shellcheck shell=bash
-# --- what is different -----------------------------------------------------------------------------------
+# --- Comparing flags ---
 
-# By the name of the file, and two that are no flags: `zk-address` for /etc/mesos/zk, `package-version`.
-declare -A wanted=() present=() running=()
-has_running='' # whether it is known what the agent was started with
-is_linked=''   # whether /etc/$program is ours
+# Flag values by file name, plus two pseudo-flags: `zk-address` (/etc/mesos/zk) and `package-version`.
+declare -A desired=() present=() running=()
+has_running='' # set if the flags of the running agent are known
+is_linked=''   # set if /etc/$program links to the current version
 
 readonly store=/etc/herd/$program
 
 one_line() {
   local text
-  { text=$(<"$1"); } 2>/dev/null # bash complains of NUL bytes, and drops them as the wrapper does
+  { text=$(<"$1"); } 2>/dev/null # bash warns about NUL bytes and drops them, as in the wrapper
   printf '%s\n' "${text//$'\n'/ }"
 }
 
-read_wanted() {
+read_desired() {
   local name i
   for name in ${flags[@]+"${flags[@]}"}; do
-    [[ -f $tree/etc/$program/$name ]] || stop_with "$could_not_run" "$tree/etc/$program/$name is missing: this checkout is incomplete"
-    wanted[$name]=$(one_line "$tree/etc/$program/$name")
+    [[ -f $tree/etc/$program/$name ]] || die "$could_not_run" "$tree/etc/$program/$name is missing: the generated directory is incomplete"
+    desired[$name]=$(one_line "$tree/etc/$program/$name")
   done
   for ((i = 0; i < ${#own[@]}; i += 2)); do
-    wanted[${own[i]}]=${own[i + 1]}
+    desired[${own[i]}]=${own[i + 1]}
   done
-  wanted[ip]=$ip
-  wanted[zk-address]=$(one_line "$tree/etc/mesos/zk")
-  wanted[package-version]=$package_version
+  desired[ip]=$ip
+  desired[zk-address]=$(one_line "$tree/etc/mesos/zk")
+  desired[package-version]=$package_version
 }
 
-# A directory of attributes or resources, as the init wrapper puts it together.
+# Joins a directory of attributes or resources into one value, as the init wrapper does.
 joined() {
   local file text='' separator=''
   for file in "$1"/*; do
@@ -39,18 +39,18 @@ joined() {
   printf '%s\n' "$text"
 }
 
-# What the init wrapper would read now.
+# Fills `present` with the flags that the init wrapper would read now.
 read_present() {
   local file
   [[ $(readlink "/etc/$program") == "$store/current/$program" && $(readlink /etc/mesos/zk) == "$store/current/zk" ]] && is_linked=yes
-  present[package-version]=$package_version # no file
+  present[package-version]=$package_version # has no file
   for file in "/etc/$program"/*; do
     case $file in
       */'?'*) present[${file##*/}]='' ;;
       *)
         if [[ -d $file ]]; then
           present[${file##*/}]=$(joined "$file")
-          is_linked='' # rewritten as one file
+          is_linked='' # forces a rewrite as a single file
         elif [[ -f $file ]]; then
           present[${file##*/}]=$(one_line "$file")
         fi
@@ -60,26 +60,26 @@ read_present() {
   [[ ! -f /etc/mesos/zk ]] || present[zk-address]=$(one_line /etc/mesos/zk)
 }
 
-# What the agent was started with, when this script started it.
+# Fills `running` with the flags that this script last started the agent with.
 read_running() {
-  local text damaged=''
+  local text corrupt=''
   running=([package-version]='')
-  [[ ! -d $store/running ]] || stop_with "$could_not_run" "$store/running is a directory: remove it, a file goes there"
+  [[ ! -d $store/running ]] || die "$could_not_run" "$store/running is a directory, but must be a file; remove it"
   [[ -f $store/running ]] || return 0
   has_running=yes
   while IFS= read -r text || [[ -n $text ]]; do
-    if [[ $text =~ ^(\??[a-z0-9_-]+)=(.*)$ ]]; then running[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}; else damaged=yes; fi
+    if [[ $text =~ ^(\??[a-z0-9_-]+)=(.*)$ ]]; then running[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}; else corrupt=yes; fi
   done <"$store/running"
-  if [[ -n $damaged || -z ${running[ip]-} ]]; then
-    say "$store/running is damaged, so it is not known what $program was started with"
+  if [[ -n $corrupt || -z ${running[ip]-} ]]; then
+    log "$store/running is corrupt, so the flags of the running $program are unknown"
     has_running='' running=([package-version]='')
   fi
 }
 
 write_running() {
   local name
-  for name in "${!wanted[@]}"; do
-    printf '%s=%s\n' "$name" "${wanted[$name]}"
+  for name in "${!desired[@]}"; do
+    printf '%s=%s\n' "$name" "${desired[$name]}"
   done | sort >"$store/running.new"
   mv -T "$store/running.new" "$store/running"
   rm -f "$store/untried"
@@ -87,20 +87,20 @@ write_running() {
 
 different=()
 
-# find_differences ARRAY: sets `different` to the names that it and `wanted` do not have alike; fails when there are none.
-# A name may hold whatever the name of a file may.
+# find_differences ARRAY: sets `different` to the keys whose values differ between ARRAY and `desired`. Fails if there
+# are none. Keys can contain any character that a file name can.
 find_differences() {
   local -n old=$1
   local name
   different=()
   while IFS= read -rd '' name; do
-    [[ ${wanted[$name]+x}${wanted[$name]-} == "${old[$name]+x}${old[$name]-}" ]] || different+=("$name")
-  done < <(printf '%s\0' "${!wanted[@]}" "${!old[@]}" | sort -zu)
+    [[ ${desired[$name]+x}${desired[$name]-} == "${old[$name]+x}${old[$name]-}" ]] || different+=("$name")
+  done < <(printf '%s\0' "${!desired[@]}" "${!old[@]}" | sort -zu)
   ((${#different[@]}))
 }
 
-# Says each difference between the array and `wanted`.
-say_differences() {
+# report_differences ARRAY: prints each difference between ARRAY and `desired`.
+report_differences() {
   local -n was=$1
   local name what
   find_differences "$1" || return 0
@@ -108,19 +108,19 @@ say_differences() {
     what="--${name#\?}"
     case $name in
       zk-address) what=/etc/mesos/zk ;;
-      package-version) continue ;; # install_package speaks of it
+      package-version) continue ;; # install_package reports it
     esac
-    if [[ -z ${wanted[$name]+x} ]]; then
-      say "remove: $what"
+    if [[ -z ${desired[$name]+x} ]]; then
+      log "remove: $what"
     elif [[ -z ${was[$name]+x} ]]; then
-      say "add: $what ${wanted[$name]}"
+      log "add: $what ${desired[$name]}"
     else
-      say "update: $what from ${was[$name]} to ${wanted[$name]}"
+      log "update: $what from ${was[$name]} to ${desired[$name]}"
     fi
   done
 }
 
-# The flags among the differences that a running agent cannot take over.
+# Prints the changed flags that require draining the agent.
 draining_differences() {
   local name plain flag
   find_differences "$1" || return 0

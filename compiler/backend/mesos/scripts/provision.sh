@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# --- making an agent -------------------------------------------------------------------------------------
+# --- Provisioning an agent ---
 
-patience=5
+settle_seconds=5
 spread=0
 drained=''
 
@@ -9,19 +9,25 @@ provision_usage() {
   cat <<END
 Usage: ${0##*/} [--plan | --status] [--drained] [--wait SECONDS] [--spread SECONDS]
 
-Makes this machine an agent of cluster $cluster: Mesos, the flags in etc/$program beside this script, the address from
-which it reaches its masters. The agent is restarted when something is different, and only then; a change that a running
-agent cannot take over waits for --drained. A second run changes nothing.
+Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
-  --plan            only say what would be done
-  --status          one line: 0 runs as written, 3 something is to be done, 1 does not run
-  --drained         this agent has no tasks any more: apply what needs that
-  --wait SECONDS    how long the agent has to stay up after a restart ($patience)
-  --spread SECONDS  the machines of the pool restart their agents one after the other within this time
-  --help            this text
+It installs Mesos, applies the flags in etc/$program next to this script, and sets the agent's address from the route
+to the masters. The agent is restarted only if something changed. Changes that are incompatible with running tasks
+require --drained.
 
-HERD_HOST=NAME takes NAME for the name of this host.
-Exit codes: 0 done, 1 failed (the configuration before is in place again, if there was one), 2 could not run, 3 something is left to do.
+Options:
+  --plan            Show what would be done (dry run)
+  --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --drained         Confirm that the agent has no tasks, and apply the changes that require this
+  --wait SECONDS    Time that the agent must stay up after a restart (default: $settle_seconds)
+  --spread SECONDS  Stagger the restarts of the pool's agents over this period
+  --help            Show this help and exit
+
+Environment:
+  HERD_HOST         Name of this host (default: the short host name)
+
+Exit status: 0 success, 1 failure (the previous configuration, if any, is restored), 2 could not run, 3 a manual step is
+required.
 END
 }
 
@@ -32,29 +38,29 @@ read_options() {
       --status) mode=status ;;
       --drained) drained=yes ;;
       --wait | --spread)
-        [[ ${2-} =~ ^[0-9]{1,6}$ ]] || stop_with "$could_not_run" "$1 needs a number of seconds"
-        if [[ $1 == --wait ]]; then patience=$((10#$2)); else spread=$((10#$2)); fi # 08 is no octal number
+        [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "$1 requires a number of seconds"
+        if [[ $1 == --wait ]]; then settle_seconds=$((10#$2)); else spread=$((10#$2)); fi # base 10, even with a leading zero
         shift
         ;;
       --help | -h)
         provision_usage
         finish "$converged"
         ;;
-      *) stop_with "$could_not_run" "there is no option $1; see --help" ;;
+      *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac
     shift
   done
 }
 
-# --- drained agents ---
+# --- Draining ---
 
-# What the agent remembers of its tasks; it reads it again when it starts.
+# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
 checkpoint() {
   local directory=${baseline[work_dir]-}
   printf '%s\n' "${directory:-/var/lib/mesos}/meta/slaves/latest"
 }
 
-# Executors that have not ended. (The agent leaves a mark beside the run of each one that has.)
+# Lists the executors that are still running. The agent writes a sentinel file for each one that has terminated.
 executors() {
   local run
   for run in "$1"/frameworks/*/executors/*/runs/*/; do
@@ -62,7 +68,7 @@ executors() {
   done
 }
 
-# Fails while the differences have to wait for the agent to be drained.
+# Fails if the changes require a drained agent and this one is not drained.
 may_change() {
   local names count
   names=$(draining_differences baseline)
@@ -70,12 +76,12 @@ may_change() {
   if [[ ! -e $(checkpoint) ]] && { [[ -z $has_running ]] || ! is_active "$program"; }; then return 0; fi
   names=${names//$'\n'/, }
   if [[ -z $drained ]]; then
-    left_to_do "drain this agent, then run ${0##*/} --drained: a running agent does not take over $names"
+    manual_step "drain this agent, then run ${0##*/} --drained: a running agent cannot change $names"
     return 1
   fi
   count=$(executors "$(checkpoint)" | wc -l)
   if ((count > 0)); then
-    left_to_do "wait for $count executors that still run here: --drained is for an agent without"
+    manual_step "wait for $count executors to finish: --drained requires an agent without tasks"
     return 1
   fi
   needs_drain=yes
@@ -84,24 +90,25 @@ may_change() {
 needs_drain=''
 stopped='' # set when this run stopped the agent
 
-# The agent forgets what it was. Nobody gives it a task between this look and the last one: it does not run.
-forget_tasks() {
+# Deletes the checkpoint, so that the agent registers as a new one. The agent is stopped before the final check for
+# executors, so no task can start in between.
+delete_checkpoint() {
   [[ -n $needs_drain ]] || return 0
-  [[ $mode != up ]] || wait_for_turn # not with an agent that is stopped
-  todo "drain: $program forgets its tasks" || return 0
+  [[ $mode != up ]] || stagger_restart # wait while the agent is still running
+  begin_change "drain: delete the checkpoint of $program" || return 0
   if is_active "$program"; then stopped=yes && stop_service "$program"; fi
   if [[ -n $(executors "$(checkpoint)") ]]; then
     start_agent
-    stop_with "$waiting" "a task began before $program was stopped: drain it first"
+    die "$waiting" "a task started before $program was stopped; drain the agent first"
   fi
   rm -f "$(checkpoint)"
 }
 
-# --- the work ---
+# --- Applying changes ---
 
 declare -A baseline=()
 
-# The flags that the agent has: those it was started with, or, if that is not known, those it would be started with.
+# Sets `baseline` to the flags of the running agent or, if those are unknown, to the flags on disk.
 choose_baseline() {
   local name
   if [[ -n $has_running ]]; then
@@ -112,13 +119,13 @@ choose_baseline() {
 }
 
 make_work_directory() {
-  local directory=${wanted[work_dir]-}
+  local directory=${desired[work_dir]-}
   [[ -n $directory && ! -d $directory ]] || return 0
-  todo "add: the directory $directory" || return 0
+  begin_change "add: the directory $directory" || return 0
   mkdir -p "$directory"
 }
 
-# Whether the wrapper would read something else than it should.
+# Tests whether the flags on disk differ from the desired ones.
 is_different() { [[ -z $is_linked ]] || find_differences present; }
 
 change_files() {
@@ -126,41 +133,41 @@ change_files() {
   step="writing the flags to $store"
   adopt
   before=$(readlink "$store/current") || true
-  if [[ -n $before && ! -e $store/untried ]]; then point "$store/previous" "$before"; fi
+  if [[ -n $before && ! -e $store/untried ]]; then replace_link "$store/previous" "$before"; fi
   mkdir -p "$store"
-  : >"$store/untried" # until the agent was seen to run with them
+  : >"$store/untried" # removed once the agent has stayed up with these flags
   write_version
   link
 }
 
-wait_for_turn() {
+stagger_restart() {
   ((spread > 0)) || return 0
-  say "waits $((spread * place / places)) s for its turn"
-  sleep "$((spread * place / places))" 9>&- # one that outlives this script must not keep the lock
+  log "waiting $((spread * place / places)) s before the restart (--spread)"
+  sleep "$((spread * place / places))" 9>&- # an orphaned sleep must not hold the lock
   spread=0
 }
 
-put_back() {
+roll_back() {
   local before
   if ! before=$(readlink "$store/previous"); then
-    complain "there were no flags before, so there is nothing to put back: the new ones stay in /etc/$program"
+    log_error "no previous flags to roll back to; the new flags remain in /etc/$program"
     return 0
   fi
-  complain "the flags before are in place again; the others are in $store/$(readlink "$store/current")"
-  point "$store/current" "$before"
+  log_error "rolled back to the previous flags; the failed ones are in $store/$(readlink "$store/current")"
+  replace_link "$store/current" "$before"
   rm -f "$store/untried"
   start_agent || true
 }
 
 restart_agent() {
-  todo "restart: $program" || return 0
-  wait_for_turn
+  begin_change "restart: $program" || return 0
+  stagger_restart
   if start_agent && stays_up; then
     write_running
     return 0
   fi
-  complain "$program does not stay up: see its log"
-  if [[ -n $changed || -e $store/untried ]]; then put_back; fi
+  log_error "$program did not stay up; see its log"
+  if [[ -n $changed || -e $store/untried ]]; then roll_back; fi
   finish "$failed"
 }
 
@@ -168,57 +175,57 @@ changed=''
 
 apply_changes() {
   may_change || return 0
-  check_places || return 0
+  check_link_paths || return 0
   check_defaults || return 0
-  keep_down zookeeper
-  keep_down mesos-master
+  disable_service zookeeper
+  disable_service mesos-master
   install_package
-  if [[ $mode == up ]]; then present=() && is_linked='' && read_present; fi # a package brings files along
+  if [[ $mode == up ]]; then present=() && is_linked='' && read_present; fi # the package may have installed files
   make_work_directory
-  check_defaults || return 0 # once more, with the files that the package brought
+  check_defaults || return 0 # again, with the files that the package installed
   declare_masters
-  forget_tasks
+  delete_checkpoint
   if is_different; then
     changed=yes
     if [[ $mode == up ]]; then change_files; fi
   fi
   if [[ -n $changed || -z $has_running ]] || find_differences running || ! is_active "$program"; then restart_agent; fi
-  if [[ $mode == up ]]; then forget_old; fi
+  if [[ $mode == up ]]; then remove_old_versions; fi
 }
 
 status_of_stopped() {
   if is_active "$program"; then return 0; fi
-  line "$host: $program does not run"
+  print_line "$host: $program is not running"
   finish "$failed"
 }
 
-# After everything had the chance to say what it would do.
+# Prints the status of a running agent. Must be called after apply_changes has reported any pending changes.
 status_of_running() {
   if [[ -z $quiet ]]; then
-    line "$host: $program runs, and not as written (see --plan)"
+    print_line "$host: $program is running, but out of date (see --plan)"
     finish "$waiting"
   fi
-  line "$host: $program runs as written, with ip $ip"
+  print_line "$host: $program is running and up to date, with ip $ip"
   finish "$converged"
 }
 
 lock() {
   mkdir -p /run/herd
   exec 9>"/run/herd/$program.lock"
-  flock -n 9 || stop_with "$could_not_run" "another run is at work here"
+  flock -n 9 || die "$could_not_run" "another run of this script is in progress"
 }
 
-# What an earlier run that was killed left behind.
+# Cleans up after an interrupted run.
 repair() {
   rm -rf "$store/new"
   if [[ ! -e /etc/$program && -L $store/current ]]; then link; fi
 }
 
-# shellcheck disable=SC2317  # the trap calls it
+# shellcheck disable=SC2317  # called by the trap
 at_exit() {
-  hold_again
-  complain "this failed: $step. Mend what is said above, and run it again"
-  [[ -z $stopped ]] || is_active "$program" || start_agent || complain "$program DOES NOT RUN on $host"
+  restore_hold
+  log_error "step failed: $step. Fix the error above and run this script again"
+  [[ -z $stopped ]] || is_active "$program" || start_agent || log_error "$program IS NOT RUNNING on $host"
   exit "$failed"
 }
 
@@ -230,19 +237,19 @@ provision_main() {
   find_ip
   find_init
   if [[ $mode == up ]]; then
-    ((EUID == 0)) || stop_with "$could_not_run" "only root can make an agent"
+    ((EUID == 0)) || die "$could_not_run" "run this script as root"
     lock
     repair
   fi
-  read_wanted
+  read_desired
   read_present
   read_running
   choose_baseline
   if [[ $mode == status ]]; then status_of_stopped; fi
-  say_differences present
+  report_differences present
   apply_changes
   if [[ $mode == status ]]; then status_of_running; fi
-  [[ -z $quiet ]] || say keep
+  [[ -z $quiet ]] || log keep
   if [[ $mode != up ]]; then finish "$converged"; fi
   finish "$result"
 }

@@ -1,55 +1,55 @@
 # shellcheck shell=bash
-# --- talking ---------------------------------------------------------------------------------------------
+# --- Logging and exit statuses ---
 
-# Bytes are bytes in every locale.
+# In the C locale, strings are bytes.
 export LC_ALL=C
 
-# Whoever calls it: files are readable for the agent and for apt, and `cd` says nothing and goes where it is told.
+# Ignore the caller's environment: the agent and apt must be able to read new files, and `cd` must be silent.
 umask 022
 unset CDPATH
 
-# Exit codes, the same as those of the scripts in core/.
+# Exit statuses, the same as in core/lib.sh.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
 mode=up
 result=$converged
-quiet=yes # nothing was said
+quiet=yes # cleared by the first message
 
-# One line for the reader: nothing but printable characters reaches a terminal.
-line() {
+# Prints one line, with non-printable characters replaced by `?`.
+print_line() {
   local text=$*
-  printf '%s\n' "${text//[![:print:]]/?}" || true # whoever reads it may be gone
+  printf '%s\n' "${text//[![:print:]]/?}" || true # the reader may have closed the pipe
 }
 
-complain() { line "${0##*/}: $*" >&2; }
+log_error() { print_line "${0##*/}: $*" >&2; }
 
-# finish EXIT_CODE: the way out that is meant. Any other is one that nobody thought of, and at_exit speaks of it.
+# finish STATUS: exits deliberately. at_exit reports any other exit as a failure.
 finish() {
   trap - EXIT
   exit "$1"
 }
 
-# stop_with EXIT_CODE WORDS...: ends the script.
-stop_with() {
-  complain "${@:2}"
+# die STATUS MESSAGE...: prints an error and exits.
+die() {
+  log_error "${@:2}"
   finish "$1"
 }
 
-step='looking at this machine' # what failed, should something fail
+step='inspecting this host' # the current step, for the message of at_exit
 
-say() {
+log() {
   quiet=''
-  if [[ $mode != status ]]; then line "$host: $*"; fi
+  if [[ $mode != status ]]; then print_line "$host: $*"; fi
 }
 
-# todo WORDS...: says what is done, or would be; fails when it must not be done now.
-todo() {
+# begin_change MESSAGE...: reports a change. Returns 0 if the caller should apply it, and 1 in a dry run.
+begin_change() {
   step=$*
-  say "$*"
+  log "$*"
   [[ $mode == up ]]
 }
 
-left_to_do() {
-  say "left to you: $*"
+manual_step() {
+  log "manual step: $*"
   result=$waiting
 }

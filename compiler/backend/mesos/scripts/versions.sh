@@ -1,54 +1,54 @@
 # shellcheck shell=bash
-# --- versions of the configuration -----------------------------------------------------------------------
+# --- Configuration versions ---
 
-# $store/N/$program and $store/N/zk are one version. /etc/$program and /etc/mesos/zk lead there by way of
-# $store/current, so that one rename changes all of them. Nothing is ever written where the init wrapper looks: it
-# would take any file for a flag.
+# A version consists of $store/N/$program and $store/N/zk. /etc/$program and /etc/mesos/zk link to it through
+# $store/current, so a single rename switches all files. No temporary file is written to the init wrapper's directory,
+# because the wrapper treats every file there as a flag.
 
-# point LINK TARGET: at once.
-point() {
+# replace_link LINK TARGET: replaces a symlink atomically.
+replace_link() {
   ln -sfn "$2" "$1.herd-new"
   mv -T "$1.herd-new" "$1"
 }
 
-# Like point, for a link whose directory the init wrapper or dpkg read.
-point_in() { # DIRECTORY NAME TARGET
+# Like replace_link, but with a hidden temporary name, for directories that the init wrapper or dpkg read.
+replace_link_in() { # DIRECTORY NAME TARGET
   ln -sfn "$3" "$1/.$2.herd-new"
   mv -T "$1/.$2.herd-new" "$1/$2"
 }
 
-# A version that is being written is $store/new; only a whole one has a number.
+# Starts a version in $store/new. It receives a number only when it is complete.
 begin_version() {
   rm -rf "$store/new"
   mkdir -p "$store/new/$program"
 }
 
-# Gives it a number and makes it the current one.
+# Numbers the new version and makes it current.
 finish_version() {
   local number=1
   while [[ -e $store/$number ]]; do number=$((number + 1)); done
   sync -f "$store/new" 2>/dev/null || sync
   mv -T "$store/new" "$store/$number"
-  point "$store/current" "$number"
+  replace_link "$store/current" "$number"
 }
 
-# The version that `wanted` describes.
+# Writes `desired` as a new version.
 write_version() {
   local name
   begin_version
-  for name in "${!wanted[@]}"; do
+  for name in "${!desired[@]}"; do
     case $name in
-      zk-address) printf '%s\n' "${wanted[$name]}" >"$store/new/zk" ;;
+      zk-address) printf '%s\n' "${desired[$name]}" >"$store/new/zk" ;;
       package-version) ;;
       '?'*) : >"$store/new/$program/$name" ;;
-      *) printf '%s\n' "${wanted[$name]}" >"$store/new/$program/$name" ;;
+      *) printf '%s\n' "${desired[$name]}" >"$store/new/$program/$name" ;;
     esac
   done
   chmod -R u=rwX,go=rX "$store/new"
   finish_version
 }
 
-# What is there and not ours becomes a version, too: it is the one before. A link may lead to it.
+# Saves an unmanaged configuration as a version, so that it can be restored. /etc/$program may be a symlink.
 adopt() {
   if [[ -d /etc/$program && $(readlink "/etc/$program") != "$store/current/$program" ]]; then
     begin_version
@@ -58,16 +58,16 @@ adopt() {
   fi
 }
 
-# What a link cannot take the place of.
-check_places() {
+# Fails if a directory is in the way of a symlink.
+check_link_paths() {
   if [[ -d /etc/mesos/zk && ! -L /etc/mesos/zk ]]; then
-    left_to_do "move the directory /etc/mesos/zk away: the file with the address of the masters goes there"
+    manual_step "move the directory /etc/mesos/zk away: that path is needed for the file with the address of the masters"
     return 1
   fi
 }
 
-# /etc/$program and /etc/mesos/zk lead to the current version. A directory cannot be exchanged for a link in one step:
-# this once, there is a moment without.
+# Links /etc/$program and /etc/mesos/zk to the current version. A symlink cannot replace a directory atomically, so
+# /etc/$program is briefly missing on the first run.
 link() {
   mkdir -p /etc/mesos
   if [[ $(readlink "/etc/$program") != "$store/current/$program" ]]; then
@@ -78,21 +78,21 @@ link() {
     fi
     mv -T "/etc/.$program.herd-new" "/etc/$program"
   fi
-  if [[ $(readlink /etc/mesos/zk) != "$store/current/zk" ]]; then point_in /etc/mesos zk "$store/current/zk"; fi
+  if [[ $(readlink /etc/mesos/zk) != "$store/current/zk" ]]; then replace_link_in /etc/mesos zk "$store/current/zk"; fi
 }
 
-# Everything but the current version and the one before. The agent does not mind what stays.
-forget_old() {
+# Deletes all versions except the current and the previous one.
+remove_old_versions() {
   local entry name kept
-  kept=" $(readlink "$store/current") $(readlink "$store/previous" || true) " # there need not be one before
-  forget "$store/original"
+  kept=" $(readlink "$store/current") $(readlink "$store/previous" || true) " # there may be no previous version
+  remove_path "$store/original"
   for entry in "$store"/*; do
     name=${entry##*/}
-    if [[ $name =~ ^[0-9]+$ && $kept != *" $name "* ]]; then forget "$entry"; fi
+    if [[ $name =~ ^[0-9]+$ && $kept != *" $name "* ]]; then remove_path "$entry"; fi
   done
 }
 
-# Whatever keeps a file from being removed (a mount, an attribute), the next run tries again.
-forget() {
-  [[ ! -e $1 ]] || rm -rf "$1" || left_to_do "remove $1, which this script cannot: nothing needs it any more"
+# Removes a path. If that fails, for example because of a mount or a file attribute, the next run tries again.
+remove_path() {
+  [[ ! -e $1 ]] || rm -rf "$1" || manual_step "remove $1, which is no longer needed but could not be deleted"
 }
