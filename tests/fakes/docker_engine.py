@@ -1,13 +1,13 @@
 #!/usr/bin/python3
-"""Plays a Docker Engine on a Unix socket and records every request, so that a test can compare what the real docker
-client really sent with what the cluster file says.
+"""A fake Docker Engine on a Unix socket. It records every request, so that tests can compare what the real client
+sends with the source.
 
   docker_engine.py --socket PATH --log PATH [--listen] [--image REF=sha256:ID]... [--only-images]
 
-Containers live in memory and behave as far as a run script can see: create, start, stop, rename, update, wait,
-logs, remove, inspect, list. One JSON line a request: method, path, query, body, status.
---listen makes a started container's published ports really listen. Every image that is asked for exists, under an id
-made from its name, unless --only-images is given. Standard library only.
+Containers exist only in memory, and support the calls that the service scripts make. The log has one JSON line
+per request, with its method, path, query, body and status. With --listen, the published ports of a started
+container accept connections. Every requested image exists, with an ID derived from its name, unless --only-images
+is given.
 """
 import argparse
 import hashlib
@@ -28,7 +28,7 @@ ENGINE = "20.10.24"
 
 
 class Refused(Exception):
-    """An answer other than success: the engine's status code and message."""
+    """An error response, with its status code and message."""
 
     def __init__(self, status, message):
         super().__init__(message)
@@ -44,7 +44,7 @@ NEVER = "0001-01-01T00:00:00Z"
 
 
 class Engine:
-    """The state, and what each call does to it."""
+    """The engine's state and operations."""
 
     def __init__(self, images, only_images, listen):
         self.images = images
@@ -97,7 +97,7 @@ class Engine:
             raise Refused(409, f'Conflict. The container name "/{name}" is already in use')
         image = self.image(body["Image"])
         config = {k: v for k, v in body.items() if k not in ("HostConfig", "NetworkingConfig")}
-        # As the engine merges: the request's values first, then what only the image has.
+        # Merge like the real engine: the request's values take precedence over the image's.
         names = {entry.split("=", 1)[0] for entry in config.get("Env") or []}
         config["Env"] = (config.get("Env") or []) + [
             entry for entry in image["Config"]["Env"] if entry.split("=", 1)[0] not in names]
@@ -141,7 +141,7 @@ class Engine:
                 for binding in bindings:
                     container["listeners"].append(self.listener(binding))
         state.update(Status="running", Running=True, Pid=os.getpid(), StartedAt=now(), ExitCode=0)
-        health = container["Config"].get("Healthcheck") or {}  # of the request, else of the image
+        health = container["Config"].get("Healthcheck") or {}  # from the request or the image
         if (health.get("Test") or ["NONE"])[0] != "NONE":
             state["Health"] = {"Status": "healthy", "FailingStreak": 0, "Log": []}
         container["NetworkSettings"]["Ports"] = container["HostConfig"].get("PortBindings") or {}
@@ -240,7 +240,7 @@ class Handler(BaseHTTPRequestHandler):
     def address_string(self):
         return "unix"
 
-    def log_message(self, format, *args):  # the JSON lines are the log
+    def log_message(self, format, *args):  # requests are logged as JSON instead
         pass
 
     def body(self):
@@ -269,7 +269,7 @@ class Handler(BaseHTTPRequestHandler):
                 status, result, kind = self.route(self.command, path, query, body)
             except Refused as refused:
                 status, result = refused.status, {"message": refused.message}
-            except Exception as error:  # a hole in this engine must fail the test, not hang the client
+            except Exception as error:  # a bug in the fake must fail the test instead of hanging the client
                 status, result = 500, {"message": f"recording engine: {error!r}"}
             self.record({"method": self.command, "path": path, "query": query, "body": body, "status": status})
         data = b""
@@ -282,7 +282,7 @@ class Handler(BaseHTTPRequestHandler):
         self.send_header("Ostype", "linux")
         self.send_header("Docker-Experimental", "false")
         self.send_header("Server", f"Docker/{ENGINE} (linux)")
-        if status == 101:  # the connection is the program's output from here on, and there is none
+        if status == 101:  # the hijacked connection would carry the command's output, which is empty
             self.send_header("Connection", "Upgrade")
             self.send_header("Upgrade", "tcp")
             self.close_connection = True
@@ -326,13 +326,13 @@ class Handler(BaseHTTPRequestHandler):
         if match:
             return self.container_call(method, engine.find(match[1]), match[2], query, body)
         match = re.fullmatch(r"/exec/\w+/(start|json)", path)
-        if match:  # whatever a program in a container is asked, it ends with 0
+        if match:  # every exec succeeds
             return (101, None, json_kind) if match[1] == "start" else (200, {"Running": False, "ExitCode": 0}, json_kind)
         if re.fullmatch(r"/(networks|volumes)/[^/]+", path) and method == "GET":
             if path == "/networks/bridge":
                 return 200, {"Name": "bridge", "Id": "b" * 64, "Driver": "bridge", "Scope": "local"}, json_kind
             raise Refused(404, f"no such object: {path}")
-        raise Refused(404, f"recording engine: nothing answers {method} {path}")
+        raise Refused(404, f"recording engine: unsupported request {method} {path}")
 
     def container_call(self, method, container, action, query, body):
         engine = self.engine
@@ -364,7 +364,7 @@ class Handler(BaseHTTPRequestHandler):
         elif method == "DELETE" and action is None:
             engine.remove(container, query.get("force", "0") not in ("0", "false", ""))
         else:
-            raise Refused(404, f"recording engine: nothing answers {method} container {action}")
+            raise Refused(404, f"recording engine: unsupported request {method} container {action}")
         return 204, None, json_kind
 
 

@@ -1,8 +1,11 @@
 #!/bin/bash
-# Stands before the real docker: hands everything to it and, after the N-th call that changes something, signals the
-# script that called. /tmp/kill-at says N, /tmp/signal which signal; /tmp/calls counts them.
-# With /tmp/port-held docker holds a port for a container that is gone, until it is restarted (the stand-in `service`).
-# With /tmp/no-start docker starts nothing, with /tmp/no-new-start only the next one of herdc's not.
+# Wraps the real Docker client to inject faults, controlled by files in /tmp:
+#
+#   kill-at, signal   After mutating call number kill-at, send this signal to the calling script
+#   calls             Counts the mutating calls
+#   port-held         `start` fails with a stale port, until the `service` stub removes the file
+#   no-start          Every `start` fails
+#   no-new-start      The next `start` of a managed container fails
 is_ours() { [[ -n $(/usr/bin/docker inspect --format '{{index .Config.Labels "org.herdc.service"}}' "$1") ]]; }
 if [[ $1 == start && -e /tmp/no-start ]]; then
   echo 'Error response from daemon: out of luck' >&2
@@ -16,7 +19,7 @@ if [[ $1 == start && -e /tmp/no-new-start ]] && is_ours "$2"; then
   rm /tmp/no-new-start
   exit 1
 fi
-# With /tmp/unhealthy no health command passes; with /tmp/hiccup docker fails once after the next start.
+# With /tmp/unhealthy, every container is unhealthy. With /tmp/hiccup, one `inspect` fails after the next `start`.
 if [[ $1 == start && -e /tmp/hiccup ]]; then mv /tmp/hiccup /tmp/hiccup-now; fi
 if [[ "$1 $2" == 'container inspect' && -e /tmp/hiccup-now ]]; then
   rm /tmp/hiccup-now
@@ -26,7 +29,7 @@ if [[ "$1 $2" == 'container inspect' && -e /tmp/unhealthy ]]; then
   /usr/bin/docker "$@" | sed '2s/^healthy$/unhealthy/'
   exit
 fi
-if [[ $1 == run && -x /tmp/bin/gate ]]; then # a stand-in for what the container would do
+if [[ $1 == run && -x /tmp/bin/gate ]]; then # a fake gate replaces the container
   /tmp/bin/gate "${@: -6}"
 else
   /usr/bin/docker "$@"
@@ -39,7 +42,7 @@ case $1 in
     if ((calls == $(cat /tmp/kill-at))); then
       case $(cat /tmp/signal) in
         KILL) kill -KILL 0 ;; # the whole process group
-        INT) kill -INT 0 ;; # as Ctrl-C does; bash pays no heed to one that only it gets
+        INT) kill -INT 0 ;; # like Ctrl-C; bash ignores a SIGINT that its child did not receive too
         # Field 5 is the process group, whose leader is the script itself.
         *) kill -"$(cat /tmp/signal)" "$(cut -d ' ' -f 5 /proc/$$/stat)" ;;
       esac

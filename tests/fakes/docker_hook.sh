@@ -1,7 +1,7 @@
 #!/bin/bash
-# Stands before the real docker client. /tmp/night, if there is one, is bash that says what happens tonight: it sees the
-# words of the call as $*, and hands the call on unless it exits.
+# Wraps the real Docker client. If /tmp/hook exists, it is sourced with the call's arguments in $*. The call proceeds
+# unless the hook exits.
 # shellcheck source=/dev/null
-if [[ -e /tmp/night ]]; then source /tmp/night; fi
-if [[ $* == *--entrypoint=may-i-go* ]]; then exit 0; fi # the gate says yes
+if [[ -e /tmp/hook ]]; then source /tmp/hook; fi
+if [[ $* == *--entrypoint=may-i-go* ]]; then exit 0; fi # the gate allows everything
 exec /usr/bin/docker "$@"

@@ -1,19 +1,19 @@
 #!/usr/bin/python3
-"""A stand-in for Marathon: the part of its API that marathon/launch.sh uses, with the answers that Marathon's documents
-and sources promise. It is not Marathon: no Mesos, no offers; a task runs as soon as its deployment ends.
+"""A fake Marathon. It implements the part of the API that marathon/launch.sh uses, following Marathon's
+documentation and source code. There is no Mesos: a task runs as soon as its deployment ends.
 
-  marathon.py PORT ADDRESS… [--version 1.11|1.4]     listens on PORT of each address, until it is killed
+  marathon.py PORT ADDRESS… [--version 1.11|1.4]     Listens on PORT of each address until killed
 
-What it does by default, and what POST /_control changes with a JSON object:
-  electing   number of requests that are answered with 502 before the next proper answer
-  delay      seconds that a deployment takes (0.2)
-  hang       deployments do not end
-  fail       tasks of new deployments fail: deployments do not end, and Marathon knows the last failure
-  user       "user:password" that every request must have
-  drop       number of PUTs that are done and then not answered
-  scale      {"id": instances}: by hand, in an incident
-  apps       {"id": app}: as somebody else would have launched it
-GET /_requests lists what was asked: [{"method", "path", "body"}].
+POST /_control accepts a JSON object with these keys:
+  electing   Number of requests to answer with 502
+  delay      Duration of a deployment in seconds (default: 0.2)
+  hang       Deployments never end
+  fail       Tasks of new deployments fail, the deployments never end, and the last failure is reported
+  user       "user:password" that every request must send
+  drop       Number of PUT requests to apply without responding
+  scale      {"id": instances}: scales apps, as an operator would
+  apps       {"id": app}: creates apps, as another client would
+GET /_requests returns and clears the request log: [{"method", "path", "body"}].
 """
 import base64
 import copy
@@ -44,7 +44,7 @@ class Marathon:
         self.control = {"electing": 0, "delay": 0.2, "hang": False, "fail": False, "user": "", "drop": 0}
         self.count, self.next_port = 0, 10000
 
-    # --- what an app becomes when Marathon takes it ---
+    # --- Normalizing app definitions ---
 
     def port(self, wanted, earlier):
         if wanted:
@@ -115,7 +115,7 @@ class Marathon:
         if self.old:
             app["ports"] = [p["port"] for p in app["portDefinitions"]]
 
-    # --- changes ---
+    # --- Changes ---
 
     def store(self, identity, given):
         self.count += 1
@@ -166,7 +166,7 @@ class Marathon:
             app["lastTaskFailure"] = self.failures[identity]
         return app
 
-    # --- answers: (status, document) ---
+    # --- Responses, as (status, document) ---
 
     def answer(self, method, path, query, body):
         self.tick()
@@ -229,16 +229,16 @@ class Marathon:
             found.append({"path": "/networks", "errors": ["unknown field"]})
         return found
 
-    def take_control(self, wish):
-        for identity, instances in wish.pop("scale", {}).items():
+    def take_control(self, settings):
+        for identity, instances in settings.pop("scale", {}).items():
             app = copy.deepcopy(self.apps[identity])
             app["instances"] = instances
             self.store(identity, app)
             self.running[identity] = instances
-        for identity, app in wish.pop("apps", {}).items():
+        for identity, app in settings.pop("apps", {}).items():
             self.store(identity, app)
             self.running[identity] = self.apps[identity]["instances"]
-        self.control.update(wish)
+        self.control.update(settings)
         for deployment in self.deployments:
             deployment["stuck"] = deployment["stuck"] and self.control["hang"]
             deployment["fails"] = deployment["fails"] and self.control["fail"]

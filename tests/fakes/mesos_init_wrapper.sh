@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
-# A stand-in for mesos-init-wrapper of Mesosphere's packages (mesosphere/mesos-deb-packaging at 54ec74a), written from
-# what it is known to do; the real one is not needed here. Prints the arguments that it would start the agent with, each
-# with a NUL at its end.
+# A fake mesos-init-wrapper, modelled on Mesosphere's packages (mesosphere/mesos-deb-packaging at 54ec74a). Prints the
+# arguments that the wrapper would pass to the agent, each terminated by NUL.
 #
-#   mesos_init_wrapper.sh ROOT PROGRAM      PROGRAM is mesos-slave or mesos-agent, ROOT is "" on the machine itself
+#   mesos_init_wrapper.sh ROOT PROGRAM      PROGRAM is mesos-slave or mesos-agent. ROOT is "" for the real /etc.
 set -o errexit -o nounset -o pipefail
 root=$1 program=$2
 arguments=()
 
-# The variables of /etc/default are the machine's own; its backticks name absolute paths.
+# Source /etc/default, with the absolute paths in its command substitutions moved below ROOT.
 for file in "$root/etc/default/mesos" "$root/etc/default/$program"; do
   if [[ -f $file ]]; then
     set -o allexport
@@ -39,7 +38,7 @@ for directory in attributes resources; do
   fi
 done
 
-# It looks for this anywhere in all arguments put together, and takes it out.
+# The real wrapper removes this string from anywhere in the joined arguments.
 kept=()
 for argument in "${arguments[@]}"; do
   if [[ $argument == *--no-logger* ]]; then argument=${argument//--no-logger/}; fi

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""mesos_master.py ADDRESS ELECTED: a web server that answers with its address, as something behind a proxy.
+"""mesos_master.py ADDRESS ELECTED: a fake proxy backend that responds with its own address.
 
-It is the elected Mesos master while the file ELECTED has its address. A connection that asks for it (`Upgrade: echo`)
-gets each line back, as a websocket would, for as long as it lives.
+It acts as the leading Mesos master while the file ELECTED contains its address. After `Upgrade: echo`, a
+connection echoes each line, which simulates a WebSocket.
 """
 import json
 import pathlib

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""An NTP server whose clock is ahead:  ntp_server.py ADDRESS PORT SECONDS"""
+"""ntp_server.py ADDRESS PORT SECONDS: a fake NTP server whose clock is SECONDS ahead."""
 import socket, struct, sys, time
 
 port, ahead = int(sys.argv[2]), float(sys.argv[3])
@@ -14,6 +14,6 @@ def stamp():  # seconds since 1900, with 32 bits of fraction
 while True:
     asked, client = server.recvfrom(512)
     now = stamp()
-    # Version 4, a server's answer, stratum 1, as precise as 2^-20 s
+    # Version 4, server mode, stratum 1, precision 2^-20 s
     head = struct.pack("!BBBbII4s", 0x24, 1, asked[2], -20, 0, 0, b"TEST")
     server.sendto(head + struct.pack("!Q", now) + asked[40:48] + struct.pack("!QQ", now, stamp()), client)

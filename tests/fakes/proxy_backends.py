@@ -1,5 +1,4 @@
-"""What stands behind the proxy in the test: HTTP servers on loopback addresses that play masters, a Marathon and tasks.
-Standard library only."""
+"""Fake proxy backends: HTTP servers that act as Mesos masters, Marathon and tasks."""
 import json
 import threading
 import time
@@ -9,7 +8,7 @@ VERSION = "2024-06-01T00:00:00.000Z"
 
 
 class Server(ThreadingHTTPServer):
-    """`answer(handler)` writes the answer; `seen` has the line and headers of every request."""
+    """An HTTP server. `answer(handler)` writes each response, and `seen` records each request's line and headers."""
 
     daemon_threads = True
     allow_reuse_address = True
@@ -22,7 +21,7 @@ class Server(ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def handle_error(self, *_):
-        pass  # a check that is cut off says nothing about the test
+        pass  # health checks may close their connections early
 
     def close(self):
         self.shutdown()
@@ -54,7 +53,7 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class Masters:
-    """Three Mesos masters since 1.0: the leader says when it was elected, the others send on to it."""
+    """Three Mesos masters, as of Mesos 1.0: the leader reports its election time, and the others redirect to it."""
 
     def __init__(self, port):
         self.leader = 1
@@ -72,7 +71,7 @@ class Masters:
 
 
 class Marathon:
-    """Answers what `apps` and `tasks` hold; bytes as they are."""
+    """Serves `apps`, `tasks` and `versions`, or the bytes in `raw` if that is set."""
 
     def __init__(self, address, port):
         self.apps, self.tasks = [], []
@@ -107,7 +106,7 @@ class Marathon:
 
 
 def named(text):
-    """A server whose answers say who it is; `/slow` takes its time between two halves, as a held connection."""
+    """Returns a handler that responds with `text`. `/slow=SECONDS` pauses in the middle of the body."""
 
     def answer(handler):
         if not handler.path.startswith("/slow"):

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Stand-ins for systemctl, initctl, apt-get, apt-mark, apt-key and dpkg-query, called by these names. What they know lies
-# in $STATE: `calls` (what changes something), `active/`, `installed` ("NAME VERSION"), `held`. An agent that is started
-# keeps the arguments of the stand-in wrapper in `agent`; with the same flag twice it does not stay up, nor when `dies`
-# names one of its arguments.
+# Fakes for systemctl, initctl, apt-get, apt-mark, apt-key and dpkg-query, selected by the name of the symlink.
+#
+# The state is in $STATE: `calls` logs mutating calls, `active/` has the running services, `installed` has "NAME
+# VERSION", and `held` the held package. Starting an agent writes its arguments to `agent`. The agent exits if a flag is
+# duplicated or if `dies` lists one of its arguments.
 set -euo pipefail
 here=$(cd "$(dirname -- "$(readlink -f "$0")")" && pwd)
 mkdir -p "$STATE/active"
@@ -38,11 +39,11 @@ install() {
       *=*)
         called "install $word"
         printf '%s %s\n' "${word%%=*}" "${word#*=}" >"$STATE/installed"
-        # What the package brings along, and starts.
+        # Create the package's files and start its services.
         mkdir -p /etc/default /etc/mesos
         [[ -e /etc/mesos/zk ]] || printf 'zk://localhost:2181/mesos\n' >/etc/mesos/zk
         printf 'LOGS=/var/log/mesos\nULIMIT="-n 8192"\n' >/etc/default/mesos
-        # shellcheck disable=SC2016 # as it stands
+        # shellcheck disable=SC2016 # the backticks are literal
         printf 'MASTER=`cat /etc/mesos/zk`\n' >/etc/default/mesos-slave
         if [[ ! -e /etc/mesos-slave ]]; then
           mkdir /etc/mesos-slave

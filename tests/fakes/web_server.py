@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""web_server.py ADDRESS PORT NAME FILE: a web server that says its name; /held is answered when FILE is there."""
+"""web_server.py ADDRESS PORT NAME FILE: responds with NAME. The response to /held waits until FILE exists."""
 import http.server
 import pathlib
 import sys

@@ -1,5 +1,5 @@
-# Oracles: the real consumers of what herdc writes. Each is a script that exits 0 (holds), 77 (its consumer is missing
-# here: a counted skip) or else (does not hold), with the compiler under test in $HERDC.
+# Integration tests run the real consumers of herdc's output. Each is a script that takes the compiler from $HERDC and
+# exits with status 0 if it passes, or 77 if it is skipped because a required program is missing.
 #
 # Labels: `integration` selects the tier (see tests/run.sh --help), `smoke` marks those that CI runs, and `script` marks
 # tests of generated scripts rather than of the compiler.

@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# A machine's systemd starts: the generated boot unit runs the services once docker is up and the disks of their volumes
-# are mounted, and not at all without such a disk. Docker and the scripts of the services are stand-ins here that write
-# down when they are called; other tests play them for real.
+# Boots a real systemd. The generated boot unit must start the services after Docker is up and their disks are mounted,
+# and must not start them without a disk. Docker and the service scripts are stubs that log their calls.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/scenarios/fixtures.sh
 source "$root/tests/scenarios/fixtures.sh"
 
-need_herdc
-need debootstrap unshare
-contained "$@"
+require_herdc
+require debootstrap unshare
+isolate "$@"
 
 unit=herd-factual-mesosphere-ops.service
 
@@ -19,14 +18,14 @@ make_boot_tree() {
   make_machine_tree "$1"
 }
 
-# The parts of the machine that the unit speaks of.
-furnish() {
+# Installs the boot unit, and stubs for everything that it refers to.
+install_stubs() {
   local machine=$1 tree=$1/var/lib/herd/tree service
   mkdir -p "$tree"
   cp -r "$WORK/generated/factual-mesosphere" "$tree/"
   cp "$tree/factual-mesosphere/machines/ops/$unit" "$machine/etc/systemd/system/"
   for service in edge zookeeper mesos-master marathon; do
-    # shellcheck disable=SC2016 # for the machine
+    # shellcheck disable=SC2016 # expanded in the booted system
     printf '#!/bin/sh\nmountpoint -q /disk/ssd && disk=" with its disk"\necho "%s$disk" >>/var/log/order\nexit 3\n' "$service" |
       install -m 0755 /dev/stdin "$tree/factual-mesosphere/core/$service.sh"
   done
@@ -60,7 +59,7 @@ boot='
   pivot_root . mnt && umount --lazy /mnt
   exec env -i container=other PATH=/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=null --show-status=no'
 
-# boots MACHINE DISK: with this line for the disk in its fstab.
+# boots ROOT FSTAB_LINE: boots the system with this entry for the data disk.
 boots() {
   printf '%s\n' "$2" >"$1/etc/fstab"
   rm -f "$1"/var/log/{order,result}
@@ -72,16 +71,16 @@ boots() {
 "$HERDC" build --quiet --locked --output "$WORK/generated" "$root/examples/factual/cluster.herd"
 mkdir -p "$cache"
 debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
-kept boot "$(stat -c '%s %Y' "$debian" | key_of)" make_boot_tree
+cached boot "$(stat -c '%s %Y' "$debian" | key_of)" make_boot_tree
 machine=$WORK/machine
-cp -a "$kept" "$machine"
-furnish "$machine"
+cp -a "$cached" "$machine"
+install_stubs "$machine"
 
 boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
 expected=$'docker\nedge with its disk\nzookeeper with its disk\nmesos-master with its disk\nmarathon with its disk'
 [[ $(<"$machine/var/log/order") == "$expected" ]] || fail "started in this order: $(<"$machine/var/log/order")"
-[[ $(<"$machine/var/log/result") == $'Result=success\nExecMainStatus=3' ]] || fail "the unit ended so: $(<"$machine/var/log/result")"
-say "started after docker and the disk, in order"
+[[ $(<"$machine/var/log/result") == $'Result=success\nExecMainStatus=3' ]] || fail "unexpected result of the unit: $(<"$machine/var/log/result")"
+log "started after docker and the disk, in order"
 
 # The address is added only after the first attempt has failed.
 up=/var/lib/herd/tree/factual-mesosphere/core/ops-up.sh
@@ -100,14 +99,14 @@ echo $'[Service]\nExecStartPre=/usr/local/bin/late-address' >>"$machine/etc/syst
 boot=${boot/ && ip address add 10.0.0.110\/24 dev lo/} boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
 [[ $(<"$machine/var/log/order") == "$expected" ]] || fail "with a late address, these started: $(<"$machine/var/log/order")"
 cp "$WORK/last.service" "$machine/etc/systemd/system/last.service"
-say "the unit retries until the address is there"
+log "the unit retries until the address is there"
 
 printf '#!/bin/sh\necho failed >>/var/log/order\nexit 1\n' >"$machine$up"
 boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
 grep -qx SubState=failed "$machine/var/log/state" || fail "a failed deployment is retried: $(<"$machine/var/log/state")"
-say "a failed deployment is not retried"
+log "a failed deployment is not retried"
 
-# Not a device that is missing: in a container systemd leaves devices out.
+# Use a broken mount option instead of a missing device, because systemd ignores devices in a container.
 boots "$machine" 'tmpfs /disk/ssd tmpfs size=broken,nofail'
 [[ ! -s $machine/var/log/order ]] || fail "started without a disk: $(<"$machine/var/log/order")"
-say "nothing is started without the disk"
+log "nothing is started without the disk"

@@ -5,16 +5,16 @@ set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need "$docker" dockerd
-contained "$@"
+require_herdc
+require "$docker" dockerd
+isolate "$@"
 
 export PATH=${docker%/*}:$PATH # images/build.sh must use the same client
 export HOME=$WORK/home DOCKER_CONFIG=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock
 start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
   --host "$DOCKER_HOST" --bridge=none --iptables=false --ip-forward=false --ip-masq=false
 trap 'stop "$started"' EXIT
-until_true 60 "dockerd" "$docker" version
+wait_for 60 "dockerd" "$docker" version
 
 app=$WORK/project/app
 images=$WORK/project/generated/demo/images
@@ -50,7 +50,7 @@ compare() {
 }
 
 while IFS= read -r patterns; do
-  say "$patterns"
+  log "$patterns"
   printf '%b' "$patterns" >"$app/.dockerignore"
   compare 0
 done <<'PATTERNS'
@@ -69,7 +69,7 @@ docs/**/*.md
 Dockerfile\n.*
 PATTERNS
 
-say "Dockerfile.dockerignore replaces .dockerignore, as in BuildKit"
+log "Dockerfile.dockerignore replaces .dockerignore, as in BuildKit"
 printf 'docs\n' >"$app/.dockerignore"
 printf 'src\nDockerfile*\n' >"$app/Dockerfile.dockerignore"
 compare 1

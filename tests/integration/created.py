@@ -1,9 +1,9 @@
-"""What a recorded `POST /containers/create` says, without what the docker client fills in by itself."""
+"""Extracts the fields of a recorded `POST /containers/create`, without the Docker client's defaults."""
 import json
 import re
 
-# What docker 20.10's client sends when nothing was asked for. Everything else was asked for, and is compared.
-UNASKED = {
+# Defaults of the Docker 20.10 client. Any other value was requested explicitly, and is compared.
+CLIENT_DEFAULTS = {
     "AttachStdout": True, "AttachStderr": True, "MemorySwappiness": -1, "ConsoleSize": [0, 0],
     "NetworkMode": "default", "NetworkingConfig": {"EndpointsConfig": {}},
 }
@@ -20,15 +20,15 @@ def writing(recorded):
 
 
 def asked(body):
-    """The request's fields that were asked for, those of HostConfig as `HostConfig.X`."""
+    """Returns the explicitly requested fields. Those of HostConfig are named `HostConfig.X`."""
     fields = {f"HostConfig.{key}": value for key, value in (body.get("HostConfig") or {}).items()}
     fields.update((key, value) for key, value in body.items() if key != "HostConfig")
     return {key: value for key, value in fields.items()
-            if value not in EMPTY and UNASKED.get(key.split(".")[-1], object()) != value}
+            if value not in EMPTY and CLIENT_DEFAULTS.get(key.split(".")[-1], object()) != value}
 
 
 def differences(expected, found, place=""):
-    """Lines naming each place where `found` is not as expected. Text that begins with `re:` is a pattern."""
+    """Returns a line for each path at which `found` differs. An expected string that starts with `re:` is a pattern."""
     if isinstance(expected, str) and expected.startswith("re:"):
         if isinstance(found, str) and re.fullmatch(expected[3:], found, re.DOTALL):
             return []
@@ -39,7 +39,7 @@ def differences(expected, found, place=""):
             if key not in found:
                 lines.append(f"{here}: missing, expected {expected[key]!r}")
             elif key not in expected:
-                lines.append(f"{here}: {found[key]!r} was not asked for")
+                lines.append(f"{here}: unexpected value {found[key]!r}")
             else:
                 lines += differences(expected[key], found[key], here)
         return lines

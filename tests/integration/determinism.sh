@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# The same cluster file gives the same bytes and modes: under other locales, zones, umasks, homes, users, directories,
-# limits and paths, and with its declarations in another order.
-# shellcheck disable=SC2016  # the inner shells expand what stands in single quotes
+# The same source produces the same bytes and file modes, regardless of locale, time zone, umask, home, user, directory,
+# resource limits, path spelling and the order of declarations.
+# shellcheck disable=SC2016  # expanded by the inner shells
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need python3
+require_herdc
+require python3
 work_directory
 
 project=$root/examples/factual
 number=0
 
-# variant WHAT COMMAND…: compiles a copy of the example with COMMAND, run in the copy; the tree has to be the first one.
+# variant LABEL COMMAND…: runs COMMAND in a copy of the example. The output must equal that of the first variant.
 variant() {
   local what=$1 directory=$WORK/$((++number))
   shift
@@ -24,7 +24,7 @@ variant() {
   (cd "$directory/generated" && find . -printf '%y %m %p\n' -type f -exec sha256sum {} + | LC_ALL=C sort) >"$WORK/$number.tree"
   (cd "$directory" && sha256sum herd.lock) >>"$WORK/$number.tree"
   cmp -s "$WORK/1.tree" "$WORK/$number.tree" ||
-    fail "$what gives another tree: $(diff "$WORK/1.tree" "$WORK/$number.tree" | head -n 10)"
+    fail "$what changes the output: $(diff "$WORK/1.tree" "$WORK/$number.tree" | head -n 10)"
 }
 
 build=("$HERDC" build cluster.herd)
@@ -39,16 +39,16 @@ variant "another home" env HOME=/nonexistent USER=somebody LOGNAME=somebody "${b
 variant "standard input closed" bash -c '"$@" <&-' - "${build[@]}"
 variant "a small stack" bash -c 'ulimit -s 1024; exec "$@"' - "${build[@]}"
 variant "an absolute path" bash -c 'exec "$0" build "$PWD/cluster.herd"' "$HERDC"
-variant "from above" bash -c 'd=$(basename "$PWD"); cd ..; exec "$0" build "$d/cluster.herd"' "$HERDC"
-variant "through a link" bash -c 'ln -s "$PWD" ../link; cd ../link; "$0" build cluster.herd && rm ../link' "$HERDC"
-variant "one processor" taskset -c 0 "${build[@]}"
-variant "another time of day" bash -c 'touch -d 1999-12-31 cluster.herd; exec "$@"' - "${build[@]}"
+variant "a build from the parent directory" bash -c 'd=$(basename "$PWD"); cd ..; exec "$0" build "$d/cluster.herd"' "$HERDC"
+variant "a build through a symlink" bash -c 'ln -s "$PWD" ../link; cd ../link; "$0" build cluster.herd && rm ../link' "$HERDC"
+variant "a single CPU" taskset -c 0 "${build[@]}"
+variant "another modification time" bash -c 'touch -d 1999-12-31 cluster.herd; exec "$@"' - "${build[@]}"
 if command -v setarch >/dev/null; then
   variant "no address randomisation" setarch -R "${build[@]}"
 fi
 variant "twice" bash -c '"$@" && rm -r generated && "$@" && "$@"' - "${build[@]}"
 
-# Declarations in another order.
+# Builds the example with its declarations shuffled.
 shuffled() {
   local seed=$1 directory=$WORK/shuffled$1
   mkdir "$directory"
@@ -65,7 +65,7 @@ print("\n".join(pieces))
 PYTHON
   "$HERDC" build "$directory/cluster.herd" >"$WORK/out" 2>&1 || fail "shuffled with seed $seed: $(cat "$WORK/out")"
   diff -r "$WORK/1/generated" "$directory/generated" ||
-    fail "shuffled with seed $seed gives another tree"
+    fail "shuffling with seed $seed changes the output"
 }
 for seed in 1 2 3 4 5; do shuffled "$seed"; done
 printf '%d variants, 5 orders of declarations\n' "$number"

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
-"""Holds what docker_client.sh recorded on each host against docker_client.json, which was written by hand, and against
-the compiler's own model; prints every difference."""
+"""Compares the requests that docker_client.sh recorded on each host with the manually written docker_client.json and
+with the compiler's model. Prints every difference.
+"""
 import json
 import pathlib
 import sys
@@ -10,12 +11,12 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent))
 import model  # noqa: E402
 from created import asked, differences, requests, writing  # noqa: E402
 
-# The commands that docker_client.sh runs on each host, and the exit code of each.
+# The commands that docker_client.sh runs on each host, and their exit statuses.
 PLAN, FIRST, SECOND, PLAN_AGAIN, STATUS, GROUP, GROUP_HELP, GROUP_WRONG, OTHER_HOST, NO_ADDRESS = range(1, 11)
 CODES = {PLAN: 0, FIRST: 0, SECOND: 0, PLAN_AGAIN: 0, STATUS: 0, GROUP: 0, GROUP_HELP: 0, GROUP_WRONG: 2,
          OTHER_HOST: 2, NO_ADDRESS: 2}
-SAYS = {GROUP_HELP: "Usage: ops-up.sh", GROUP_WRONG: "ops-up.sh: there is no option --nonsense",
-        OTHER_HOST: "and this machine has none but 127.0.0.1", NO_ADDRESS: "and this machine has none but 127.0.0.1"}
+EXPECTED_OUTPUT = {GROUP_HELP: "Usage: ops-up.sh", GROUP_WRONG: "ops-up.sh: unknown option --nonsense",
+        OTHER_HOST: "but this machine only has 127.0.0.1", NO_ADDRESS: "but this machine only has 127.0.0.1"}
 
 
 def main(expected_path, work):
@@ -35,13 +36,13 @@ def main(expected_path, work):
         for number, code in CODES.items():
             found = int((directory / f"{number}.code").read_text())
             if found != code:
-                problem(number, f"exit code {found}, expected {code}")
+                problem(number, f"exit status {found}, expected {code}")
             output = (directory / f"{number}.out").read_text(errors="replace")
-            if SAYS.get(number, "") not in output:
-                problem(number, f"does not say `{SAYS[number]}`")
+            if EXPECTED_OUTPUT.get(number, "") not in output:
+                problem(number, f"the output lacks `{EXPECTED_OUTPUT[number]}`")
             calls = writing(requests(directory / f"{number}.requests"))
             if number != FIRST and calls:
-                problem(number, f"sent a request that changes something: {calls[0]['method']} {calls[0]['path']}")
+                problem(number, f"sent a mutating request: {calls[0]['method']} {calls[0]['path']}")
             failed = [r for r in requests(directory / f"{number}.requests") if r["status"] >= 500]
             if failed:
                 problem(number, f"the engine could not answer {failed[0]['method']} {failed[0]['path']}")
@@ -54,7 +55,7 @@ def main(expected_path, work):
             problem(FIRST, f"created with {creations[0]['query']}")
         want = {**expected["every host"], **own}
         found = asked(creations[0]["body"])
-        # Sets that arrive in the order of their writing; the order says nothing to the engine.
+        # The order of these lists is irrelevant to the engine.
         for fields in (want, found):
             for key in ("Env", "HostConfig.ExtraHosts"):
                 fields[key] = sorted(fields.get(key) or [])

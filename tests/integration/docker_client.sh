@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# The real docker client: the generated script of the core of examples/factual runs as each of its three hosts against an engine
-# that records. Every value of what the client asked the engine to create is compared with what the cluster file says
-# (docker_client.json, written by hand) and with the compiler's own model. A second run, --plan, --status and the script of
-# the whole machine group must send no request that changes anything; on the wrong host nothing runs at all.
+# Runs the generated scripts for the core of examples/factual on each of its three hosts, with the real Docker client
+# and a fake engine that records requests. Every field of the create request is compared with docker_client.json, which
+# is written manually, and with the compiler's model. A second run, --plan, --status and the group's script must send no
+# mutating request, and the script must refuse to run on the wrong host.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need "$docker" python3 ip
-contained "$@"
+require_herdc
+require "$docker" python3 ip
+isolate "$@"
 
 cp -r "$here/docker_client" "$WORK/project" # the core of examples/factual
 rm -rf "$WORK/project/generated"

@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# What zookeeper-roll and zookeeper-members think of ensembles that no test has running: of ZooKeeper 3.4, on other ports.
+# Unit tests of check_ensemble for ensembles that no other test runs: ZooKeeper 3.4, and non-default ports.
 use strict;
 use warnings;
 
@@ -13,7 +13,7 @@ my ($config, %state, $failed);
     *read_metrics = sub { $state{$_[0]} ? {zk_server_state => $state{$_[0]}, zk_synced_followers => 2} : {} };
 }
 
-# is WHAT, EXPECTED, HOST...: the problem that is seen when HOSTs may be missing.
+# is LABEL, EXPECTED, HOST...: checks the reported problem when the HOSTs are allowed to be down.
 sub is {
     my ($what, $expected, @spared) = @_;
     my ($problem) = check_ensemble(@spared);
@@ -22,20 +22,20 @@ sub is {
     $failed = 1;
 }
 
-open_session('a:2181', 'b:2181', 'c:2181');    # nobody answers, but they are known now
+open_session('a:2181', 'b:2181', 'c:2181');    # fails to connect, but registers the servers
 %state = ('a:2181' => 'leader', 'b:2181' => 'follower');
-is('ZooKeeper 3.4 with one of three dead', 'c of the ensemble does not serve');
+is('ZooKeeper 3.4 with one of three dead', 'c is in the ensemble but not serving');
 is('the dead one itself',                  '', 'c');
 $state{'c:2181'} = 'follower';
-is('ZooKeeper 3.4, all there', '');
+is('ZooKeeper 3.4, all up', '');
 %state = ('a:2181' => 'standalone');
-is('a server that stands alone', '');
+is('a standalone server', '');
 
 open_session('127.0.0.1:2182');
 $config = join "\n", map { "server.$_->[0]=$_->[1]:2888:3888:participant;$_->[2]" } [1, 'a', 2182], [2, 'b', '0.0.0.0:2182'], [3, 'c', 2182];
 %state = ('a:2182' => 'leader', 'b:2182' => 'follower', 'c:2182' => 'follower');
 is('clients on another port', '');
 delete $state{'b:2182'};
-is('one is dead', 'b of the ensemble does not serve');
+is('one is dead', 'b is in the ensemble but not serving');
 is('one is dead, and leaves', '', 'b');
 exit($failed // 0);

@@ -4,10 +4,10 @@ set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
+require_herdc
 work_directory
 
-# tree DIRECTORY: path, executable or not, digest. Git keeps no other mode bit, so no other one can be compared.
+# tree DIRECTORY: prints each file's digest, executable bit and path. Git stores no other mode bits.
 tree() {
   (cd "$1" && find . -type f -print0 | LC_ALL=C sort -z |
     while IFS= read -r -d '' path; do

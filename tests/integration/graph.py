@@ -1,7 +1,8 @@
 #!/usr/bin/python3
-"""Hostile names as graphviz draws them (graph.sh runs it): graph.py DIRECTORY
+"""graph.py DIRECTORY: checks how Graphviz draws hostile names. Run by graph.sh.
 
-The key of a collection may be any text, so each text of evil.tsv becomes the name of an app."""
+A collection's key can be any string, so each string in evil.tsv becomes the name of an app.
+"""
 import json
 import os
 import pathlib
@@ -27,7 +28,7 @@ def graph(directory, form):
 
 
 def drawn(directory):
-    """Every line of text that dot would paint."""
+    """Returns every line of text that dot draws."""
     done = subprocess.run(["dot", "-Tjson"], input=graph(directory, "dot"), capture_output=True, text=True, check=True)
     if done.stderr:
         sys.exit(done.stderr)
@@ -50,7 +51,7 @@ def main():
             if shown not in lines:
                 print(f"{shown!r} is not among {lines}")
                 wrong += 1
-    print(f"{len(texts)} names, {wrong} drawn as something else")
+    print(f"{len(texts)} names, {wrong} drawn incorrectly")
     sys.exit(1 if wrong or not texts else 0)
 
 

@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# A real HAProxy on every configuration that is emitted: it takes each without a warning; and one is run, with the
-# start script and the refresher of its image, in front of stand-in masters, Marathons and tasks on a machine made for
-# it. What the running process says of itself is compared with the cluster file.
+# A real HAProxy accepts every generated configuration without warnings. One configuration is then run on a virtual
+# host, with the image's start and refresh scripts, in front of fake masters, Marathons and tasks. The state of the
+# running process is compared with the source.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need haproxy socat jq curl openssl python3 ip setpriv
-contained "$@"
+require_herdc
+require haproxy socat jq curl openssl python3 ip setpriv
+isolate "$@"
 
 mkdir "$WORK/project"
 cp "$here/haproxy/cluster.herd" "$here/haproxy/herd.lock" "$WORK/project/"
 "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
 cp -r "$WORK/project/generated/edge-test" "$WORK/tree"
 
-# Every configuration of the examples and the golden cases, and those of this test.
+# Collect the configurations of the examples, the golden cases and this test.
 build_projects "$WORK" "$root"/examples/*/
 mkdir "$WORK/all"
 number=0

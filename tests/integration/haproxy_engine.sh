@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# A real engine and the real image of the proxy: core/edge.sh brings it up, reloads it when its configuration or a
-# certificate changes, keeps what ran when that fails, and replaces the container for nothing but what replaces one.
+# Runs the real proxy image on a real engine. core/edge.sh must reload HAProxy when its configuration or a certificate
+# changes, roll back a failed reload, and replace the container only when its definition changes.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
 
-need_herdc
-need "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables openssl curl
-contained "$@"
+require_herdc
+require "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables openssl curl
+isolate "$@"
 
 cluster=$WORK/cluster
 data=$WORK/docker-data
@@ -17,7 +17,7 @@ mkdir -p "$cluster" "$data" "$WORK/client"
 cp "$here/haproxy_engine/cluster.herd" "$cluster/"
 export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 
-say "a registry, a dockerd and a base of this test's own"
+log "start a private registry and dockerd, and create a base image"
 registry "$WORK/registry"
 engine building
 base "$registry/library/debian:bookworm-20260824-slim"
@@ -25,7 +25,7 @@ base "$registry/library/debian:bookworm-20260824-slim"
 mirror_for_skopeo "$WORK/home"
 HOME=$WORK/home "$HERDC" lock "$cluster/cluster.herd"
 
-# tree NAME SED-EXPRESSION: the tree of the cluster file after a change.
+# tree NAME SED: builds an edited copy of the source.
 tree() {
   cp -r "$cluster" "$WORK/$1-source"
   sed -i "$2" "$WORK/$1-source/cluster.herd"
@@ -37,11 +37,11 @@ tree route 's|^  route "wiki.*|&\n  route "second.test.example.com" { servers = 
 tree larger 's|128MiB|160MiB|'
 grep -q second "$WORK/route/haproxy/edge.cfg" || fail "the route was not added"
 
-say "images/build.sh builds the images"
+log "images/build.sh builds the images"
 "$WORK/first/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
 stop "$dockerd"
 stop "$registry_pid"
 
 "$here/machine.sh" --name edge7 --address 10.78.0.7/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
   "$here/haproxy_engine/machine.sh" "$WORK"
-say "fine"
+log passed

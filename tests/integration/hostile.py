@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Hostile text through compiler, script and docker client (hostile.sh runs it).
+"""Passes hostile strings through the compiler, the script and the Docker client. Run by hostile.sh.
 
-  hostile.py write TSV DIR      writes DIR/same/cluster.herd with every row that has to arrive unchanged, and one
-                                DIR/refused/ID/cluster.herd for every row that has to be refused
-  hostile.py refused TSV DIR    runs $HERDC on each of those
-  hostile.py same TSV DIR       compares what the engine was asked for
+  hostile.py write TSV DIR      Writes DIR/same/cluster.herd with all rows that must arrive unchanged, and
+                                DIR/refused/ID/cluster.herd for each row that must be rejected
+  hostile.py refused TSV DIR    Runs $HERDC on each of the latter
+  hostile.py same TSV DIR       Checks the requests that the engine received
 """
 import json
 import os
@@ -72,7 +72,7 @@ def rows(path):
 
 
 def all_rows(path):
-    """The same, and those of evil.tsv that arrive; what else stands there is for tests/cli/evil.py."""
+    """Yields the table's rows and the round-trip rows of evil.tsv. tests/cli/evil.py covers the rest of that file."""
     yield from rows(path)
     for name, where, text, action, _ in evil_rows(pathlib.Path(path).with_name("evil.tsv")):
         if where == "value" and action == "roundtrip":
@@ -87,7 +87,7 @@ def evil_rows(path):
 
 
 def decoded(text):
-    """The text of a row: str, or bytes when it is no UTF-8."""
+    """Decodes a row's value to str, or to bytes if it is not valid UTF-8."""
     if text.startswith("@repeat:"):
         _, piece, times = text.split(":")
         return json.loads(f'"{piece}"') * int(times)
@@ -102,7 +102,7 @@ def decoded(text):
 
 
 def literal(text, raw=False):
-    """A herd string of exactly this text."""
+    """Returns a herd string literal with exactly this value."""
     if isinstance(text, bytes):
         return '"'.encode() + text + b'"'
     named = {"\n": "\\n", "\t": "\\t", '"': '\\"', "\\": "\\\\"}
@@ -129,7 +129,7 @@ MOUNTED = ("host-path", "mount-point")
 
 
 def mounted(number, where, text):
-    """The directory of the host and the place in the container that test a hostile path as one of the two."""
+    """Returns a host path and a mount point, one of which is the hostile path."""
     return (text, f"/m{number}") if where == "host-path" else (f"/disk/{number}", text)
 
 
@@ -162,7 +162,7 @@ def write(table, directory):
     (project / "cluster.herd").write_bytes(
         source(env=b"\n    " + joined[0] + b"\n  ", labels=b"\n    " + joined[1] + b"\n  ", args=joined[2], volumes=volumes,
                mounts=mounts))
-    # The same file with nothing hostile in it has to compile, or "refused" would prove nothing.
+    # The same source without hostile values must compile, or a rejection would prove nothing.
     (directory / "plain").mkdir()
     (directory / "plain" / "cluster.herd").write_bytes(source())
 
@@ -177,16 +177,16 @@ def refused(table, directory):
         project = directory / "refused" / name
         run = subprocess.run([os.environ["HERDC"], "build", str(project / "cluster.herd")], capture_output=True,
                              timeout=60, check=False)
-        said = run.stdout + run.stderr
+        output = run.stdout + run.stderr
         if run.returncode != 1:
-            problems.append(f"{name}: exit code {run.returncode}, expected 1: {said[-300:]!r}")
-        elif b"HERD" not in said:
-            problems.append(f"{name}: no diagnostic with a code: {said[-300:]!r}")
-        if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]|\xe2\x80[\xaa-\xae]|\xc2[\x80-\x9f]", said):
-            problems.append(f"{name}: the diagnostic has characters that a terminal would act on: {said[-300:]!r}")
+            problems.append(f"{name}: exit status {run.returncode}, expected 1: {output[-300:]!r}")
+        elif b"HERD" not in output:
+            problems.append(f"{name}: no diagnostic with a code: {output[-300:]!r}")
+        if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]|\xe2\x80[\xaa-\xae]|\xc2[\x80-\x9f]", output):
+            problems.append(f"{name}: the diagnostic contains terminal control characters: {output[-300:]!r}")
         if (project / "generated").exists():
             problems.append(f"{name}: something was written")
-    return problems, f"{count} hostile texts refused"
+    return problems, f"{count} hostile strings rejected"
 
 
 def same(table, directory):
@@ -210,16 +210,16 @@ def same(table, directory):
             if found != text:
                 problems.append(f"{name} as {what}: {found!r:.200}, expected {text!r:.200}")
     ours = [key for key in body["Labels"] if not key.startswith("hostile.") and not key.startswith("org.herdc.")]
-    known = [name for name in env if name == "HOSTNAME" or name.startswith("PORT_")]  # what its image reads
+    known = [name for name in env if name == "HOSTNAME" or name.startswith("PORT_")]  # variables that the image reads
     if ours or len(env) - len(known) != len(expected):
-        problems.append(f"values that nobody wrote: {ours} {sorted(env)}")
+        problems.append(f"undeclared values: {ours} {sorted(env)}")
     found = [(m["Source"], m["Target"]) for m in body["HostConfig"]["Mounts"]]
     if len(found) != len(mounts) or set(found) != mounts:
         problems.append(f"mounts: {sorted(found)}, expected {sorted(mounts)}")
     if any(m["Type"] != "bind" or m.get("ReadOnly") for m in body["HostConfig"]["Mounts"]):
-        problems.append("a mount is not what was written")
+        problems.append("a mount differs from its declaration")
     if body["HostConfig"]["Privileged"] or body["HostConfig"]["Binds"] or body["HostConfig"]["CapAdd"]:
-        problems.append("the container has other rights than were written")
+        problems.append("the container has undeclared privileges")
     if body["HostConfig"]["Tmpfs"] != {TMPFS: "size=1m,uid=1,gid=1"}:
         problems.append(f"tmpfs: {body['HostConfig']['Tmpfs']}")
     if body["HostConfig"]["Sysctls"] != {"kernel.sem": SYSCTL}:
@@ -228,11 +228,11 @@ def same(table, directory):
     if second:
         problems.append(f"a second run changed something: {second[0]['method']} {second[0]['path']}")
     if (directory / "machine/3.out").read_text().strip():
-        problems.append("a command of the hostile text ran")
+        problems.append("a hostile string was executed")
     for path in sorted((directory / "machine/generated").rglob("*")):
         if path.is_file() and re.search(rb"[\x00-\x08\x0b-\x1f\x7f]", path.read_bytes()):
-            problems.append(f"{path.name} has raw control characters: what one sees is not what runs")
-    return problems, (f"{len(expected)} hostile texts arrived as env value, label and argument, and {len(mounts) - 1} "
+            problems.append(f"{path.name} contains raw control characters")
+    return problems, (f"{len(expected)} hostile strings arrived as env value, label and argument, and {len(mounts) - 1} "
                       "paths as mounts, byte for byte")
 
 

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Hostile text (hostile.tsv) through compiler, generated script and the real docker client to a recording engine:
-# what may arrive arrives byte for byte, what may not is refused with a diagnostic, and no command in it ever runs.
+# Passes the hostile strings in hostile.tsv through the compiler, the generated script and the real Docker client to a
+# fake engine. Each must either arrive byte for byte or be rejected with a diagnostic, and none may run a command.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need "$docker" python3 ip
-contained "$@"
+require_herdc
+require "$docker" python3 ip
+isolate "$@"
 
 hostile() { "$here/hostile.py" "$1" "$here/hostile.tsv" "$WORK"; }
 

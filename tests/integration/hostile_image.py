@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""Hostile text through compiler, Dockerfile and the real engine's builder (hostile_image.sh runs it).
+"""Passes hostile strings through the compiler, the Dockerfile and a real builder. Run by hostile_image.sh.
 
-  hostile_image.py write TSV DIR    writes DIR/NAME/cluster.herd: one project with everything that one line can hold,
-                                    and one for each text that a Dockerfile may be unable to hold
-  hostile_image.py check TSV DIR    compiles each, builds what compiles, and compares what the image says
+  hostile_image.py write TSV DIR    Writes DIR/NAME/cluster.herd: one project with all single-line strings, and one
+                                    for each string that a Dockerfile may be unable to represent
+  hostile_image.py check TSV DIR    Compiles and builds each project, and checks the image's configuration
 
-A Dockerfile has no way to write a line break in a label or variable. Such a text is either refused with a diagnostic
-or arrives unchanged; anything in between fails.
+A Dockerfile cannot represent a line break in a label or variable. Such a string must either be rejected with a
+diagnostic or arrive unchanged.
 """
 import json
 import os
@@ -70,12 +70,12 @@ def run(*command):
 
 def check_project(project, values):
     compiled = run(os.environ["HERDC"], "build", str(project / "cluster.herd"))
-    said = (compiled.stdout + compiled.stderr).decode(errors="replace")
+    output = (compiled.stdout + compiled.stderr).decode(errors="replace")
     must_refuse = any(outcome == "refused" for _, _, _, outcome in values)
-    if compiled.returncode == 1 and "HERD" in said and project.name != "plain-text":
+    if compiled.returncode == 1 and "HERD" in output and project.name != "plain-text":
         return [] if not (project / "generated").exists() else ["refused, but something was written"]
     if compiled.returncode != 0 or must_refuse:
-        return [f"exit code {compiled.returncode}: {said[-400:]}"]
+        return [f"exit status {compiled.returncode}: {output[-400:]}"]
     built = run(str(project / "generated/odd/images/build.sh"))
     if built.returncode:
         return [f"images/build.sh: {(built.stdout + built.stderr).decode(errors='replace')[-400:]}"]
@@ -97,7 +97,7 @@ def check_project(project, values):
         if config["Labels"].get(f"hostile.{name}") != text:
             problems.append(f"label of {name}: {config['Labels'].get(f'hostile.{name}')!r:.200}, expected {text!r:.200}")
     if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]", dockerfile):
-        problems.append("the Dockerfile has raw control characters: what one sees is not what is built")
+        problems.append("the Dockerfile contains raw control characters")
     return problems
 
 
@@ -108,7 +108,7 @@ def check(table, directory):
         for problem in check_project(directory / name, values):
             print(f"{name}: {problem}")
             failed += 1
-    print(f"{len(found['plain-text'])} texts in one image, {len(found) - 1} alone, {failed} problems")
+    print(f"{len(found['plain-text'])} strings in one image, {len(found) - 1} alone, {failed} problems")
     return 1 if failed else 0
 
 

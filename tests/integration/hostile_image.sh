@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Hostile text (hostile.tsv) through compiler, generated Dockerfile, images/build.sh and a real engine: the image says
-# byte for byte what the cluster file says, in variables, labels, entry point and command.
+# Passes the hostile strings in hostile.tsv through the compiler, the generated Dockerfile, images/build.sh and a real
+# engine. They must arrive byte for byte in the image's variables, labels, entry point and command.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need "$docker" dockerd docker-registry skopeo python3
-contained "$@"
+require_herdc
+require "$docker" dockerd docker-registry skopeo python3
+isolate "$@"
 
 export HERDC HOME=$WORK/home DOCKER_CONFIG=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock
 registry "$WORK/registry"
@@ -17,9 +17,9 @@ skopeo copy --quiet --dest-tls-verify=false "oci:$WORK/tiny" "docker://$registry
 start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
   --host "$DOCKER_HOST" --bridge=none --iptables=false --ip-forward=false --ip-masq=false \
   --registry-mirror "http://$registry"
-until_true 60 "dockerd" "$docker" version
+wait_for 60 "dockerd" "$docker" version
 
-# The lock of the base alone serves every project.
+# All projects share one herd.lock, which pins only the base.
 mkdir "$WORK/projects" "$WORK/locked"
 cat >"$WORK/locked/cluster.herd" <<'HERD'
 cluster odd { domain = "test.example.com" }
@@ -31,7 +31,7 @@ for project in "$WORK/projects"/*/; do cp "$WORK/locked/herd.lock" "$project"; d
 status=0
 "$here/hostile_image.py" check "$here/hostile.tsv" "$WORK/projects" || status=1
 
-# Two Dockerfiles of one directory: docker builds each image from its own.
+# Two Dockerfiles in one directory: each image is built from its own.
 mkdir -p "$WORK/two/app"
 cp "$WORK/locked/herd.lock" "$WORK/two/"
 cat "$WORK/locked/cluster.herd" - >"$WORK/two/cluster.herd" <<'HERD'

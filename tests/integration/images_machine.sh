@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Inside the machine of images.sh. Two engines, `here` and `there`, stand for two machines that share a registry and a tree.
+# Runs on the virtual host of images.sh. Two engines, `here` and `there`, simulate two hosts that share a registry and a
+# generated directory.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -13,20 +14,20 @@ tree=$project/generated/demo
 export DOCKER_CONFIG=$WORK/client HOME=$WORK/home
 mkdir -p "$project" "$DOCKER_CONFIG" "$HOME"
 
-# engine NAME DATA: a dockerd that `NAME COMMAND…` talks to.
+# engine NAME DATA: starts a dockerd that `NAME COMMAND…` connects to.
 engine() {
   start "dockerd-$1" dockerd --data-root "$2" --exec-root "/run/$1" --pidfile "/run/$1.pid" --host "unix:///run/$1.sock" \
     --bridge=none --iptables=false --ip-forward=false --ip-masq=false --registry-mirror "http://$registry" \
     --cgroup-parent "/${WORK##*/}-$1"
   engines+=("$started")
-  until_true 60 "the engine $1" "$1" "$docker" version
+  wait_for 60 "the engine $1" "$1" "$docker" version
 }
 engines=()
 trap 'for pid in "${engines[@]}"; do stop "$pid"; done' EXIT
 here() { DOCKER_HOST=unix:///run/here.sock "$@"; }
 there() { DOCKER_HOST=unix:///run/there.sock "$@"; }
 
-# base TEXT: a base with a shell and little else, pushed as docker.io/library/tiny:1. The text makes it another one.
+# base CONTENT: pushes a minimal base with a shell as docker.io/library/tiny:1. CONTENT makes the image unique.
 base() {
   local directory=$WORK/base file
   rm -rf "$directory"
@@ -41,24 +42,24 @@ base() {
   here "$docker" push --quiet "$registry/library/tiny:1" >/dev/null
 }
 
-# expect CODE COMMAND…: its output is in $WORK/out.
+# expect STATUS COMMAND…: runs a command, and writes its output to $WORK/out.
 expect() {
   local code=$1 found=0
   shift
   "$@" >"$WORK/out" 2>&1 || found=$?
-  [[ $found == "$code" ]] || fail "$*: exit code $found, expected $code: $(cat "$WORK/out")"
+  [[ $found == "$code" ]] || fail "$*: exit status $found, expected $code: $(cat "$WORK/out")"
 }
-says() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
+assert_output() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
 
 herdc() { expect 0 "$HERDC" "$@"; }
 compile() { herdc build "$project/cluster.herd"; }
-take() { herdc lock --built "$project/cluster.herd"; }
+record_builds() { herdc lock --built "$project/cluster.herd"; }
 service=$tree/core/work.sh
 image_of() { "$docker" container inspect --format '{{.Image}}' work; }
 recorded() { sed -n 's/^recorded_id=//p' "$service"; }
 reference() { sed -n 's/^image=//p' "$service"; }
 images() { "$docker" image ls --all --quiet --no-trunc | sort -u; }
-without_image() { # as on a machine that never had it
+without_image() { # simulates a host that never had the image
   "$docker" rm --force work >/dev/null 2>&1 || true
   "$docker" image prune --all --force >/dev/null
 }
@@ -96,9 +97,9 @@ HERD
 herdc lock "$project/cluster.herd"
 compile
 
-say "before a first build: no image, and a sentence"
+log "before the first build, the missing image is reported"
 expect 2 here "$service"
-says "nowhere to be had"
+assert_output "not found locally, in the registry or in a bundle"
 
 # commit_onto_tag: tags a modified container as the image of `work`, and prints its ID. The container runs the command
 # of the image's step, so the classic builder could also use it as a cache entry.
@@ -114,148 +115,148 @@ pushed_id() {
   skopeo inspect --raw --tls-verify=false "docker://$(reference)" | grep -o -m 1 'sha256:[0-9a-f]*' | head -n 1
 }
 
-say "a container committed onto the tag before the first build is neither recorded nor pushed"
+log "a container committed onto the tag before the first build is neither recorded nor pushed"
 pet=$(here commit_onto_tag)
 expect 0 here "$tree/images/build.sh" --plan
-says "tool: build"
+assert_output "tool: build"
 expect 0 here "$tree/images/build.sh" --push
 genuine=$(built_id)
 [[ $genuine != "$pet" && $(pushed_id) == "$genuine" ]] || fail "the commit was recorded or pushed: $(cat "$WORK/out")"
 expect 0 here "$docker" run --rm --network none "$genuine" /bin/sh -c 'test -e /built && test ! -e /pet'
 
-say "after a commit between the build and \`herdc lock --built\`, the tag is restored"
+log "after a commit between the build and \`herdc lock --built\`, the tag is restored"
 here commit_onto_tag >/dev/null
 expect 0 here "$tree/images/build.sh" --push
-says "tool: already built"
+assert_output "tool: already built"
 [[ $(built_id) == "$genuine" && $(pushed_id) == "$genuine" ]] || fail "the commit was recorded or pushed: $(cat "$WORK/out")"
 
-say "built, pushed, started by its tag"
+log "the image is built, pushed and started by tag"
 expect 0 here "$tree/images/build.sh" --push
 expect 0 here "$service"
 container=$(here "$docker" container inspect --format '{{.Id}} {{.State.StartedAt}}' work)
 first=$(here image_of)
 
-say "its id is taken into herd.lock: the container stays as it is"
-take
+log "recording the ID in herd.lock does not change the container"
+record_builds
 compile
-[[ $(recorded) == "$first" ]] || fail "the script names $(recorded), and $first runs"
+[[ $(recorded) == "$first" ]] || fail "the script records $(recorded), but $first is running"
 expect 0 here "$service" --plan
-says "keep"
+assert_output "keep"
 expect 0 here "$service"
 [[ $(here "$docker" container inspect --format '{{.Id}} {{.State.StartedAt}}' work) == "$container" ]] ||
-  fail "the container was touched: $(cat "$WORK/out")"
+  fail "the container changed: $(cat "$WORK/out")"
 before=$(stat --format '%i %Y' "$tree/images/built.json")
 expect 0 here "$tree/images/build.sh"
 [[ $(stat --format '%i %Y' "$tree/images/built.json") == "$before" ]] || fail "built.json was written again"
 
-say "somebody puts another image under the tag, here and in the registry: the id wins"
+log "the tag is overwritten locally and in the registry: the recorded ID takes precedence"
 other=$(sed -n 's/^image=//p' "$tree/core/rest.sh")
 here "$docker" tag "$other" "$(reference)"
 here "$docker" push --quiet "$(reference)" >/dev/null
 here "$docker" rm --force work >/dev/null
 expect 0 here "$service"
-[[ $(here image_of) == "$first" ]] || fail "the tag won: $(cat "$WORK/out")"
+[[ $(here image_of) == "$first" ]] || fail "the local tag was used: $(cat "$WORK/out")"
 expect 0 there "$service" --plan
-says "image: pull"
+assert_output "image: pull"
 [[ -z $(there images) ]] || fail "--plan fetched something"
 expect 0 there "$service"
-[[ $(there image_of) == "$first" ]] || fail "the registry's tag won: $(cat "$WORK/out")"
-expect 0 here "$tree/images/build.sh" --push # puts the tag right
+[[ $(there image_of) == "$first" ]] || fail "the registry's tag was used: $(cat "$WORK/out")"
+expect 0 here "$tree/images/build.sh" --push # restores the tag
 
-say "images/build.sh on a machine without it: fetched, not built a second time"
+log "on a host without the image, images/build.sh pulls it instead of rebuilding it"
 there without_image
 expect 0 there "$tree/images/build.sh"
-says "tool: image: pull"
+assert_output "tool: image: pull"
 [[ $(there "$docker" image inspect --format '{{.Id}}' "$(reference)") == "$first" ]] || fail "another image was built"
 
-say "the registry is stopped: nowhere, then from the bundle"
+log "the registry is stopped: the image is missing at first, then loaded from the bundle"
 stop "$registry_pid"
 there without_image
 expect 2 there "$service" --plan
 expect 2 there "$service"
-says "this machine: "
-says "registry: $registry/tool@sha256:"
-says "bundle: "
+assert_output "local: not found"
+assert_output "registry: $registry/tool@sha256:"
+assert_output "bundle: "
 expect 0 here "$tree/images/build.sh" --bundle
 bundles=$tree/images/bundle
 cp -r "$bundles" "$WORK/bundles"
 expect 0 there "$service" --plan
-says "image: load"
+assert_output "image: load"
 [[ -z $(there images) ]] || fail "--plan loaded something"
 
-# refused WHAT WORDS: the bundle is not taken.
+# refused LABEL TEXT: the script must reject the bundle and print TEXT.
 refused() {
   expect 2 there "$service"
-  says "$2"
-  ! there "$docker" container inspect work >/dev/null 2>&1 || fail "$1: a container was made"
+  assert_output "$2"
+  ! there "$docker" container inspect work >/dev/null 2>&1 || fail "$1: a container was created"
   rm -rf "$bundles"
   cp -r "$WORK/bundles" "$bundles"
 }
-say "a bundle with a flipped byte, one cut off, one of another image, one that lies"
+log "bundles that are corrupt, truncated, of another image, or mislabelled"
 printf 'x' | dd of="$bundles/tool.tar" bs=1 seek=70000 conv=notrunc status=none
-refused "a flipped byte" "is damaged"
+refused "a flipped byte" "is corrupt"
 truncate --size=-4096 "$bundles/tool.tar"
-refused "a truncated one" "is damaged"
+refused "a truncated one" "is corrupt"
 for end in tar tar.sha256; do cp "$bundles/other.$end" "$bundles/tool.$end"; done
-refused "another image" "holds another image"
+refused "another image" "contains a different image"
 [[ -z $(there images) ]] || fail "one of them was loaded"
 cp "$bundles/other.tar" "$bundles/tool.tar"
 printf '# %s %s\n%s  tool.tar\n' "$first" "$(reference)" "$(sha256sum <"$bundles/tool.tar" | cut -d ' ' -f 1)" >"$bundles/tool.tar.sha256"
-refused "one that lies" "gave another image"
+refused "a mislabelled one" "did not produce image"
 there without_image
 expect 0 there "$service"
-[[ $(there image_of) == "$first" ]] || fail "the bundle gave another image"
-compile # a build of the tree keeps them
+[[ $(there image_of) == "$first" ]] || fail "the bundle produced the wrong image"
+compile # herdc build must keep the bundles
 cmp "$bundles/tool.tar" "$WORK/bundles/tool.tar" || fail "herdc build changed a bundle"
 
-say "a refreshed base: all images are built anew, and the old id is nowhere"
+log "refreshing the base rebuilds all images and drops the old ID"
 start registry docker-registry serve "$WORK/registry/config.yml"
 registry_pid=$started
-until_true 20 "the registry" bash -c ": </dev/tcp/127.0.0.1/${registry#*:}"
+wait_for 20 "the registry" bash -c ": </dev/tcp/127.0.0.1/${registry#*:}"
 base second
 herdc lock --refresh docker.io/library/tiny:1 "$project/cluster.herd"
 compile
-! grep -rqF "$first" "$tree" --include='*.sh' "$project/herd.lock" || fail "the id of the earlier image is still named"
+! grep -rqF "$first" "$tree" --include='*.sh' "$project/herd.lock" || fail "the ID of the previous image is still referenced"
 expect 0 here "$tree/images/build.sh" --push
-take
+record_builds
 compile
 expect 0 here "$service"
 second=$(here image_of)
 [[ $second != "$first" && $second == "$(recorded)" ]] || fail "$second runs; before it was $first"
 
-say "images/gc.sh leaves the way back, and what is not ours"
+log "images/gc.sh keeps rollback images and unrelated images"
 here "$docker" build --quiet --tag mine:latest - <<<"FROM $(reference)
 LABEL mine=yes" >/dev/null
 expect 0 here "$tree/images/gc.sh" --plan
-says "keep (the way back of a service)"
+assert_output "keep (needed for a rollback)"
 expect 0 here "$tree/images/gc.sh"
-here "$docker" image inspect "$first" >/dev/null || fail "the way back is gone: $(cat "$WORK/out")"
+here "$docker" image inspect "$first" >/dev/null || fail "the rollback image was removed: $(cat "$WORK/out")"
 
-say "the same source built again, for newer packages"
+log "the same source is rebuilt to get newer packages"
 herdc lock --refresh tool "$project/cluster.herd"
 compile
 expect 0 here "$tree/images/build.sh" --push
-take
+record_builds
 compile
 expect 0 here "$service"
 third=$(here image_of)
-[[ $third != "$second" ]] || fail "the earlier build was taken over"
+[[ $third != "$second" ]] || fail "the previous build was reused"
 expect 0 here "$tree/images/gc.sh" --plan
-says "remove"
+assert_output "remove"
 here "$docker" image inspect "$first" >/dev/null || fail "--plan removed something"
 expect 0 here "$tree/images/gc.sh"
-! here "$docker" image inspect "$first" >/dev/null 2>&1 || fail "an image that nobody needs is still there: $(cat "$WORK/out")"
+! here "$docker" image inspect "$first" >/dev/null 2>&1 || fail "an unused image was not removed: $(cat "$WORK/out")"
 for image in "$second" "$third" mine:latest "$registry/library/tiny:1"; do
   here "$docker" image inspect "$image" >/dev/null || fail "$image is gone: $(cat "$WORK/out")"
 done
 
-say "two people build one source: the second one is told"
+log "two users build the same source: the second gets an error"
 herdc lock --refresh tool "$project/cluster.herd"
 compile
 cp -r "$project" "$WORK/colleague"
 expect 0 here "$tree/images/build.sh"
-take
+record_builds
 expect 0 there "$WORK/colleague/generated/demo/images/build.sh"
 cp "$project/herd.lock" "$WORK/colleague/"
 expect 1 "$HERDC" lock --built "$WORK/colleague/cluster.herd"
-says HERD7009
+assert_output HERD7009

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# A run that replaces a container is killed after every docker call in turn, and run again: what is left is always one
-# container, running, with the new definition; and with the old script instead, one with the old definition.
+# Kills a replacement after each docker call in turn. Running the new script again must leave one running container with
+# the new definition, and running the old script one with the old definition.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need "$docker" python3 ip setsid
-contained "$@"
+require_herdc
+require "$docker" python3 ip setsid
+isolate "$@"
 
 for version in old new; do
   mkdir "$WORK/$version"

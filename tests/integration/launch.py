@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Cases for marathon/launch.sh (launch.sh runs this): each is a function that begins with `case_`."""
+"""Test cases for marathon/launch.sh, run by launch.sh. Each function whose name starts with `case_` is one case."""
 import concurrent.futures
 import http.server
 import json
@@ -67,8 +67,8 @@ def free_port():
         return probe.getsockname()[1]
 
 
-class Place:
-    """A compiled cluster and the Marathon that it names."""
+class Fixture:
+    """A compiled cluster and its fake Marathon."""
 
     def __init__(self, work, version="1.11", addresses=None):
         self.work, self.version, self.port = work, version, free_port()
@@ -86,7 +86,7 @@ class Place:
                 return
             except OSError:
                 time.sleep(0.05)
-        raise Failed("the stand-in does not answer")
+        raise Failed("the fake Marathon does not respond")
 
     def compile(self, db="", web="", more="", source=None):
         text = source or CLUSTER.format(version=self.version, port=self.port, db=db, web=web, more=more)
@@ -102,23 +102,23 @@ class Place:
 
     def launch(self, *words, code=0, **env):
         process = self.start(*words, **env)
-        said, _ = process.communicate(timeout=90)
-        check(process.returncode == code, f"{words}: exit code {process.returncode}, expected {code}\n{said}")
-        return said
+        output, _ = process.communicate(timeout=90)
+        check(process.returncode == code, f"{words}: exit status {process.returncode}, expected {code}\n{output}")
+        return output
 
     def call(self, path, document=None):
         data = None if document is None else json.dumps(document).encode()
         with urllib.request.urlopen(urllib.request.Request(self.base + path, data=data), timeout=10) as answer:
             return json.load(answer)
 
-    def control(self, **wishes):
-        self.call("/_control", wishes)
+    def control(self, **settings):
+        self.call("/_control", settings)
 
     def requests(self):
         return self.call("/_requests")
 
     def changes(self):
-        """What was asked for since the last look, but reading."""
+        """Returns the mutating requests since the last call."""
         return [r for r in self.requests() if r["method"] != "GET"]
 
     def app(self, name):
@@ -129,8 +129,8 @@ class Place:
         self.server.wait()
 
 
-class Answering:
-    """Gives one answer to everything."""
+class FixedResponse:
+    """A server that sends the same response to every request."""
 
     def __init__(self, status, body):
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -157,206 +157,206 @@ class Answering:
         self.server.server_close()
 
 
-def case_first_and_second(place):
-    """The first run launches in the order of dependencies; a second one, and one on each address, sends no PUT."""
-    said = place.launch()
-    puts = place.changes()
+def case_first_and_second(fixture):
+    """The first run deploys in dependency order, and a second run sends no PUT."""
+    output = fixture.launch()
+    puts = fixture.changes()
     check([p["path"].split("?")[0] for p in puts] == ["/v2/apps/db", "/v2/apps/web"], puts)
     check(all("partialUpdate=false" in p["path"] and "force=false" in p["path"] for p in puts), puts)
-    check("/db: add" in said and "/web: works" in said, said)
-    check("/web: keep" in place.launch() and not place.changes(), "a second run changed something")
-    check("keep" in place.launch("--plan") and not place.changes(), "--plan changed something")
-    place.launch("--status")
-    check(not place.changes(), "--status changed something")
+    check("/db: add" in output and "/web: healthy" in output, output)
+    check("/web: keep" in fixture.launch() and not fixture.changes(), "a second run changed something")
+    check("keep" in fixture.launch("--plan") and not fixture.changes(), "--plan changed something")
+    fixture.launch("--status")
+    check(not fixture.changes(), "--status changed something")
 
 
-def case_first_and_second_old(place):
-    """The same with a Marathon that has no `networks`."""
-    case_first_and_second(place)
-    mapping = place.app("web")["container"]["docker"]["portMappings"][1]
+def case_first_and_second_old(fixture):
+    """The same with Marathon 1.4, which has no `networks`."""
+    case_first_and_second(fixture)
+    mapping = fixture.app("web")["container"]["docker"]["portMappings"][1]
     check(mapping["containerPort"] == 80 and mapping["servicePort"] == 10080, mapping)
 
 
-def case_plan_of_nothing(place):
-    said = place.launch("--plan")
-    check("/db: add" in said and "/web: add" in said and not place.changes(), said)
-    check("absent" in place.launch("--status", code=1), "absent apps have status 0")
+def case_plan_of_nothing(fixture):
+    output = fixture.launch("--plan")
+    check("/db: add" in output and "/web: add" in output and not fixture.changes(), output)
+    check("absent" in fixture.launch("--status", code=1), "absent apps have status 0")
 
 
-def case_called_from_elsewhere(place):
-    """`cd` takes a relative path for one in CDPATH, and says so."""
-    tree = place.script.parent.parent
+def case_called_from_elsewhere(fixture):
+    """The script works with CDPATH set, which makes `cd` print the directory."""
+    tree = fixture.script.parent.parent
     run = subprocess.run(["bash", "marathon/launch.sh", "--plan"], cwd=tree, capture_output=True, text=True,
                          env={**os.environ, "CDPATH": str(tree)}, check=False)
     check(run.returncode == 0 and "/db: add" in run.stdout, run.stdout + run.stderr)
 
 
-def case_change_is_named(place):
-    place.launch()
-    place.requests()
-    place.compile(web='marathon { backoff_seconds = 5 }', db="disk = 1GiB")
-    plan = place.launch("--plan")
+def case_change_is_named(fixture):
+    fixture.launch()
+    fixture.requests()
+    fixture.compile(web='marathon { backoff_seconds = 5 }', db="disk = 1GiB")
+    plan = fixture.launch("--plan")
     check("/db: replace" in plan and "disk: 0 -> 1024" in plan and "backoffSeconds: 1 -> 5" in plan, plan)
-    place.launch("web")
-    puts = place.changes()
+    fixture.launch("web")
+    puts = fixture.changes()
     check([p["path"].split("?")[0] for p in puts] == ["/v2/apps/web"], "the named app and no other one")
-    check(place.app("web")["backoffSeconds"] == 5, "the field did not arrive")
-    # A field dropped from the JSON is gone, as if it had never been said.
-    place.compile()
-    check("backoffSeconds: 5 -> none" in place.launch("--plan"), "a dropped field is not seen")
-    place.launch()
-    check(place.app("web")["backoffSeconds"] == 1, "the dropped field is still there")
-    place.requests()
-    place.launch()
-    check(not place.changes(), "not at rest")
+    check(fixture.app("web")["backoffSeconds"] == 5, "the field did not arrive")
+    # A field that is removed from the JSON returns to its default.
+    fixture.compile()
+    check("backoffSeconds: 5 -> none" in fixture.launch("--plan"), "a dropped field is not seen")
+    fixture.launch()
+    check(fixture.app("web")["backoffSeconds"] == 1, "the dropped field is still there")
+    fixture.requests()
+    fixture.launch()
+    check(not fixture.changes(), "a second run changed something")
 
 
-def case_variables_are_not_shown(place):
-    place.launch()
-    app = place.app("web")
+def case_variables_are_not_shown(fixture):
+    fixture.launch()
+    app = fixture.app("web")
     app["env"]["PASSWORD"] = "sesame"
-    place.control(apps={"/web": {k: v for k, v in app.items() if k not in ("version", "versionInfo", "deployments", "tasks")}})
-    said = place.launch("--plan")
-    check("env.PASSWORD changed" in said and "sesame" not in said, said)
-    place.launch()
-    check("PASSWORD" not in place.app("web")["env"], "a variable added by hand is still there")
+    fixture.control(apps={"/web": {k: v for k, v in app.items() if k not in ("version", "versionInfo", "deployments", "tasks")}})
+    output = fixture.launch("--plan")
+    check("env.PASSWORD changed" in output and "sesame" not in output, output)
+    fixture.launch()
+    check("PASSWORD" not in fixture.app("web")["env"], "a manually added variable was not removed")
 
 
-def case_hand_scaled(place):
-    """A number of instances that somebody chose in an incident outlives a launch, also one that changes something else."""
-    place.launch()
-    place.control(scale={"/web": 7})
-    place.requests()
-    said = place.launch()
-    check("7 run, 3 are written; kept" in said and not place.changes(), said)
-    place.compile(web='labels { tier = "1" }')
-    place.launch()
-    check(place.app("web")["instances"] == 7, "a change of something else scaled it back")
-    check("instances: 7 -> 3" in place.launch("--plan", "--instances=set"), "--instances=set is not planned")
-    check("update in place" in place.launch("--instances=set"), "scaling is no replacement")
-    check(place.app("web")["instances"] == 3, "--instances=set did nothing")
+def case_manually_scaled(fixture):
+    """A manually scaled instance count survives a run, even one that changes other fields."""
+    fixture.launch()
+    fixture.control(scale={"/web": 7})
+    fixture.requests()
+    output = fixture.launch()
+    check("7 live, 3 declared; keeping the live count" in output and not fixture.changes(), output)
+    fixture.compile(web='labels { tier = "1" }')
+    fixture.launch()
+    check(fixture.app("web")["instances"] == 7, "an unrelated change reset the instance count")
+    check("instances: 7 -> 3" in fixture.launch("--plan", "--instances=set"), "--instances=set is not planned")
+    check("update in place" in fixture.launch("--instances=set"), "scaling must not be a replacement")
+    check(fixture.app("web")["instances"] == 3, "--instances=set did nothing")
 
 
-def case_locked(place):
-    """A running deployment is named and waited for, and never forced by default."""
-    place.launch()
-    place.control(hang=True)
-    place.compile(web='labels { tier = "1" }')
-    place.launch("--wait", "1", code=3)
-    place.compile(web='labels { tier = "2" }')
-    place.requests()
-    said = place.launch("--wait", "2", "web", code=3)
-    check("locked by deployment" in said and "of /web" in said, said)
-    check(not any("force=true" in c["path"] for c in place.changes()), "it was forced")
-    process = place.start("--wait", "20", "web")
+def case_locked(fixture):
+    """A deployment in progress is reported and waited for, and is overridden only with --force."""
+    fixture.launch()
+    fixture.control(hang=True)
+    fixture.compile(web='labels { tier = "1" }')
+    fixture.launch("--wait", "1", code=3)
+    fixture.compile(web='labels { tier = "2" }')
+    fixture.requests()
+    output = fixture.launch("--wait", "2", "web", code=3)
+    check("locked by deployment" in output and "of /web" in output, output)
+    check(not any("force=true" in c["path"] for c in fixture.changes()), "it was forced")
+    process = fixture.start("--wait", "20", "web")
     time.sleep(2)
-    place.control(hang=False)
-    said, _ = process.communicate(timeout=60)
-    check(process.returncode == 0 and "works" in said, said)
-    place.control(hang=True)
-    place.compile(web='labels { tier = "3" }')
-    place.launch("--wait", "1", "web", code=3)
-    place.compile(web='labels { tier = "4" }')
-    place.requests()
-    place.control(hang=False)
-    place.launch("--force", "web")
-    check(any("force=true" in c["path"] for c in place.changes()), "--force does not force")
+    fixture.control(hang=False)
+    output, _ = process.communicate(timeout=60)
+    check(process.returncode == 0 and "/web: healthy" in output, output)
+    fixture.control(hang=True)
+    fixture.compile(web='labels { tier = "3" }')
+    fixture.launch("--wait", "1", "web", code=3)
+    fixture.compile(web='labels { tier = "4" }')
+    fixture.requests()
+    fixture.control(hang=False)
+    fixture.launch("--force", "web")
+    check(any("force=true" in c["path"] for c in fixture.changes()), "--force does not force")
 
 
-def case_never_healthy(place):
-    """A deadline, then the unhealthy tasks and the last failure; then back."""
-    place.launch()
-    place.control(fail=True)
-    place.compile(web='env { LOG = "debug", BROKEN = "yes" }'.replace('LOG = "debug", ', ""))
-    said = place.launch("--wait", "2", code=1)
-    for words in ("does not work after 2 seconds", "unhealthy: connection refused", "Command exited with status 137",
+def case_never_healthy(fixture):
+    """On a timeout, the script reports the unhealthy tasks and the last failure. --rollback restores the app."""
+    fixture.launch()
+    fixture.control(fail=True)
+    fixture.compile(web='env { LOG = "debug", BROKEN = "yes" }'.replace('LOG = "debug", ', ""))
+    output = fixture.launch("--wait", "2", code=1)
+    for words in ("is not healthy after 2 seconds", "unhealthy: connection refused", "Command exited with status 137",
                   "--rollback web"):
-        check(words in said, f"{words!r} is not in\n{said}")
-    place.control(fail=False)
+        check(words in output, f"{words!r} is not in\n{output}")
+    fixture.control(fail=False)
     time.sleep(0.5)
-    place.control(scale={"/web": 5})
-    said = place.launch("--rollback", "web", "--plan")
-    check("env.BROKEN changed" in said, said)
-    check("BROKEN" in place.app("web")["env"], "--plan went back")
-    place.launch("--rollback", "web")
-    app = place.app("web")
-    check("BROKEN" not in app["env"] and app["instances"] == 5, "not the version before, or not its instances")
-    check("which" not in place.launch("--rollback", code=2), "--rollback without names")
+    fixture.control(scale={"/web": 5})
+    output = fixture.launch("--rollback", "web", "--plan")
+    check("env.BROKEN changed" in output, output)
+    check("BROKEN" in fixture.app("web")["env"], "--plan rolled back")
+    fixture.launch("--rollback", "web")
+    app = fixture.app("web")
+    check("BROKEN" not in app["env"] and app["instances"] == 5, "the previous version or the instance count was not kept")
+    check("which" not in fixture.launch("--rollback", code=2), "--rollback without names")
 
 
-def case_stops_before_dependents(place):
-    place.control(fail=True)
-    place.launch("--wait", "1", code=1)
-    check([c["path"].split("?")[0] for c in place.changes()] == ["/v2/apps/db"], "an app was launched before what it needs")
+def case_stops_before_dependents(fixture):
+    fixture.control(fail=True)
+    fixture.launch("--wait", "1", code=1)
+    check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/db"], "an app was deployed before its dependency")
 
 
-def case_undeclared(place):
-    """What carries our label and is declared no more is listed, and removed when asked; nobody else's is touched."""
-    place.compile(more='app old { image = std.debian.image, cpus = 1, memory = 64MiB }')
-    place.launch()
-    place.control(apps={"/stranger": {"id": "/stranger", "cmd": "sleep 1"},
+def case_undeclared(fixture):
+    """Undeclared apps of this cluster are reported, and removed with --prune. Other apps are never changed."""
+    fixture.compile(more='app old { image = std.debian.image, cpus = 1, memory = 64MiB }')
+    fixture.launch()
+    fixture.control(apps={"/stranger": {"id": "/stranger", "cmd": "sleep 1"},
                         "/other": {"id": "/other", "cmd": "sleep 1", "labels": {"org.herdc.cluster": "demo2"}}})
-    place.compile()
-    place.requests()
-    said = place.launch()
-    check("/old: remove: nothing declares it any more (--prune removes it)" in said and not place.changes(), said)
-    check("/old: remove" in place.launch("--plan", "--prune") and not place.changes(), "--plan --prune removed something")
-    place.launch("--prune")
-    check([c["path"].split("?")[0] for c in place.changes()] == ["/v2/apps/old"], "not the one app")
-    check(set(a["id"] for a in place.call("/v2/apps")["apps"]) == {"/db", "/web", "/stranger", "/other"}, "others")
+    fixture.compile()
+    fixture.requests()
+    output = fixture.launch()
+    check("/old: remove: no longer declared (--prune removes it)" in output and not fixture.changes(), output)
+    check("/old: remove" in fixture.launch("--plan", "--prune") and not fixture.changes(), "--plan --prune removed something")
+    fixture.launch("--prune")
+    check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/old"], "the wrong apps were removed")
+    check(set(a["id"] for a in fixture.call("/v2/apps")["apps"]) == {"/db", "/web", "/stranger", "/other"}, "others")
 
 
-def case_strangers(place):
-    """An app of the same id that was launched by hand is not overwritten, but on purpose."""
-    place.control(apps={"/db": {"id": "/db", "cmd": "sleep 1"}})
-    said = place.launch(code=2)
-    check("--adopt" in said and not place.changes(), said)
-    place.launch("--adopt")
-    check("cmd" not in place.app("db"), "not taken over")
-    place.control(apps={"/web": {"id": "/web", "cmd": "sleep 1", "labels": {"org.herdc.cluster": "shop"}}})
-    check("belongs to cluster shop" in place.launch("--adopt", code=2), "another cluster's app is taken over")
+def case_unmanaged(fixture):
+    """An unmanaged app with the same ID is overwritten only with --adopt."""
+    fixture.control(apps={"/db": {"id": "/db", "cmd": "sleep 1"}})
+    output = fixture.launch(code=2)
+    check("--adopt" in output and not fixture.changes(), output)
+    fixture.launch("--adopt")
+    check("cmd" not in fixture.app("db"), "not taken over")
+    fixture.control(apps={"/web": {"id": "/web", "cmd": "sleep 1", "labels": {"org.herdc.cluster": "shop"}}})
+    check("belongs to cluster shop" in fixture.launch("--adopt", code=2), "another cluster's app is taken over")
 
 
-def case_electing(place):
-    """502 while a leader is elected, and addresses where nobody listens."""
-    place.control(electing=4)
-    place.launch()
-    place.control(electing=1)
-    place.compile(web='labels { tier = "1" }')
-    said = place.launch()
-    check(place.app("web")["labels"]["tier"] == "1", said)
+def case_electing(fixture):
+    """The script retries after a 502 during a leader election."""
+    fixture.control(electing=4)
+    fixture.launch()
+    fixture.control(electing=1)
+    fixture.compile(web='labels { tier = "1" }')
+    output = fixture.launch()
+    check(fixture.app("web")["labels"]["tier"] == "1", output)
 
 
-def case_one_of_three(place):
-    """Only the second of three addresses answers."""
-    place.launch()
-    check("keep" in place.launch(), "not at rest")
+def case_one_of_three(fixture):
+    """Only the second of three addresses is reachable."""
+    fixture.launch()
+    check("keep" in fixture.launch(), "a second run changed something")
 
 
-def case_nobody(place):
-    place.close()
-    place.script.write_text(place.script.read_text().replace("retry_seconds=60", "retry_seconds=1"))
-    check("no Marathon answers" in place.launch(code=2), "nobody answers")
+def case_unreachable(fixture):
+    fixture.close()
+    fixture.script.write_text(fixture.script.read_text().replace("retry_seconds=60", "retry_seconds=1"))
+    check("Marathon is unreachable" in fixture.launch(code=2), "the outage is not reported")
 
 
-def case_answer_lost(place):
-    """A PUT that was done, and whose answer got lost, is not sent again."""
-    place.control(drop=1)
-    said = place.launch()
-    paths = [c["path"].split("?")[0] for c in place.changes()]
-    check(paths == ["/v2/apps/db", "/v2/apps/web"] and "looking again" in said, f"{paths}\n{said}")
+def case_answer_lost(fixture):
+    """A PUT that was applied but whose response was lost is not repeated."""
+    fixture.control(drop=1)
+    output = fixture.launch()
+    paths = [c["path"].split("?")[0] for c in fixture.changes()]
+    check(paths == ["/v2/apps/db", "/v2/apps/web"] and "checking its state" in output, f"{paths}\n{output}")
 
 
-def case_credentials(place):
-    secret = place.work / "secret"
+def case_credentials(fixture):
+    secret = fixture.work / "secret"
     secret.write_text('herd:p"a\\ss\n')
     secret.chmod(0o644)
-    place.control(user='herd:p"a\\ss')
-    check("--credentials" in place.launch(code=2), "no way out is named")
-    check("chmod 600" in place.launch("--credentials", str(secret), code=2), "others can read it")
+    fixture.control(user='herd:p"a\\ss')
+    check("--credentials" in fixture.launch(code=2), "the error has no hint")
+    check("chmod 600" in fixture.launch("--credentials", str(secret), code=2), "a world-readable file is accepted")
     secret.chmod(0o600)
-    place.control(user='herd:p"a\\ss', delay=1)
-    process = place.start("--credentials", str(secret))
+    fixture.control(user='herd:p"a\\ss', delay=1)
+    process = fixture.start("--credentials", str(secret))
     seen = b""
     while process.poll() is None:
         for entry in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
@@ -364,61 +364,61 @@ def case_credentials(place):
                 seen += entry.read_bytes()
             except OSError:
                 pass
-    said = process.stdout.read()
-    check(process.returncode == 0, said)
-    check(b'p"a' not in seen and b"p\\\"a" not in seen, "the password stands in an argument")
-    check("p\"a" not in said, "the password is shown")
+    output = process.stdout.read()
+    check(process.returncode == 0, output)
+    check(b'p"a' not in seen and b"p\\\"a" not in seen, "the password appears in a command line")
+    check("p\"a" not in output, "the password is shown")
 
 
-def case_killed(place):
-    """Killed at any time and run again: everything is as written, and nothing was launched twice."""
-    place.control(delay=0.6)
+def case_killed(fixture):
+    """After being killed at any point, another run converges without deploying anything twice."""
+    fixture.control(delay=0.6)
     for pause in (0.1, 0.3, 0.5, 0.8, 1.2, 1.8):
-        process = place.start()
+        process = fixture.start()
         time.sleep(pause)
         os.killpg(process.pid, 9)
         process.communicate()
-    place.launch()
-    paths = [c["path"].split("?")[0] for c in place.changes()]
+    fixture.launch()
+    paths = [c["path"].split("?")[0] for c in fixture.changes()]
     check(sorted(paths) == ["/v2/apps/db", "/v2/apps/web"], paths)
 
 
-def case_not_marathon(place):
-    """Something answers, and not as Marathon does: nothing is done, and no tool's own complaint is shown."""
+def case_not_marathon(fixture):
+    """Responses from a server that is not Marathon cause a clear error, without changes or raw jq errors."""
     for status, body in ((200, "<html>login</html>"), (200, "null"), (200, "[]"), (200, '"x"'), (200, '{"app": 5}'),
                          (200, '{"app": null}'), (200, '{"app": {"id": 7}}'), (200, ""), (200, '{"app": {"id": "/db"'),
                          (200, "{} {}"), (422, '{"message": "\\u001b[31m no"}'), (302, ""), (500, "oops"),
                          (200, '{"app": {"id": "/db"}, "x": ["' + "a" * 3_000_000 + '"]}')):
-        with Answering(status, body.encode()) as other:
+        with FixedResponse(status, body.encode()) as other:
             for words in ["--plan"], []:
-                said = place.start(*words, "--marathon", other.url).communicate(timeout=60)[0]
-                strange = "not launched by this script" in said and '"/db"}' in body
-                told = any(words in said for words in ("as Marathon does", " answered ", "sends us elsewhere"))
-                check((told or strange) and "jq:" not in said and "\x1b" not in said, f"{status} {body[:40]}: {said}")
-    check(place.changes() == [], "something was sent")
+                output = fixture.start(*words, "--marathon", other.url).communicate(timeout=60)[0]
+                strange = "not managed by this script" in output and '"/db"}' in body
+                told = any(words in output for words in ("which may not be Marathon", " responded ", "with a redirect"))
+                check((told or strange) and "jq:" not in output and "\x1b" not in output, f"{status} {body[:40]}: {output}")
+    check(fixture.changes() == [], "something was sent")
 
 
-def case_refused(place):
-    """What Marathon refuses is said in its words."""
-    place.compile(source=CLUSTER.format(
-        version=place.version, port=place.port, db="", web="", more="").replace("instances = 3", "instances = 100"))
-    said = place.launch(code=1)
-    check("/instances: too many" in said, said)
+def case_refused(fixture):
+    """Marathon's validation errors are shown."""
+    fixture.compile(source=CLUSTER.format(
+        version=fixture.version, port=fixture.port, db="", web="", more="").replace("instances = 3", "instances = 100"))
+    output = fixture.launch(code=1)
+    check("/instances: too many" in output, output)
 
 
-def case_given_address(place):
-    """--marathon and HERD_MARATHON go before what the cluster says; without either there is a way out."""
-    source = CLUSTER.format(version=place.version, port=place.port, db="", web="", more="").replace(
+def case_given_address(fixture):
+    """--marathon and HERD_MARATHON override the declared addresses. Without any address, the error has a hint."""
+    source = CLUSTER.format(version=fixture.version, port=fixture.port, db="", web="", more="").replace(
         '  provides = "marathon"\n', "")
-    place.compile(source=source)
-    check("--marathon" in place.launch(code=2), "no way out is named")
-    place.launch("--marathon", place.base)
-    check("keep" in place.launch(HERD_MARATHON=place.base), "HERD_MARATHON is not read")
-    check("file" in place.launch("--marathon", "http://me:secret@localhost:1", code=2), "a password in an argument")
+    fixture.compile(source=source)
+    check("--marathon" in fixture.launch(code=2), "the error has no hint")
+    fixture.launch("--marathon", fixture.base)
+    check("keep" in fixture.launch(HERD_MARATHON=fixture.base), "HERD_MARATHON is not read")
+    check("--credentials" in fixture.launch("--marathon", "http://me:secret@localhost:1", code=2), "a password in an argument")
 
 
-def case_given_address_of_one(place):
-    """--marathon stands for the Marathon of the apps, and --prune does not look there for those of another one."""
+def case_given_address_of_one(fixture):
+    """--marathon applies to the apps' Marathon, and --prune does not apply another Marathon's app list to it."""
     other = f"""service batch {{
   image    = std.debian.image
   on       = ops
@@ -426,66 +426,66 @@ def case_given_address_of_one(place):
   cpus     = 1
   network  = "host"
   provides = "marathon"
-  ports {{ http = {place.port + 1} }}
+  ports {{ http = {fixture.port + 1} }}
   allow HERD4110 because "a test"
 }}"""
-    place.compile(db="on = marathon", web="on = marathon", more=other)
-    place.launch("--marathon", place.base, "--prune")
-    place.launch("--marathon", place.base, "--prune")
-    check({a["id"] for a in place.call("/v2/apps")["apps"]} == {"/db", "/web"}, "--prune removed what it had launched")
+    fixture.compile(db="on = marathon", web="on = marathon", more=other)
+    fixture.launch("--marathon", fixture.base, "--prune")
+    fixture.launch("--marathon", fixture.base, "--prune")
+    check({a["id"] for a in fixture.call("/v2/apps")["apps"]} == {"/db", "/web"}, "--prune removed what it had launched")
 
 
-def case_usage(place):
+def case_usage(fixture):
     for words in (["--wat"], ["nosuch"], ["--wait", "soon"], ["--wait"], ["--status", "--rollback", "web"]):
-        place.launch(*words, code=2)
-    check("--rollback" in place.launch("--help"), "help")
-    tools = place.work / "tools"
+        fixture.launch(*words, code=2)
+    check("--rollback" in fixture.launch("--help"), "help")
+    tools = fixture.work / "tools"
     tools.mkdir()
     for tool in ("bash", "env", "dirname", "curl", "cat"):
         (tools / tool).symlink_to(shutil.which(tool))
-    check("jq is not installed" in place.launch(PATH=str(tools), code=2), "jq is missing")
+    check("jq is not installed" in fixture.launch(PATH=str(tools), code=2), "jq is missing")
 
 
-def case_drift(place):
-    """Marathon was changed behind our back; what nobody asked for goes again."""
-    place.launch()
-    app = place.app("db")
+def case_drift(fixture):
+    """Manual changes in Marathon are detected and reverted."""
+    fixture.launch()
+    app = fixture.app("db")
     for gone in ("version", "versionInfo", "deployments", "tasks"):
         app.pop(gone)
     app["container"]["docker"]["privileged"] = True
     app["killSelection"] = "OLDEST_FIRST"
-    place.control(apps={"/db": app})
-    said = place.launch("--plan")
-    check("container.docker.privileged: true -> none" in said and "killSelection" in said, said)
-    place.launch()
-    check(place.app("db")["container"]["docker"]["privileged"] is False, "still privileged")
+    fixture.control(apps={"/db": app})
+    output = fixture.launch("--plan")
+    check("container.docker.privileged: true -> none" in output and "killSelection" in output, output)
+    fixture.launch()
+    check(fixture.app("db")["container"]["docker"]["privileged"] is False, "still privileged")
 
 
 def run(work, name, case):
-    """The line to print."""
+    """Runs one case, and returns its result line."""
     directory = work / name
     directory.mkdir()
     shutil.copy(work / "herd.lock", directory)
-    place = None
+    fixture = None
     try:
-        place = Place(directory, "1.4" if name.endswith("_old") else "1.11",
+        fixture = Fixture(directory, "1.4" if name.endswith("_old") else "1.11",
                       ["127.0.0.2"] if name == "one_of_three" else None)
-        case(place)
-        return f"holds: {name}"
+        case(fixture)
+        return f"ok: {name}"
     except (Failed, subprocess.TimeoutExpired, OSError) as error:
-        return f"WRONG: {name}: {error}"
+        return f"FAIL: {name}: {error}"
     finally:
-        if place is not None:
-            place.close()
+        if fixture is not None:
+            fixture.close()
 
 
 def main(work, *wanted):
     cases = {name[5:]: case for name, case in globals().items() if name.startswith("case_")}
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
-        said = list(pool.map(lambda name: run(pathlib.Path(work), name, cases[name]), wanted or cases))
-    wrong = [line for line in said if line.startswith("WRONG")]
-    print("\n".join(said))
-    print(f"{len(said)} cases, {len(wrong)} wrong")
+        output = list(pool.map(lambda name: run(pathlib.Path(work), name, cases[name]), wanted or cases))
+    wrong = [line for line in output if line.startswith("FAIL")]
+    print("\n".join(output))
+    print(f"{len(output)} cases, {len(wrong)} failed")
     return 1 if wrong else 0
 
 

@@ -1,12 +1,12 @@
-# shellcheck shell=bash disable=SC2034  # names such as $docker are for the scripts that read this file
-# What the oracles share. An oracle exits 0 when it holds, 77 when its real consumer is missing here, else fails.
-# $HERDC is the compiler under test; $WORK is a directory that exists only for this run.
+# shellcheck shell=bash disable=SC2034  # variables such as $docker are used by the scripts that source this file
+# Helpers for integration tests. A test exits with status 0 if it passes, and with 77 if it is skipped because a
+# required program is missing. $HERDC is the compiler under test, and $WORK is a temporary directory.
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 fakes=$root/tests/fakes
 
-# Debian's own programs: a docker or python of somebody else's may stand in /usr/local.
+# Use the standard PATH. $docker names Debian's client explicitly, because /usr/local may have another one.
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export LC_ALL=C.UTF-8
 unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG HERD_HOST
@@ -22,40 +22,40 @@ fail() {
   exit 1
 }
 
-say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
+log() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 
-# need PROGRAM…: an oracle without its consumer proves nothing, and says so.
-need() {
+# require PROGRAM…: skips the test if a program is missing.
+require() {
   local program
   for program in "$@"; do
     command -v "$program" >/dev/null || skip "$program is not installed (tests/packages.sh test)"
   done
 }
 
-need_herdc() {
-  [[ -n ${HERDC-} ]] || fail "HERDC does not say which compiler to test"
-  [[ -x $HERDC ]] || fail "there is no compiler at $HERDC"
+require_herdc() {
+  [[ -n ${HERDC-} ]] || fail "HERDC must be set to the compiler under test"
+  [[ -x $HERDC ]] || fail "$HERDC is not executable"
 }
 
-# contained "$@": runs this script again in process and mount namespaces of its own, so that whatever it starts or
-# mounts ends with it, and removes its directory afterwards, however it ended. As root; through sudo if need be.
-contained() {
+# isolate "$@": re-executes this script as root, through sudo if necessary, in new PID and mount namespaces. Its
+# processes, mounts and work directory are cleaned up however it ends.
+isolate() {
   [[ -z ${WORK-} ]] || return 0
   local inner='' status=0
   local -a as_root=(env)
   if ((EUID != 0)); then as_root=(sudo -n env); fi
   local -a unshare=(unshare --mount --pid --fork --kill-child --mount-proc --propagation private)
   "${as_root[@]}" "${unshare[@]}" true 2>/dev/null ||
-    skip "no namespaces can be made here: that takes root (or sudo without a password)"
+    skip "cannot create namespaces; this requires root or passwordless sudo"
   local stale
-  for stale in /var/tmp/herdc-test.*; do # of a run that was killed without a chance to clean up
+  for stale in /var/tmp/herdc-test.*; do # left by runs that were killed before they could clean up
     if [[ -d $stale && ! -d /proc/${stale##*.} ]]; then "${as_root[@]}" rm -rf --one-file-system "$stale"; fi
   done
   local work=/var/tmp/herdc-test.$$
-  # shellcheck disable=SC2317  # the trap calls it
+  # shellcheck disable=SC2317  # called by the trap
   leave() {
     local code=$?
-    # Process 1 of the namespace is a child of unshare, which may itself be a child of sudo.
+    # The namespace's PID 1 is a child of unshare, which may be a child of sudo.
     local pid=$inner first
     while [[ -n $pid ]]; do
       first=$pid
@@ -63,7 +63,7 @@ contained() {
       "${as_root[@]}" kill -KILL "$first" 2>/dev/null || true
     done
     if [[ -n $inner ]]; then wait "$inner" 2>/dev/null || true; fi
-    # What a killed dockerd left of its containers: groups that are empty by now.
+    # Remove the empty cgroups that a killed dockerd leaves behind.
     find /sys/fs/cgroup -depth -type d -path "*/${work##*/}*" -exec "${as_root[@]}" rmdir {} + 2>/dev/null || true
     if ((code != 0 && code != 77)) && declare -F keep_logs >/dev/null; then keep_logs "$work"; fi
     if [[ -n ${HERDC_KEEP-} ]]; then
@@ -83,7 +83,7 @@ contained() {
   exit "$status"
 }
 
-# work_directory: for oracles that need no namespaces.
+# Creates $WORK, for tests that need no namespaces.
 work_directory() {
   WORK=$(mktemp -d "${TMPDIR:-/tmp}/herdc-test.XXXXXX")
   trap 'rm -rf "$WORK"' EXIT
@@ -104,7 +104,7 @@ build_projects() {
   done
 }
 
-# start NAME COMMAND…: in the background, output in $WORK/NAME.log; sets $started.
+# start NAME COMMAND…: runs a command in the background, with its output in $WORK/NAME.log. Sets $started to its PID.
 start() {
   local name=$1
   shift
@@ -112,7 +112,7 @@ start() {
   started=$!
 }
 
-# stop PID: asks, then insists.
+# stop PID: sends SIGTERM, and SIGKILL after 20 seconds.
 stop() {
   local pid=$1 tries
   kill -TERM "$pid" 2>/dev/null || true
@@ -124,20 +124,20 @@ stop() {
   wait "$pid" 2>/dev/null || true
 }
 
-# until_true SECONDS WHAT COMMAND…
-until_true() {
+# wait_for SECONDS LABEL COMMAND…: repeats COMMAND until it succeeds, and fails the test on a timeout.
+wait_for() {
   local limit=$((SECONDS + $1)) what=$2
   shift 2
   until "$@" >/dev/null 2>&1; do
     if ((SECONDS >= limit)); then
       tail -n 5 "$WORK"/*.log >&2 || true
-      fail "waited in vain for $what"
+      fail "timed out waiting for $what"
     fi
     sleep 0.2
   done
 }
 
-# A port on loopback that nothing listens on.
+# Prints an unused port on loopback.
 free_port() {
   local port
   for port in $(shuf -i 20000-29999 -n 50); do
@@ -149,7 +149,7 @@ free_port() {
   fail "no free port on loopback"
 }
 
-# registry DIRECTORY: a docker-registry on loopback; sets $registry to its host:port and $registry_pid.
+# registry DIRECTORY: starts a docker-registry on loopback. Sets $registry to its host:port, and $registry_pid.
 registry() {
   local port directory=$1
   mkdir -p "$directory"
@@ -163,10 +163,10 @@ http: { addr: $registry }
 CONFIG
   start registry docker-registry serve "$directory/config.yml"
   registry_pid=$started
-  until_true 20 "the registry on loopback" bash -c ": </dev/tcp/127.0.0.1/$port"
+  wait_for 20 "the registry on loopback" bash -c ": </dev/tcp/127.0.0.1/$port"
 }
 
-# mirror_for_skopeo HOME: what a program with this HOME asks of docker.io is asked of $registry.
+# mirror_for_skopeo HOME: configures $registry as the mirror of docker.io for programs that run with this HOME.
 mirror_for_skopeo() {
   mkdir -p "$1/.config/containers"
   cat >"$1/.config/containers/registries.conf" <<CONFIG

@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# Runs a command on a machine that exists only for it: own host name, network, processes and root file system.
+# Runs a command on a temporary virtual host, with its own host name, network, processes and root file system.
 #
 #   machine.sh --name HOST --address IP/BITS --work DIR [--bind FROM:TO]…
 #              [--tree DIR --disk DIR] [--switch NETNS] -- COMMAND…
 #
-# The root is this machine's, with all writing kept aside in memory; DIR is the one place that both share, under the
-# same path. --bind puts a directory of the outside at TO (dockerd's data cannot stand on the overlay). The network
-# has loopback and one interface with the address, and reaches nothing. When the command ends, so does every process
-# it left behind; when this script is killed, the kernel ends them. Needs root, or sudo without a password.
+# The root file system is an in-memory overlay of the real one. The --work directory is shared, under the same path.
+# --bind mounts another real directory at TO, which dockerd needs because its data cannot be on an overlay. The network
+# has loopback and one isolated interface. All processes end when the command exits or this script is killed. Requires
+# root or passwordless sudo.
 #
-# With --tree the root is the Debian in that directory, and what is written is kept in --disk for the next start. With
-# --switch the interface is connected to the bridge `switch` of that network namespace.
-# Exit code: the command's; 77 when no such machine can be made here.
+# With --tree, the overlay is based on the Debian system in that directory, and changes persist in --disk. With
+# --switch, the interface is attached to the bridge `switch` in that network namespace.
+#
+# Exits with the command's status, or with 77 if the namespaces cannot be created.
 set -euo pipefail
 
 name='' address='' work='' lower=/ disk='' switch=''
@@ -34,18 +35,18 @@ done
 : "${name:?}" "${address:?}" "${work:?}" "${1:?no command}"
 
 if [[ ${HERDC_MACHINE-} != "$name" ]]; then
-  # User namespaces would not do: they may not lay an overlay over a root that has mounts below it.
+  # A user namespace is not enough: it cannot mount an overlay on a root that has submounts.
   as_root=(env)
   if ((EUID != 0)); then as_root=(sudo -n env); fi
   namespaces=(--mount --net --uts --ipc --pid --fork --kill-child --propagation private)
   if ! "${as_root[@]}" unshare "${namespaces[@]}" true 2>/dev/null; then
-    printf 'SKIP: no test machine can be made here: that takes root (or sudo without a password) and namespaces\n'
+    printf 'SKIP: cannot create a virtual host; this requires namespaces, and root or passwordless sudo\n'
     exit 77
   fi
   exec "${as_root[@]}" HERDC_MACHINE="$name" unshare "${namespaces[@]}" "${BASH_SOURCE[0]}" "${arguments[@]}"
 fi
 
-# An interface with the address: whichever kind of pretended interface this kernel has.
+# Creates the interface. Falls back to a veth pair if the kernel has no dummy driver.
 network() {
   ip link set lo up
   if [[ -n $switch ]]; then
@@ -65,7 +66,7 @@ root_file_system() {
   mkdir -p "$disk/upper" "$disk/scratch"
   mount -t overlay overlay -o "lowerdir=$lower,upperdir=$disk/upper,workdir=$disk/scratch" "$root/tree"
   local tree=$root/tree directory pair
-  for directory in /usr /etc /var /opt /home; do # an overlay does not see what is mounted below its lower directory
+  for directory in /usr /etc /var /opt /home; do # an overlay does not include the submounts of its lower directory
     if [[ $lower == / ]] && mountpoint -q "$directory"; then mount --rbind -o ro "$directory" "$tree$directory"; fi
   done
   mount -t proc proc "$tree/proc"
@@ -73,7 +74,7 @@ root_file_system() {
   mount --rbind /dev "$tree/dev"
   mount -t tmpfs tmpfs "$tree/run"
   mount -t tmpfs tmpfs "$tree/tmp"
-  # This checkout may lie below /tmp, or on a mount of its own.
+  # The checkout may be under /tmp or on a separate mount.
   if [[ $lower == / ]]; then binds+=("$checkout:$checkout"); fi
   for pair in "$work:$work" ${binds+"${binds[@]}"}; do
     mkdir -p "$tree${pair#*:}"
@@ -91,12 +92,12 @@ hostname "$name"
 if [[ ! -e $disk/upper/etc/hosts ]]; then
   printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$name" >"$root/tree/etc/hosts"
 fi
-# Not chroot: what a container engine runs inside enters containers by their mount namespace, and would find this
-# machine's root there instead of the container's.
+# Use pivot_root instead of chroot. A container engine enters containers through their mount namespace, and with chroot
+# it would find the real root there.
 cd "$root/tree"
 mkdir .outside
 pivot_root . .outside
 umount --lazy /.outside
 rmdir /.outside
-# Debian's own programs: a docker of somebody else's may stand in /usr/local.
+# Leave /usr/local out of PATH, because it may have another Docker client.
 exec env -i HOME=/root LANG=C.UTF-8 TERM=dumb ${CI:+CI=true} PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"

@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""What Marathon is told of an app (marathon.sh runs it).
+"""Checks generated Marathon app definitions. Run by marathon.sh.
 
-  marathon.py schema JSON…           each document against a schema made from the table of Marathon's fields
-  marathon.py model MODEL JSON…      each value against `herdc build --print=model`
-  marathon.py lines ARTIFACTS JSON…  each line has a place in the source
-  marathon.py hostile TSV DIR LOCK   hostile texts, each as the table says: refused, or the same in the document
+  marathon.py schema JSON…           Validates against a schema derived from the table of Marathon's fields
+  marathon.py model MODEL JSON…      Compares each value with `herdc build --print=model`
+  marathon.py lines ARTIFACTS JSON…  Checks that each line has a source location
+  marathon.py hostile TSV DIR LOCK   Checks that each hostile string is rejected or preserved, as the table specifies
 """
 import fractions
 import json
@@ -58,7 +58,7 @@ def fresh(row):
 
 
 def schema():
-    """A JSON schema of an app: the union of what all versions know."""
+    """Returns a JSON schema for apps, with the fields of all Marathon versions."""
     root = {"type": "object", "properties": {}, "additionalProperties": False, "required": []}
     known = {"": root}
     for row in table_rows():
@@ -86,10 +86,10 @@ def check_schema(documents):
             yield f"{path}: {'/'.join(map(str, error.absolute_path))}: {error.message[:200]}"
 
 
-# --- against the model ---
+# --- Comparing with the model ---
 
 def read_model(path):
-    """Apps and volumes by (kind, name); fields as the dump says them."""
+    """Returns the fields of apps and volumes in the model dump, by (kind, name)."""
     blocks, block = {}, None
     for line in pathlib.Path(path).read_text().splitlines():
         line = line.removesuffix(" # default")
@@ -118,14 +118,15 @@ def mebibytes(value):
 
 
 def size(count):
-    """An amount of bytes as docker's client reads it."""
+    """Formats a byte count for the Docker client."""
     units = [(1 << 30, "g"), (1 << 20, "m"), (1 << 10, "k")]
     return next((f"{count // unit}{letter}" for unit, letter in units if count and count % unit == 0), f"{count}b")
 
 
 def docker_options(app, memory):
-    """(key, value) of each parameter of docker that the app's own fields imply. `tmpfs` belongs to the image's user,
-    whom the model's apps do not name: 2181 in the cases."""
+    """Yields the (key, value) Docker parameters that the app's fields imply. A tmpfs is owned by the image's user,
+    which is 2181 in all cases.
+    """
     def limit(value):
         return "-1" if value == "unlimited" else str(value)
 
@@ -155,7 +156,7 @@ def docker_options(app, memory):
 
 
 def expected(blocks, name):
-    """Leaves (path, value) that the app's own fields imply for Marathon 1.5 and later."""
+    """Returns the definition that the app's fields imply for Marathon 1.5 and later."""
     app = dict(blocks["app", name])
     names = {"app " + other for kind, other in blocks if kind == "app"}
     app.pop("group", None)
@@ -221,7 +222,7 @@ def expected(blocks, name):
     for irrelevant in ("name", "provides", "on", "marathon"):
         app.pop(irrelevant, None)
     if app:
-        raise ValueError(f"fields of {name} that nothing compares: {sorted(app)} {sorted(names)}")
+        raise ValueError(f"fields of {name} that are not compared: {sorted(app)} {sorted(names)}")
     return want
 
 
@@ -243,18 +244,18 @@ def camel(name):
 
 
 def further(value):
-    """What `marathon { … }` of the model says, in Marathon's names; fields that hold free keys are not in the cases."""
+    """Converts the model's `marathon { … }` block to Marathon's field names. The cases have no free-form keys."""
     if isinstance(value, dict):
         return {camel(key): further(item) for key, item in value.items()}
     return [further(item) for item in value] if isinstance(value, list) else value
 
 
 def differences(want, found, path=""):
-    """Where `found` is not exactly `want`."""
+    """Yields the paths at which `found` differs from `want`."""
     if isinstance(want, dict) and isinstance(found, dict):
         for key in sorted({*want, *found}):
             if key not in want or key not in found:
-                yield f"{path}/{key}: {'is missing' if key in want else 'comes from nowhere'}"
+                yield f"{path}/{key}: {'is missing' if key in want else 'is unexpected'}"
             else:
                 yield from differences(want[key], found[key], f"{path}/{key}")
     elif isinstance(want, list) and isinstance(found, list) and len(want) == len(found):
@@ -289,7 +290,7 @@ def check_model(model, documents):
         if "docker" in found.get("container", {}):
             image = found["container"]["docker"].pop("image", "")
             if not re.search(r"(:[0-9a-f]{32}|@sha256:[0-9a-f]{64})$", image):
-                yield f"{path}: the image {image!r} has no content in its name"
+                yield f"{path}: the image {image!r} is not content-addressed"
             if not found["container"]["docker"]:
                 del found["container"]["docker"]
         for difference in differences(want, found):
@@ -302,10 +303,10 @@ def check_lines(artifacts, documents):
         for number in range(1, len(pathlib.Path(path).read_text().splitlines()) + 1):
             key = f"marathon/{pathlib.Path(path).name}:{number}"
             if not re.search(r"\.herd:[0-9]+|std:", placed.get(key, "")):
-                yield f"{key} has no place in the source"
+                yield f"{key} has no source location"
 
 
-# --- hostile texts ---
+# --- Hostile strings ---
 
 SOURCE = """\
 cluster demo {{ domain = "example.com", registry = "registry.example.com" }}
@@ -332,7 +333,7 @@ app web {{
 GOOD = {"extra": "", "host-path": '"/disk/data"', "name": '"web"', "group": "", "instances": "1", "cpus": "1",
         "memory": "64MiB", "user": '"nobody"', "mount-point": '"/data"', "env": 'A = "a"', "label": 'B = "b"',
         "constraint": '["hostname", "UNIQUE"]', "runs": 'args = ["a"]', "health": 'path = "/"', "marathon": ""}
-# How a text stands in the source, and where it is in the document.
+# For each field: its template key, its source form, and its path in the document.
 PLACES = {
     "env": ("env", "A = %s", ["env", "A"]), "label": ("label", "B = %s", ["labels", "B"]),
     "arg": ("runs", "args = [%s]", ["args", 0]), "cmd": ("runs", "cmd = %s", ["cmd"]),
@@ -353,11 +354,11 @@ PLACES = {
     "secret-name": ("marathon", 'secrets { %s = { source = "/x" } }', None),
     "further": ("marathon", "executor = %s", ["executor"]),
 }
-RAW = {"instances", "cpus", "memory", "extra"}  # the text is herd, not a string
+RAW = {"instances", "cpus", "memory", "extra"}  # the value is herd source, not a string
 
 
 def literal(text, raw=False):
-    """A herd string of exactly this text; what no source may hold is escaped."""
+    """Returns a herd string literal with exactly this value. Characters that are invalid in a source are escaped."""
     if isinstance(text, bytes):
         return b'"' + text + b'"'
     hidden = ("Cc", "Cf", "Zl", "Zp")
@@ -394,18 +395,18 @@ def check_hostile(table, directory, lock):
         (project / "herd.lock").write_bytes(pathlib.Path(lock).read_bytes())
         run = subprocess.run([os.environ["HERDC"], "build", str(project / "cluster.herd")], capture_output=True,
                              timeout=60, check=False)
-        said = run.stdout + run.stderr
-        if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]|\xe2\x80[\xaa-\xae]|\xc2[\x80-\x9f]", said):
-            yield f"{name}: the message has characters that a terminal would act on: {said[-300:]!r}"
+        output = run.stdout + run.stderr
+        if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]|\xe2\x80[\xaa-\xae]|\xc2[\x80-\x9f]", output):
+            yield f"{name}: the message contains terminal control characters: {output[-300:]!r}"
         code = outcome.partition(" ")[2].encode()
         if outcome.startswith("refused"):
-            if run.returncode != 1 or (code or b"HERD") not in said:
-                yield f"{name}: exit code {run.returncode}, expected {outcome}: {said[-300:]!r}"
+            if run.returncode != 1 or (code or b"HERD") not in output:
+                yield f"{name}: exit status {run.returncode}, expected {outcome}: {output[-300:]!r}"
             if (project / "generated").exists():
                 yield f"{name}: something was written"
             continue
         if run.returncode != 0:
-            yield f"{name}: exit code {run.returncode}: {said[-300:]!r}"
+            yield f"{name}: exit status {run.returncode}: {output[-300:]!r}"
             continue
         document = next((project / "generated/demo/marathon").glob("*.json")).read_bytes()
         if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]", document):
@@ -414,14 +415,14 @@ def check_hostile(table, directory, lock):
         by_jq = json.loads(subprocess.run(["jq", "."], input=document, capture_output=True, check=True).stdout)
         if found != value or at(by_jq, PLACES["env" if where == "raw" else where][2]) != value:
             yield f"{name}: {found!r:.200}, expected {value!r:.200}"
-    print(f"{count} hostile texts")
+    print(f"{count} hostile strings")
 
 
 def main(what, *words):
     check = {"schema": lambda: check_schema(words), "model": lambda: check_model(words[0], words[1:]),
              "lines": lambda: check_lines(words[0], words[1:]), "hostile": lambda: check_hostile(*words)}[what]
     problems = list(check())
-    print("\n".join(problems) or f"{what}: {len(words)} fine")
+    print("\n".join(problems) or f"{what}: {len(words)} passed")
     return 1 if problems else 0
 
 

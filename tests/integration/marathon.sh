@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# What Marathon is told of an app: every emitted JSON against a schema made from the table of Marathon's fields, every
-# value against the model, and hostile texts (marathon_hostile.tsv) through every text field of an app.
+# Validates every generated Marathon app against a schema derived from the table of Marathon's fields, compares every
+# value with the model, and passes the hostile strings in marathon_hostile.tsv through every string field.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need jq python3
+require_herdc
+require jq python3
 /usr/bin/python3 -c 'import jsonschema' 2>/dev/null || skip "python3-jsonschema is not installed (tests/packages.sh test)"
 work_directory
 export HERDC
@@ -16,7 +16,7 @@ build_projects "$WORK" examples/*/
 mapfile -t documents < <(find "$WORK/examples" tests/golden/*/*/expected -path '*/marathon/*.json' | LC_ALL=C sort)
 ((${#documents[@]})) || fail "no app was found"
 for document in "${documents[@]}"; do
-  # Two spaces, sorted keys, a final line feed: the form that jq writes is the form that herdc writes.
+  # herdc must format JSON like jq: two spaces, sorted keys and a final newline.
   jq -S . "$document" | cmp -s - "$document" || { printf '%s is not in normal form\n' "$document"; status=1; }
 done
 "$here/marathon.py" schema "${documents[@]}" || status=1

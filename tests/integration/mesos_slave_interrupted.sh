@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# provision.sh killed after each command that changes something, on a machine that somebody else configured and on one of
-# ours: what the init wrapper sees is one configuration or the other, and the next run finishes it.
+# Kills provision.sh after each mutating command, on an unmanaged and on a provisioned host. The init wrapper must see
+# either the old or the new configuration, and the next run must complete the change.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need ip setsid
-contained "$@"
+require_herdc
+require ip setsid
+isolate "$@"
 # shellcheck source=tests/integration/mesos_slave/variants.sh
 source "$here/mesos_slave/variants.sh"
 

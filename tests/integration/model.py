@@ -1,6 +1,6 @@
-"""Reads `herdc build --print=model`, and says what the docker client has to ask for if the model is right.
+"""Parses `herdc build --print=model`, and derives the request that the Docker client must send.
 
-Every field of a service has to be known here: one that is not is an error, so that no value goes uncompared.
+An unknown field of a service is an error, so that every value is compared.
 """
 import json
 import re
@@ -11,7 +11,7 @@ UNITS = {"B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40,
 
 
 def text_of(token):
-    """JSON has four digits where the dump has as many as it takes."""
+    """Decodes a string token, whose Unicode escapes have a variable number of digits."""
     return json.loads(re.sub(r"(\\\\)|\\u\{([0-9a-f]+)\}", lambda m: m[1] or json.dumps(chr(int(m[2], 16)))[1:-1], token))
 
 
@@ -20,11 +20,11 @@ class PerHost(dict):
 
 
 class Name(str):
-    """A word without quotes: what the value refers to."""
+    """An unquoted word, which refers to a declaration."""
 
 
 class Values:
-    """A parser of one value in the notation of the dump."""
+    """Parses one value in the dump's notation."""
 
     def __init__(self, text):
         self.tokens = TOKEN.findall(text)
@@ -71,7 +71,7 @@ class Values:
 
 
 def read(text):
-    """Services and volumes by (kind, name), each a dict of its fields; and the address of each host."""
+    """Returns the fields of services and volumes by (kind, name), and the address of each host."""
     blocks, addresses, block = {}, {}, None
     for line in text.splitlines():
         if line.startswith("  "):
@@ -80,7 +80,7 @@ def read(text):
                 block[name] = Values(value).value()
         elif line.startswith("host "):
             _, name, *address = line.split()
-            addresses[name] = address[0] if address else ""  # slaves may have none
+            addresses[name] = address[0] if address else ""  # agents may have none
         else:
             kind, name, *path = line.split()
             key = path[-1] if kind == "image" and path else name  # services name images by their path
@@ -95,7 +95,7 @@ def scalar(value):
 
 
 def options(take):
-    """Those that a service may leave out; docker's client then sends nothing for them."""
+    """Returns the optional settings. The Docker client omits those that are unset."""
     def limit(value):
         return -1 if value == "unlimited" else value
 
@@ -111,12 +111,12 @@ def options(take):
             {"Name": name, "Hard": limit(value["hard"]), "Soft": limit(value.get("soft", value["hard"]))}
             for name, value in sorted(take("ulimits", {}).items())],
     }
-    take("tmpfs")  # its text is docker_client.json's
+    take("tmpfs")  # compared through docker_client.json
     return {name: value for name, value in found.items() if value}
 
 
-def told(blocks, fields, host):
-    """What a container is told because its image reads it, and the machine knows it; `env` has the last word."""
+def implicit_env(blocks, fields, host):
+    """Returns the variables that herdc provides because the image reads them. `env` overrides them."""
     known = {"HOSTNAME": host, **{f"PORT_{name.upper().replace('-', '_')}": port["listen"]
                                   for name, port in fields.get("ports", {}).items()}}
     read = blocks.get(("image", fields["image"]), {}).get("reads", [])
@@ -124,14 +124,14 @@ def told(blocks, fields, host):
 
 
 def expected(blocks, addresses, service, host):
-    """The fields of the request, named as in created.asked, that the model of `service` implies on `host`."""
+    """Returns the request fields that the model of `service` implies on `host`, named as in created.asked."""
     fields = dict(blocks["service", service])
 
     def take(name, default=None):
         value = fields.pop(name, default)
         return value[host] if isinstance(value, PerHost) else value
 
-    env = {**told(blocks, fields, host), **fields.pop("env", {})}
+    env = {**implicit_env(blocks, fields, host), **fields.pop("env", {})}
     for irrelevant in ("image", "name"):
         fields.pop(irrelevant, None)
     for output in [name for name in fields if name.startswith("output ")]:
@@ -162,7 +162,7 @@ def expected(blocks, addresses, service, host):
         path = blocks["volume", mount["volume"]]["host_path"]
         entry = {"Type": "bind", "Source": path[host] if isinstance(path, PerHost) else path, "Target": target}
         want["HostConfig.Mounts"].append({**entry, "ReadOnly": True} if mount["read_only"] else entry)
-    take("ready", None)  # for the script, which waits; docker is not told
+    take("ready", None)  # used only by the script
     if fields:
-        raise ValueError(f"fields of the model that nothing compares: {sorted(fields)}")
+        raise ValueError(f"fields of the model that are not compared: {sorted(fields)}")
     return want

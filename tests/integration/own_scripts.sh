@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The scripts of this repository itself.
+# Runs shellcheck on the repository's own scripts.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need shellcheck git
+require shellcheck git
 cd "$root"
 mapfile -t scripts < <(
   git ls-files -- .ci examples/build.sh examples/run.sh 'tests/*.sh' 'tests/integration/*.sh' 'docs/*.sh' '.pre-commit*' |

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# The Debian package: what is in it, what it depends on, and that what it installs runs.
-# tests/fresh.sh --package installs it on a bare Debian.
+# Checks the contents and dependencies of the Debian package, and runs the packaged herdc. `tests/fresh.sh --package`
+# installs it on a minimal Debian.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need cpack dpkg-deb dpkg-shlibdeps mandoc
-need_herdc
+require cpack dpkg-deb dpkg-shlibdeps mandoc
+require_herdc
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 build=$(dirname "$HERDC")

@@ -1,9 +1,8 @@
 #!/usr/bin/python3
-"""`herdc plan`, --plan of the scripts on every host, and what the docker client then asks an engine for: the same, edit
-after edit.
+"""Checks for a series of edits that `herdc plan`, --plan of the scripts and the engine's requests agree.
 
-  plan.py make DIR     DIR/0 … DIR/30: the sources after each edit, the tree, and plan.json from the one before
-  plan.py judge DIR HOST…
+  plan.py make DIR          Writes DIR/0 … DIR/30: the source after each edit, its output, and plan.json
+  plan.py judge DIR HOST…   Compares the recorded runs with the plans
 """
 import json
 import os
@@ -17,7 +16,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 from created import requests, writing  # noqa: E402
 
-# File, what stands there, what comes instead.
+# Each edit is (file, old text, new text).
 SOURCE, CONFIGURATION = "cluster.herd", "conf/web.conf"
 EDITS = [
     (SOURCE, "heap = 64MiB", "heap = 96MiB"),
@@ -76,41 +75,41 @@ def make(directory):
 
 
 def planned(directory, number, host):
-    """By `herdc plan`: service to action, without those that are kept."""
+    """Returns the action that `herdc plan` lists for each changed service."""
     steps = json.loads((directory / str(number) / "plan.json").read_text())["clusters"][0]["steps"]
     return {step["name"]: step["action"] for step in steps
             if step["kind"] == "service" and step["host"] == host and step["action"] != "keep"}
 
 
-def said(output, host):
-    """By the scripts."""
+def reported(output, host):
+    """Returns the action that the scripts report for each changed service."""
     rows = re.findall(rf"^{host} (\S+): (keep|add|remove|replace|restart|reload|update in place)", output, re.MULTILINE)
     return {name: action for name, action in rows if action != "keep"}
 
 
 def done(recorded):
-    """By the engine: containers that were made, removed for good, or told something."""
-    made, gone, told = set(), set(), set()
+    """Returns the containers that the engine created, removed and otherwise modified."""
+    created, gone, modified = set(), set(), set()
     for request in writing(recorded):
         name = (request["query"].get("name") or request["path"].split("/")[2]).split(".")[0]
-        if name == "create" or request["path"].startswith("/exec/"):  # who is asked, or what runs inside
+        if name == "create" or request["path"].startswith("/exec/"):  # gate containers and execs
             continue
         if request["path"] == "/containers/create":
-            made.add(name)
+            created.add(name)
         elif request["method"] == "DELETE":
             gone.add(name)
         else:
-            told.add(name)
-    return made, gone, told
+            modified.add(name)
+    return created, gone, modified
 
 
-def agrees(action, name, deeds):
-    made, gone, told = deeds
+def agrees(action, name, effects):
+    created, gone, modified = effects
     if action in ("add", "replace"):
-        return name in made
+        return name in created
     if action == "remove":
-        return name in gone and name not in made
-    return name in told and name not in made
+        return name in gone and name not in created
+    return name in modified and name not in created
 
 
 def judge(directory, hosts):
@@ -121,17 +120,17 @@ def judge(directory, hosts):
             base = directory / host
             output = (base / f"{2 * number}.out").read_text(errors="replace")
             place = f"edit {number} on {host} ({EDITS[number - 1][2]!r})"
-            if said(output, host) != plan:
-                problems.append(f"{place}: herdc plan has {plan}, the scripts {said(output, host)}:\n{output}")
+            if reported(output, host) != plan:
+                problems.append(f"{place}: herdc plan has {plan}, the scripts {reported(output, host)}:\n{output}")
             if writing(requests(base / f"{2 * number}.requests")):
                 problems.append(f"{place}: --plan changed something")
-            deeds = done(requests(base / f"{2 * number + 1}.requests"))
+            effects = done(requests(base / f"{2 * number + 1}.requests"))
             for name, action in plan.items():
                 counted[action] = counted.get(action, 0) + 1
-                if not agrees(action, name, deeds):
-                    problems.append(f"{place}: {action} of {name} was planned, and the engine was asked {deeds}")
-            for name in set().union(*deeds) - plan.keys():
-                problems.append(f"{place}: nothing was planned for {name}, and the engine was asked {deeds}")
+                if not agrees(action, name, effects):
+                    problems.append(f"{place}: {action} of {name} was planned, but the engine received {effects}")
+            for name in set().union(*effects) - plan.keys():
+                problems.append(f"{place}: nothing was planned for {name}, but the engine received {effects}")
     for problem in problems:
         print(problem)
     print(f"{len(EDITS)} edits on {len(hosts)} hosts: {counted}, {len(problems)} problems")

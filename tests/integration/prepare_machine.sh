@@ -1,22 +1,22 @@
 #!/usr/bin/env bash
-# Inside the machine of prepare.sh: prepare_machine.sh SCRIPT
+# Runs on the virtual host of prepare.sh. Usage: prepare_machine.sh SCRIPT
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 script=$1
 
-# Everything that the script could change, by content; apt's and dpkg's own backups and logs are not state.
+# Prints checksums of everything that the script could change, except apt's and dpkg's logs and backups.
 state() { find /etc /var/lib/dpkg/status -type f -print0 | sort -z | xargs -0 sha256sum; }
 
-# run EXPECTED-CODES OPTION…
+# run STATUSES OPTION…
 run() {
   local codes=$1 code=0
   shift
   "$script" "$@" >/tmp/out 2>&1 || code=$?
-  [[ " $codes " == *" $code "* ]] || fail "prepare.sh $*: exit code $code, expected $codes: $(cat /tmp/out)"
+  [[ " $codes " == *" $code "* ]] || fail "prepare.sh $*: exit status $code, expected $codes: $(cat /tmp/out)"
 }
 
-# As Debian's installer and cloud-init leave it, with names of others, and this machine's on the line of localhost.
+# As left by Debian's installer and cloud-init, with unrelated names, and this host's name on the localhost line.
 cat >/etc/hosts <<'HOSTS'
 127.0.0.1	localhost OPS110
 127.0.1.1 ops110.prod.example.com ops110 printer # by the installer
@@ -29,29 +29,29 @@ HOSTS
 before=$(state)
 run "0" --plan
 [[ $(state) == "$before" ]] || fail "--plan changed something"
-said='update in place: OPS110 ops110 ops110.prod.example.com ops120 off the loopback lines of /etc/hosts'
-grep -q 'the machines of factual-mesosphere in /etc/hosts' /tmp/out || fail "--plan does not speak of /etc/hosts: $(cat /tmp/out)"
-grep -qF "$said" /tmp/out || fail "--plan does not say which names go: $(cat /tmp/out)"
+said='update in place: remove OPS110 ops110 ops110.prod.example.com ops120 from the loopback entries of /etc/hosts'
+grep -q 'the hosts of factual-mesosphere in /etc/hosts' /tmp/out || fail "--plan does not mention /etc/hosts: $(cat /tmp/out)"
+grep -qF "$said" /tmp/out || fail "--plan does not list the removed names: $(cat /tmp/out)"
 
-# 3: a kernel without swap accounting needs a reboot, which the script says and does not do.
+# Status 3 means that the kernel needs a reboot for swap accounting.
 run "0 3"
 for number in 100 110 120; do
   found=$(getent hosts "ops$number" | awk 'NR == 1 { print $1 }')
   [[ $found == "10.0.0.$number" ]] || fail "ops$number is '$found' after prepare.sh: $(cat /etc/hosts)"
-  # getaddrinfo, as programs ask: it would put a loopback address first.
+  # Programs use getaddrinfo, which would return a loopback address first.
   for name in "ops$number" "ops$number.prod.example.com"; do
     found=$(getent ahosts "$name" | awk '{ print $1 }' | sort -u)
-    [[ $found == "10.0.0.$number" ]] || fail "getaddrinfo says '$found' for $name: $(cat /etc/hosts)"
+    [[ $found == "10.0.0.$number" ]] || fail "getaddrinfo returns '$found' for $name: $(cat /etc/hosts)"
   done
 done
-grep -qF "$said" /tmp/out || fail "it does not say which names went: $(cat /tmp/out)"
+grep -qF "$said" /tmp/out || fail "the removed names are not listed: $(cat /tmp/out)"
 expected="127.0.0.1 localhost # herd: was 127.0.0.1	localhost OPS110
 127.0.1.1 printer # herd: was 127.0.1.1 ops110.prod.example.com ops110 printer # by the installer
 # herd: was 127.0.1.1	ops120
 ::1 localhost ip6-localhost ip6-loopback # herd: was ::1 localhost ip6-localhost ip6-loopback ops110
 # 127.0.1.1 ops100
 10.9.9.9 ops110.elsewhere.example.com backup"
-[[ $(sed '1,/^# herd end/d' /etc/hosts) == "$expected" ]] || fail "not what was expected of other lines: $(cat /etc/hosts)"
+[[ $(sed '1,/^# herd end/d' /etc/hosts) == "$expected" ]] || fail "unexpected lines outside the managed block: $(cat /etc/hosts)"
 for name in localhost printer; do
   grep -q '^\(127\.\|::1\)' <<<"$(getent ahosts "$name")" || fail "$name does not resolve to loopback any more"
 done
@@ -60,11 +60,11 @@ after=$(state)
 run "0 3"
 [[ $(state) == "$after" ]] || fail "a second run changed something: $(diff <(echo "$after") <(state))"
 
-# A line that comes back (some tools write it at every boot) is dealt with again, below a block that is right.
+# Some tools add the line again at every boot. It is removed again, even though the managed block is up to date.
 printf '127.0.1.1 ops110\n' >>/etc/hosts
 run "0 3"
 [[ $(tail -n 1 /etc/hosts) == "# herd: was 127.0.1.1 ops110" ]] || fail "a second 127.0.1.1 stayed: $(cat /etc/hosts)"
-grep -q 'the machines of' /tmp/out && fail "it speaks of a block that did not change: $(cat /tmp/out)"
+grep -q 'the hosts of' /tmp/out && fail "an unchanged block is reported: $(cat /tmp/out)"
 
 printf '127.0.1.1 ops110' >/etc/hosts # without a line feed
 run "0 3"
@@ -72,7 +72,7 @@ run "0 3"
 
 rm /etc/hosts
 run "0" --plan
-[[ ! -e /etc/hosts ]] || fail "--plan made /etc/hosts"
+[[ ! -e /etc/hosts ]] || fail "--plan created /etc/hosts"
 run "0 3"
 
 sed -i '/^# herd end/d' /etc/hosts
@@ -82,7 +82,7 @@ run "2"
 
 rm /etc/hosts
 
-# daemon.json, with a real dockerd that reads it. What others wrote stays byte for byte.
+# daemon.json is read by a real dockerd. Existing content is preserved byte for byte.
 daemon=/etc/docker/daemon.json
 start_dockerd() {
   dockerd --data-root /tmp/docker --storage-driver vfs --bridge=none --iptables=false "$@" >/tmp/dockerd.log 2>&1 &
@@ -98,24 +98,24 @@ live_restore() { "$docker" info --format '{{.LiveRestoreEnabled}}'; }
 
 rm -f "$daemon"
 start_dockerd
-[[ $(live_restore) == false ]] || fail "live-restore was on before anybody asked"
+[[ $(live_restore) == false ]] || fail "live-restore was already on"
 run "0 3"
 [[ $(live_restore) == true ]] || fail "dockerd did not read the new file: $(cat /tmp/out)"
 python3 -c 'import json; assert json.load(open("/etc/docker/daemon.json"))["log-opts"]["max-size"] == "10m"'
-# Bounds of logs it takes at its next start only, which is said until then.
+# dockerd applies log limits only at startup, so the script reports a manual step until then.
 run "3"
-grep -q 'left to you: systemctl restart docker' /tmp/out || fail "it does not say that logs have no bounds yet: $(cat /tmp/out)"
+grep -q 'manual step: run systemctl restart docker' /tmp/out || fail "the pending restart is not reported: $(cat /tmp/out)"
 stop_dockerd
 start_dockerd
 run "0 3"
-! grep -q 'restart docker' /tmp/out || fail "dockerd was restarted, and it asks for that again: $(cat /tmp/out)"
+! grep -q 'restart docker' /tmp/out || fail "a restart is still reported after dockerd was restarted: $(cat /tmp/out)"
 stop_dockerd
 theirs=$'{\n\t"labels" : [ "rack=}{" ],\n  "debug":true }'
 printf '%s\n' "$theirs" >"$daemon"
 chmod 0600 "$daemon"
-start_dockerd # reads both: a flag and a setting of the same name would keep it from starting
+start_dockerd # dockerd refuses to start if a flag duplicates a setting
 run "0 3"
-[[ $(live_restore) == true && $(<"$daemon") == *"${theirs#?}" ]] || fail "not theirs any more: $(cat "$daemon" /tmp/out)"
+[[ $(live_restore) == true && $(<"$daemon") == *"${theirs#?}" ]] || fail "the existing content was changed: $(cat "$daemon" /tmp/out)"
 [[ $(stat -c %a "$daemon") == 600 ]] || fail "the mode of $daemon changed"
 before=$(sha256sum "$daemon")
 run "0 3"
@@ -126,9 +126,9 @@ stop_dockerd
 start_dockerd --live-restore --log-opt max-size=1m
 mv /tmp/kept "$daemon"
 run "0 3"
-[[ $(<"$daemon") == "$theirs" ]] || fail "what dockerd has as flags is in $daemon, too: it would not start again"
+[[ $(<"$daemon") == "$theirs" ]] || fail "$daemon duplicates flags of dockerd, which would prevent it from starting"
 stop_dockerd
-# A node of a swarm: dockerd would not start with live-restore there, whether it runs now or not.
+# On a swarm node, live-restore would prevent dockerd from starting. This is detected even while dockerd is stopped.
 rm "$daemon"
 start_dockerd
 "$docker" swarm init --advertise-addr 10.0.0.110 >/dev/null
@@ -142,12 +142,12 @@ run "0 3"
 for text in '{ "live-restore": false, "log-opts": {} }' '{ "live-restore": ' '[]'; do
   printf '%s' "$text" >"$daemon"
   run "3"
-  grep -q "left to you: $daemon" /tmp/out || fail "nothing is said of $text: $(cat /tmp/out)"
+  grep -q "manual step: .*$daemon" /tmp/out || fail "no manual step is reported for $text: $(cat /tmp/out)"
   [[ $(<"$daemon") == "$text" ]] || fail "it changed $text"
 done
 rm "$daemon"
 
-# The kernel's command line keeps what it has, whatever its quotes; a stand-in for update-grub.
+# The existing kernel command line is kept, with either kind of quotes. update-grub is stubbed.
 for quote in "'" '"'; do
   printf 'GRUB_CMDLINE_LINUX=%sconsole=ttyS0%s' "$quote" "$quote" >/etc/default/grub
   found=$(bash -euc 'source <(grep "^readonly accounting=" "$1" && sed -n "/^edit_grub() {/,/^}/p" "$1")
@@ -159,19 +159,19 @@ for quote in "'" '"'; do
 done
 rm /etc/default/grub
 
-# The boot unit, read by systemd's own checker, and installed where systemd runs (a stand-in for systemctl here).
+# The boot unit passes systemd-analyze, and is installed if systemd is running. systemctl is stubbed.
 unit=$(dirname "$script")/herd-factual-mesosphere-ops.service
-grep -q 'no systemd runs here' /tmp/out || fail "it does not say that nothing runs at boot"
+grep -q 'systemd is not running' /tmp/out || fail "the missing systemd is not reported"
 found=$(systemd-analyze verify --man=no "$unit" 2>&1 | grep -F "${unit##*/}" || true)
 [[ -z $found ]] || fail "systemd-analyze: $found"
 mkdir -p /run/systemd/system /etc/systemd/system
-cat >/usr/local/bin/systemctl <<'STAND_IN'
+cat >/usr/local/bin/systemctl <<'STUB'
 #!/bin/sh
 printf '%s\n' "$*" >>/tmp/systemctl
 case $1 in
   is-enabled) grep -q '^enable' /tmp/systemctl ;;
 esac
-STAND_IN
+STUB
 chmod +x /usr/local/bin/systemctl
 run "0 3"
 cmp "$unit" "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"

@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# Inside a machine (machine.sh): starts the recording engine where docker's client looks for one, then runs commands
-# one after the other. Of the N-th command DIR/N.out has what it printed, DIR/N.code its exit code, and
-# DIR/N.requests what the docker client sent meanwhile.
+# Runs on a virtual host (machine.sh). Starts the fake engine on Docker's default socket and runs commands in sequence.
+# For the Nth command, DIR/N.out has the output, DIR/N.code the exit status, and DIR/N.requests the API requests.
 #
-#   record.sh DIR COMMAND…      each COMMAND is one word for bash
+#   record.sh DIR COMMAND…      Each COMMAND is one argument for `bash -c`
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# The standard library's registry, built on a real engine: it comes up from its bundle on a machine that has no image and reaches
-# no registry, and then serves what another engine pushes and a third one pulls. As engine.sh is for ZooKeeper.
+# Builds the standard library's registry on a real engine. It must start from its bundle on a host without images or a
+# registry, accept a push from a second engine, and serve a pull to a third.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
 
-need_herdc
-need "$docker" dockerd docker-registry skopeo debootstrap curl openssl ip iptables
-contained "$@"
+require_herdc
+require "$docker" dockerd docker-registry skopeo debootstrap curl openssl ip iptables
+isolate "$@"
 
 project=$WORK/project
 data=$WORK/builder
@@ -17,7 +17,7 @@ mkdir -p "$project" "$data" "$WORK/box7" "$WORK/other" "$WORK/disk" "$WORK/clien
 cp "$here/registry/cluster.herd" "$project/"
 export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 
-say "a dockerd of this test's own, and a base for it"
+log "start a private dockerd, and create a base image"
 registry "$WORK/registry"
 engine building
 base "$registry/library/debian:bookworm-20260824-slim"
@@ -26,14 +26,14 @@ mirror_for_skopeo "$WORK/home"
 HOME=$WORK/home "$HERDC" lock "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
 
-say "images/build.sh builds the images, and saves the registry's as a file"
+log "images/build.sh builds the images and bundles the registry's"
 "$project/generated/images/images/build.sh" --network host --bundle=registry >"$WORK/build.log" 2>&1 ||
   fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
 stop "$dockerd"
 stop "$registry_pid"
 
-say "the machine box7, whose docker is empty"
+log "host box7 starts without images"
 "$here/machine.sh" --name box7 --address 10.77.0.7/24 --work "$WORK" --bind "$WORK/box7:/var/lib/docker" \
   --bind "$data:/var/lib/docker-builder" --bind "$WORK/other:/var/lib/docker-other" --bind "$WORK/disk:/disk" -- \
   env HERDC="$HERDC" "$here/registry_machine.sh" "$WORK"
-say "fine"
+log passed

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Inside the machine of registry.sh: a dockerd without images, the one that built them, and one of somebody else.
+# Runs on the virtual host of registry.sh, with three engines: an empty one, the one that built the images, and a
+# client.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -16,14 +17,14 @@ export DOCKER_CONFIG=$WORK/client
 engines=()
 trap 'for pid in "${engines[@]}"; do stop "$pid"; done' EXIT
 
-# engine NAME OPTION…: a dockerd over /var/lib/docker-NAME that `on NAME COMMAND…` talks to.
+# engine NAME OPTION…: starts a dockerd that `on NAME COMMAND…` connects to.
 engine() {
   local name=$1
   shift
   start "dockerd-$name" dockerd --exec-root "/run/$name" --pidfile "/run/$name.pid" --host "unix:///run/$name.sock" \
     --cgroup-parent "/${WORK##*/}-$name" "$@"
   engines+=("$started")
-  until_true 60 "the engine $name" on "$name" "$docker" version
+  wait_for 60 "the engine $name" on "$name" "$docker" version
 }
 on() { DOCKER_HOST=unix:///run/$1.sock "${@:2}"; }
 without_bridge=(--bridge=none --iptables=false --ip-forward=false --ip-masq=false --insecure-registry "$address")
@@ -35,14 +36,14 @@ run() { # ENGINE SCRIPT OPTION…
 
 engine builder --data-root /var/lib/docker-builder "${without_bridge[@]}"
 engine other --data-root /var/lib/docker-other "${without_bridge[@]}"
-engine box7 # last: one without a bridge removes that of the others when it starts
+engine box7 # last, because an engine without a bridge removes docker0 when it starts
 
-say "no registry anywhere: it comes up from its bundle"
+log "without a registry, the service starts from its bundle"
 run box7 "$tree/core/registry.sh"
 grep -q 'image: load' "$WORK/script.log" || fail "the image did not come from the bundle"
-[[ $(curl --silent --show-error "http://$address/v2/") == '{}' ]] || fail "no registry answers at $address"
+[[ $(curl --silent --show-error "http://$address/v2/") == '{}' ]] || fail "no registry responds at $address"
 
-say "it takes what the builder pushes, and herd.lock learns the digests"
+log "the registry accepts a push, and herd.lock records the digests"
 run builder "$tree/images/build.sh" --push
 "$HERDC" lock --built "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
@@ -51,28 +52,28 @@ run box7 "$tree/core/registry.sh"
 [[ $(on box7 "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' registry) == "$container" ]] ||
   fail "recording the id restarted the registry"
 
-say "another machine gets its image from it, by digest"
+log "another host pulls its image by digest"
 run other "$tree/core/tool.sh"
 grep -q "image: pull $address/debian@sha256:" "$WORK/script.log" || fail "the image did not come from the registry"
 
-say "what is deleted leaves the disk when it starts, and what has a digest stays"
+log "deleted images are garbage-collected at startup, and untagged ones are kept"
 delete() { curl --silent --output /dev/null --write-out '%{http_code}' --request DELETE "http://$address/v2/registry/manifests/$1"; }
 digest=$(sed -n 's/^recorded_digest=//p' "$tree/core/registry.sh")
-[[ $(delete "$digest") == 405 ]] || fail "anybody may delete"
+[[ $(delete "$digest") == 405 ]] || fail "deletion is allowed by default"
 before=$(du -s /disk/registry | cut -f 1)
 sed -i 's|  mounts { "/data" = registry-data }|&\n  env { ALLOW_DELETE = "yes", COLLECT_GARBAGE = "yes" }|' "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
 run box7 "$tree/core/registry.sh"
 [[ $(delete "$digest") == 202 ]] || fail "ALLOW_DELETE does not allow it"
 on box7 "$docker" restart registry >/dev/null
-until_true 30 "the registry after its restart" curl --fail --silent "http://$address/v2/"
+wait_for 30 "the registry after its restart" curl --fail --silent "http://$address/v2/"
 after=$(du -s /disk/registry | cut -f 1)
 ((after < before)) || fail "the disk has $after KiB, and before the deletion it had $before"
 on other "$docker" rm --force tool >/dev/null
 on other "$docker" image prune --all --force >/dev/null
 run other "$tree/core/tool.sh"
 
-say "TLS, with a certificate as secrets"
+log "TLS, with the certificate and key as secrets"
 mkdir -p /disk/tls
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=box7 -addext 'subjectAltName=IP:10.77.0.7' \
   -keyout /disk/tls/key -out /disk/tls/certificate 2>/dev/null

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Every generated script of every example and golden case: accepted by bash, and clean for shellcheck.
+# Checks every generated script of the examples and golden cases with `bash -n` and shellcheck.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need bash shellcheck
+require_herdc
+require bash shellcheck
 work_directory
 cd "$root"
 build_projects "$WORK" examples/*/ tests/golden/*/*/
@@ -21,14 +21,14 @@ status=0
 for script in "${scripts[@]}"; do
   bash -n "$script" || status=1
 done
-# No configuration file of this repository: the scripts stand alone in somebody else's. SC2016 wonders whether a `$` in
-# single quotes was meant to expand; in data it never is.
+# Ignore this repository's shellcheck configuration, because users do not have it. SC2016 warns about `$` in single
+# quotes, which is always intended in generated data.
 shellcheck --norc --exclude=SC2016 "${scripts[@]}" || status=1
 for script in stdlib/*/*.pl; do
   perl -c "$script" 2>/dev/null || { perl -c "$script" || status=1; }
 done
 perl "$here/ensemble.pl" || status=1
-# A script that is meant to be run has to be executable.
+# Scripts with a shebang must be executable.
 while IFS= read -r script; do
   printf '%s begins with #! and is not executable\n' "$script"
   status=1

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# A real engine and a service with all options of a container: what holds inside, configuration that is read again and put
-# back when it does not work, and data on a disk that is not mounted, is another one, or somebody else's.
+# Runs a service with every container option on a real engine. Tests that the options take effect, that configuration is
+# reloaded and rolled back, and that an unmounted, empty or foreign data disk is detected.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-need_herdc
-need "$docker" dockerd debootstrap ip iptables mountpoint
-contained "$@"
+require_herdc
+require "$docker" dockerd debootstrap ip iptables mountpoint
+isolate "$@"
 
 cp -r "$here/service_engine" "$WORK/project"
 cp "$root/examples/factual/herd.lock" "$WORK/project/"
@@ -16,4 +16,4 @@ cp "$root/examples/factual/herd.lock" "$WORK/project/"
 mkdir "$WORK/docker-data"
 "$here/machine.sh" --name box7 --address 10.79.0.7/24 --work "$WORK" --bind "$WORK/docker-data:/var/lib/docker" -- \
   "$here/service_engine/machine.sh" "$WORK"
-say "fine"
+log passed

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""Writes the smallest image there can be, an OCI layout with one layer, and prints its digest.
+"""Writes a minimal image as an OCI layout with one layer, and prints its digest.
 
-  tiny_image.py DIRECTORY [TEXT]     TEXT is the content of /text in it: another text, another digest
+  tiny_image.py DIRECTORY [TEXT]     TEXT is the content of /text, and so determines the digest
 """
 import gzip
 import hashlib

@@ -1,11 +1,9 @@
 #!/usr/bin/python3
-"""Talks to one ZooKeeper server in its own protocol, so that "it answers" means that it stores and gives back.
+"""A minimal ZooKeeper client, so that tests can check that a server stores and returns data.
 
   zookeeper_client.py HOST PORT srvr
   zookeeper_client.py HOST PORT create PATH TEXT
   zookeeper_client.py HOST PORT get PATH
-
-Standard library only.
 """
 import socket
 import struct
@@ -71,7 +69,7 @@ class Session:
         return answer[4:4 + size].decode()
 
     def children(self, path):
-        """What the leader had when this was asked, and not what this member had by chance."""
+        """Returns a node's children, after syncing this member with the leader."""
         self.call(SYNC, text(path))
         answer = self.call(CHILDREN, text(path) + b"\0")
         names, place = [], 4

@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Those who need the proxy, and what they saw.
+"""Generates load on the proxy and records the results.
 
-  clients.py ask FILE ADDRESS NAME    asks for the host NAME until it is ended, on new connections and on kept ones; a line
-                                      `began ended new|kept answer` for each request, with `-reason` when it failed
-  clients.py talk FILE ADDRESS NAME   says a word ten times a second on one connection, and ends when one does not come back
-  clients.py holders FILE ADDRESS     a line `seconds machines` whenever another number of machines has ADDRESS
+  clients.py ask FILE ADDRESS NAME    Requests the virtual host NAME until killed, on new and keep-alive connections.
+                                      Writes `start end new|kept response` per request, with `-reason` on failure.
+  clients.py talk FILE ADDRESS NAME   Sends ten lines per second on one connection, and exits if one is not echoed.
+  clients.py holders FILE ADDRESS     Writes `time count` whenever the number of hosts with ADDRESS changes.
 """
 import http.client
 import itertools
@@ -43,7 +43,7 @@ def ask_once(file, connection, name, kind, headers):
 
 
 def ask_again(file, address, name):
-    """Idle most of the time, as the connections of browsers are."""
+    """Uses a keep-alive connection that is mostly idle, like a browser's."""
     connection = http.client.HTTPConnection(address)
     while True:
         ask_once(file, connection, name, "kept", {})
@@ -51,7 +51,7 @@ def ask_again(file, address, name):
 
 
 def ask(file, address, name):
-    """New requests do not wait for the answers to earlier ones."""
+    """Sends new requests without waiting for earlier responses."""
     for _ in range(5):
         threading.Thread(target=ask_again, args=(file, address, name), daemon=True).start()
     while True:
@@ -65,17 +65,17 @@ def talk(file, address, name):
         connection.sendall(f"GET / HTTP/1.1\r\nHost: {name}\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n".encode())
         answers = connection.makefile("rb")
         while answers.readline().strip():
-            pass  # the head of the answer
+            pass  # skip the response headers
         for number in itertools.count():
             connection.sendall(b"%d\n" % number)
             if answers.readline() != b"%d\n" % number:
-                sys.exit(f"word {number} did not come back")
+                sys.exit(f"line {number} was not echoed")
             record(file, number)
             time.sleep(0.1)
 
 
 def who_has(wire, address):
-    """The machines that answer within a tenth of a second, by their hardware addresses."""
+    """Returns the MAC addresses that answer an ARP request within 0.1 s."""
     own, found, deadline = wire.getsockname()[4], set(), time.monotonic() + 0.1
     wire.send(struct.pack(">6s6sHHHBBH6s4s6s4s", b"\xff" * 6, own, ARP, ETHERNET, IPV4, 6, 4, REQUEST, own, bytes(4),
                           bytes(6), socket.inet_aton(address)))

@@ -1,48 +1,48 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # read after the oracles' lib.sh, by scripts that set and read these
-# What the machines stand on: a Debian with docker, and the images of the cluster, built by the generated
-# images/build.sh. Made once and kept in $cache under a name that says what it was made from.
+# shellcheck disable=SC2034,SC2154 # variables are shared with the scripts that source this file
+# Fixtures of the scenarios: a Debian root file system with Docker, and the cluster's images, built by the generated
+# images/build.sh. They are cached in $cache under a hash of their inputs.
 
 cache=${HERDC_CACHE:-/var/cache/herdc-tests}
 base_tag=library/debian:bookworm-20260824-slim
 
-# What a machine has before prepare.sh ran, beside Debian's essential packages.
+# Packages that a host has before prepare.sh runs, in addition to Debian's essential ones.
 machine_packages=(docker.io iproute2 chrony procps)
 
-# kept KIND KEY FUNCTION: sets $kept to the directory of this kind and key; FUNCTION DIRECTORY fills it when it is new.
-kept() {
+# cached KIND KEY FUNCTION: sets $cached to a cache directory. On a cache miss, calls FUNCTION DIRECTORY to fill it.
+cached() {
   local lock
-  kept=$cache/$1-$2
+  cached=$cache/$1-$2
   exec {lock}>"$cache/.lock-$1"
   flock "$lock"
-  if [[ ! -d $kept ]]; then
-    say "making $kept, once"
-    rm -rf --one-file-system "$kept.new"
-    mkdir -p "$kept.new"
-    "$3" "$kept.new"
-    mv -T "$kept.new" "$kept"
+  if [[ ! -d $cached ]]; then
+    log "building the cache entry $cached"
+    rm -rf --one-file-system "$cached.new"
+    mkdir -p "$cached.new"
+    "$3" "$cached.new"
+    mv -T "$cached.new" "$cached"
   fi
-  touch "$kept"
+  touch "$cached"
   find "$cache" -maxdepth 1 -name "$1-*" -mtime +14 -exec rm -rf --one-file-system {} +
   exec {lock}>&-
 }
 
 key_of() { sha256sum | cut -c 1-16; }
 
-# ground: sets $machine_tree and $images, and puts herd.lock beside the cluster in $source.
-ground() {
+# Sets $machine_tree and $images, and writes herd.lock to $source.
+prepare_fixtures() {
   mkdir -p "$cache"
   debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
-  local day
-  day=$(stat -c '%s %Y' "$debian")
-  kept machine "$(key_of <<<"$day ${machine_packages[*]}")" make_machine_tree
-  machine_tree=$kept
-  kept base "$(key_of <<<"$day $base_tag")" make_base
-  base=$kept
+  local stamp
+  stamp=$(stat -c '%s %Y' "$debian")
+  cached machine "$(key_of <<<"$stamp ${machine_packages[*]}")" make_machine_tree
+  machine_tree=$cached
+  cached base "$(key_of <<<"$stamp $base_tag")" make_base
+  base=$cached
   cp "$base/herd.lock" "$source/"
   compile
-  kept images "$(cd "$tree/images" && find . -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_images
-  images=$kept
+  cached images "$(cd "$tree/images" && find . -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_images
+  images=$cached
   cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
 }
 
@@ -53,12 +53,12 @@ make_machine_tree() {
   printf '#!/bin/sh\nexit 101\n' | install -m 0755 /dev/stdin "$1/usr/sbin/policy-rc.d"
   chroot "$1" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive sh -c "
     apt-get -q update && apt-get -q install --yes --no-install-recommends ${machine_packages[*]}
-    apt-get clean" >"$WORK/machine-tree.log" 2>&1 || fail "no packages for the machines: $(tail "$WORK/machine-tree.log")"
+    apt-get clean" >"$WORK/machine-tree.log" 2>&1 || fail "failed to install packages for the hosts: $(tail "$WORK/machine-tree.log")"
   echo '# docker finds its cgroups mounted' >"$1/etc/fstab"
   rm -rf "$1/usr/sbin/policy-rc.d" "$1/etc/resolv.conf" "$1/var/lib/apt/lists"/*
 }
 
-# A registry with the base in it, and the digest that `herdc lock` got from there.
+# Creates a registry that contains the base image, and a herd.lock with its digest.
 make_base() {
   builder "$1/registry"
   base "$registry/$base_tag"
@@ -69,7 +69,7 @@ make_base() {
   end_builder
 }
 
-# images/build.sh runs where the Debian mirror can be reached; the machines get what `docker save` wrote.
+# Builds the images on the real host, which can reach the Debian mirror, and loads them into a Docker data directory.
 make_images() {
   builder "$base/registry"
   "$tree/images/build.sh" --network host >"$WORK/images.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
@@ -86,7 +86,7 @@ make_images() {
   share_layers "$1"
 }
 
-# Docker only reads the files of an image, so the machines share them: 16,000 files need not be copied for each.
+# Shares the read-only image layers between the hosts, which avoids copying 16,000 files for each.
 share_layers() {
   local layer
   mkdir "$1/layers"
@@ -96,7 +96,7 @@ share_layers() {
   done
 }
 
-# builder REGISTRY: a dockerd and a registry on this machine's network.
+# builder REGISTRY: starts a dockerd and a registry on the real host's network.
 builder() {
   export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
   data=$WORK/builder

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # names that run.sh sets, and that days read
-# The words that days are written in.
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
+# Helpers for scenarios.
 
 compile() { "$HERDC" build "$source/cluster.herd" >"$WORK/build.log" 2>&1 || fail "$(cat "$WORK/build.log")"; }
 
-# deliver HOST…: the tree as it is now, as a checkout on these machines.
+# deliver HOST…: copies the generated directory to /srv/herd on the hosts.
 deliver() {
   local host
   for host in "$@"; do
@@ -18,11 +18,11 @@ deliver() {
   done
 }
 
-# edit OLD NEW: in the source, which has to have OLD; the machines get what comes of it.
+# edit OLD NEW: replaces OLD in the source, rebuilds, and delivers the result to all hosts.
 edit() {
   local text
   text=$(<"$source/cluster.herd")
-  [[ $text == *"$1"* ]] || fail "the source has no '$1' to edit"
+  [[ $text == *"$1"* ]] || fail "cannot edit the source: '$1' not found"
   write_source "${text/"$1"/"$2"}"
 }
 
@@ -32,24 +32,24 @@ write_source() { # TEXT
   deliver "${machines[@]}"
 }
 
-# run HOST SCRIPT OPTION…: sets $code to the exit code and $said to what it printed.
+# run HOST SCRIPT OPTION…: sets $code to the exit status and $output to the output.
 run() {
   local host=$1
   shift
-  say "$host# $*"
+  log "$host# $*"
   code=0
-  on "$host" "$@" >"$WORK/$host/said" 2>&1 || code=$?
-  said=$(<"$WORK/$host/said")
-  sed "s/^/          | /" "$WORK/$host/said"
+  on "$host" "$@" >"$WORK/$host/output" 2>&1 || code=$?
+  output=$(<"$WORK/$host/output")
+  sed "s/^/          | /" "$WORK/$host/output"
 }
 
-# expect CODE HOST SCRIPT OPTION…
+# expect STATUS HOST SCRIPT OPTION…
 expect() {
   run "${@:2}"
-  [[ $code == "$1" ]] || fail "${*:2} ended with $code, expected was $1"
+  [[ $code == "$1" ]] || fail "${*:2} exited with status $code, expected $1"
 }
 
-# run_killed N HOST SCRIPT…: killed with all that it started after its N-th docker call that changes something.
+# run_killed N HOST SCRIPT…: kills the script's process group after its Nth mutating docker call.
 run_killed() {
   local at=$1 host=$2
   shift 2
@@ -58,84 +58,84 @@ run_killed() {
   run "$host" env PATH=/tmp/bin:/usr/sbin:/usr/bin:/sbin:/bin setsid --wait "$@"
 }
 
-# everywhere SCRIPT OPTION…: on all machines in the same second; sets $codes, one for each machine.
+# everywhere SCRIPT OPTION…: runs the script on all hosts concurrently, and sets $codes to the exit statuses.
 everywhere() {
   local host
   local -a running=()
-  say "all# $*"
+  log "all# $*"
   for host in "${machines[@]}"; do
-    on "$host" "$@" >"$WORK/$host/said" 2>&1 &
+    on "$host" "$@" >"$WORK/$host/output" 2>&1 &
     running+=($!)
   done
   codes=()
   for host in "${!running[@]}"; do
     if wait "${running[host]}"; then codes+=(0); else codes+=($?); fi
-    sed "s/^/          | /" "$WORK/${machines[host]}/said"
+    sed "s/^/          | /" "$WORK/${machines[host]}/output"
   done
 }
 
-# converge SCRIPT: everywhere, again where it had to wait for others, until every machine says 0.
+# converge SCRIPT: repeats `everywhere` until no host exits with status 3.
 converge() {
   local rounds
   for rounds in 1 2 3 4; do
     everywhere "$@"
-    [[ ${codes[*]} != *[12]* ]] || fail "$* ended with ${codes[*]}"
+    [[ ${codes[*]} != *[12]* ]] || fail "$* exited with statuses ${codes[*]}"
     [[ ${codes[*]} == *3* ]] || return 0
   done
   fail "$* did not converge in $rounds rounds: ${codes[*]}"
 }
 
-# --- the witness ---
+# --- Monitoring writes ---
 
 addresses() { for host in "${machines[@]}"; do address_of "$host" && echo; done; }
 
-writer() {
-  mkdir -p "$WORK/witness"
-  addresses >"$WORK/witness/addresses"
-  start witness nsenter --net="$switch" "$scenarios/monitor.py" watch "$WORK/witness"
-  witness=$started
-  until_true 30 "the first write" test -s "$WORK/witness/acknowledged"
+start_writer() {
+  mkdir -p "$WORK/monitor"
+  addresses >"$WORK/monitor/addresses"
+  start monitor nsenter --net="$switch" "$scenarios/monitor.py" watch "$WORK/monitor"
+  monitor_pid=$started
+  wait_for 30 "the first write" test -s "$WORK/monitor/acknowledged"
 }
 
-# nothing_lost [MEMBERS]: ends the writer; every member has every acknowledged write, there were never two leaders at once,
-# and never fewer members.
-nothing_lost() {
+# assert_no_data_loss [MEMBERS]: stops the writer. Asserts that every member has every acknowledged write, that there
+# were never two leaders at once, and that at least MEMBERS members were always up.
+assert_no_data_loss() {
   sleep 1
-  kill "$witness"
-  # shellcheck disable=SC2046 # one word an address
-  at_switch "$scenarios/monitor.py" judge "$WORK/witness" $(addresses) | tee "$WORK/witness/judgement" ||
-    fail "acknowledged writes are lost, or two members led at once"
-  least=$(sed -n 's/.*never fewer than \([0-9]*\) members.*/\1/p' "$WORK/witness/judgement")
-  ((least >= ${1-0})) || fail "at one time there were only $least members"
-  measured "$(tail -n 1 "$WORK/witness/judgement")"
+  kill "$monitor_pid"
+  # shellcheck disable=SC2046 # one argument per address
+  at_switch "$scenarios/monitor.py" judge "$WORK/monitor" $(addresses) | tee "$WORK/monitor/judgement" ||
+    fail "acknowledged writes were lost, or there were two leaders at once"
+  least=$(sed -n 's/.*never fewer than \([0-9]*\) members.*/\1/p' "$WORK/monitor/judgement")
+  ((least >= ${1-0})) || fail "only $least members were up at some point"
+  report "$(tail -n 1 "$WORK/monitor/judgement")"
 }
 
-measured() { printf 'MEASURED: %s\n' "$*"; }
+report() { printf 'MEASURED: %s\n' "$*"; }
 
-# --- what is looked at ---
+# --- Inspecting the cluster ---
 
-# cluster_runs: from empty machines to an ensemble with a writer, by the generated scripts.
-cluster_runs() {
+# Brings up the ensemble on empty hosts with the generated scripts, and starts the writer.
+start_cluster() {
   everywhere machines/ops/prepare.sh
-  converge core/ops-up.sh --wait 300 # the processors may be busy with something else
-  writer
+  converge core/ops-up.sh --wait 300 # the CPUs may be busy with other tests
+  start_writer
 }
 
-# container HOST NAME: what stays the same as long as nobody touches it.
+# container HOST NAME: prints a fingerprint that changes when the container is replaced, restarted or renamed.
 container() { on "$1" docker inspect --format '{{.Name}} {{.Id}} {{.State.StartedAt}} {{.State.Running}}' "$2"; }
 
 containers() { for host in "${machines[@]}"; do container "$host" zookeeper && container "$host" beacon; done; }
 
-# changing_calls: how often somebody told an engine to change something.
-changing_calls() { cat "$WORK"/ops*/dockerd.log | grep -cE 'Calling (POST|PUT|DELETE) ' || true; }
+# Prints the number of mutating API calls that all engines have received.
+mutating_calls() { cat "$WORK"/ops*/dockerd.log | grep -cE 'Calling (POST|PUT|DELETE) ' || true; }
 
 image_of() { on "$1" docker inspect --format '{{.Config.Image}}' "$2"; }
 
 member_serves() { at_switch "$here/zookeeper_client.py" "$(address_of "$1")" 2181 srvr; }
 
-# leader: the machine that leads, as soon as exactly one does: the last leader may just have left.
+# Prints the leader's host. Waits until there is exactly one, because an election may be in progress.
 leader() {
-  until_true 60 "a leader" one_leads
+  wait_for 60 "a leader" one_leads
   printf '%s\n' "$leads"
 }
 
@@ -146,31 +146,31 @@ one_leads() { # sets `leads`
   [[ $leads =~ ^ops[0-9]+$ ]]
 }
 
-# follower: a machine that need not wait until all others are replaced.
+# Prints a host that is not the leader, and so can be updated first.
 follower() { printf '%s\n' "${machines[@]}" | grep -vxF "$(leader)" | head -n 1; }
 
-# same WHAT OLD NEW
-same() { [[ $2 == "$3" ]] || fail "$1 changed: $(diff <(printf '%s\n' "$2") <(printf '%s\n' "$3"))"; }
+# assert_equal LABEL EXPECTED ACTUAL
+assert_equal() { [[ $2 == "$3" ]] || fail "$1 changed: $(diff <(printf '%s\n' "$2") <(printf '%s\n' "$3"))"; }
 
-# has TEXT: the last script said so.
-has() { [[ $said == *"$1"* ]] || fail "it does not say '$1'"; }
+# assert_output TEXT: asserts that the output of the last script contains TEXT.
+assert_output() { [[ $output == *"$1"* ]] || fail "the output does not contain '$1'"; }
 
-# guard WHAT FILE SED: what makes this day pass. With HERDC_WITHOUT_GUARD=1 the machines get FILE without it, and the
-# day has to fail.
+# guard LABEL FILE SED: names the safeguard that the scenario tests. With HERDC_WITHOUT_GUARD=1, the sed expression
+# removes it from FILE, and the scenario must fail.
 guard() {
   printf 'GUARD: %s\n' "$1"
   [[ -n ${HERDC_WITHOUT_GUARD-} ]] || return 0
-  sabotage+=("$2" "$3")
+  guard_edits+=("$2" "$3")
   deliver "${machines[@]}"
 }
 
-sabotage=()
+guard_edits=()
 
 remove_guards() { # TREE
   local i before
-  for ((i = 0; i < ${#sabotage[@]}; i += 2)); do
-    before=$(<"$1/${sabotage[i]}")
-    sed -i "${sabotage[i + 1]}" "$1/${sabotage[i]}"
-    [[ $before != "$(<"$1/${sabotage[i]}")" ]] || fail "guard: ${sabotage[i]} has nothing for ${sabotage[i + 1]}"
+  for ((i = 0; i < ${#guard_edits[@]}; i += 2)); do
+    before=$(<"$1/${guard_edits[i]}")
+    sed -i "${guard_edits[i + 1]}" "$1/${guard_edits[i]}"
+    [[ $before != "$(<"$1/${guard_edits[i]}")" ]] || fail "guard: nothing in ${guard_edits[i]} matches ${guard_edits[i + 1]}"
   done
 }

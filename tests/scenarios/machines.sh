@@ -1,22 +1,22 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # read after the oracles' lib.sh, by scripts that set and read these
-# Three machines and the switch between them. Each has its own name, network, processes, disk and root, and a
-# containerd and a dockerd as Debian's units start them.
+# shellcheck disable=SC2034,SC2154 # variables are shared with the scripts that source this file
+# Virtual hosts and the switch that connects them. Each host has its own name, network, processes, disk and root file
+# system, and runs containerd and dockerd as Debian configures them.
 
 machines=(ops100 ops110 ops120)
-declare -A machine_pid=() # process 1 of each machine, as seen from here
+declare -A machine_pid=() # each host's init process, in our PID namespace
 network=10.77.0
 
 address_of() { printf '%s.%s' "$network" "${1#ops}"; }
 
-# The switch is a bridge in a network namespace of its own, where this machine's firewall does not see its frames.
+# The switch is a bridge in its own network namespace, out of reach of the real host's firewall.
 start_switch() {
   unshare --net sleep infinity &
   switch=/proc/$!/ns/net
-  until_true 10 "a network namespace" own_network "$switch"
+  wait_for 10 "a network namespace" own_network "$switch"
   at_switch ip link set lo up
-  # An address of its own: a bridge takes that of a port, and another one when the machine there is switched off. The others
-  # would send to nobody for half a minute.
+  # Use a fixed MAC address. Otherwise the bridge takes that of a port and changes it when that host powers off, which
+  # leaves stale ARP entries on the others for half a minute.
   at_switch ip link add switch address 02:00:0a:4d:00:01 type bridge
   at_switch ip addr add "$network.1/24" dev switch
   at_switch ip link set switch up
@@ -25,10 +25,11 @@ start_switch() {
 
 own_network() { [[ $(readlink "$1") != "$(readlink /proc/self/ns/net)" ]]; }
 
-# at_switch COMMAND…: on the network of the machines, with everything else as here.
+# at_switch COMMAND…: runs a command in the network namespace of the switch.
 at_switch() { nsenter --net="$switch" "$@"; }
 
-# new_machine HOST: an empty disk, but for docker's images. Disks are memory: gone with the test, however it ends.
+# new_machine HOST: boots a host whose disk has only the Docker images. Disks are in tmpfs, so they never outlive the
+# test.
 new_machine() {
   mkdir -p "$disks"
   mountpoint -q "$disks" || mount -t tmpfs -o size=12g tmpfs "$disks"
@@ -39,7 +40,7 @@ new_machine() {
   deliver "$1"
 }
 
-# five_machines: two more for the days that need them, here and in the source.
+# Adds two more hosts, both to the network and to the source.
 five_machines() {
   local host
   edit "120 step 10" "140 step 10"
@@ -49,8 +50,8 @@ five_machines() {
   done
 }
 
-# boot HOST [DATA]: as when somebody presses the button: docker starts, and with it what it started before. At /disk/ssd
-# is the machine's data disk, or the directory DATA; with `-` nothing is mounted there.
+# boot HOST [DATA]: powers on a host and starts Docker, which restarts its containers. /disk/ssd is the host's data
+# disk, the directory DATA, or unmounted if DATA is `-`.
 boot() {
   local disk=$disks/$1 data=${2:-$disks/$1/data}
   local -a data_disk=(--bind "$data:/disk/ssd")
@@ -60,25 +61,25 @@ boot() {
     --bind "$images/layers:/var/lib/layers" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
   machine_process[$1]=$started
-  until_true 20 "machine $1" booted "$1"
+  wait_for 20 "host $1" booted "$1"
   start_docker "$1"
 }
 
-declare -A machine_process=() # what ends a machine when it is killed
+declare -A machine_process=() # killing this process powers off the host
 
 booted() {
   machine_pid[$1]=$(pgrep -P "${machine_process[$1]}") && on "$1" test -e /run/booted
 }
 
-# power_off HOST: without a word to anybody.
+# power_off HOST: simulates a power failure.
 power_off() {
   kill -KILL "${machine_process[$1]}"
   wait "${machine_process[$1]}" 2>/dev/null || true
-  until_true 20 "the end of $1" test ! -e "/proc/${machine_pid[$1]}"
+  wait_for 20 "$1 to power off" test ! -e "/proc/${machine_pid[$1]}"
   at_switch ip link delete "$1" 2>/dev/null || true
 }
 
-# on HOST COMMAND…: as root on that machine, in the generated tree; only what is on the machine is there.
+# on HOST COMMAND…: runs a command as root on the host, in the generated directory.
 on() {
   local host=$1
   shift
@@ -87,7 +88,7 @@ on() {
     sh -c 'cd /srv/herd 2>/dev/null || cd /; exec "$@"' - "$@"
 }
 
-# By Debian's own init script, since no systemd runs here. Every call of docker's API is a line in dockerd.log.
+# Starts Docker with Debian's init script, because systemd is not running. dockerd.log records every API call.
 start_docker() {
   on "$1" tee /etc/default/docker >/dev/null <<END
 DOCKER_LOGFILE=$WORK/$1/dockerd.log
@@ -95,22 +96,22 @@ DOCKER_OPTS="--debug --registry-mirror http://$network.1:5000 --insecure-registr
   --containerd /run/containerd/containerd.sock --cgroup-parent /${WORK##*/}"
 ulimit() { :; } # where this test runs, root may not be allowed to raise one
 END
-  # shellcheck disable=SC2016 # the machine's shell expands it
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   on "$1" sh -c '
     grep -qsx containerd /proc/[0-9]*/comm || setsid containerd >>"$1/containerd.log" 2>&1 &
     service docker start >/dev/null
   ' - "$WORK/$1"
-  until_true 60 "dockerd on $1" on "$1" docker version
+  wait_for 60 "dockerd on $1" on "$1" docker version
 }
 
-# kill_dockerd HOST: the daemon alone; its containers are containerd's.
-# shellcheck disable=SC2016 # the machine's shell expands it
+# kill_dockerd HOST: kills only the daemon. Its containers keep running under containerd.
+# shellcheck disable=SC2016 # expanded by the shell on the host
 kill_dockerd() { on "$1" sh -c 'kill -KILL "$(cat /var/run/docker.pid)" && rm -f /var/run/docker*.pid'; }
 
-cut_off() { at_switch ip link set "$1" down; }
+disconnect() { at_switch ip link set "$1" down; }
 connect() { at_switch ip link set "$1" up; }
 
-# start_registry: registry.test.example.com, with the base that the images are built on.
+# Starts registry.test.example.com, which contains the base image.
 start_registry() {
   local host
   cp -r "$base/registry" "$disks/registry"
@@ -120,5 +121,5 @@ start_registry() {
   for host in "${machines[@]}"; do
     on "$host" tee -a /etc/hosts <<<"$network.1 registry.test.example.com" >/dev/null
   done
-  until_true 20 "the registry" at_switch curl --fail --silent "http://$network.1:5000/v2/"
+  wait_for 20 "the registry" at_switch curl --fail --silent "http://$network.1:5000/v2/"
 }

@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""Writes to the ensemble twice a second, watches its members, and says at the end what was lost.
+"""Writes to the ensemble twice per second, watches its members, and reports lost writes.
 
-  monitor.py watch DIRECTORY            until it is ended; DIRECTORY/addresses has the members, and may grow
-  monitor.py judge DIRECTORY ADDRESS…   the members that have to have every acknowledged write
+  monitor.py watch DIRECTORY            Runs until killed. DIRECTORY/addresses lists the members and may grow.
+  monitor.py judge DIRECTORY ADDRESS…   Checks that these members have every acknowledged write.
 
-DIRECTORY/acknowledged has a line `seconds counter` for each write that a member confirmed, DIRECTORY/members a line
-`seconds address mode seconds` whenever a member began to answer differently: leader, follower, observer, electing, or - for
-nobody there; and when it was last asked and still answered as before.
+DIRECTORY/acknowledged has a line `time counter` for each acknowledged write. DIRECTORY/members has a line `time
+address mode previous` for each change of a member's mode: leader, follower, observer, electing, or `-` if it is
+unreachable. `previous` is the time of the last poll that returned the old mode.
 """
 import itertools
 import pathlib
@@ -19,7 +19,7 @@ from zookeeper_client import NODE_EXISTS, Session, ZooKeeperError, four_letters 
 
 PORT = 2181
 NOBODY = "-"
-TICK = 2  # seconds: so long a leader whose cable is back may not know yet that others have a new one
+TICK = 2  # seconds for which a reconnected leader may not know that it was replaced
 
 
 def record(file, *words):
@@ -27,7 +27,9 @@ def record(file, *words):
 
 
 def write(session, path):
-    """A write whose answer was lost is there the second time: then it counts as well."""
+    """Creates a node. An existing node counts as success, because the reply to an earlier attempt may have been
+    lost.
+    """
     try:
         session.create(path, "")
     except ZooKeeperError as refusal:
@@ -94,7 +96,7 @@ def rows(file):
 
 
 def members(directory):
-    """Once as many as ever were there: the least number that was up at one time, and the longest time without a leader."""
+    """Returns the fewest members up at once and the longest time without a leader, counted from full strength."""
     modes, history = {}, []
     for when, address, now, _ in rows(directory / "members"):
         modes[address] = now
@@ -112,7 +114,7 @@ def members(directory):
 
 
 def leaders_at_once(directory):
-    """Pairs of members that led at the same time: both said so before it, and both after it."""
+    """Returns the pairs of members whose terms as leader overlapped."""
     began, reigns = {}, []
     for when, address, now, last_asked in rows(directory / "members"):
         if address in began:

@@ -1,24 +1,24 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # names that run.sh sets, and that days read
-# The words of the days with a proxy. Who asks it, and what stands behind it, is on the network of the switch.
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
+# Helpers for the proxy scenarios. Clients and backends run in the network namespace of the switch.
 
 shared=$network.50
-elected=$WORK/elected # which of the servers is the leading Mesos master
-clients=$WORK/witness
-declare -A page=() # the server at each address
+elected=$WORK/elected # file with the address of the leading Mesos master
+clients=$WORK/monitor
+declare -A page=() # PID of the fake server at each address
 
-# proxy_runs NAME: from empty machines to a proxy that is asked for the host NAME without pause.
-proxy_runs() {
+# start_proxy NAME: brings up the proxy on empty hosts, and starts sending requests for the virtual host NAME.
+start_proxy() {
   local last
   mkdir -p "$clients"
   echo "$network.3" >"$elected"
   for last in 2 3 4 5; do serve "$network.$last"; done
   everywhere machines/ops/prepare.sh
   converge core/ops-up.sh
-  until_true 30 "$1 at $shared" answers "$1"
+  wait_for 30 "$1 at $shared" answers "$1"
   client ask "$1"
   client holders
-  until_true 30 "the first answers" test -s "$clients/ask"
+  wait_for 30 "the first responses" test -s "$clients/ask"
 }
 
 serve() { # ADDRESS
@@ -27,12 +27,12 @@ serve() { # ADDRESS
   page[$1]=$started
 }
 
-# client WHAT WORDS…: of clients.py, which writes to $clients/WHAT; sets $started.
+# client MODE ARGS…: starts clients.py, which writes to $clients/MODE. Sets $started.
 client() { start "client-$1" nsenter --net="$switch" "$scenarios/clients.py" "$1" "$clients/$1" "$shared" "${@:2}"; }
 
 answers() { at_switch curl --silent --fail --max-time 5 --header "Host: $1" "http://$shared/"; }
 
-# holder: the machine that has the shared address.
+# Prints the host that has the virtual IP.
 holder() {
   local host
   for host in "${machines[@]}"; do
@@ -42,11 +42,11 @@ holder() {
 
 now() { date +%s.%3N; }
 
-# failures: requests without their answer.
+# Prints the failed requests.
 failures() { awk '$4 ~ /^-/' "$clients/ask"; }
 
-# silence SINCE: the longest time in which no new connection got an answer.
-silence() {
+# longest_outage SINCE: prints the longest time in which no new connection received a response.
+longest_outage() {
   awk -v since="$1" -v now="$(now)" '
     function pause(until) { if (until > since && last && until - last > most) most = until - last }
     $3 == "new" && $4 !~ /^-/ { pause($2); last = $2 }

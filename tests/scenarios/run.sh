@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# One of the days that will come, on three machines made for it:  run.sh NAME  (a file of cases/)
-# tests/README.md says how days are written.
+# Usage: run.sh NAME
+# Runs the scenario cases/NAME.sh on three new virtual hosts. See tests/README.md for how to write one.
 set -euo pipefail
 scenarios=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=tests/integration/lib.sh
@@ -14,50 +14,50 @@ source "$scenarios/machines.sh"
 # shellcheck source=tests/scenarios/lib.sh
 source "$scenarios/lib.sh"
 
-# keep_logs WORK: called when the day did not pass, before everything of it is removed.
+# keep_logs WORK: saves the logs of a failed scenario before its work directory is removed.
 keep_logs() {
-  local logs=$root/build/scenarios/$day
+  local logs=$root/build/scenarios/$scenario
   rm -rf "$logs"
   mkdir -p "$logs"
-  (cd "$1" && find . -xdev -type f -size -20M \( -name '*.log' -o -name said -o -path './witness/*' -o -path './cluster/*' \) \
+  (cd "$1" && find . -xdev -type f -size -20M \( -name '*.log' -o -name output -o -path './monitor/*' -o -path './cluster/*' \) \
     -exec cp --parents {} "$logs" \;)
   printf 'logs: %s\n' "$logs"
 }
 
-day=$1
-need_herdc
-need "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables
-contained "$@"
+scenario=$1
+require_herdc
+require "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables
+isolate "$@"
 
 source=$WORK/cluster
 tree=$source/generated/e2e
 disks=$WORK/disks
 
-play() {
+run_scenario() {
   mkdir "$source"
-  local own=$scenarios/cases/${day%%-*}.herd # what several days of one number start from
+  local own=$scenarios/cases/${scenario%%-*}.herd # scenarios with a common prefix can share a cluster
   if [[ ! -e $own ]]; then own=$scenarios/cluster.herd; fi
   cp "$own" "$source/cluster.herd"
-  ground
+  prepare_fixtures
   start_switch
   for host in "${machines[@]}"; do new_machine "$host"; done
   # shellcheck source=/dev/null
-  source "$scenarios/cases/$run.sh"
+  source "$scenarios/cases/$scenario.sh"
 }
 
-# What stands in this machine's own /etc, which no day may change.
+# Prints checksums of the real host's /etc, which no scenario may change.
 own_etc() { find /etc -xdev -type f -print0 | sort -z | xargs -0 sha256sum; }
 etc_before=$(own_etc)
 
-# In a shell of its own: `set -e` holds there, and with HERDC_WITHOUT_GUARD=1 it can be said how the day ended.
-play 2> >(tee "$WORK/day.log" >&2) &
+# Run in a subshell, so that `set -e` applies and a failure can be inspected with HERDC_WITHOUT_GUARD=1.
+run_scenario 2> >(tee "$WORK/scenario.log" >&2) &
 status=0
 wait $! || status=$?
-same "this machine's own /etc" "$etc_before" "$(own_etc)"
+assert_equal "the real host's /etc" "$etc_before" "$(own_etc)"
 if [[ -n ${HERDC_WITHOUT_GUARD-} ]]; then
-  ((status)) || fail "the day passes without its guard"
-  measured "without its guard: $(grep -m 1 ^FAIL "$WORK/day.log")"
+  ((status)) || fail "the scenario passes without its guard"
+  report "without its guard: $(grep -m 1 ^FAIL "$WORK/scenario.log")"
 elif ((status)); then
   exit "$status"
 fi
-say "fine"
+log passed

@@ -1,16 +1,16 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # read after lib.sh, by a script that sets and reads these
-# A dockerd of the test's own, and a base image for it, for oracles that build and run real containers. Read after
-# lib.sh; $data is dockerd's directory.
+# shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this file
+# A private dockerd and a base image, for tests that build and run real containers. Source it after lib.sh, and set
+# $data to dockerd's data directory.
 
-# dockerd writes into /etc/docker: it gets an /etc that looks like this machine's.
+# dockerd writes to /etc/docker, so it gets an overlay of /etc.
 # shellcheck disable=SC2016 # the inner shell expands these
 private_etc='
   mkdir -p "$0/upper" "$0/work"
   mount -t overlay -o "lowerdir=/etc,upperdir=$0/upper,workdir=$0/work" overlay /etc
   exec "$@"'
 
-# engine NAME OPTION…: a dockerd over $data; sets $dockerd.
+# engine NAME OPTION…: starts a dockerd on $data, and sets $dockerd to its PID.
 engine() {
   local name=$1
   shift
@@ -18,10 +18,10 @@ engine() {
     --host "unix://$WORK/docker.sock" --bridge=none --iptables=false --ip-forward=false --ip-masq=false \
     --registry-mirror "http://$registry" --cgroup-parent "/${WORK##*/}" "$@"
   dockerd=$started
-  until_true 60 "dockerd" "$docker" version
+  wait_for 60 "dockerd" "$docker" version
 }
 
-# base IMAGE: a minimal Debian without what its slim images leave out either, with the apt mirror of this machine.
+# base IMAGE: imports a minimal Debian, trimmed like the official slim images, that uses this host's apt mirror.
 base() {
   local tree=$WORK/base
   mkdir "$tree"

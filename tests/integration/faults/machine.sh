@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# shellcheck disable=SC2016  # what happens tonight is for the shell of docker.sh
-# Inside the machine of faults.sh: machine.sh TREES NIGHT…
+# shellcheck disable=SC2016  # hooks are expanded by tests/fakes/docker_hook.sh
+# Runs on the virtual host of faults.sh. Usage: machine.sh VARIANTS CASE…
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 trees=$1
-WORK=/tmp # of this machine
+WORK=/tmp # private to this virtual host
 # shellcheck source=tests/integration/lib.sh
 source "$here/lib.sh"
 
@@ -12,142 +12,142 @@ mkdir /tmp/bin
 ln -s "$fakes/docker_hook.sh" /tmp/bin/docker
 echo secret >/etc/token
 
-# --- words for the nights ---
+# --- Helpers ---
 
-# Another night: a docker without containers, a host without data.
+# Resets the host to an engine without containers, and no data.
 engine=''
-another_night() {
+reset_host() {
   if [[ -n $engine ]]; then stop "$engine"; fi
-  rm -rf /tmp/night /tmp/out* /run/docker.sock /run/herd /var/lib/herd /srv/pages* /srv/.pages* /tmp/requests
+  rm -rf /tmp/hook /tmp/out* /run/docker.sock /run/herd /var/lib/herd /srv/pages* /srv/.pages* /tmp/requests
   start engine "$fakes/docker_engine.py" --socket /run/docker.sock --log /tmp/requests
   engine=$started
-  until_true 10 "the recording engine" test -S /run/docker.sock
+  wait_for 10 "the recording engine" test -S /run/docker.sock
 }
 
-# tonight BASH: what the stand-in before docker does with a call, whose words are $*; nothing unusual without.
-tonight() {
-  rm -f /tmp/night
-  [[ -z ${1-} ]] || printf '%s\n' "$1" >/tmp/night
+# inject [BASH]: sets the hook that runs before each docker call, with the arguments in $*. Without BASH, clears it.
+inject() {
+  rm -f /tmp/hook
+  [[ -z ${1-} ]] || printf '%s\n' "$1" >/tmp/hook
 }
 
-# run TREE SERVICE [OPTION…]: sets `code`; what it says is in /tmp/out. In a process group of its own: `kill -KILL 0` by
-# the stand-in is a power cut for the script.
+# run VARIANT SERVICE [OPTION…]: sets `code`, and writes the output to /tmp/out. The script has its own process group,
+# so `kill -KILL 0` in a hook simulates a power failure.
 run() {
   code=0
-  { PATH=/tmp/bin:$PATH setsid --wait env --default-signal=INT "$trees/$1/generated/nights/core/$2.sh" "${@:3}" >/tmp/out 2>&1; } 2>/dev/null || code=$?
+  { PATH=/tmp/bin:$PATH setsid --wait env --default-signal=INT "$trees/$1/generated/faults/core/$2.sh" "${@:3}" >/tmp/out 2>&1; } 2>/dev/null || code=$?
 }
 
-ends_with() { ((code == $1)) || fail "$night: exit code $code, expected $1: $(cat /tmp/out)"; }
+assert_status() { ((code == $1)) || fail "$description: exit status $code, expected $1: $(cat /tmp/out)"; }
 
-# Each with its state, its restart policy, and the LEVEL of its definition: `web running always old,…`.
+# Prints each container with its state, restart policy and LEVEL variable: `web running always old,…`.
 containers() {
   local format='{{.Name}} {{.State.Status}} {{.HostConfig.RestartPolicy.Name}}{{range .Config.Env}} {{.}}{{end}}'
   "$docker" ps --all --quiet | xargs --no-run-if-empty "$docker" inspect --format "$format" |
     sed -E 's/^\/([^ ]+ [^ ]+ [^ ]+).* LEVEL=([^ ]+).*/\1 \2/; s/^\///; s/ PATH=.*//' | LC_ALL=C sort | paste -sd ,
 }
-there_is() { [[ $(containers) == "$1" ]] || fail "$night: there is now \`$(containers)\`, expected \`$1\`: $(cat /tmp/out)"; }
+assert_containers() { [[ $(containers) == "$1" ]] || fail "$description: the containers are \`$(containers)\`, expected \`$1\`: $(cat /tmp/out)"; }
 
-says() { grep -qF -- "$1" /tmp/out || fail "$night: it does not say \"$1\": $(cat /tmp/out)"; }
+assert_output() { grep -qF -- "$1" /tmp/out || fail "$description: the output lacks \"$1\": $(cat /tmp/out)"; }
 
-# edited SERVICE NAME SED: the script of a service as another source would have it, as NAME.sh.
-# The other machine has the same trees, and may be running a script of that name: it must not find it empty.
+# edited SERVICE NAME SED: writes an edited copy of a service's script to NAME.sh. The write is atomic, because the
+# other virtual host shares the directory and may be running a script of that name.
 edited() {
-  local scripts=$trees/old/generated/nights/core draft
+  local scripts=$trees/old/generated/faults/core draft
   draft=$(mktemp "$scripts/.edited.XXXXXX")
   sed "$3" "$scripts/$1.sh" >"$draft"
   chmod 0755 "$draft"
   mv "$draft" "$scripts/$2.sh"
 }
 
-# For `tonight`: what a run script sees of a container, changed by SED.
-seen_with() { printf '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' "$1"; }
+# Prints a hook that filters the output of `docker inspect` through SED.
+filter_inspect() { printf '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' "$1"; }
 
-# docker_restarts: once the night has taken its socket away, docker is back after two seconds.
+# Restores the engine's socket two seconds after a hook has moved it away.
 docker_restarts() {
   (until [[ -e /run/away.sock ]]; do sleep 0.1; done; sleep 2; mv /run/away.sock /run/docker.sock) &
 }
 
-# For `tonight`: whoever asks for its turn does not get it.
-gate_says_no='[[ $* != run*" take keeper "* ]] || { echo "ops2 is down"; exit 3; }'
+# A hook that makes the gate refuse every update.
+gate_refuses='[[ $* != run*" take keeper "* ]] || { echo "ops2 is down"; exit 3; }'
 
-# --- the nights ---
+# --- Test cases ---
 
-night_power_cut_then_full_disk() {
-  night="power fails between stopping the old and starting the new container, and then docker can create none: the old one runs"
+test_power_cut_then_full_disk() {
+  description="power fails between stopping the old and starting the new container, then the disk is full: the old one runs"
   power_cut_then_full_disk "rename web.next web" "web.next created no new,web.prev exited no old"
 }
 
-night_earlier_power_cut_then_full_disk() {
-  night="power fails when the old container was stopped, and still has its name; then docker can create none: the old one runs"
+test_earlier_power_cut_then_full_disk() {
+  description="power fails after the old container is stopped but before it is renamed, then the disk is full: the old one runs"
   power_cut_then_full_disk "rename web web.prev" "web exited no old,web.next created no new"
 }
 
 power_cut_then_full_disk() { # CALL WHAT-IS-LEFT
   run old web
-  tonight "[[ \$* != '$1' ]] || kill -KILL 0"
+  inject "[[ \$* != '$1' ]] || kill -KILL 0"
   run new web
-  there_is "$2"
-  tonight '[[ $1 != create ]] || { echo "no space left on device" >&2; exit 1; }'
+  assert_containers "$2"
+  inject '[[ $1 != create ]] || { echo "no space left on device" >&2; exit 1; }'
   run new web
-  ends_with 1
-  there_is "web running always old"
-  cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$night: it has the new configuration"
+  assert_status 1
+  assert_containers "web running always old"
+  cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$description: the new configuration is still installed"
 }
 
-night_docker_restarts_at_stop() {
-  night="docker restarts while the old container is being stopped: it is back"
+test_docker_restarts_at_stop() {
+  description="Docker restarts while the old container is stopping: the old one is restored"
   run old web
-  tonight '[[ $* != "stop web" || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; mv /run/docker.sock /run/away.sock; exit 1; }'
+  inject '[[ $* != "stop web" || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; mv /run/docker.sock /run/away.sock; exit 1; }'
   docker_restarts
   run new web
-  ends_with 1
-  there_is "web running always old"
+  assert_status 1
+  assert_containers "web running always old"
 }
 
-night_docker_restarts_at_start() {
-  night="docker restarts while the new container is being started: the old one is back"
+test_docker_restarts_at_start() {
+  description="Docker restarts while the new container is starting: the old one is restored"
   run old web
-  tonight '[[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; mv /run/docker.sock /run/away.sock; exit 1; }'
+  inject '[[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; mv /run/docker.sock /run/away.sock; exit 1; }'
   docker_restarts
   run new web
-  ends_with 1
-  there_is "web running always old,web.failed created no new"
+  assert_status 1
+  assert_containers "web running always old,web.failed created no new"
   [[ $(</tmp/out) != *EMPTY* ]] || fail "an empty variable counts as a change: $(cat /tmp/out)"
 }
 
-night_crashes_after_a_power_cut() {
-  night="power fails right after the start of a new container that crashes again and again: nobody takes it for one that works"
+test_crashes_after_a_power_cut() {
+  description="power fails right after starting a container that is in a crash loop: it does not count as healthy"
   run old web
-  tonight '[[ $* != "start web" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
+  inject '[[ $* != "start web" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
   run new web
-  there_is "web running always new,web.prev exited no old"
-  # It has no health command, and docker has started it once more at every look.
-  tonight 'restarts=$(date +%s); [[ $* != "container inspect --format {{.State.Status}}"* ]] || {
+  assert_containers "web running always new,web.prev exited no old"
+  # The container has no health check, and its restart count increases with every poll.
+  inject 'restarts=$(date +%s); [[ $* != "container inspect --format {{.State.Status}}"* ]] || {
     /usr/bin/docker "$@" | sed "2s/.*/none/; 3s/.*/$restarts/"; exit; }'
   run new web
-  ends_with 1
-  there_is "web running always old,web.failed exited no new"
+  assert_status 1
+  assert_containers "web running always old,web.failed exited no new"
 }
 
-night_two_first_runs() {
-  night="two first runs side by side, with a secret: the second one leaves alone what the first one started"
-  tonight '[[ $1 != create ]] || timeout 20 bash -c "until pgrep -x flock; do sleep 0.1; done" >/dev/null # until the second waits'
-  (run old web && ends_with 0) &
+test_two_first_runs() {
+  description="two concurrent first runs, with a secret: the second does not restart the container"
+  inject '[[ $1 != create ]] || timeout 20 bash -c "until pgrep -x flock; do sleep 0.1; done" >/dev/null # until the second waits'
+  (run old web && assert_status 0) &
   local first=$!
-  until_true 20 "the first run" test -e /run/herd/nights-web.lock
+  wait_for 20 "the first run" test -e /run/herd/faults-web.lock
   run old web
-  ends_with 0
+  assert_status 0
   wait "$first"
-  [[ $(grep -cE '"path": "/containers/[^/]*/(re)?start"' /tmp/requests) == 1 ]] || fail "$night: started more than once: $(cat /tmp/out)"
+  [[ $(grep -cE '"path": "/containers/[^/]*/(re)?start"' /tmp/requests) == 1 ]] || fail "$description: started more than once: $(cat /tmp/out)"
 }
 
-night_long_definition() {
-  night="a definition that is too long for a label can be changed"
+test_long_definition() {
+  description="a definition that is too long for a label can be changed"
   run long-old web
-  ends_with 0
+  assert_status 0
   run long-new web
-  ends_with 0
-  there_is "web running always new"
+  assert_status 0
+  assert_containers "web running always new"
 }
 
 others_answer() {
@@ -156,238 +156,238 @@ others_answer() {
   start others python3 -c 'import socket, time
 servers = [socket.create_server((address, 2181)) for address in ("10.81.0.2", "10.81.0.3")]
 time.sleep(600)'
-  until_true 10 "the others" bash -c ': </dev/tcp/10.81.0.3/2181'
+  wait_for 10 "the others" bash -c ': </dev/tcp/10.81.0.3/2181'
 }
 
-night_adopted_and_unhealthy() {
-  night="what took over from somebody else's container is unhealthy while other hosts are down: the way back stays until they answer"
+test_adopted_and_unhealthy() {
+  description="an adopting container is unhealthy while other hosts are down: the rollback is deferred until they are reachable"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
-  tonight '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "2s/.*/unhealthy/"; exit; }'
+  inject '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "2s/.*/unhealthy/"; exit; }'
   run old keeper --adopt --wait 1
-  ends_with 3
-  there_is "keeper running always old,keeper.pre-herd exited no theirs"
+  assert_status 3
+  assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
   others_answer
   run old keeper --wait 1
-  ends_with 1
-  there_is "keeper running always theirs"
+  assert_status 1
+  assert_containers "keeper running always theirs"
   stop "$started"
 }
 
-night_adopted_then_edited() {
-  night="power fails after somebody else's container was replaced, and then the source changes: the others are asked before ours is stopped"
+test_adopted_then_edited() {
+  description="power fails during an adoption, then the source changes: the new container is stopped only if the gate allows it"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
-  tonight '[[ $* != "start keeper" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
+  inject '[[ $* != "start keeper" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
   run old keeper --adopt
-  tonight "$gate_says_no"
+  inject "$gate_refuses"
   run new keeper
-  ends_with 3
-  there_is "keeper running always old,keeper.pre-herd exited no theirs"
+  assert_status 3
+  assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
 }
 
-night_hidden_configuration() {
-  night="a configuration file whose name starts with a dot is there for the container, and a second run does nothing"
+test_hidden_configuration() {
+  description="a configuration dotfile is installed, and a second run changes nothing"
   run old web
-  ends_with 0
-  cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$night: it is not there"
+  assert_status 0
+  cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$description: the file is missing"
   run old web
-  ends_with 0
-  [[ $(</tmp/out) == "ops1 web: keep"* ]] || fail "$night: $(cat /tmp/out)"
+  assert_status 0
+  [[ $(</tmp/out) == "ops1 web: keep"* ]] || fail "$description: $(cat /tmp/out)"
 }
 
-night_data_moved_away() {
-  night="data that was moved away is missed, and nothing is made in its place; --init-volume begins anew"
+test_data_moved_away() {
+  description="a missing data directory is an error and is not recreated, except with --init-volume"
   run old web
-  ends_with 0
+  assert_status 0
   mv /srv/pages /srv/pages.moved
   run old web
-  ends_with 2
-  [[ ! -e /srv/pages ]] || fail "$night: there is a new /srv/pages"
+  assert_status 2
+  [[ ! -e /srv/pages ]] || fail "$description: /srv/pages was recreated"
   run old web --init-volume
-  ends_with 0
-  [[ -d /srv/pages ]] || fail "$night: there is no new /srv/pages"
+  assert_status 0
+  [[ -d /srv/pages ]] || fail "$description: /srv/pages was not recreated"
 }
 
-night_member_that_has_to_stay() {
-  night="another member has moved, and the gate says no: the container that stays learns where the others are"
+test_member_that_has_to_stay() {
+  description="another member has moved and the gate refuses: the running container receives the new addresses"
   run old keeper --wait 1
   printf '127.0.0.1\tlocalhost\n10.81.0.1 ops1.test.example.com ops1\n10.81.0.9\tops2\n' >/tmp/out.hosts
-  tonight "$gate_says_no"'
+  inject "$gate_refuses"'
     [[ $* != "exec keeper cat /etc/hosts" ]] || exec cat /tmp/out.hosts
     [[ $* != exec*" keeper /bin/sh -c cat >/etc/hosts" ]] || exec cat >/tmp/out.hosts'
   run new keeper
-  ends_with 3
-  there_is "keeper running always old"
+  assert_status 3
+  assert_containers "keeper running always old"
   [[ $(</tmp/out.hosts) == $'127.0.0.1\tlocalhost\n10.81.0.1 ops1.test.example.com ops1\n10.81.0.2\tops2\n10.81.0.3\tops3' ]] ||
-    fail "$night: it knows $(cat /tmp/out.hosts)"
+    fail "$description: its /etc/hosts is $(cat /tmp/out.hosts)"
 }
 
-night_nobody_to_ask() {
-  night="a new member that can ask nobody is not started; --ungated starts it"
-  tonight '[[ $* != run*" join keeper "* ]] || exit 125'
+test_gate_unavailable() {
+  description="a new member is not started if the gate fails, except with --force"
+  inject '[[ $* != run*" join keeper "* ]] || exit 125'
   run old keeper
-  ends_with 3
-  there_is ""
-  run old keeper --ungated
-  ends_with 0
+  assert_status 3
+  assert_containers ""
+  run old keeper --force
+  assert_status 0
 }
 
-night_gate_by_its_id() {
-  night="the program that is asked runs in the image that herd.lock knows, whatever its tag names"
-  tonight '[[ $* != run*" join keeper "* ]] || echo "$*" >/tmp/out.asked'
+test_gate_by_its_id() {
+  description="the gate runs in the image that herd.lock records, regardless of the tag"
+  inject '[[ $* != run*" join keeper "* ]] || echo "$*" >/tmp/out.asked'
   run recorded keeper
-  ends_with 0
-  [[ $(</tmp/out.asked) == *"--entrypoint=may-i-go sha256:000"* ]] || fail "$night: $(</tmp/out.asked)"
+  assert_status 0
+  [[ $(</tmp/out.asked) == *"--entrypoint=may-i-go sha256:000"* ]] || fail "$description: $(</tmp/out.asked)"
 }
 
-night_interrupted_first_start() {
-  night="Ctrl-C while a new member is made: the next run asks again whether it may join"
-  tonight '[[ $1 != create ]] || { /usr/bin/docker "$@"; kill -INT 0; }'
+test_interrupted_first_start() {
+  description="Ctrl-C while a new member is created: the next run passes the join gate again"
+  inject '[[ $1 != create ]] || { /usr/bin/docker "$@"; kill -INT 0; }'
   run old keeper
-  ends_with 1
-  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$night: it takes itself for a member: $(</var/lib/herd/roll/keeper)"
+  assert_status 1
+  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member: $(</var/lib/herd/roll/keeper)"
 }
 
-night_left_while_stopped() {
-  night="a stopped member that the others count on stays, and so does a paused one; one that left is new when it comes back"
+test_left_while_stopped() {
+  description="a stopped or paused member is not removed without the gate; a removed one rejoins as new"
   edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) left=(ops1)/'
   run old keeper
   "$docker" stop keeper >/dev/null
-  tonight '[[ $* != run*" leave keeper "* ]] || { echo "ops1 still belongs to it"; exit 3; }'
+  inject '[[ $* != run*" leave keeper "* ]] || { echo "ops1 still belongs to it"; exit 3; }'
   run old keeper-left --leave
-  ends_with 3
-  there_is "keeper exited always old"
-  tonight "$(seen_with '1s/.*/paused/')"
-  run old keeper-left --leave --ungated
-  ends_with 2
-  there_is "keeper exited always old"
-  tonight
+  assert_status 3
+  assert_containers "keeper exited always old"
+  inject "$(filter_inspect '1s/.*/paused/')"
+  run old keeper-left --leave --ungated # the alias of --force
+  assert_status 2
+  assert_containers "keeper exited always old"
+  inject
   run old keeper-left --leave
-  ends_with 0
-  there_is ""
-  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$night: it takes itself for a member"
+  assert_status 0
+  assert_containers ""
+  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member"
 }
 
-night_removed_by_hand() {
-  night="somebody removed the container of a member before it left: it is new when it comes back"
+test_removed_manually() {
+  description="a member's container is removed manually before --leave: it rejoins as new"
   edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) left=(ops1)/'
   run old keeper
-  [[ -e /var/lib/herd/roll/keeper ]] || fail "$night: it never was a member"
+  [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: the host was never recorded as a member"
   "$docker" rm --force keeper >/dev/null
   run old keeper-left --plan
-  [[ -e /var/lib/herd/roll/keeper ]] || fail "$night: --plan changed something"
+  [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: --plan changed something"
   run old keeper-left --leave
-  ends_with 0
-  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$night: it takes itself for a member"
+  assert_status 0
+  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member"
 }
 
-night_interrupted_group() {
-  night="Ctrl-C while the first of several services is replaced: it is back, and the next one is not looked at"
+test_interrupted_group() {
+  description="Ctrl-C while the first of several services is replaced: it is rolled back, and the rest are skipped"
   run old ops-up
-  tonight '[[ $1 != stop || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; kill -INT 0; }'
+  inject '[[ $1 != stop || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; kill -INT 0; }'
   run new ops-up
-  ends_with 1
-  there_is "keeper running always old,web running always old"
+  assert_status 1
+  assert_containers "keeper running always old,web running always old"
 }
 
-night_killed_in_a_group() {
-  night="one service waits for others, and the script of another one is killed: the group has failed"
+test_killed_in_a_group() {
+  description="one service is waiting and the script of another is killed: the group fails"
   local codes
   codes=$(bash -c '. "$1" && worse_of 3 137 && worse_of 126 2 && worse_of 3 2 && worse_of 0 3 && worse_of 0 0' - \
-    "$trees/old/generated/nights/core/lib.sh" | tr '\n' ' ')
-  [[ $codes == "1 1 2 3 0 " ]] || fail "$night: $codes"
+    "$trees/old/generated/faults/core/lib.sh" | tr '\n' ' ')
+  [[ $codes == "1 1 2 3 0 " ]] || fail "$description: $codes"
 }
 
-night_adopted_without_policy() {
-  night="somebody else's container has no word about restarts, and ours does not start: theirs is back. One with --rm is left alone"
+test_adopted_without_policy() {
+  description="a failed adoption restores a container that has no restart policy; a container with --rm is not adopted"
   "$docker" run --detach --name web --env LEVEL=theirs by-hand >/dev/null
-  tonight "$(seen_with 's/^no:0$/:0/')"'
+  inject "$(filter_inspect 's/^no:0$/:0/')"'
     [[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; exit 1; }'
   run old web --adopt
-  ends_with 1
-  there_is "web running no theirs"
+  assert_status 1
+  assert_containers "web running no theirs"
   "$docker" rm --force web >/dev/null
   "$docker" run --detach --rm --name web --env LEVEL=theirs by-hand >/dev/null
-  tonight
+  inject
   run old web --adopt
-  ends_with 2
-  says "was started with --rm"
-  there_is "web running no theirs"
+  assert_status 2
+  assert_output "was started with --rm"
+  assert_containers "web running no theirs"
 }
 
-night_slow_start() {
-  night="a container is still starting when the time is up: it has the time that its health command gives it"
+test_slow_start() {
+  description="a container is still starting when --wait expires: its start period is honoured"
   run old web
-  tonight '[[ $* != "start web" ]] || date +%s >/tmp/out.started
-    [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) || '"$(seen_with '2s/.*/starting/')"
+  inject '[[ $* != "start web" ]] || date +%s >/tmp/out.started
+    [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) || '"$(filter_inspect '2s/.*/starting/')"
   run new web --wait 1
-  ends_with 0
-  there_is "web running always new"
+  assert_status 0
+  assert_containers "web running always new"
 }
 
-night_full_disk_after_it_works() {
-  night="the new container works, and then nothing can be written: that is said, and the others are told that it works"
+test_full_disk_after_it_works() {
+  description="the disk fills up after the new container is healthy: the script warns, and reports success to the gate"
   run old keeper
   mkdir /var/lib/herd/state/keeper.images.herd-new
   edited keeper keeper-image 's/^image=.*/image=tool:2/; s/LEVEL=old/LEVEL=new/'
   run old keeper-image
-  ends_with 0
-  says "cannot write to /var/lib/herd/state"
-  there_is "keeper running always new"
-  [[ $(</var/lib/herd/roll/keeper) =~ ^[0-9a-f]{64}$ ]] || fail "$night: its note says $(</var/lib/herd/roll/keeper)"
+  assert_status 0
+  assert_output "cannot write to /var/lib/herd/state"
+  assert_containers "keeper running always new"
+  [[ $(</var/lib/herd/roll/keeper) =~ ^[0-9a-f]{64}$ ]] || fail "$description: the recorded state is $(</var/lib/herd/roll/keeper)"
 }
 
-night_docker_dies() {
-  night="docker ends for good while a container is replaced: it is said that nothing runs"
+test_docker_dies() {
+  description="Docker dies during a replacement: the script reports that the service is not running"
   run old web
   ln -s /bin/true /tmp/bin/sleep
-  tonight '[[ $* != "stop web" ]] || { /usr/bin/docker "$@"; mv /run/docker.sock /run/gone.sock; exit 1; }'
+  inject '[[ $* != "stop web" ]] || { /usr/bin/docker "$@"; mv /run/docker.sock /run/gone.sock; exit 1; }'
   run new web
   rm /tmp/bin/sleep
-  ends_with 1
-  says "web DOES NOT RUN on ops1"
+  assert_status 1
+  assert_output "web IS NOT RUNNING on ops1"
   mv /run/gone.sock /run/docker.sock
-  tonight
+  inject
   run new web
-  ends_with 0
+  assert_status 0
 }
 
-night_empty_mark() {
-  night="a power cut has left the mark beside the data empty: it is said what belongs there"
+test_empty_marker() {
+  description="a power failure left the marker file empty: the script shows its expected content"
   run old web
   : >/srv/.pages.herd-volume
   run old web
-  ends_with 2
-  says 'write `nights web ops1` into that file'
-  echo nights web ops1 >/srv/.pages.herd-volume
+  assert_status 2
+  assert_output 'write `faults web ops1` to the file'
+  echo faults web ops1 >/srv/.pages.herd-volume
   run old web
-  ends_with 0
+  assert_status 0
 }
 
-night_other_image_store() {
-  night="a docker that has ids of its own takes the image that it pulled by its digest, and pulls it once"
-  tonight '[[ $* != "image inspect"*" sha256:"*7 ]] || exit 1
+test_other_image_store() {
+  description="an image store with different IDs accepts the image that was pulled by digest, and pulls it only once"
+  inject '[[ $* != "image inspect"*" sha256:"*7 ]] || exit 1
     [[ $1 != pull ]] || { echo "$*" >>/tmp/out.pulled; exit; }
     [[ $* != "image inspect"*@sha256:* || -e /tmp/out.pulled ]] || exit 1'
   run recorded web
-  ends_with 0
+  assert_status 0
   run recorded web
-  ends_with 0
-  [[ $(</tmp/out) == *"ops1 web: keep"* && $(wc -l </tmp/out.pulled) == 1 ]] || fail "$night: $(cat /tmp/out /tmp/out.pulled)"
+  assert_status 0
+  [[ $(</tmp/out) == *"ops1 web: keep"* && $(wc -l </tmp/out.pulled) == 1 ]] || fail "$description: $(cat /tmp/out /tmp/out.pulled)"
 }
 
-night_broken_while_another_is_down() {
-  night="a new version never gets healthy while another host is down, and needs no other: the earlier one is back"
+test_broken_while_another_is_down() {
+  description="a new version of an ungated service is unhealthy while another host is down: it is rolled back"
   edited keeper alone-old '/^gate=(/,/^)/d'
   edited keeper alone-new '/^gate=(/,/^)/d; s/LEVEL=old/LEVEL=new/'
   run old alone-old
-  tonight "$(seen_with '2s/.*/unhealthy/')"
+  inject "$(filter_inspect '2s/.*/unhealthy/')"
   run old alone-new --wait 1
-  ends_with 1
-  there_is "keeper running always old,keeper.failed exited no new"
+  assert_status 1
+  assert_containers "keeper running always old,keeper.failed exited no new"
 }
 
 for name in "${@:2}"; do
-  another_night
+  reset_host
   "$name"
-  say "$night"
+  log "$description"
 done

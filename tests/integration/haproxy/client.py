@@ -1,4 +1,4 @@
-"""How the test talks to the proxy, and how it looks into the running HAProxy. Standard library only."""
+"""An HTTP client for the proxy, and helpers that query HAProxy's admin socket."""
 import http.client
 import socket
 import ssl
@@ -18,7 +18,7 @@ def check(condition, what):
 
 
 def until(seconds, what, probe):
-    """Waits until `probe()` is true; says how long it took."""
+    """Waits until `probe()` is true, and returns the elapsed time."""
     start = time.monotonic()
     while True:
         try:
@@ -27,7 +27,7 @@ def until(seconds, what, probe):
         except OSError:
             pass
         if time.monotonic() - start > seconds:
-            raise Failure(f"waited {seconds} s in vain: {what}")
+            raise Failure(f"timed out after {seconds} s: {what}")
         time.sleep(0.05)
 
 
@@ -39,7 +39,7 @@ class Answer:
 
 
 def get(host, path="/", port=18001, source=PROXY, headers=None, tls=None, timeout=15):
-    """One request for a host name, over a connection of its own. `tls`: the name asked for by SNI."""
+    """Sends one request for a virtual host on a new connection. `tls` is the SNI name."""
     connection = http.client.HTTPConnection(PROXY, port, timeout=timeout, source_address=(source, 0))
     connection.connect()
     if tls is not None:
@@ -56,7 +56,7 @@ def get(host, path="/", port=18001, source=PROXY, headers=None, tls=None, timeou
 
 
 class Held:
-    """A request whose answer takes `seconds`; `finish` gives its body."""
+    """A request whose response takes `seconds`. `finish` returns its body."""
 
     def __init__(self, host, seconds, port=18001):
         self.result = None
@@ -65,7 +65,7 @@ class Held:
         def run():
             try:
                 self.result = get(host, f"/slow={seconds}", port, timeout=seconds + 20)
-            except Exception as error:  # whatever it was, the connection did not hold
+            except Exception as error:  # any error means that the connection was lost
                 self.error = error
 
         self.thread = threading.Thread(target=run, daemon=True)
@@ -73,12 +73,12 @@ class Held:
 
     def finish(self):
         self.thread.join()
-        check(self.error is None, f"a held connection was cut: {self.error}")
+        check(self.error is None, f"a held connection was closed: {self.error}")
         return self.result.body
 
 
 class Load:
-    """Requests without end; `stop` gives the number of those that went well, and what went wrong."""
+    """Sends requests continuously. `stop` returns the number of successes and the list of failures."""
 
     def __init__(self, host, port=18001):
         self.good, self.bad, self.running = 0, [], True
@@ -117,13 +117,13 @@ def ask(command, run):
 
 
 def servers(run):
-    """{(backend, server): "address:port"} as the running process has them."""
+    """Returns {(backend, server): "address:port"} from the running process."""
     rows = [line.split() for line in ask("show servers state", run).splitlines()[2:] if line]
     return {(row[1], row[3]): f"{row[4]}:{row[18]}" for row in rows}
 
 
 def status(run):
-    """{(backend, server): "UP"}, without frontends and sums."""
+    """Returns {(backend, server): state}, without frontends and totals."""
     lines = ask("show stat", run).splitlines()
     names = lines[0].lstrip("# ").split(",")
     rows = [dict(zip(names, line.split(","))) for line in lines[1:] if line]
@@ -132,6 +132,6 @@ def status(run):
 
 
 def up(run, backend):
-    """Servers of the backend that get requests."""
+    """Returns the servers of the backend that receive requests."""
     return sorted(server for (name, server), state in status(run).items()
                   if name == backend and (state.startswith("UP") or state == "no check"))

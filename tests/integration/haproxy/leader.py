@@ -1,4 +1,6 @@
-"""Only the elected master gets requests, and a new one within the bound that the file states."""
+"""Only the leading master receives requests, and a new leader is found within the time that the configuration
+states.
+"""
 import re
 import time
 
@@ -11,7 +13,7 @@ def stated_bound(proxy, backend):
 
 
 def test_start(plain, started, **_):
-    """Masters count as down until their first check: none but the leader ever got a request."""
+    """Masters are down until their first check, so only the leader ever receives a request."""
     took = until(5, "the leader is up", lambda: up(plain.run, "mesos.example.com") == ["m1"])
     check(time.monotonic() - started < 5, f"the leader took {took:.1f} s to be up after the start")
 
@@ -22,38 +24,38 @@ def elect(masters, number):
 
 
 def test_election(edge, plain, masters, **_):
-    """Both forms at once: the default one on `plain`, the posted one on `edge`."""
+    """Tests both check styles: the default on `plain`, and the one from Factual's blog post on `edge`."""
     until(35, "the posted form has its leader", lambda: up(edge.run, "posted.example.com") == ["m1"])
     elected = elect(masters, 2)
     until(30, "the new leader gets requests", lambda: get("mesos.example.com").body == "master 2")
     serves = time.monotonic() - elected
-    until(30, "nobody else does", lambda: up(plain.run, "mesos.example.com") == ["m2"])
+    until(30, "no other master gets requests", lambda: up(plain.run, "mesos.example.com") == ["m2"])
     alone = time.monotonic() - elected
     until(60, "the posted form follows", lambda: up(edge.run, "posted.example.com") == ["m2"])
     posted = time.monotonic() - elected
     bound, posted_bound = stated_bound(plain, "mesos.example.com"), stated_bound(edge, "posted.example.com")
-    print(f"       new leader: serves after {serves:.1f} s, alone after {alone:.1f} s (bound {bound} s); "
-          f"posted form {posted:.1f} s (bound {posted_bound} s)")
-    check(alone <= bound + 1, f"alone after {alone:.1f} s, stated were {bound} s")
-    check(posted <= posted_bound + 1, f"posted form after {posted:.1f} s, stated were {posted_bound} s")
-    check(bound == 10 and posted_bound == 30, f"bounds {bound} and {posted_bound}")
+    print(f"       new leader: serves after {serves:.1f} s, alone after {alone:.1f} s (limit {bound} s); "
+          f"posted form {posted:.1f} s (limit {posted_bound} s)")
+    check(alone <= bound + 1, f"alone after {alone:.1f} s, but the limit is {bound} s")
+    check(posted <= posted_bound + 1, f"posted form after {posted:.1f} s, but the limit is {posted_bound} s")
+    check(bound == 10 and posted_bound == 30, f"limits {bound} and {posted_bound}")
     for _ in range(20):
         check(get("mesos.example.com").body == "master 2", "a request went to another master")
 
 
 def test_leader_gone(plain, masters, **_):
-    """The leader's machine dies: no answer but 503 until another is elected, and then that one."""
+    """After the leader's host dies, requests get 503 until another master is elected."""
     masters.servers[1].close()
     until(12, "the dead leader is out", lambda: up(plain.run, "mesos.example.com") == [])
-    check(get("mesos.example.com").status == 503, "no leader, and something answers")
+    check(get("mesos.example.com").status == 503, "a request succeeded without a leader")
     elected = elect(masters, 3)
     until(5, "the next leader", lambda: up(plain.run, "mesos.example.com") == ["m3"])
-    check(time.monotonic() - elected < 3, "a new leader has to be found within its check")
-    check(get("mesos.example.com").body == "master 3", "another one answers")
+    check(time.monotonic() - elected < 3, "a new leader must be found within one check interval")
+    check(get("mesos.example.com").body == "master 3", "the wrong master responds")
 
 
 def test_reload_keeps_the_leader(plain, **_):
-    """After a reload nobody but the leader is up, from the first moment."""
+    """Immediately after a reload, only the leader is up."""
     check(plain.reload() == 0, f"reload; {plain.log}")
     states = {server: state for (name, server), state in status(plain.run).items() if name == "mesos.example.com"}
     check([server for server, state in states.items() if state.startswith("UP")] == ["m3"], f"{states}")

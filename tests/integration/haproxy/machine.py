@@ -1,4 +1,5 @@
-"""Inside the machine of haproxy.sh: stand-ins, the proxies of cluster.herd, and one test after the other.
+"""Runs on the virtual host of haproxy.sh. Starts the fakes and the proxies of cluster.herd, then runs the tests in
+order.
 
   machine.py WORK [TEST…]
 """
@@ -60,7 +61,7 @@ def main():
         try:
             test(**context)
             print(f"ok   {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}", flush=True)
-        except Exception as error:  # whatever it is, the test did not hold
+        except Exception as error:  # any error fails the test
             failed += 1
             print(f"FAIL {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}: {type(error).__name__} {error}", flush=True)
     for name in ("edge", "plain", "guarded"):

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Inside the machine of haproxy.sh: puts the files where the image has them, has HAProxy check every configuration, and
-# hands over to machine.py.
+# Runs on the virtual host of haproxy.sh. Installs the scripts where the image has them, checks every configuration with
+# HAProxy, and executes machine.py.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -20,7 +20,7 @@ certificate() { # FILE NAME
   cat "$WORK/crt" "$WORK/key" >"$1"
 }
 
-say "haproxy -c on every configuration: rc 0 and not a word"
+log "haproxy -c accepts every configuration without warnings"
 mkdir -p /run/secrets
 certificate "$WORK/some.pem" any.example.com
 for file in "$WORK"/all/*.cfg; do
@@ -30,7 +30,7 @@ for file in "$WORK"/all/*.cfg; do
   { grep -o 'http_auth([^)]*)' "$file" || true; } | sed 's/http_auth(\(.*\))/userlist \1/' | sort -u >"$WORK/users.cfg"
   echo global >>"$WORK/users.cfg"
   haproxy -c -q -f "$WORK/users.cfg" -f "$file" >"$WORK/check.out" 2>&1 || fail "$file: $(cat "$WORK/check.out")"
-  if grep -v '^\[NOTICE\]' "$WORK/check.out"; then fail "$file: HAProxy has something to say"; fi
+  if grep -v '^\[NOTICE\]' "$WORK/check.out"; then fail "$file: HAProxy printed a warning"; fi
   rm -f /run/secrets/*
 done
 

@@ -1,4 +1,4 @@
-"""A proxy as its container would run it: the start script of the image, with directories of its own."""
+"""Runs a proxy as its container would, with the image's start script and private directories."""
 import os
 import shutil
 import signal
@@ -15,7 +15,7 @@ class Proxy:
         self.tree = Path(work) / "tree" / "haproxy"
         self.root = Path("/run/proxies") / name
         self.config, self.run, self.data = (self.root / part for part in ("config", "run", "data"))
-        self.secrets = Path("/run/secrets")  # as the configuration names them
+        self.secrets = Path("/run/secrets")  # the path in the configuration
         for directory in (self.config, self.run, self.data):
             directory.mkdir(parents=True)
         for directory in (self.root, *self.root.parents):
@@ -32,7 +32,7 @@ class Proxy:
     def environment(self):
         return {**os.environ, "HAPROXY_CONFIG_DIRECTORY": str(self.config),
                 "HAPROXY_RUN": str(self.run), "HAPROXY_DATA": str(self.data), "HAPROXY_REFRESH_SECONDS": "0.3",
-                "HAPROXY_STOP_SECONDS": "5s"}  # as `sleep` takes it
+                "HAPROXY_STOP_SECONDS": "5s"}  # an argument for `sleep`
 
     def start(self):
         (self.run / "loaded").unlink(missing_ok=True)
@@ -43,13 +43,13 @@ class Proxy:
             self.run / "loaded").exists())
 
     def command(self, *words):
-        """Exit code and output of the start script's other commands."""
+        """Runs a subcommand of the start script, and returns its exit status and output."""
         result = subprocess.run(["/usr/local/bin/haproxy-start", *words], env=self.environment, text=True,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60)
         return result.returncode, result.stdout
 
     def reload(self):
-        """As core/<proxy>.sh does it: signal, then ask whether the files are in use."""
+        """Reloads like core/<proxy>.sh: sends the signal, then verifies that the files were loaded."""
         self.process.send_signal(signal.SIGUSR2)
         return self.command("check", "--running")[0]
 
@@ -57,5 +57,5 @@ class Proxy:
         start = time.monotonic()
         self.process.send_signal(signal.SIGTERM)
         code = self.process.wait(timeout=30)
-        check(code == 0, f"{self.name} ended with {code}")
+        check(code == 0, f"{self.name} exited with status {code}")
         return time.monotonic() - start

@@ -1,4 +1,4 @@
-"""What the routes do: names, networks, passwords, certificates, redirects, checks."""
+"""Tests routes: host names, allowed networks, passwords, certificates, redirects and health checks."""
 import base64
 import shutil
 import ssl
@@ -8,7 +8,7 @@ from client import check, get, servers, status, until, up
 
 HTTPS = 18443
 
-# What the cluster file says, read by a person.
+# Derived manually from cluster.herd.
 EXPECTED = {
     **{(name, f"m{n}"): f"127.0.1.{n}:15050" for n in (1, 2, 3) for name in ("mesos.example.com",
                                                                               "posted.example.com")},
@@ -20,7 +20,7 @@ EXPECTED = {
 
 
 def test_read_back(edge, **_):
-    """The running process has the servers of the cluster file, and no others."""
+    """The running process has exactly the declared servers."""
     found = servers(edge.run)
     check(found == EXPECTED, f"servers: {sorted(found.items())}")
     states = status(edge.run)
@@ -36,7 +36,7 @@ def test_names(plain, **_):
     for host in ("other.example.com", "example.com", "mesos.example.com.evil.org", "10.88.0.1"):
         answer = get(host)
         check((answer.status, answer.body) == (404, "No route has this host name."), f"{host}: {answer.status}")
-    check(get("shop.example.com").status == 503, "an app without tasks has to give 503")
+    check(get("shop.example.com").status == 503, "an app without tasks must return 503")
 
 
 def test_redirect_and_certificates(edge, work, **_):
@@ -48,7 +48,7 @@ def test_redirect_and_certificates(edge, work, **_):
         answer = get("mesos.example.com", port=HTTPS, tls=name)
         check(answer.body == "master 1", f"https: {answer.status} {answer.body}")
         wanted = ssl.PEM_cert_to_DER_cert((work / f"{secret}.pem").read_text().split("-----BEGIN PRIVATE")[0])
-        check(answer.certificate == wanted, f"for {name} another certificate than {secret}")
+        check(answer.certificate == wanted, f"{name} does not use the certificate {secret}")
 
 
 def test_forwarded(edge, plain, masters, **_):
@@ -89,25 +89,25 @@ def test_auth(edge, wiki, **_):
 
 
 def test_hostile_check_path(edge, wide, **_):
-    """The path arrives byte for byte, and the servers on other addresses than their machines' are up."""
-    until(12, "each server is asked", lambda: all(server.seen for server in wide))
+    """The check path arrives byte for byte, and servers whose address differs from their host's are up."""
+    until(12, "each server is checked", lambda: all(server.seen for server in wide))
     check(up(edge.run, "wide.example.com") == ["m1", "m2", "m3"], f"{status(edge.run)}")
     paths = {path for server in wide for method, path, _ in server.seen if method == "GET"}
-    check(paths == {"/it's?$HOME=%22%20%23&(a)*;"}, f"checks asked for {paths}")
+    check(paths == {"/it's?$HOME=%22%20%23&(a)*;"}, f"the checks requested {paths}")
 
 
 def test_refused_files(edge, work, **_):
-    """What the start script refuses, before anything is touched."""
+    """The start script rejects invalid files."""
     people = edge.secrets / "people"
     good = people.read_text()
     for line, word in (("x:$apr1$abcdefgh$0123456789012345678901", "openssl passwd"), ("x:{SHA}0DPiKuNIrrVmD8IUCuw1hQxNqZc=",
-                       "line 1"), ("a b:$6$x$y", "name of a user"), ("x:$6$a$b\n  insecure", "line 2"), ("plain:secret", "line 1")):
+                       "line 1"), ("a b:$6$x$y", "user name may contain only"), ("x:$6$a$b\n  insecure", "line 2"), ("plain:secret", "line 1")):
         people.write_text(line + "\n")
         code, output = edge.command("check")
         check(code != 0 and word in output, f"{line!r}: {code} {output}")
     people.unlink()
     code, output = edge.command("check")
-    check(code != 0 and "is missing" in output, f"no file of users: {code} {output}")
+    check(code != 0 and "is missing" in output, f"missing user list: {code} {output}")
     people.write_text(good)
     (edge.secrets / "first").write_text("no certificate\n")
     code, output = edge.command("check")
@@ -117,7 +117,7 @@ def test_refused_files(edge, work, **_):
 
 
 def users(work):
-    """A file as htpasswd and mkpasswd write it."""
+    """Writes a user list in the format of htpasswd and mkpasswd."""
     def openssl(form):
         return subprocess.run(["openssl", "passwd", form, "open sesame"], stdout=subprocess.PIPE, text=True,
                               check=True).stdout.strip()

@@ -1,4 +1,6 @@
-"""Servers of an app: filled from Marathon, drained without a cut, kept while Marathon is away and over reloads."""
+"""Tests an app's server slots: filled from Marathon, drained gracefully, and kept across reloads and Marathon
+outages.
+"""
 import signal
 import time
 
@@ -10,7 +12,7 @@ BACKEND = "shop.example.com"
 
 
 def filled(proxy):
-    """Addresses that get requests, by slot."""
+    """Returns the addresses that receive requests, by slot."""
     states = status(proxy.run)
     return {server: address for (name, server), address in servers(proxy.run).items()
             if name == BACKEND and states[name, server].startswith(("UP", "no check"))}
@@ -21,7 +23,7 @@ def serving(proxy, *addresses):
 
 
 def tasks(*rows):
-    """Rows of machine, alive; the app's second port is the one that the route leads to."""
+    """Returns tasks for (host, alive) rows. The route uses the app's second port."""
     return [Marathon.task(APP, host, [1, 18200], alive) for host, alive in rows]
 
 
@@ -47,7 +49,7 @@ def test_filled(plain, marathons, **_):
 
 
 def test_strange_tasks(plain, marathons, **_):
-    """What is no host or no port is no server, whatever it holds, and hides none of the others."""
+    """Tasks with an invalid host or port are ignored, and do not affect the valid ones."""
     hosts = ["127.0.3.3\n", "127.0.3.3 18200 ready\n" + BACKEND + " task 127.0.3.3", "127.0.3.3;disable frontend routes",
              "$(reboot)", "127.0.3.3/../x", "-x", "", None, 7, ["127.0.3.3"], "a" * 300, "caf\u00e9", "\x1b[31m"]
     ports = [[1, "18200"], [1, 70000], [1, -1], [1, 1.5], [1, [18200]], [1], [], None, "18200", [1, None]]
@@ -56,12 +58,12 @@ def test_strange_tasks(plain, marathons, **_):
         marathon.tasks = [Marathon.task(APP, host, [1, 18200], True) for host in hosts]
         marathon.tasks += [Marathon.task(APP, "127.0.3.3", port, True) for port in ports]
         marathon.tasks += [None, 7, "task", {"appId": APP}, *tasks(("cow1", True), ("cow2", True))]
-    until(10, "the two sound tasks", serving(plain, ONE, TWO))
+    until(10, "the two valid tasks", serving(plain, ONE, TWO))
     stay(plain, "strange tasks", ONE, TWO)
 
 
 def test_held_connection(plain, marathons, **_):
-    """A task goes while it still answers: that connection ends well, new ones go elsewhere."""
+    """When a task disappears, its open request completes and new requests go to other tasks."""
     set_tasks(marathons, ("cow1", True))
     until(10, "one task", serving(plain, ONE))
     held = Held(BACKEND, 3)
@@ -72,13 +74,13 @@ def test_held_connection(plain, marathons, **_):
                 if name == BACKEND and address == ONE)
     check(status(plain.run)[BACKEND, slot] == "DRAIN", f"{status(plain.run)}")
     for _ in range(10):
-        check(get(BACKEND).body in ("task 2", "task 3"), "a new request went to the task that goes")
-    check(held.finish() == "task 1task 1", "the held answer is not whole")
+        check(get(BACKEND).body in ("task 2", "task 3"), "a new request went to the draining task")
+    check(held.finish() == "task 1task 1", "the held response is incomplete")
     until(5, "the slot is free", lambda: status(plain.run)[BACKEND, slot].startswith("MAINT"))
 
 
 def test_slot_used_again(plain, marathons, **_):
-    """No request is lost while all tasks change, and none reaches the task that a slot had earlier."""
+    """No request fails while all tasks are replaced, and none reaches the previous task of a slot."""
     load = None
     for first, second in ((ONE, TWO), (TWO, THREE), (THREE, ONE)):
         set_tasks(marathons, (first.partition(":")[0], True))
@@ -97,11 +99,11 @@ def test_more_tasks_than_slots(plain, marathons, tasks_on_one, **_):
         marathon.app(APP, 6)
         marathon.tasks = [Marathon.task(APP, "cow1", [1, port], True) for port in range(18200, 18206)]
     until(10, "all slots", lambda: len(filled(plain)) == 4)
-    until(5, "a word about the missing slots", lambda: "no slot is free" in plain.log.read_text())
+    until(5, "a log message about missing slots", lambda: "no free slot" in plain.log.read_text())
 
 
 def test_marathon_away(plain, marathons, **_):
-    """No answer, answers without sense, an empty Marathon, checks that are not known yet: all stays as it is."""
+    """Servers are unchanged if Marathon is down, returns invalid or empty data, or has no health results yet."""
     set_tasks(marathons, ("cow1", True), ("cow2", True))
     until(10, "two tasks", serving(plain, ONE, TWO))
     for raw in (b"<html>Bad gateway</html>", b"{}", b'{"apps": null, "tasks": 7}', b'{"apps": [', b"[]",
@@ -111,18 +113,18 @@ def test_marathon_away(plain, marathons, **_):
         stay(plain, f"Marathon answers {raw!r}", ONE, TWO)
     for marathon in marathons:
         marathon.raw, marathon.tasks = None, []
-    stay(plain, "Marathon says that tasks run and lists none", ONE, TWO)
+    stay(plain, "Marathon reports running tasks but lists none", ONE, TWO)
     set_tasks(marathons, ("cow1", None), ("cow2", None), ("cow3", None))
-    stay(plain, "no check has been made yet", ONE, TWO)
+    stay(plain, "no health check has run yet", ONE, TWO)
     marathons[0].server.close()
     set_tasks(marathons, ("cow2", True), ("cow3", True))
-    until(20, "the other Marathon is asked", serving(plain, TWO, THREE))
+    until(20, "a failover to the other Marathon", serving(plain, TWO, THREE))
     marathons[1].server.close()
-    stay(plain, "both are away", TWO, THREE)
+    stay(plain, "both are down", TWO, THREE)
 
 
 def test_reload_under_load(plain, **_):
-    """Marathon is away. Reloads lose no request, cut no connection, and have all servers at once."""
+    """While Marathon is down, reloads lose no request or connection, and keep all servers."""
     held, load = Held(BACKEND, 6), Load(BACKEND)
     for round_number in range(3):
         with plain.file.open("a") as file:
@@ -132,37 +134,37 @@ def test_reload_under_load(plain, **_):
         time.sleep(0.5)
     good, bad = load.stop()
     check(not bad and good > 50, f"{good} good requests, and {bad[:5]}")
-    check(held.finish() in ("task 2task 2", "task 3task 3"), "the held answer is not whole")
+    check(held.finish() in ("task 2task 2", "task 3task 3"), "the held response is incomplete")
     print(f"       {good} requests over three reloads")
 
 
 def test_invalid_file(plain, **_):
-    """An invalid file changes nothing, however often it is tried; the next good one works."""
+    """An invalid file changes nothing, even if it is retried, and the next valid one is loaded."""
     good = plain.file.read_text()
     plain.file.write_text(good + "bogus\n")
     code, output = plain.command("check")
     check(code != 0 and "bogus" in output, f"check: {code} {output}")
     for _ in range(2):
-        check(plain.reload() != 0, "a reload of an invalid file is called good")
-    check(get(BACKEND).status == 200 and serving(plain, TWO, THREE)(), "what ran does not run any more")
+        check(plain.reload() != 0, "reloading an invalid file reported success")
+    check(get(BACKEND).status == 200 and serving(plain, TWO, THREE)(), "the previous configuration is no longer served")
     plain.file.write_text(good)
     check(plain.reload() == 0, "the good file")
 
 
 def test_restart(plain, **_):
-    """Stopped and started while Marathon is away: the last state is there."""
+    """A restart while Marathon is down restores the saved servers."""
     took = plain.stop()
-    check(took < 5, f"without connections the end took {took:.1f} s")
+    check(took < 5, f"stopping without connections took {took:.1f} s")
     plain.start()
     until(2, "the last tasks", serving(plain, TWO, THREE))
-    check(get(BACKEND).status == 200, "no request works after the start")
+    check(get(BACKEND).status == 200, "requests fail after the restart")
 
 
 def test_stop_lets_finish(plain, **_):
     held = Held(BACKEND, 2)
     time.sleep(0.5)
     plain.stop()
-    check(held.finish()[:5] == "task ", "the stop cut a connection")
+    check(held.finish()[:5] == "task ", "stopping closed a connection")
 
 
 def test_stop_while_reloading(plain, **_):
@@ -171,7 +173,7 @@ def test_stop_while_reloading(plain, **_):
         plain.process.send_signal(signal.SIGUSR2)
         time.sleep(delay)
         took = plain.stop()
-        check(took < 5, f"told to stop {delay} s after a reload began, it took {took:.1f} s")
+        check(took < 5, f"a stop {delay} s into a reload took {took:.1f} s")
 
 
 ALL = [test_filled, test_strange_tasks, test_held_connection, test_slot_used_again, test_more_tasks_than_slots,

@@ -44,7 +44,7 @@ def test_mixed_versions(plain, marathons, **_):
 
 
 def test_unavailable_version(plain, marathons, **_):
-    """Without its definition a task keeps the port that it has, and a new one gets none."""
+    """If its definition is unavailable, an existing task keeps its port and a new task is not added."""
     gone = "2024-02-01T00:00:00.000Z"
     deploy(marathons, host_ports("http", "admin"), [task("cow1", [HTTP, ADMIN])])
     until(10, "one task", serving(plain, ONE))

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Inside the machine of haproxy_engine.sh.
+# Runs on the virtual host of haproxy_engine.sh.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -11,19 +11,19 @@ trap 'exit 143' TERM
 address=10.78.0.7
 copies=/var/lib/herd
 
-# run CODE TREE WORDS…: the script of the proxy; its exit code has to be CODE.
+# run STATUS VARIANT OPTION…: runs the proxy's script, which must exit with STATUS.
 run() {
   local wanted=$1 tree=$2 code=0
   shift 2
   "$WORK/$tree/core/${script:-edge}.sh" "$@" >"$WORK/script.log" 2>&1 || code=$?
   sed 's/^/          | /' "$WORK/script.log"
-  [[ $code == "$wanted" ]] || fail "exit code $code, not $wanted"
+  [[ $code == "$wanted" ]] || fail "exit status $code, expected $wanted"
 }
-said() { grep -q -- "$1" "$WORK/script.log" || fail "the script does not say: $1"; }
+assert_output() { grep -q -- "$1" "$WORK/script.log" || fail "the output lacks: $1"; }
 
-# What stays the same unless the container is stopped or replaced.
+# Prints a fingerprint that changes when the container is replaced or restarted.
 container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}} {{.RestartCount}}' "${1-edge}"; }
-same_container() { [[ $(container "${2-edge}") == "$1" ]] || fail "the container was touched: $1, now $(container "${2-edge}")"; }
+same_container() { [[ $(container "${2-edge}") == "$1" ]] || fail "the container changed: $1, now $(container "${2-edge}")"; }
 
 page() { curl --silent --max-time 5 --header "Host: $1.test.example.com" "http://$address/"; }
 is_served() { [[ $(page "$1") == "$1" ]]; }
@@ -45,113 +45,113 @@ done
 start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
 dockerd=$started
 trap 'stop "$dockerd"' EXIT
-until_true 60 "dockerd on the machine" "$docker" version
+wait_for 60 "dockerd on the machine" "$docker" version
 
-say "a secret is missing: it is named, and nothing is made"
+log "a missing secret is reported, and nothing is created"
 run 2 first
-said /etc/herd/certificate.pem
-[[ -z $("$docker" ps --all --quiet) ]] || fail "a container was made"
+assert_output /etc/herd/certificate.pem
+[[ -z $("$docker" ps --all --quiet) ]] || fail "a container was created"
 
-say "first run, and a second one that changes nothing"
+log "first run, and a second one that changes nothing"
 certificate 100
 echo one >/etc/herd/token
 run 0 first
 serves wiki
-[[ $(serial) == serial=64 ]] || fail "another certificate: $(serial)"
+[[ $(serial) == serial=64 ]] || fail "wrong certificate: $(serial)"
 before=$(container)
 run 0 first
-said ': keep'
+assert_output ': keep'
 same_container "$before"
 
-say "a route is added: reload, with a connection held open"
+log "a route is added: reload, with a connection held open"
 run 0 route --plan
-said ': reload'
+assert_output ': reload'
 curl --silent --max-time 240 --header 'Host: wiki.test.example.com' "http://$address/held" >"$WORK/held" &
 held=$!
 is_held() { [[ $(ss --no-header --tcp --numeric state established "src $address:9001" | wc -l) -ge 1 ]]; }
-until_true 10 "a request that waits for its answer" is_held
+wait_for 10 "a pending request" is_held
 run 0 route
 same_container "$before"
 serves second
 serves wiki
-kill -0 "$held" || fail "the held request ended by itself: $(<"$WORK/held")"
+kill -0 "$held" || fail "the held request ended early: $(<"$WORK/held")"
 touch "$WORK/go"
-wait "$held" || fail "the held connection was cut"
-[[ $(<"$WORK/held") == wiki ]] || fail "another answer on the held connection: $(<"$WORK/held")"
+wait "$held" || fail "the held connection was closed"
+[[ $(<"$WORK/held") == wiki ]] || fail "wrong response on the held connection: $(<"$WORK/held")"
 run 0 route
-said ': keep'
+assert_output ': keep'
 
-say "an invalid file: nothing is touched"
+log "an invalid file changes nothing"
 cp -r "$WORK/route" "$WORK/invalid"
 echo bogus >>"$WORK/invalid/haproxy/edge.cfg"
 run 1 invalid
-said 'nothing was touched'
-said bogus
+assert_output 'nothing was changed'
+assert_output bogus
 same_container "$before"
 serves second
 
-say "a file that is valid and cannot be run with: the earlier one is back"
+log "a valid file that fails to load is rolled back"
 cp -r "$WORK/route" "$WORK/unbindable"
 sed -i 's/^  bind :80$/&\n  bind 203.0.113.9:81/' "$WORK/unbindable/haproxy/edge.cfg"
 run 1 unbindable
-said 'did not take the new files'
-said 'runs with the earlier files'
+assert_output 'failed to reload the new files'
+assert_output 'reloaded with the previous files'
 same_container "$before"
 serves second
-cmp "$WORK/route/haproxy/edge.cfg" "$copies/config/edge/edge.cfg" || fail "the earlier file is not back"
+cmp "$WORK/route/haproxy/edge.cfg" "$copies/config/edge/edge.cfg" || fail "the previous file was not restored"
 run 0 route
-said ': keep'
+assert_output ': keep'
 
-say "a run that was cut off between the copies and the signal: the next one reloads"
+log "after a run is interrupted between the copy and the signal, the next run reloads"
 cp "$WORK/first/haproxy/edge.cfg" "$copies/config/edge/edge.cfg"
 run 0 route
-said ': reload'
+assert_output ': reload'
 same_container "$before"
 serves second
 
-say "a rotated certificate: reload; one that is none: nothing is touched"
+log "a rotated certificate causes a reload, and an invalid one changes nothing"
 certificate 200
 run 0 route
-said 'secret certificate: changed'
+assert_output 'secret certificate: changed'
 same_container "$before"
 [[ $(serial) == serial=C8 ]] || fail "the old certificate is still served: $(serial)"
 echo none >/etc/herd/certificate.pem
 run 1 route
-said 'nothing was touched'
-[[ $(serial) == serial=C8 ]] || fail "another certificate: $(serial)"
+assert_output 'nothing was changed'
+[[ $(serial) == serial=C8 ]] || fail "wrong certificate: $(serial)"
 certificate 200
 run 0 route
 
-say "after reloads the restart policy still holds"
+log "the restart policy still applies after reloads"
 pid=$("$docker" inspect --format '{{.State.Pid}}' edge)
 kill -KILL "$pid" || fail "cannot kill process $pid of the container"
 restarted() { [[ $("$docker" inspect --format '{{.RestartCount}} {{.State.Running}}' edge) == '1 true' ]]; }
-until_true 30 "a restart by docker" restarted
-until_true 30 "wiki after the restart" is_served wiki
+wait_for 30 "a restart by docker" restarted
+wait_for 30 "wiki after the restart" is_served wiki
 
-say "more memory: replaced, as always"
+log "a new memory limit replaces the container"
 before=$(container)
 sed -i 's/^  bind :80$/&\n  # changed as well/' "$WORK/larger/haproxy/edge.cfg"
 run 0 larger
-said ': replace'
+assert_output ': replace'
 [[ $(container) != "$before" ]] || fail "the container was not replaced"
 serves wiki
-[[ $(page second) != second ]] || fail "the replaced proxy has the earlier configuration"
+[[ $(page second) != second ]] || fail "the new proxy has the previous configuration"
 
-say "a service that cannot be told: its secret is changed by a restart"
+log "a service without a reload signal is restarted when its secret changes"
 script=reader
 run 0 first
-[[ $("$docker" exec reader cat /run/secrets/token) == one ]] || fail "the secret is not there"
+[[ $("$docker" exec reader cat /run/secrets/token) == one ]] || fail "the secret is missing"
 before=$(container reader)
 run 0 first
-said ': keep'
+assert_output ': keep'
 same_container "$before" reader
 echo two >/etc/herd/token
 run 0 first
-said ': restart'
-[[ $("$docker" exec reader cat /run/secrets/token) == two ]] || fail "the secret is the earlier one"
+assert_output ': restart'
+[[ $("$docker" exec reader cat /run/secrets/token) == two ]] || fail "the secret was not updated"
 
-say "no secret shows"
+log "no secret is exposed"
 if grep -q 'BEGIN\|two$' <<<"$("$docker" inspect edge reader)"; then fail "docker inspect shows a secret"; fi
-[[ $(stat -c %a "$copies/secrets") == 700 && $(stat -c %a "$copies/state") == 700 ]] || fail "others can read the copies"
+[[ $(stat -c %a "$copies/secrets") == 700 && $(stat -c %a "$copies/state") == 700 ]] || fail "other users can read the copies"
 "$docker" stop --time 10 edge reader >/dev/null

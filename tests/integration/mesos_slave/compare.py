@@ -1,9 +1,9 @@
 #!/usr/bin/python3
-"""What an agent would understand of its arguments, against the model (mesos_slave.sh runs it).
+"""Parses an agent's arguments as Mesos would, and compares them with the model. Run by mesos_slave.sh.
 
-  compare.py shared MODEL HOST ARGS       the arguments that are the same on all hosts
-  compare.py all MODEL HOST ARGS IP       all arguments of one host
-  compare.py hostile TSV DIR              each row through $HERDC and the stand-in wrapper
+  compare.py shared MODEL HOST ARGS       Checks the arguments that all hosts share
+  compare.py all MODEL HOST ARGS IP       Checks all arguments of one host
+  compare.py hostile TSV DIR              Passes each row through $HERDC and the fake init wrapper
 """
 import json
 import os
@@ -26,14 +26,14 @@ JSON = {"docker_config", "executor_environment_variables", "domain"}
 
 
 def arguments(path):
-    """By name; a flag that is there twice stops an agent."""
+    """Returns the arguments by name. Exits on a duplicate, which would prevent an agent from starting."""
     found = {}
     for word in pathlib.Path(path).read_text(encoding="utf-8").split("\0")[:-1]:
         name, sign, value = word.removeprefix("--").partition("=")
         if not sign:
             name, value = (name[3:], False) if name.startswith("no-") else (name, True)
         if name in found:
-            raise SystemExit(f"--{name} is there twice")
+            raise SystemExit(f"--{name} is duplicated")
         found[name] = value
     return found
 
@@ -58,7 +58,7 @@ def in_units(text, units):
 
 
 def mesos_value(text):
-    """src/common/values.cpp: spaces go, brackets are ranges, braces a set, a number is a scalar, the rest is text."""
+    """Parses a value like Mesos's src/common/values.cpp: ranges in brackets, a set in braces, a scalar, or text."""
     text = text.replace(" ", "")
     if text.startswith("["):
         return sorted(tuple(map(int, part.split("-"))) for part in text[1:-1].split(","))
@@ -103,7 +103,7 @@ def differs(name, value, found):
 
 
 def flags_of(path, host):
-    """Flags of one host, and those that are the same for all."""
+    """Returns the flags of one host, the names of those that all hosts share, and the ZooKeeper URL."""
     text = pathlib.Path(path).read_text(encoding="utf-8")
     line = re.search(r"^slaves cattle\n(?:  .*\n)*?  flags = (.*)$", text, re.M)[1]
     value = Values(line).value()
@@ -128,7 +128,7 @@ def compare(what, model, host, args, address=None):
         for name, value in (("master", zk), ("ip", address), ("log_dir", "/var/log/mesos")):
             if found.pop(name, None) != value:
                 return [f"{host}: --{name} is not {value}"], ""
-    problems = [f"{host}: --{name} is {found.get(name)!r}, the model says {value!r}"
+    problems = [f"{host}: --{name} is {found.get(name)!r}, but the model has {value!r}"
                 for name, value in wanted.items() if name not in found or differs(name, value, found[name])]
     problems += [f"{host}: --{name} was never declared" for name in found if name not in wanted]
     return problems, f"{host}: {len(wanted)} flags as in the model ({what})"
@@ -203,12 +203,12 @@ def hostile(table, directory):
         (project / "cluster.herd").write_text(source(where, text), encoding="utf-8")
         run = subprocess.run([os.environ["HERDC"], "build", str(project / "cluster.herd")], capture_output=True,
                              timeout=60, check=False)
-        said = (run.stdout + run.stderr).decode(errors="replace")
+        output = (run.stdout + run.stderr).decode(errors="replace")
         counts[outcome] += 1
-        if outcome == "refused" and (run.returncode != 1 or "HERD" not in said or (project / "generated").exists()):
-            problems.append(f"{name}: not refused (exit code {run.returncode}): {said[-300:]}")
+        if outcome == "refused" and (run.returncode != 1 or "HERD" not in output or (project / "generated").exists()):
+            problems.append(f"{name}: not refused (exit status {run.returncode}): {output[-300:]}")
         if outcome == "same" and run.returncode != 0:
-            problems.append(f"{name}: exit code {run.returncode}: {said[-300:]}")
+            problems.append(f"{name}: exit status {run.returncode}: {output[-300:]}")
         elif outcome == "same" and arrived(where, project) != (instead[0] if instead else text):
             problems.append(f"{name}: arrived as {arrived(where, project)!r}")
     return problems, f"{counts['same']} hostile values arrived, {counts['refused']} were refused"

@@ -1,8 +1,8 @@
-# shellcheck shell=bash disable=SC2154,SC2016  # $WORK, $STATE, $fakes and functions are those of machine.sh; $ is data
-# What goes wrong on machines, and what provision.sh makes of it. Steps of machine.sh.
+# shellcheck shell=bash disable=SC2154,SC2016  # $WORK, $STATE, $fakes and the helpers come from machine.sh; a quoted $ is literal
+# Failure cases for provision.sh. Each function without arguments is a step that machine.sh can run.
 
-# instead TOOL TEXT: the stand-in does this; without a text it is itself again.
-instead() {
+# stub TOOL [BASH]: replaces a tool with this script. Without BASH, restores the default fake.
+stub() {
   rm -f "/tmp/bin/$1"
   if (($# == 1)); then
     ln -s "$fakes/system_tools.sh" "/tmp/bin/$1"
@@ -12,12 +12,12 @@ instead() {
   fi
 }
 
-held() { [[ $(cat "$STATE/held") == mesos ]] || fail "$step: the package is not held"; }
+assert_held() { [[ $(cat "$STATE/held") == mesos ]] || fail "$step: the package is not held"; }
 
-# A pool without `package`, on a machine that has Mesos and no flags: there is nothing before.
+# Sets up a host that has Mesos but no flags, for a pool without `package`.
 bare_machine() {
   new_machine systemctl
-  instead mesos-init-wrapper ''
+  stub mesos-init-wrapper ''
   mkdir -p /etc/mesos
 }
 
@@ -25,13 +25,13 @@ first_run() {
   bare_machine
   provision 0 bare
   provision 0 bare
-  said 'cow1: keep'
+  assert_output 'cow1: keep'
   rm -rf /etc/herd
   provision 0 bare
 
-  # Whoever calls it, and how.
+  # The caller's umask, CDPATH and number formats do not matter.
   new_machine systemctl
-  instead sleep ''
+  stub sleep ''
   rm -rf /etc/apt/keyrings
   (umask 077 && provision 0 first --wait 08 --spread 09)
   local path
@@ -40,9 +40,9 @@ first_run() {
   done
   (cd "$WORK/first/generated/farm/slaves" && CDPATH=$PWD bash cattle/provision.sh --plan) >/tmp/out 2>&1 ||
     fail "with CDPATH: $(cat /tmp/out)"
-  said 'cow1: keep'
+  assert_output 'cow1: keep'
 
-  # Somebody's override, its last line without an end.
+  # An existing override file has no final newline.
   new_machine initctl
   rm -f /tmp/bin/systemctl
   mkdir -p /etc/init
@@ -54,52 +54,52 @@ first_run() {
 }
 
 packages() {
-  # apt-get fails, or does nothing: what was held is held, and nothing else is changed.
-  new_start first
+  # If apt-get fails or does nothing, the hold is restored and nothing else changes.
+  provisioned_host first
   local before failing
   sed -i 's/^Pin: .*/Pin: version 1.11.0-2.0.2/' /etc/apt/preferences.d/herd-mesos-slave
   before=$(state)
   for failing in 'kill -TERM $PPID; sleep 1' 'exit 100' 'case $1 in install) exit 100 ;; esac' ''; do
-    instead apt-get "$failing"
+    stub apt-get "$failing"
     provision "$([[ $failing == kill* ]] && printf 143 || printf 1)" newer
-    held
+    assert_held
     [[ $(state) == "$before" ]] || fail "something was changed: $(diff <(echo "$before") <(state))"
   done
-  said 'mesos 1.11.0-2.0.2 is not installed'
-  said 'apt-get install mesos=1.11.0-2.0.2'
-  instead apt-get
-  instead apt-mark "$(hold_is 'exit 0')"
+  assert_output 'mesos 1.11.0-2.0.2 is not installed'
+  assert_output 'apt-get install mesos=1.11.0-2.0.2'
+  stub apt-get
+  stub apt-mark "$(apt_mark_stub 'exit 0')"
   provision 1 newer
-  said 'apt-mark unhold mesos'
-  instead apt-mark
+  assert_output 'apt-mark unhold mesos'
+  stub apt-mark
   provision 0 newer
 
   for failing in 'exit 0' 'exit 100'; do
     : >"$STATE/held"
-    instead apt-mark "$(hold_is "$failing")"
+    stub apt-mark "$(apt_mark_stub "$failing")"
     provision 1 newer
-    said 'mesos is not held'
+    assert_output 'failed to hold mesos'
   done
-  instead apt-mark
+  stub apt-mark
   provision 0 newer
-  held
+  assert_held
 
-  # Whatever else fails has a word, too.
+  # Any other failure is reported with the step that failed.
   new_machine systemctl
   rm /tmp/bin/systemctl
   PATH=$(without systemctl) provision 2 first
-  said 'there is no systemctl'
+  assert_output 'systemctl is not installed'
   new_machine systemctl
-  instead dpkg-query 'exit 9'
-  instead systemctl 'case $1 in daemon-reload) exit 5 ;; esac'
+  stub dpkg-query 'exit 9'
+  stub systemctl 'case $1 in daemon-reload) exit 5 ;; esac'
   provision 1 first
-  said 'this failed: add: zookeeper is kept from starting'
+  assert_output 'step failed: add: disable the service zookeeper'
 }
 
-# apt-mark that says what is held, and does else what it is told here.
-hold_is() { printf 'case $1 in showhold) cat "$STATE/held" ;; *) %s ;; esac\n' "$1"; }
+# Prints a stub for apt-mark that implements `showhold` and runs the given code for other commands.
+apt_mark_stub() { printf 'case $1 in showhold) cat "$STATE/held" ;; *) %s ;; esac\n' "$1"; }
 
-# A PATH of all programs but one.
+# Prints a PATH that has all programs except one.
 without() {
   mkdir -p /tmp/without
   ln -sf /usr/sbin/* /usr/bin/* /tmp/bin/* /tmp/without/
@@ -107,9 +107,9 @@ without() {
   printf '/tmp/without\n'
 }
 
-# What a plan has work with is not as written.
+# --status reports any pending change as out of date.
 statuses() {
-  new_start first
+  provisioned_host first
   provision 0 first --status
   provision 3 newer --status
   : >"$STATE/held"
@@ -117,33 +117,33 @@ statuses() {
   provision 0 first
   rm -rf "/disk/ssd/mesos slave"
   provision 3 first --status
-  [[ $(cat /tmp/out) == 'cow1: mesos-slave runs, and not as written (see --plan)' ]] || fail "$step: $(cat /tmp/out)"
+  [[ $(cat /tmp/out) == 'cow1: mesos-slave is running, but out of date (see --plan)' ]] || fail "$step: $(cat /tmp/out)"
   rm -f "$STATE/active/mesos-slave"
   provision 1 first --status
 }
 
-# The power fails while a run waits for its turn, with new flags in place. The agent does not start with those of the next.
-cut_off() {
-  new_start first
-  seen >/tmp/good
+# The power fails during --spread, with new flags installed. The flags of the next run then crash the agent.
+power_failure() {
+  provisioned_host first
+  agent_flags >/tmp/good
   printf -- '--gc_disk_headroom=0.2\n' >"$STATE/dies"
   local untried
-  for untried in broken fewer; do # whatever was never seen to run is nothing to go back to
-    instead sleep 'kill -KILL $PPID; exec /usr/bin/sleep 60' # which outlives the script, and must not keep its lock
+  for untried in broken fewer; do # flags that never ran must not be used for a rollback
+    stub sleep 'kill -KILL $PPID; exec /usr/bin/sleep 60' # outlives the script, and must not hold its lock
     provision 137 "$untried" --spread 600
     rm /tmp/bin/sleep
     provision 1 broken
-    said 'the flags before are in place again'
-    seen | diff /tmp/good - || fail "$step: not put back after $untried"
-    [[ -e $STATE/active/mesos-slave ]] || fail "$step: the agent does not run"
+    assert_output 'rolled back to the previous flags'
+    agent_flags | diff /tmp/good - || fail "$step: not rolled back after $untried"
+    [[ -e $STATE/active/mesos-slave ]] || fail "$step: the agent is not running"
   done
 
-  # Waiting for its turn, an agent runs.
-  new_start first
+  # The agent keeps running during the --spread delay.
+  provisioned_host first
   local checkpoint="/disk/ssd/mesos slave/meta/slaves/latest"
   mkdir -p "$checkpoint.real"
   ln -sfn latest.real "$checkpoint"
-  instead sleep 'echo wait >>"$STATE/calls"'
+  stub sleep 'echo wait >>"$STATE/calls"'
   provision 0 other --drained --spread 600
   calls "wait
 stop mesos-slave
@@ -151,21 +151,21 @@ systemctl enable mesos-slave
 start mesos-slave"
   rm /tmp/bin/sleep
 
-  # Nothing can be written once the agent is stopped: it runs again, with the flags of before.
-  new_start first
+  # A write fails after the agent was stopped. The agent is restarted with the previous flags.
+  provisioned_host first
   mkdir -p "$checkpoint.real"
   ln -sfn latest.real "$checkpoint"
-  seen >/tmp/good
-  instead sync 'exit 1'
+  agent_flags >/tmp/good
+  stub sync 'exit 1'
   provision 1 other --drained
-  said 'this failed: writing the flags'
-  seen | diff /tmp/good - || fail "$step: other flags after a failed write"
+  assert_output 'step failed: writing the flags'
+  agent_flags | diff /tmp/good - || fail "$step: the flags changed after a failed write"
   [[ -e $STATE/active/mesos-slave ]] || fail "$step: the agent was left stopped"
   rm /tmp/bin/sync
   provision 0 other --drained
 }
 
-# Variables of the init wrapper. What is left to somebody is said before anything is changed.
+# Variables in /etc/default that conflict with flags are reported before anything changes.
 defaults() {
   local text before
   for text in 'IP=10.0.0.9' 'export FOO=1 IP=10.0.0.9' 'FOO=1; IP=10.0.0.9' 'declare -x IP=10.0.0.9' \
@@ -174,23 +174,23 @@ defaults() {
     printf 'MASTER=`cat /etc/mesos/zk`\n\n%s\n' "$text" >/etc/default/mesos-slave
     before=$(state)
     provision 3 first
-    said ' /etc/default/mesos-slave, line 3'
+    assert_output ' /etc/default/mesos-slave, line 3'
     calls ''
     [[ $(state) == "$before" ]] || fail "$text: something was changed: $(diff <(echo "$before") <(state))"
     provision 0 first --plan
-    said 'left to you'
+    assert_output 'manual step'
   done
   for text in 'MASTER="`cat /etc/mesos/zk`"' 'MASTER="$(cat /etc/mesos/zk)"' 'export MASTER=$(</etc/mesos/zk)'; do
     bare_machine
     printf 'IP=\n# IP=10.0.0.9\nLOGS=/x # IP=10.0.0.9\nMASTER=zk://old/mesos\n%s\n' "$text" >/etc/default/mesos-slave
     provision 0 bare
-    has '--master=zk://ops1:2181,ops2:2181,ops3:2181/mesos'
+    assert_flag '--master=zk://ops1:2181,ops2:2181,ops3:2181/mesos'
   done
 }
 
-# What is on a machine before us.
-before_us() {
-  # A link to somebody's flags: they are what is put back.
+# Hosts with an existing, unmanaged configuration.
+unmanaged() {
+  # /etc/mesos-slave is a symlink to unmanaged flags. A rollback restores them.
   bare_machine
   rm -rf /srv/slave && mkdir /srv/slave
   printf '/var/lib/mesos\n' >/srv/slave/work_dir
@@ -198,62 +198,62 @@ before_us() {
   printf 'zk://old:2181/mesos\n' >/etc/mesos/zk
   printf -- '--gc_disk_headroom=0.15\n' >"$STATE/dies"
   provision 1 bare
-  said 'the flags before are in place again'
-  has '--work_dir=/var/lib/mesos'
-  has '--master=zk://old:2181/mesos'
-  has_not '--gc_delay'
-  [[ -e /srv/slave/work_dir && -e $STATE/active/mesos-slave ]] || fail "$step: not as before"
+  assert_output 'rolled back to the previous flags'
+  assert_flag '--work_dir=/var/lib/mesos'
+  assert_flag '--master=zk://old:2181/mesos'
+  assert_no_flag '--gc_delay'
+  [[ -e /srv/slave/work_dir && -e $STATE/active/mesos-slave ]] || fail "$step: the previous state was not restored"
 
   bare_machine
   printf -- '--gc_disk_headroom=0.15\n' >"$STATE/dies"
   provision 1 bare
-  said 'there were no flags before'
+  assert_output 'no previous flags to roll back to'
   : >"$STATE/dies"
   provision 0 bare
 
-  # Nothing is switched when it cannot be switched whole.
+  # Nothing is switched unless everything can be.
   bare_machine
   mkdir -p /etc/mesos/zk
   local before
   before=$(state)
   provision 3 bare
-  said 'move the directory /etc/mesos/zk away'
+  assert_output 'move the directory /etc/mesos/zk away'
   calls ''
   [[ $(state) == "$before" && ! -e /etc/herd ]] || fail "$step: something was changed"
   rmdir /etc/mesos/zk
   provision 0 bare
 
-  # What cannot be removed. The agent runs meanwhile.
+  # An old version cannot be deleted. The agent still runs.
   bare_machine
   mkdir -p /etc/mesos-slave/attributes
   mount -t tmpfs tmpfs /etc/mesos-slave/attributes
   provision 3 bare
-  said 'remove /etc/herd/mesos-slave/original'
-  has '--gc_delay=1weeks'
-  [[ -e $STATE/active/mesos-slave ]] || fail "$step: the agent does not run"
+  assert_output 'remove /etc/herd/mesos-slave/original'
+  assert_flag '--gc_delay=1weeks'
+  [[ -e $STATE/active/mesos-slave ]] || fail "$step: the agent is not running"
   provision 3 bare
   calls ''
   umount /etc/herd/mesos-slave/original/attributes
   provision 0 bare
-  [[ ! -e /etc/herd/mesos-slave/original ]] || fail "$step: it is still there"
+  [[ ! -e /etc/herd/mesos-slave/original ]] || fail "$step: the old version was not deleted"
 
-  # A name of two lines is a flag, too.
+  # A file name with a newline is also a flag.
   printf 'x\n' >$'/etc/mesos-slave/ip\nport'
   provision 0 bare
   [[ ! -e $'/etc/mesos-slave/ip\nport' ]] || fail "$step: a file with a line feed in its name is still there"
 }
 
-# What this script remembers, damaged.
-memory() {
+# The record of the running flags is corrupt.
+corrupt_state() {
   local running=/etc/herd/mesos-slave/running text
   for text in '\n' '=x\n' 'rubbish\n' '$(id)=x\n' ''; do
-    new_start first
+    provisioned_host first
     provision 0 first
     cp "$running" /tmp/running
     { printf '%b' "$text" && if [[ -n $text ]]; then cat /tmp/running; fi; } >"$running"
     provision 3 first --status
     provision 0 first
-    said "$running is damaged"
+    assert_output "$running is corrupt"
     calls "systemctl enable mesos-slave
 start mesos-slave"
     cmp "$running" /tmp/running
@@ -261,7 +261,7 @@ start mesos-slave"
   rm "$running"
   mkdir "$running"
   provision 2 first
-  said "$running is a directory: remove it"
+  assert_output "$running is a directory, but must be a file; remove it"
   rmdir "$running"
   provision 0 first
 }

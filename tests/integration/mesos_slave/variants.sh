@@ -1,7 +1,7 @@
-# shellcheck shell=bash disable=SC2154  # $here, $root and $WORK are those of lib.sh
+# shellcheck shell=bash disable=SC2154  # $here, $root and $WORK come from lib.sh
 export HERDC
 
-# variant NAME SED-SCRIPT: the cluster, changed, and compiled.
+# variant NAME SED: builds an edited copy of the source.
 variant() {
   mkdir -p "$WORK/$1"
   cp "$here/mesos_slave/mesos.asc" "$root/examples/factual/herd.lock" "$WORK/$1/"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Inside the machine of service_engine.sh.
+# Runs on the virtual host of service_engine.sh.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 WORK=$1
@@ -11,12 +11,12 @@ tree=$WORK/project/generated/options
 script=$tree/core/web.sh
 configuration=$tree/core/web/web.conf
 
-# run CODE SAYS OPTION…: the script ends with CODE, and says SAYS.
+# run STATUS TEXT OPTION…: the script must exit with STATUS and print TEXT.
 run() {
   local code=0
   "$script" "${@:3}" >"$WORK/out" 2>&1 || code=$?
   [[ $code == "$1" && $(<"$WORK/out") == *"$2"* ]] ||
-    fail "web.sh ${*:3}: exit code $code, expected $1 and \`$2\`: $(cat "$WORK/out")"
+    fail "web.sh ${*:3}: exit status $code, expected $1 and \`$2\`: $(cat "$WORK/out")"
 }
 container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' web; }
 inside() { "$docker" exec web bash -c "$1" 2>&1 || true; }
@@ -25,21 +25,21 @@ holds() { [[ $(inside "$1") == "$2" ]] || fail "inside, \`$1\` says \`$(inside "
 start dockerd dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
 dockerd=$started
 trap '"$docker" rm --force web >/dev/null 2>&1 || true; stop "$dockerd"' EXIT
-until_true 60 "dockerd" "$docker" version
+wait_for 60 "dockerd" "$docker" version
 "$docker" import "$(<"$WORK/debian")" "$(sed -n 's/^image=//p' "$script")" >/dev/null
 
-say "no disk, no service"
+log "the service does not start without its disk"
 run 2 "no disk is mounted at /disk" --plan
 run 2 "no disk is mounted at /disk"
-[[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] || fail "something was made on a disk that is not there"
+[[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] || fail "something was created although the disk is not mounted"
 
-say "what holds in the container"
+log "the options take effect in the container"
 mkdir -p /disk
 mount -t tmpfs first /disk
 run 0 "add: the directory /disk/web/pages" --plan
-run 0 "works"
+run 0 "web: healthy"
 [[ $(stat -c '%u:%g %a' /disk/web/pages) == "33:33 750" ]] || fail "the directory belongs to $(stat -c %u:%g /disk/web/pages)"
-# What the service has: runc before 1.1.13 gives a process of `docker exec` the hard limit for both.
+# Read the limits of PID 1, because runc before 1.1.13 raises the soft limit of `docker exec` processes.
 # shellcheck disable=SC2016 # the shell in the container expands it
 holds 'read -r _ _ _ soft hard _ < <(grep "^Max open files" /proc/1/limits); echo "$soft $hard"' "100 200"
 holds 'cat /proc/sys/net/core/somaxconn' 77
@@ -53,36 +53,36 @@ holds 'tr -d "\0" </proc/1/comm' docker-init
 before=$(container)
 run 0 "keep"
 
-say "what somebody changed is mended in place"
+log "drift is corrected in place"
 "$docker" update --memory 128m --memory-swap 256m web >/dev/null
 run 0 "memory-swap: 268435456 -> 100663296"
 [[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}' web) == "67108864 100663296" ]] ||
-  fail "the memory is not what is written"
+  fail "the memory limit differs from the declared one"
 
-say "configuration: read again, refused, put back"
+log "configuration is reloaded, rejected and rolled back"
 echo workers=two >"$configuration"
 run 0 "reload" --plan
 run 0 "reload"
 [[ $(</disk/web/pages/now) == two ]] || fail "the process did not read its new file"
 echo nonsense >"$configuration"
-run 1 "nothing was touched"
-[[ $(inside 'cat /etc/web/web.conf') == workers=two ]] || fail "an invalid file arrived"
+run 1 "nothing was changed"
+[[ $(inside 'cat /etc/web/web.conf') == workers=two ]] || fail "an invalid file was installed"
 [[ $(container) == "$before" ]] || fail "a reload restarted the container"
 echo workers=crash >"$configuration"
-run 1 "putting the earlier files back"
-until_true 20 "the earlier configuration" grep -qx two /disk/web/pages/now
-[[ $("$docker" inspect --format '{{.State.Running}}' web) == true ]] || fail "the service does not run"
+run 1 "restoring the previous files"
+wait_for 20 "the previous configuration" grep -qx two /disk/web/pages/now
+[[ $("$docker" inspect --format '{{.State.Running}}' web) == true ]] || fail "the service is not running"
 echo workers=two >"$configuration"
-run 0 "works"
+run 0 "web: healthy"
 
-say "a container with a link to ours, which docker lists under two names"
+log "a linked container makes Docker list the service under two names"
 image=$("$docker" inspect --format '{{.Image}}' web)
 "$docker" run --detach --name debug --link web:m "$image" sleep 600 >/dev/null
 [[ $("$docker" ps --no-trunc --format '{{.Names}}') == *debug/m* ]] || fail "docker does not list the name of the link"
 run 0 "keep"
 "$docker" rm --force debug >/dev/null
 
-say "the disk is full when ours is stopped already: the earlier container is back"
+log "the disk fills up after the container was stopped: it is rolled back"
 before=$("$docker" inspect --format '{{.Id}}' web)
 mkdir /tmp/full
 printf '#!/bin/sh\necho "cp: No space left on device" >&2\nexit 1\n' >/tmp/full/cp
@@ -92,30 +92,30 @@ chmod +x "$tree/core/other.sh"
 code=0
 PATH=/tmp/full:$PATH "$tree/core/other.sh" >"$WORK/out" 2>&1 || code=$?
 [[ $code == 1 && $("$docker" ps --all --format '{{.Names}} {{.State}}') == 'web running' ]] ||
-  fail "a full disk: exit code $code: $("$docker" ps --all) $(cat "$WORK/out")"
+  fail "a full disk: exit status $code: $("$docker" ps --all) $(cat "$WORK/out")"
 [[ $("$docker" inspect --format '{{.Id}} {{.HostConfig.RestartPolicy.Name}}' web) == "$before always" ]] ||
-  fail "a full disk: the container is another one, or has lost its restart policy"
+  fail "a full disk: the container was replaced or has lost its restart policy"
 run 0 "keep"
 
-say "a port on an address that is not there yet: exit status 2, which the boot unit retries"
+log "a port on an address that is not there yet: exit status 2, which the boot unit retries"
 sed 's/--pids-limit=.*/& --publish=10.99.0.1:9999:9999/' "$script" >"$tree/core/other.sh"
 "$docker" rm --force web >/dev/null
 script=$tree/core/other.sh run 2 "an address that this host does not have"
 ip address add 10.99.0.1/32 dev lo
-script=$tree/core/other.sh run 0 "works"
-run 0 "works"
+script=$tree/core/other.sh run 0 "web: healthy"
+run 0 "web: healthy"
 
-say "data: another disk, somebody else's, none"
+log "data disks: unmounted, empty, and from another host"
 "$docker" stop web >/dev/null
 umount /disk
 run 2 "no disk is mounted at /disk"
 mount -t tmpfs second /disk
-run 2 "web has had data in /disk/web/pages" --plan
-run 2 "web has had data in /disk/web/pages"
-[[ ! -e /disk/web ]] || fail "something was made on the wrong disk"
+run 2 "web had data in /disk/web/pages" --plan
+run 2 "web had data in /disk/web/pages"
+[[ ! -e /disk/web ]] || fail "something was created on the wrong disk"
 mkdir /disk/web
 echo "options web box8" >/disk/web/.pages.herd-volume
-run 2 "holds data of service web on box8" --init-volume
+run 2 "contains data of service web on box8" --init-volume
 rm -r /disk/web
-run 0 "made the directory /disk/web/pages" --init-volume
+run 0 "created the directory /disk/web/pages" --init-volume
 run 0 "keep"

@@ -1,9 +1,9 @@
-# ZooKeeper was started by hand long ago, with the commands of the post; then the generated scripts take over.
-guard "a running member asks before it is taken over" core/lib.sh '/^adopt() {/,/^}/s/^  take_turn || step_back/  :/'
+# The generated scripts adopt a ZooKeeper ensemble that was started manually with the commands from Factual's blog post.
+guard "adoption passes the rolling-update gate" core/lib.sh '/^adopt() {/,/^}/s/^  enter_gate || postpone/  :/'
 
-# The post's commands, with this cluster's images and the names that it had from DNS. As its image did, the container
-# writes a zoo.cfg with a fixed list of servers.
-by_hand() {
+# Runs the commands from the blog post, with this cluster's images and with host entries instead of DNS. Like the
+# original image, the container writes a zoo.cfg with a static server list.
+start_manually() {
   on "$1" tee /disk/ssd/start.sh >/dev/null <<'START'
 echo "$ZK_SERVER_ID" >/data/myid
 {
@@ -27,8 +27,8 @@ docker run -d -e ZK_SERVER_ID=$MACHINE_NUMBER --restart=on-failure:10 --name zoo
 TYPED
 }
 
-# numbers FIRST SECOND THIRD: those of the machines in herd.lock.
-numbers() {
+# set_server_ids FIRST SECOND THIRD: rewrites the server IDs of the three hosts in herd.lock.
+set_server_ids() {
   local i
   for i in 0 1 2; do sed -i "s/\"${machines[i]}\": [0-9]*/\"${machines[i]}\": ${*:i+1:1}/" "$source/herd.lock"; done
   rm -r "$tree"
@@ -36,32 +36,32 @@ numbers() {
   deliver "${machines[@]}"
 }
 
-for host in "${machines[@]}"; do by_hand "$host"; done
-writer
+for host in "${machines[@]}"; do start_manually "$host"; done
+start_writer
 everywhere machines/ops/prepare.sh
 before=$(for host in "${machines[@]}"; do container "$host" zookeeper; done)
 
 expect 2 ops100 core/zookeeper.sh
-has "run me with --adopt"
+assert_output "or use --adopt"
 expect 2 ops100 core/zookeeper.sh --adopt
-has "has its /data in /disk/ssd/data/zookeeper/data"
+assert_output "mounts /data from /disk/ssd/data/zookeeper/data"
 edit '"/disk/ssd/data/zookeeper"' '"/disk/ssd/data/zookeeper/data"'
 expect 2 ops100 core/zookeeper.sh --adopt
-has "chown -R 2181:2181 /disk/ssd/data/zookeeper/data"
+assert_output "chown -R 2181:2181 /disk/ssd/data/zookeeper/data"
 for host in "${machines[@]}"; do on "$host" chown -R 2181:2181 /disk/ssd/data/zookeeper/data /disk/ssd/log/zookeeper; done
-numbers 3 2 1
+set_server_ids 3 2 1
 expect 2 ops100 core/zookeeper.sh --adopt
-has "that of server 1 (myid), and ops100 is server 3"
-numbers 1 2 3
-same "what nobody adopted" "$before" "$(for host in "${machines[@]}"; do container "$host" zookeeper; done)"
+assert_output "belongs to server 1 (myid), but ops100 is server 3"
+set_server_ids 1 2 3
+assert_equal "the unadopted containers" "$before" "$(for host in "${machines[@]}"; do container "$host" zookeeper; done)"
 
 since=$SECONDS
 converge core/zookeeper.sh --adopt
 took=$((SECONDS - since))
 for host in "${machines[@]}"; do
-  same "the container of before on $host" "exited no" \
+  assert_equal "the previous container on $host" "exited no" \
     "$(on "$host" docker inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' zookeeper.pre-herd)"
 done
 expect 0 ops100 core/zookeeper-members.sh
-nothing_lost 2
-measured "three members taken over in $took s"
+assert_no_data_loss 2
+report "three members adopted in $took s"

@@ -1,25 +1,25 @@
-# Anything, in any order: scripts start on random machines, and some are killed, while machines lose their network, power or
-# docker, in the middle of replacements and of changes of the ensemble. Then everything is back, and the scripts put it right.
-# HERDC_MINUTES=60 plays for so long; HERDC_SEED=N plays the steps of an earlier run.
+# Chaos test: scripts start on random hosts and are sometimes killed, while hosts lose their network, power or dockerd
+# during replacements and membership changes. After all faults are cleared, the scripts must converge.
+# HERDC_MINUTES sets the duration, and HERDC_SEED replays an earlier run.
 seed=${HERDC_SEED:-$(date +%s)}
 RANDOM=$seed
-say "HERDC_SEED=$seed plays these steps again"
+log "HERDC_SEED=$seed replays these steps"
 
-# pick WORD…: sets $picked. Not in a subshell, where bash throws other dice.
+# pick WORD…: sets $picked to a random WORD. Avoids a subshell, in which bash reseeds RANDOM.
 pick() {
   local -a all=("$@")
   picked=${all[RANDOM % $#]}
 }
 
 five_machines
-cluster_runs
+start_cluster
 original=$(<"$source/cluster.herd")
 running=()
 steps=0
 
 # new_source ON MIB
 new_source() {
-  say "source: zookeeper on $1, with $2 MiB"
+  log "source: zookeeper on $1, with $2 MiB"
   write_source "$(sed "s/^  on     = ops/  on     = $1/; s/= 512MiB/= $2MiB/" <<<"$original")"
 }
 
@@ -28,22 +28,22 @@ edit_source() {
   new_source "$picked" $((512 + RANDOM % 8 * 2))
 }
 
-# start_script HOST: beside everything else. Some are killed.
+# start_script HOST: runs a random script in the background, and sometimes kills it.
 start_script() {
   local -a killed=()
   ((RANDOM % 3)) || killed=(timeout --signal=KILL $((RANDOM % 30 + 1)))
   pick core/zookeeper.sh core/zookeeper.sh core/ops-up.sh core/zookeeper-members.sh "core/zookeeper.sh --leave"
-  say "$1# ${killed[*]} $picked"
-  # shellcheck disable=SC2086 # a script and its option
+  log "$1# ${killed[*]} $picked"
+  # shellcheck disable=SC2086 # split into the script and its option
   on "$1" "${killed[@]}" $picked >>"$WORK/$1/scripts.log" 2>&1 &
   running+=($!)
 }
 
-# trouble HOST: for some seconds.
-trouble() {
+# inject_fault HOST: injects a random fault for a few seconds.
+inject_fault() {
   local seconds=$((RANDOM % 15))
-  pick "cut_off connect" "power_off boot" "kill_dockerd start_docker" "kill_member true"
-  say "$1: ${picked% *}, for $seconds s"
+  pick "disconnect connect" "power_off boot" "kill_dockerd start_docker" "kill_member true"
+  log "$1: ${picked% *}, for $seconds s"
   "${picked% *}" "$1"
   sleep "$seconds"
   "${picked#* }" "$1"
@@ -56,20 +56,20 @@ while ((SECONDS < end)); do
   pick "${machines[@]}"
   case $((RANDOM % 8)) in
     0) edit_source ;;
-    1 | 2) trouble "$picked" ;;
+    1 | 2) inject_fault "$picked" ;;
     *) start_script "$picked" ;;
   esac
   sleep $((RANDOM % 6))
   ((++steps))
 done
 
-say "everything is back"
+log "all faults are cleared"
 ((${#running[@]} == 0)) || wait "${running[@]}" || true
 new_source ops 512
 for round in {1..8}; do
   everywhere sh -c 'core/zookeeper.sh && core/zookeeper-members.sh'
   [[ ${codes[*]} == *[^0\ ]* ]] || break
 done
-same "the exit codes after $round rounds" "0 0 0 0 0" "${codes[*]}"
-nothing_lost
-measured "$steps steps with seed $seed, then as written after $round rounds"
+assert_equal "the exit statuses after $round rounds" "0 0 0 0 0" "${codes[*]}"
+assert_no_data_loss
+report "$steps steps with seed $seed, converged after $round rounds"

@@ -1,10 +1,11 @@
-# Machines with nothing but the tree and their images, and no registry: one after the other in any order, then all at once.
-guard "a first member that waits for others is no failure" core/lib.sh 's/^  some_host_is_missing || return .*/  return 1/'
+# Cold start on hosts that have only the generated directory and the images, without a registry: first sequentially,
+# then concurrently.
+guard "a first member that waits for its peers does not count as failed" core/lib.sh 's/^  some_host_is_missing || return .*/  return 1/'
 
 everywhere machines/ops/prepare.sh
 expect 3 ops120 core/zookeeper.sh --wait 5
-has "run me on ops100 ops110"
-expect 3 ops100 core/zookeeper.sh --wait 5 # a new ensemble begins when all of its servers have met
+assert_output "run this script on ops100 ops110"
+expect 3 ops100 core/zookeeper.sh --wait 5 # a new ensemble starts only when all of its servers are up
 expect 0 ops110 core/zookeeper.sh
 expect 0 ops120 core/zookeeper.sh
 
@@ -13,7 +14,7 @@ for host in "${machines[@]}"; do
   new_machine "$host"
 done
 since=$SECONDS
-cluster_runs
+start_cluster
 took=$((SECONDS - since))
-nothing_lost
-measured "from nothing to the first write in $took s"
+assert_no_data_loss
+report "from empty hosts to the first write in $took s"

@@ -1,9 +1,9 @@
-# A newer docker.io comes out: no machine gets it by itself, then one after the other does, by the steps of
-# docs/reference/scripts.md. It is Debian's own package under a higher version.
-guard "containers live on while dockerd restarts" machines/ops/prepare.sh 's/want_setting live-restore true/want_setting live-restore false/'
+# A new version of docker.io is released. No host upgrades automatically, and the procedure in docs/reference/scripts.md
+# upgrades one host at a time. The new package is Debian's own, with a higher version number.
+guard "containers survive a restart of dockerd" machines/ops/prepare.sh 's/ensure_setting live-restore true/ensure_setting live-restore false/'
 
-# As dpkg-repack does: the files of the installed package, its scripts, and what dpkg knows of it. With the options that
-# Debian gives dockerd, not those of these machines: dpkg would ask which are right.
+# Repackages the installed docker.io, like dpkg-repack. Uses Debian's /etc/default/docker instead of the test host's, so
+# that dpkg does not prompt about a changed configuration file.
 repack() {
   on ops100 install -D -m 0644 /dev/stdin /tmp/new/etc/default/docker <"$machine_tree/etc/default/docker"
   on ops100 sh -e <<'REPACK'
@@ -24,7 +24,7 @@ rm -r /tmp/new
 REPACK
 }
 
-# publish HOST: as the one archive that its apt knows. No init script starts a second dockerd there, as with systemd.
+# publish HOST: makes the package the only apt source. policy-rc.d prevents a second dockerd, as systemd would.
 publish() {
   on ops100 tar -C /tmp -c packages | on "$1" tar -C /srv -x
   on "$1" tee /etc/apt/sources.list <<<'deb [trusted=yes] file:/srv/packages ./' >/dev/null
@@ -34,7 +34,7 @@ publish() {
 
 version() { on "$1" dpkg-query --show docker.io | cut -f 2; }
 
-cluster_runs
+start_cluster
 repack
 for host in "${machines[@]}"; do publish "$host"; done >"$WORK/publish.log"
 old=$(version ops100)
@@ -42,19 +42,19 @@ before=$(containers)
 
 for host in "${machines[@]}"; do
   run "$host" apt-get --yes upgrade
-  same "docker in a night of upgrades" "$old" "$(version "$host")"
+  assert_equal "the Docker version after apt-get upgrade" "$old" "$(version "$host")"
 
   expect 0 "$host" apt-mark unhold docker.io containerd runc
   expect 0 "$host" apt-get --yes install docker.io containerd runc
-  same "the version" "$old.1" "$(version "$host")"
+  assert_equal "the version" "$old.1" "$(version "$host")"
   expect 3 "$host" machines/ops/prepare.sh
-  has "hold the package docker.io"
-  has "systemctl restart docker"
+  assert_output "hold the package docker.io"
+  assert_output "systemctl restart docker"
   expect 0 "$host" service docker restart
-  until_true 60 "dockerd on $host" on "$host" docker version
+  wait_for 60 "dockerd on $host" on "$host" docker version
   expect 0 "$host" core/ops-up.sh
   expect 0 "$host" machines/ops/prepare.sh
 done
-same "a container" "$before" "$(containers)"
-nothing_lost 2
-measured "three machines have the new docker, and no container was restarted"
+assert_equal "a container" "$before" "$(containers)"
+assert_no_data_loss 2
+report "three hosts upgraded Docker without restarting a container"

@@ -1,14 +1,14 @@
-# A second run, and a tree from another herdc, do nothing: no container is touched, no engine is told anything.
-# HERDC_OTHER=PROGRAM is that other herdc; without one, the same tree with other comments stands in for its tree.
-guard "the digest is made from what docker is told, and not from the script" core/lib.sh \
+# A second run changes nothing, and neither does the output of another herdc version.
+# HERDC_OTHER=PROGRAM selects that version. By default, it is simulated by changing the comments in the scripts.
+guard "the digest covers the arguments of docker create, not the script" core/lib.sh \
   's/herd-create-1 /&"$(cat "$0")" /'
 
-cluster_runs
+start_cluster
 before=$(containers)
-calls=$(changing_calls)
+calls=$(mutating_calls)
 
 everywhere core/ops-up.sh
-same "the exit codes of a second run" "0 0 0" "${codes[*]}"
+assert_equal "the exit statuses of a second run" "0 0 0" "${codes[*]}"
 
 if [[ -n ${HERDC_OTHER-} ]]; then
   HERDC=$HERDC_OTHER compile
@@ -17,8 +17,8 @@ else
 fi
 deliver "${machines[@]}"
 everywhere core/ops-up.sh
-same "the exit codes with the tree of another herdc" "0 0 0" "${codes[*]}"
+assert_equal "the exit statuses with the output of another herdc" "0 0 0" "${codes[*]}"
 
-same "a container" "$before" "$(containers)"
-same "the number of calls that change something" "$calls" "$(changing_calls)"
-nothing_lost
+assert_equal "a container" "$before" "$(containers)"
+assert_equal "the number of mutating API calls" "$calls" "$(mutating_calls)"
+assert_no_data_loss

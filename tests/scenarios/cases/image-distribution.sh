@@ -1,8 +1,8 @@
-# Images are built on ops100 and reach the others by registry. Somebody puts another image under a tag, a base is refreshed,
-# the registry stops, and an empty machine gets its images as files.
-guard "an image is found by its id, and not by its tag" core/lib.sh '/^is_here() {/a found_id=$(id_of_image "$1"); return'
+# Images are built on ops100 and distributed through a registry. Then a tag is overwritten, a base image is refreshed,
+# the registry stops, and an empty host loads its images from bundles.
+guard "an image is looked up by ID, not by tag" core/lib.sh '/^find_local_image() {/a found_id=$(id_of_image "$1"); return'
 
-# new_base WORD: what docker.io/library/tiny:1 is from now on.
+# new_base LABEL: publishes a new docker.io/library/tiny:1.
 new_base() {
   on ops100 docker build --quiet --tag "$pushed/library/tiny:1" - <<<"FROM $debian_image"$'\n'"LABEL edition=$1" >/dev/null
   on ops100 docker push --quiet "$pushed/library/tiny:1" >/dev/null
@@ -20,10 +20,10 @@ build_and_push() {
 }
 
 beacon_image() { on "$1" docker inspect --format '{{.Image}}' beacon; }
-same_everywhere() { for host in "${machines[@]}"; do same "the image on $host" "$1" "$(beacon_image "$host")"; done; }
+assert_image_everywhere() { for host in "${machines[@]}"; do assert_equal "the image on $host" "$1" "$(beacon_image "$host")"; done; }
 without_images() { for host in "$@"; do on "$host" docker image prune --all --force >/dev/null; done; }
 
-# The machines share the files of their images, and docker cannot push those.
+# Gives a host its own copy of the image layers, because Docker cannot push the shared ones.
 own_files() {
   local layer
   for layer in "$disks/$1"/docker/overlay2/*/diff; do
@@ -47,49 +47,49 @@ HERD
 lock
 build_and_push
 expect 0 ops110 core/zookeeper.sh --plan
-has "image: pull $pushed/zookeeper@sha256:"
+assert_output "image: pull $pushed/zookeeper@sha256:"
 since=$SECONDS
-cluster_runs
+start_cluster
 took=$((SECONDS - since))
 first=$(beacon_image ops100)
-same_everywhere "$first"
+assert_image_everywhere "$first"
 
-say "somebody puts another image under the tag: on ops120, and in the registry, where ops110 has to get it again"
+log "the tag is overwritten on ops120 and in the registry, from which ops110 has to pull again"
 tag=$(image_of ops120 beacon)
 on ops120 docker tag "$(image_of ops120 zookeeper)" "$tag"
 on ops120 docker push --quiet "$tag" >/dev/null
 for host in ops110 ops120; do on "$host" docker rm --force beacon >/dev/null; done
 without_images ops110
 converge core/beacon.sh
-same_everywhere "$first"
+assert_image_everywhere "$first"
 
-say "the base is refreshed"
+log "the base is refreshed"
 cp "$source/herd.lock" "$WORK/herd.lock"
 new_base second
 lock --refresh docker.io/library/tiny:1
 build_and_push
 converge core/beacon.sh
 second=$(beacon_image ops100)
-[[ $second != "$first" ]] || fail "the refreshed base made no new image"
-same_everywhere "$second"
+[[ $second != "$first" ]] || fail "refreshing the base did not produce a new image"
+assert_image_everywhere "$second"
 
-say "the registry stops: the commit before needs none, an empty machine does"
+log "the registry stops: a rollback does not need it, but an empty host does"
 stop "$registry_process"
 cp "$WORK/herd.lock" "$source/herd.lock"
 commit
 converge core/beacon.sh
-same_everywhere "$first"
+assert_image_everywhere "$first"
 
 power_off ops110
 new_machine ops110
 without_images ops110
-expect 3 ops110 machines/ops/prepare.sh # its docker ran before
+expect 3 ops110 machines/ops/prepare.sh # dockerd was already running and needs a restart
 expect 2 ops110 core/ops-up.sh
-has "nowhere to be had"
+assert_output "not found locally, in the registry or in a bundle"
 expect 0 ops100 images/build.sh --bundle
 on ops100 tar -C images -c bundle | on ops110 tar -C images -x
 expect 0 ops110 core/ops-up.sh
-has "image: load"
-same_everywhere "$first"
-nothing_lost 2
-measured "three machines, two of them without images, to a first write in $took s"
+assert_output "image: load"
+assert_image_everywhere "$first"
+assert_no_data_loss 2
+report "three hosts, two of them without images, reached the first write in $took s"

@@ -1,9 +1,10 @@
-# The script is killed after each docker call that changes something, then run again: one container, as written.
-guard "what a killed run left is repaired first" core/lib.sh 's/^  repair$/  :/'
+# The script is killed after each mutating docker call and run again. One up-to-date container must remain.
+guard "an interrupted run is recovered first" core/lib.sh 's/^  repair$/  :/'
 
-cluster_runs
+start_cluster
 
-# killed_at_every_call SERVICE MIB HOST: a replacement of it there, cut off after call 1, 2, 3 and so on.
+# killed_at_every_call SERVICE MIB HOST: replaces the service repeatedly, killing the script after call 1, 2, 3 and so
+# on.
 killed_at_every_call() {
   local service=$1 memory=$2 host=$3 at
   for ((at = 1; at < 20; ++at)); do
@@ -13,7 +14,7 @@ killed_at_every_call() {
     ((code)) || return 0
     ((++killed))
     expect 0 "$host" "core/$service.sh"
-    same "after call $at there is" "$service $((memory << 20)) always true" "$(one_container "$host" "$service")"
+    assert_equal "the containers after call $at" "$service $((memory << 20)) always true" "$(one_container "$host" "$service")"
   done
 }
 
@@ -26,5 +27,5 @@ killed=0
 killed_at_every_call beacon 32 ops110
 killed_at_every_call zookeeper 512 "$(follower)"
 ((killed >= 12)) || fail "only $killed runs were killed"
-nothing_lost
-measured "$killed runs killed and run again"
+assert_no_data_loss
+report "$killed runs killed and run again"

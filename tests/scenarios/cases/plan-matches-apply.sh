@@ -1,8 +1,8 @@
-# What --plan says is what then happens, for 30 random edits. HERDC_SEED=N tries others.
-guard "--plan looks at what a run looks at" core/lib.sh '/^plan() {/,/^}/s/^  decide$/  action=keep/'
+# The output of --plan matches what a real run then does, for 30 random edits. HERDC_SEED selects other edits.
+guard "--plan makes the same decision as a real run" core/lib.sh '/^plan() {/,/^}/s/^  decide$/  action=keep/'
 
 RANDOM=${HERDC_SEED:-11}
-cluster_runs
+start_cluster
 
 declare -A beacon=([memory]=32MiB [cpus]=0.1 [stop_timeout]=1s [command]='["sleep", "infinity"]' [restart]='"always"')
 values_of() {
@@ -15,7 +15,7 @@ values_of() {
   esac
 }
 
-# pick WORD…: sets $picked. Not in a subshell, where bash throws other dice.
+# pick WORD…: sets $picked to a random WORD. Avoids a subshell, in which bash reseeds RANDOM.
 pick() {
   local -a all=("$@")
   picked=${all[RANDOM % $#]}
@@ -34,8 +34,8 @@ random_edit() {
   write_source "$text}"
 }
 
-# by_hand: now and then somebody was there before.
-by_hand() {
+# Sometimes changes the container manually.
+drift() {
   case $((RANDOM % 6)) in
     0) on ops100 docker stop beacon ;;
     1) on ops100 docker update --cpus 0.3 beacon ;;
@@ -43,8 +43,8 @@ by_hand() {
   esac >/dev/null
 }
 
-# what_happened OLD NEW: the action that makes the one container from the other; each is `name id start running`.
-what_happened() {
+# observed_action OLD NEW: prints the action that turns OLD into NEW. Each is `name id start running`.
+observed_action() {
   local -a old new
   read -r -a old <<<"$1"
   read -r -a new <<<"$2"
@@ -62,18 +62,18 @@ what_happened() {
 declare -A seen=()
 for ((turn = 1; turn <= 30; ++turn)); do
   random_edit
-  by_hand
+  drift
   before=$(container ops100 beacon 2>/dev/null) || before=''
-  calls=$(changing_calls)
+  calls=$(mutating_calls)
   expect 0 ops100 core/beacon.sh --plan
-  plan=$said
-  same "what --plan must not touch" "$calls" "$(changing_calls)"
+  plan=$output
+  assert_equal "the number of mutating API calls after --plan" "$calls" "$(mutating_calls)"
   expect 0 ops100 core/beacon.sh
-  [[ $said == "$plan"* ]] || fail "the plan was '$plan', the deed '$said'"
+  [[ $output == "$plan"* ]] || fail "the plan was '$plan', but the run printed '$output'"
   action=${plan%%$'\n'*} action=${action#*: }
-  [[ $(what_happened "$before" "$(container ops100 beacon)") == *"$action"* ]] || fail "it was no $action"
-  [[ $action != keep ]] || same "the number of calls with nothing to do" "$calls" "$(changing_calls)"
+  [[ $(observed_action "$before" "$(container ops100 beacon)") == *"$action"* ]] || fail "the run did not perform the planned action: $action"
+  [[ $action != keep ]] || assert_equal "the number of mutating API calls after keep" "$calls" "$(mutating_calls)"
   seen[$action]=$((${seen[$action]-0} + 1))
 done
-nothing_lost
-measured "30 plans and deeds: $(for action in "${!seen[@]}"; do printf '%s %s, ' "${seen[$action]}" "$action"; done)none differs"
+assert_no_data_loss
+report "30 plans matched their runs: $(for action in "${!seen[@]}"; do printf '%s %s, ' "${seen[$action]}" "$action"; done)0 differed"

@@ -1,6 +1,6 @@
-# Two of three machines burn down: the last member has the data, and no majority. The steps are those of RUNBOOK.md.
-cluster_runs
-guard "members start with what is on the disk" core/zookeeper.sh 's|/disk/ssd/data/zookeeper|/disk/ssd/data/new|'
+# Two of three hosts are lost. The last member has the data but no quorum. The recovery follows RUNBOOK.md.
+start_cluster
+guard "members start with the data on disk" core/zookeeper.sh 's|/disk/ssd/data/zookeeper|/disk/ssd/data/new|'
 survivor=$(follower)
 lost=()
 for host in "${machines[@]}"; do
@@ -9,7 +9,7 @@ done
 for host in "${lost[@]}"; do power_off "$host"; done
 for host in "${lost[@]}"; do
   new_machine "$host"
-  expect 3 "$host" machines/ops/prepare.sh # its docker ran before
+  expect 3 "$host" machines/ops/prepare.sh # dockerd was already running and needs a restart
 done
 since=$SECONDS
 on "$survivor" docker stop zookeeper >/dev/null
@@ -21,5 +21,5 @@ for host in "${lost[@]}"; do
 done
 converge core/zookeeper.sh
 took=$((SECONDS - since))
-nothing_lost
-measured "a majority again $took s after the machines were ready"
+assert_no_data_loss
+report "quorum restored $took s after the hosts were ready"

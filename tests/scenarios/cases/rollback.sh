@@ -1,7 +1,7 @@
-# A new image that starts and exits with 1: the old container is back, the log is shown, the other hosts are as they were.
-guard "the earlier container is brought back" core/lib.sh 's/^  \[\[ -z $stopped_old \]\] || bring_back/  :/'
+# A new image exits with status 1. The previous container is restored, the log is shown, and other hosts are unchanged.
+guard "the previous container is restored" core/lib.sh 's/^  \[\[ -z $stopped_old \]\] || roll_back/  :/'
 
-cluster_runs
+start_cluster
 host=$(follower)
 others() { containers | grep -vF "$(container "$host" zookeeper)"; }
 before=$(others)
@@ -16,7 +16,7 @@ service zookeeper from std.zookeeper.server {
   image = broken'
 expect 0 "$host" images/build.sh
 expect 1 "$host" core/zookeeper.sh
-has "this image is broken"
-until_true 30 "the earlier container" member_serves "$host"
-same "a container that was not to be replaced" "$before" "$(others)"
-nothing_lost
+assert_output "this image is broken"
+wait_for 30 "the previous container" member_serves "$host"
+assert_equal "a container that should not have been replaced" "$before" "$(others)"
+assert_no_data_loss

@@ -1,7 +1,7 @@
-# A secret is missing, there, and rotated; its value is nowhere but in its file.
-guard "secrets are files, never variables" core/beacon.sh 's|^    --restart=always|&\n    --env=TOKEN="$(cat /etc/herd/token 2>/dev/null \|\| true)"|'
+# A secret is missing, then present, then rotated. Its value never appears outside its file.
+guard "secrets are files, never environment variables" core/beacon.sh 's|^    --restart=always|&\n    --env=TOKEN="$(cat /etc/herd/token 2>/dev/null \|\| true)"|'
 
-cluster_runs
+start_cluster
 first=$(container ops110 beacon)
 edit 'service beacon {' 'secret token { file = "/etc/herd/token" }
 
@@ -9,13 +9,13 @@ service beacon {
   secrets      = [token]'
 
 expect 2 ops110 core/beacon.sh
-has /etc/herd/token
-same "the container" "$first" "$(container ops110 beacon)"
+assert_output /etc/herd/token
+assert_equal "the container" "$first" "$(container ops110 beacon)"
 
 read_secret() { on ops110 docker exec beacon cat /run/secrets/token; }
 
-# nowhere VALUE: docker's own files have it in no definition, label or log, and neither have the processes or the tree.
-nowhere() {
+# assert_not_leaked VALUE: searches Docker's definitions, labels and logs, all processes, and the generated directory.
+assert_not_leaked() {
   local places
   places=$(on ops110 sh -c 'docker inspect beacon; docker logs beacon 2>&1; cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ
     cat /srv/herd/*/* /var/lib/docker/containers/*/* /var/lib/herd/state/*' 2>/dev/null | tr '\0' '\n') || true
@@ -25,7 +25,7 @@ nowhere() {
 for value in first-Kahshoh4 second-ooK9aiph; do
   on ops110 install -D -m 0600 /dev/stdin /etc/herd/token <<<"$value"
   expect 0 ops110 core/beacon.sh
-  same "what the service reads" "$value" "$(read_secret)"
-  nowhere "$value"
+  assert_equal "the value that the service reads" "$value" "$(read_secret)"
+  assert_not_leaked "$value"
 done
-nothing_lost
+assert_no_data_loss
