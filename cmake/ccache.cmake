@@ -1,8 +1,8 @@
-# Builds use ccache where it is installed, and two checkouts share what it holds.
+# Uses ccache if it is installed, with settings that let several checkouts share the cache.
 #
-# CCACHE_DEPEND makes it go by the bytes of the headers. Else it goes by the preprocessed text, which has no comments, and
-# hands out the precompiled header of before a comment was edited. gcc knows a `#pragma once` file in there by its bytes: it
-# reads the edited one a second time, and everything is defined twice (tests/architecture/ccache.sh).
+# CCACHE_DEPEND hashes the headers themselves. By default, ccache hashes the preprocessed text, which has no comments,
+# and so returns a stale precompiled header after a comment is edited. GCC identifies a `#pragma once` file by its
+# contents, so it would then include the edited header again and report redefinitions (tests/architecture/ccache.sh).
 find_program(CCACHE ccache)
 if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER

@@ -2,8 +2,8 @@
 #
 #   namespace herdc::embedded { extern const std::span<const File> NAME; }
 #
-# declared by the header <herdc/embedded.h> that this makes: each file's path relative to BASE, its bytes and
-# whether it may be executed. Sorted by path; a changed file is embedded anew by the next build.
+# which is declared in the generated header <herdc/embedded_NAME.h>. Each entry has the file's path relative to BASE,
+# its contents and its executable bit. Entries are sorted by path, and are regenerated when a file changes.
 set(HERDC_EMBED_SCRIPT ${CMAKE_CURRENT_LIST_DIR}/embed_files.cmake)
 
 function(herdc_embed target name base)

@@ -1,5 +1,5 @@
-# Writes OUTPUT, the definition of herdc::embedded::NAME with the FILES below BASE. Bytes are written as escapes: no
-# text can end its literal early, and none is too long for one (pieces of 4 KiB).
+# Writes OUTPUT, which defines herdc::embedded::NAME from the FILES below BASE. Every byte is escaped, so no content can
+# terminate a literal, and literals are split every 4 KiB to stay within compiler limits.
 set(code "#include <array>\n#include <herdc/embedded_${NAME}.h>\nnamespace herdc::embedded {\nnamespace {\nusing namespace std::string_view_literals;\n")
 set(rows "")
 set(count 0)

@@ -11,9 +11,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     target_compile_options(herdc_options INTERFACE -Wno-subobject-linkage)
   endif()
 endif()
-# The tests start herdc thousands of times. Half of each start was relocations and zones around constants, so: no PIE, no
-# such zones, and no second check of what AddressSanitizer sees itself (null, an object that is too small). The standard
-# library's own assertions check indices, iterators and empty optionals instead.
+# The tests start herdc thousands of times, and half of the startup time went into relocations and redzones around
+# globals. PIE and those redzones are therefore off, as are the UBSan checks that AddressSanitizer duplicates (null,
+# object-size). libstdc++ assertions check indices, iterators and empty optionals.
 if(HERDC_SANITIZE)
   target_compile_options(
     herdc_options INTERFACE -fsanitize=address,undefined -fno-sanitize=null,object-size,alignment,vptr
@@ -56,7 +56,7 @@ endfunction()
 function(herdc_layer name)
   cmake_parse_arguments(LAYER "" "" "INCLUDES;FENCE" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/syntax/antlr/[^/]*$") # a library of its own
+  list(FILTER sources EXCLUDE REGEX "/syntax/antlr/[^/]*$") # built as a separate library
   add_library(herdc_${name} STATIC)
   herdc_sources(herdc_${name} ${sources})
   target_include_directories(herdc_${name} PUBLIC ${CMAKE_SOURCE_DIR})
@@ -65,7 +65,7 @@ function(herdc_layer name)
   herdc_precompile(herdc_${name})
 endfunction()
 
-# One Catch2 executable per layer, so that an edit rebuilds only what it touches. Catch2's own main is compiled once.
+# Adds one Catch2 executable per layer, so that an edit rebuilds only the affected tests.
 function(herdc_unit_test name)
   cmake_parse_arguments(UNIT "" "" "SOURCES;LINK" ${ARGN})
   add_executable(unit_${name})

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compiles an example: once, or once for each `# herdc FLAGS` line at the head of its cluster.herd.
+# Compiles an example once, or once for each `# herdc FLAGS` line at the top of its cluster.herd.
 #
 #   examples/build.sh HERDC DIRECTORY [FLAG…]
 set -euo pipefail

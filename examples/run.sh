@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# From nothing to Dockerfiles and run scripts: installs what is missing, builds herdc, compiles an example, shows it.
+# Installs missing packages, builds herdc, compiles an example and shows the output.
 #
-#   examples/run.sh              the three machines with a ZooKeeper ensemble (examples/factual)
-#   examples/run.sh one-machine  another example
+#   examples/run.sh              Compile examples/factual
+#   examples/run.sh one-machine  Compile another example
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -14,7 +14,7 @@ if [[ $example == -h || $example == --help ]]; then
 fi
 cd "$root"
 if [[ ! -f examples/$example/cluster.herd ]]; then
-  printf 'examples/run.sh: there is no examples/%s/cluster.herd; there are:\n' "$example" >&2
+  printf 'examples/run.sh: examples/%s/cluster.herd not found; available examples:\n' "$example" >&2
   for other in examples/*/cluster.herd; do printf '  %s\n' "$(basename "$(dirname "$other")")"; done >&2
   exit 2
 fi
@@ -25,7 +25,7 @@ tests/build.sh release herdc
 herdc=build/release/herdc
 examples/build.sh "$herdc" "examples/$example"
 
-# What was written: every file with its size, then the part of one run script that a reviewer reads first.
+# List the generated files with their sizes, then show the beginning of one service script.
 for tree in "examples/$example/generated"/*/; do
   printf '\n%s\n' "$tree"
   (cd "$tree" && find . -type f -printf '%P\t%s\n' | LC_ALL=C sort | awk -F '\t' '{ printf "  %-48s %7d bytes\n", $1, $2 }')

@@ -1,6 +1,6 @@
 find_package(Catch2 2 REQUIRED)
 
-# Catch2's main takes 16 s to compile, so once for all.
+# Catch2's main takes 16 s to compile, so all tests share it.
 add_library(catch_main STATIC unit/catch_main.cpp)
 target_link_libraries(catch_main PUBLIC Catch2::Catch2)
 # Optimizing Catch2's macros takes far longer than running the unit tests. The code under test keeps its flags.

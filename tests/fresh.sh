@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Runs the two commands of the README on a machine that has nothing: a minimal Debian with git, and a fresh clone.
-# It shows that the package list is complete and that nothing in this checkout's surroundings is needed.
+# Runs the README's two commands in a minimal Debian with only git installed, from a fresh clone. This verifies that the
+# package list is complete and that nothing outside the repository is needed.
 #
-#   tests/fresh.sh                   both commands, as root
-#   tests/fresh.sh --only examples   or --only tests
-#   tests/fresh.sh --sudo            as a user who has sudo
-#   tests/fresh.sh --run COMMAND     another command in the clone instead, for a look
-#   tests/fresh.sh --package FILE    no clone: installs this .deb, then writes and builds a cluster with it
-#   tests/fresh.sh --keep            leave the directory for a look (its path is printed)
-#   tests/fresh.sh … -- ARGUMENT…    arguments for the last command, as in `-- --all`
+#   tests/fresh.sh                   Run both commands as root
+#   tests/fresh.sh --only WHICH      Run only `examples` or `tests`
+#   tests/fresh.sh --sudo            Run as a regular user with sudo
+#   tests/fresh.sh --run COMMAND     Run another command in the clone
+#   tests/fresh.sh --package FILE    Install this .deb instead of cloning, then create and build a project
+#   tests/fresh.sh --keep            Keep the root file system and print its path
+#   tests/fresh.sh … -- ARGUMENT…    Pass arguments to the last command, as in `-- --all`
 #
-# What is cloned is the last commit of this checkout. Needs root. Everything happens in mount, process and host-name
-# namespaces of its own, so that whatever is started there ends with this script, however that ends.
+# The clone contains the last commit of this checkout. Requires root. Everything runs in separate mount, PID and UTS
+# namespaces, so no process outlives this script.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -28,7 +28,7 @@ while (($#)); do
       case ${2-} in
         examples) commands=(./examples/run.sh) ;;
         tests) commands=(./tests/run.sh) ;;
-        *) printf 'tests/fresh.sh: --only examples, or --only tests\n' >&2 && exit 2 ;;
+        *) printf 'tests/fresh.sh: --only requires examples or tests\n' >&2 && exit 2 ;;
       esac
       shift
       ;;
@@ -44,31 +44,31 @@ while (($#)); do
 done
 
 if ((EUID != 0)); then
-  printf 'tests/fresh.sh: needs root to make a root file system; try: sudo tests/fresh.sh\n' >&2
+  printf 'tests/fresh.sh: root is required to create a root file system; try: sudo tests/fresh.sh\n' >&2
   exit 2
 fi
-say() { printf '\n== %s\n' "$*"; }
+log() { printf '\n== %s\n' "$*"; }
 
-# The outer half owns the directory; the inner half, in the namespaces, owns every mount and process. When the inner
-# half is gone its mounts are gone with it, so that removing the directory can never walk into /sys or /dev.
+# The outer process owns the directory, and the inner one, in the namespaces, owns every mount and process. The mounts
+# disappear with the inner process, so removing the directory can never descend into /sys or /dev.
 if [[ ${HERDC_FRESH-} == "" ]]; then
   mkdir -p build/cache
-  for stale in build/cache/fresh.*; do # of a run that was killed without a chance to clean up
+  for stale in build/cache/fresh.*; do # left by runs that were killed before they could clean up
     if [[ -d $stale && ! -d /proc/${stale##*.} ]]; then rm -rf --one-file-system "$stale"; fi
   done
-  place=$PWD/build/cache/fresh.$$
+  work=$PWD/build/cache/fresh.$$
   inner=
-  # shellcheck disable=SC2317  # the trap calls it
+  # shellcheck disable=SC2317  # called by the trap
   leave() {
-    # --kill-child: the kernel ends every process of the namespace when unshare ends.
+    # With --kill-child, the kernel kills every process in the namespace when unshare exits.
     if [[ -n $inner ]] && kill -KILL "$inner" 2>/dev/null; then wait "$inner" 2>/dev/null || true; fi
-    if $keep; then printf 'kept: %s\n' "$place/root"; else rm -rf --one-file-system "$place"; fi
+    if $keep; then printf 'kept: %s\n' "$work/root"; else rm -rf --one-file-system "$work"; fi
   }
   trap leave EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
-  mkdir "$place"
-  HERDC_FRESH=$place unshare --mount --pid --uts --fork --kill-child --propagation private \
+  mkdir "$work"
+  HERDC_FRESH=$work unshare --mount --pid --uts --fork --kill-child --propagation private \
     tests/fresh.sh "${arguments[@]}" &
   inner=$!
   status=0
@@ -76,15 +76,15 @@ if [[ ${HERDC_FRESH-} == "" ]]; then
   inner=
   exit "$status"
 fi
-place=$HERDC_FRESH
-root=$place/root
+work=$HERDC_FRESH
+root=$work/root
 
-say "a minimal Debian"
+log "a minimal Debian"
 tarball=$(tests/debian.sh)
 mkdir "$root"
 tar --numeric-owner -C "$root" -xf "$tarball"
 
-# apt's sources, keys and proxies as they are here: a machine with a local mirror keeps using it.
+# Copy this host's apt sources, keys and proxies, so that a local mirror is used.
 rm -rf "$root/etc/apt/sources.list" "$root/etc/apt/sources.list.d"
 for item in sources.list sources.list.d trusted.gpg trusted.gpg.d keyrings auth.conf.d; do
   if [[ -e /etc/apt/$item ]]; then cp -a "/etc/apt/$item" "$root/etc/apt/"; fi
@@ -103,7 +103,7 @@ mount --rbind /sys "$root/sys"
 mount --rbind /dev "$root/dev"
 mount -t tmpfs tmpfs "$root/run"
 
-# Not chroot: a container engine in there enters containers by their mount namespace, whose root has to be this one.
+# Use pivot_root instead of chroot, because a container engine enters containers through their mount namespace.
 # shellcheck disable=SC2016  # the inner shell expands these
 enter='cd "$0" && pivot_root . mnt && umount --lazy /mnt && cd / && exec "$@"'
 inside() {
@@ -115,23 +115,23 @@ inside() {
 bare=(git ca-certificates)
 if [[ $user != root ]]; then bare+=(sudo); fi
 if ! inside sh -c 'apt-get -q update && apt-get -q install -y --no-install-recommends "$@"' sh "${bare[@]}" \
-  >"$place/apt.log" 2>&1; then
-  tail -n 20 "$place/apt.log" >&2
+  >"$work/apt.log" 2>&1; then
+  tail -n 20 "$work/apt.log" >&2
   exit 2
 fi
 
 if [[ $package ]]; then
-  say "$(basename "$package")"
+  log "$(basename "$package")"
   install -m 0644 "$package" "$root/tmp/herdc.deb"
-  inside sh -c 'apt-get -q install -y --no-install-recommends /tmp/herdc.deb' >"$place/apt.log" 2>&1 ||
-    { tail -n 20 "$place/apt.log" >&2 && exit 2; }
+  inside sh -c 'apt-get -q install -y --no-install-recommends /tmp/herdc.deb' >"$work/apt.log" 2>&1 ||
+    { tail -n 20 "$work/apt.log" >&2 && exit 2; }
   inside sh -c 'set -x && herdc --version && herdc init /root/shop && cd /root/shop && herdc build && herdc build --locked'
   exit
 fi
 
-say "a fresh clone of $(git rev-parse --short HEAD), $(git log -1 --format=%s)"
+log "a fresh clone of $(git rev-parse --short HEAD), $(git log -1 --format=%s)"
 if [[ -n $(git status --porcelain --untracked-files=no) ]]; then
-  printf 'note: this checkout has changes that are not committed; they are not part of the clone\n'
+  printf 'note: uncommitted changes in this checkout are not part of the clone\n'
 fi
 home=/root
 if [[ $user != root ]]; then
@@ -139,8 +139,8 @@ if [[ $user != root ]]; then
   inside useradd --create-home --shell /bin/bash "$user"
   printf '%s ALL=(ALL) NOPASSWD: ALL\n' "$user" >"$root/etc/sudoers.d/$user"
 fi
-git bundle create --quiet "$place/herdc.bundle" HEAD "$(git rev-parse --symbolic-full-name HEAD)"
-install -m 0644 "$place/herdc.bundle" "$root/tmp/herdc.bundle"
+git bundle create --quiet "$work/herdc.bundle" HEAD "$(git rev-parse --symbolic-full-name HEAD)"
+install -m 0644 "$work/herdc.bundle" "$root/tmp/herdc.bundle"
 inside su "$user" -c "git -c advice.detachedHead=false clone --quiet /tmp/herdc.bundle $home/herdc"
 
 status=0
@@ -149,15 +149,15 @@ for ((i = 0; i < count; ++i)); do
   line="cd $home/herdc && ${commands[i]}"
   if ((i == count - 1 && ${#extra[@]})); then line+=" $(printf '%q ' "${extra[@]}")"; fi
   if [[ -n ${CI-} ]]; then line="export CI=$(printf '%q' "$CI"); $line"; fi
-  say "\$ ${commands[i]}"
+  log "\$ ${commands[i]}"
   start=$SECONDS
   result=0
   inside su "$user" -c "$line" || result=$?
-  say "${commands[i]}: exit code $result after $((SECONDS - start)) s"
+  log "${commands[i]}: exit status $result after $((SECONDS - start)) s"
   if ((result != 0)); then status=1; fi
 done
 if [[ -n $(inside su "$user" -c "git -C $home/herdc status --porcelain") ]]; then
-  say "the commands changed files that are committed:"
+  log "the commands changed committed files:"
   inside su "$user" -c "git -C $home/herdc status --short"
   status=1
 fi

@@ -1,39 +1,39 @@
 #!/usr/bin/env bash
-# Installs the Debian packages that herdc needs and that this machine lacks; says nothing when none is missing.
+# Installs the missing Debian packages that herdc needs. Prints nothing if none is missing.
 #
-#   tests/packages.sh build         what it takes to build herdc
-#   tests/packages.sh build test    and what it takes to run the whole test suite
-#   tests/packages.sh docs          the tools that build the documentation site
-#   tests/packages.sh --list SET…   only prints the names
+#   tests/packages.sh build         Install the packages for building herdc
+#   tests/packages.sh build test    Also install the packages for the full test suite
+#   tests/packages.sh docs          Install the tools that build the documentation site
+#   tests/packages.sh --list SET…   Print the package names
 #
-# Works as root or through sudo. No service is started, neither now nor at the next boot: several of the test
-# packages (docker.io, docker-registry) would otherwise leave a daemon running on the machine of whoever tries herdc.
+# Runs as root or through sudo. No service is started or enabled, because packages such as docker.io and docker-registry
+# would otherwise leave daemons running.
 set -euo pipefail
 
 build_set=(
   g++ cmake ninja-build pkg-config
-  antlr4 libantlr4-runtime-dev uuid-dev # the parser generator (with its Java), its C++ runtime, what that links
+  antlr4 libantlr4-runtime-dev uuid-dev # the parser generator, its C++ runtime, and a dependency of that
   libfmt-dev nlohmann-json3-dev libyaml-cpp-dev libboost-graph-dev libcli11-dev nettle-dev libmimalloc-dev
   libre2-dev libtomlplusplus-dev libutf8proc-dev
-  catch2 python3                        # the tests are configured with everything else
+  catch2 python3                        # CMake always configures the tests
 )
 
 test_set=(
   git clang-format shellcheck ccache
   docker.io apparmor                    # client and dockerd; apparmor_parser where the kernel has AppArmor
-  skopeo docker-registry                # `herdc lock` asks a real registry, on loopback
-  debootstrap                           # the base image of the engine test
-  haproxy socat jq openssl              # the proxy, what runs beside it in its image, and marathon/launch.sh's jq
+  skopeo docker-registry                # `herdc lock` is tested against a real registry
+  debootstrap                           # base images and virtual hosts
+  haproxy socat jq openssl              # the proxy, the tools in its image, and jq for marathon/launch.sh
   iproute2 iptables procps util-linux hostname
   strace ca-certificates curl
   graphviz                              # `herdc graph --format dot`
-  fish zsh mandoc                       # what `herdc completion` and `herdc man` are for
+  fish zsh mandoc                       # consumers of `herdc completion` and `herdc man`
   dpkg-dev                              # dpkg-shlibdeps, for the package
-  python3-jsonschema                    # what Marathon is told, and SARIF, is held against a schema
+  python3-jsonschema                    # validates Marathon apps and SARIF
   pre-commit                            # the hooks of .pre-commit-hooks.yaml
 )
 
-# Units that belong to the packages above and that an installation would enable.
+# Units that installing these packages would enable.
 units=(haproxy.service docker.service docker.socket containerd.service docker-registry.service)
 
 fail() {
@@ -48,7 +48,7 @@ wanted() {
       build) printf '%s\n' "${build_set[@]}" ;;
       docs) printf '%s\n' mkdocs mkdocs-material ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "no package set is called '$set'; there are: build test docs" ;;
+      *) fail "unknown package set '$set'; expected build, test or docs" ;;
     esac
   done
 }
@@ -69,7 +69,7 @@ policy=/usr/sbin/policy-rc.d
 saved_policy=$policy.before-herdc
 policy_is_ours=false
 
-# invoke-rc.d and deb-systemd-invoke ask this file before they start anything; 101 means "not allowed".
+# invoke-rc.d and deb-systemd-invoke run this file before they start a service. Status 101 forbids the start.
 forbid_services() {
   trap restore_services EXIT
   trap 'exit 130' INT
@@ -93,11 +93,11 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "which set? (build, test, docs)"
+  (($# > 0)) || fail "a package set is required: build, test or docs"
   local list name
   local -a missing=()
   list=$(wanted "$@")
-  command -v dpkg-query >/dev/null || fail "this needs Debian's dpkg; elsewhere, install by hand: ${list//$'\n'/ }"
+  command -v dpkg-query >/dev/null || fail "dpkg is required; on other systems, install these manually: ${list//$'\n'/ }"
   for name in $list; do
     installed "$name" || missing+=("$name")
   done
@@ -113,10 +113,10 @@ main() {
   forbid_services
   if ! install "${missing[@]}" >"$log" 2>&1; then
     tail -n 30 "$log" >&2
-    fail "apt-get failed; the whole log is $log"
+    fail "apt-get failed; the full log is in $log"
   fi
   rm -f "$log"
-  # deb-systemd-helper works with and without a running systemd, but only for a maintainer script, so it is told it is one.
+  # deb-systemd-helper works without a running systemd, but only if it appears to be called by a maintainer script.
   if ((${#fresh_units[@]})) && command -v deb-systemd-helper >/dev/null; then
     as_root env DPKG_MAINTSCRIPT_PACKAGE=herdc deb-systemd-helper disable "${fresh_units[@]}" >/dev/null 2>&1 || true
   fi
@@ -124,7 +124,7 @@ main() {
 
 installed_unit() { [[ -e /lib/systemd/system/$1 || -e /usr/lib/systemd/system/$1 ]]; }
 
-# Recommended packages are left out: they would bring a mail server with them on a bare machine.
+# Skips recommended packages, which would pull in a mail server on a minimal system.
 install() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get -q update &&
     as_root env DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-recommends "$@"

@@ -1,9 +1,8 @@
-# Reads ctest's JUnit report; prints what was measured, what was skipped and why, what failed, and as last line the
-# three counts.
-# Exit code 1 when a test failed, or when ci=1 and one was skipped.
+# Summarizes ctest's JUnit report: measurements, skipped tests with their reasons, failures, and finally the counts.
+# Exits with status 1 if a test failed, or if one was skipped and ci=1.
 #
-# The attributes of <testsuite> are not used: ctest counts a test whose program is missing as skipped there,
-# and a test that cannot run is a failure. Only the skip code of an oracle is a skip.
+# The counts in <testsuite> are ignored, because ctest counts a test whose program is missing as skipped. Here that is a
+# failure, and only SKIP_RETURN_CODE counts as a skip.
 
 function attribute(name) {
   if (!match($0, name "=\"[^\"]*\"")) return ""

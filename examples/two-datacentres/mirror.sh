@@ -1,5 +1,5 @@
 #!/bin/sh
-# Asks each server of SOURCE (zk://host:port,…/path, or `none`) every minute whether it is there.
+# Checks every minute that each server in SOURCE (zk://host:port,…/path, or `none`) is reachable.
 set -eu
 [ "$SOURCE" != none ] || exec sleep infinity
 servers=${SOURCE#zk://}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# With the settings of cmake/ccache.cmake, a precompiled header is never one of before an edit, nor is what includes it.
+# Checks that with the settings in cmake/ccache.cmake, an edit never leaves a stale precompiled header or object file.
 set -euo pipefail
 command -v ccache >/dev/null || { echo "SKIP: ccache is not installed" && exit 77; }
 settings=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/cmake/ccache.cmake
@@ -22,12 +22,12 @@ builds() { # COMMENT NUMBER
   local code=0
   printf '#pragma once\n// %s\ninline int number() { return %s; }\n' "$@" >number.h
   cmake --build build --target clean # as in a fresh clone
-  sleep 1.1 # ccache keeps nothing that is made of a file of this second
+  sleep 1.1 # ccache ignores files that were modified in the current second
   cmake --build build --target CMakeFiles/small.dir/cmake_pch.hxx.gch
   sleep 1.1
   cmake --build build
   build/small || code=$?
-  ((code == $2)) || { echo "FAIL: the program says $code, its header $2" && exit 1; }
+  ((code == $2)) || { echo "FAIL: the program returns $code, but its header has $2" && exit 1; }
 }
 
 builds "a comment" 1

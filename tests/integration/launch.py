@@ -173,7 +173,7 @@ def case_first_and_second(fixture):
 def case_first_and_second_old(fixture):
     """The same with Marathon 1.4, which has no `networks`."""
     case_first_and_second(fixture)
-    mapping = fixture.app("web")["container"]["docker"]["portMappings"][1]
+    mapping = fixture.app("web")["container"]["docker"]["portMappings"][0]
     check(mapping["containerPort"] == 80 and mapping["servicePort"] == 10080, mapping)
 
 

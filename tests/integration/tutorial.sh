@@ -13,10 +13,10 @@ if [[ ${1-} == --on-host ]]; then
   WORK=$2
   start dockerd-host dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
   trap 'stop "$started"' EXIT
-  until_true 60 "dockerd on the host" "$docker" version
+  wait_for 60 "dockerd on the host" "$docker" version
   cd "$WORK/shop"
   while read -r command <&3; do
-    say "$command"
+    log "$command"
     # As the tutorial explains, prepare.sh exits with status 3 when it leaves a manual step.
     bash -c "$command" || [[ $? == 3 && $command == */prepare.sh ]] || fail "$command failed"
   done 3<"$WORK/commands" | tee "$WORK/output"
@@ -24,9 +24,9 @@ if [[ ${1-} == --on-host ]]; then
   exit
 fi
 
-need_herdc
-need "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl
-contained "$@"
+require_herdc
+require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl
+isolate "$@"
 
 # Prints the contents of the tutorial's code blocks that have the tags $1.
 blocks() { awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$root/docs/tutorial/first-service.md"; }
@@ -38,7 +38,7 @@ blocks "html index.html" >"$WORK/shop/index.html"
 blocks "sh host" >"$WORK/commands"
 export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 
-say "build the image from a local registry's base"
+log "build the image from a local registry's base"
 registry "$WORK/registry"
 engine building
 base "$registry/library/debian:bookworm-20260824-slim"

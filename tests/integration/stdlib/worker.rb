@@ -1,5 +1,5 @@
 #!/usr/bin/env ruby
-# Answers each connection with the arguments that it was started with.
+# Responds to each connection with its command-line arguments.
 require "socket"
 
 Signal.trap("TERM") { exit }
