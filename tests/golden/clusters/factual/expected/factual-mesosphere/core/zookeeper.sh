@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=zookeeper
-image=registry.prod.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=registry.prod.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(ops100 ops110 ops120)
 ready_port=2181
 

@@ -19,7 +19,7 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'zookeeper registry.prod.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
+  'zookeeper registry.prod.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae'
 )
 
 build_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=small/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(box1)
 ready_port=2181
 members=(

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=small/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(box1)
 ready_port=2181
 
 # Says when a running container may be replaced.
-gate_image=small/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=small/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

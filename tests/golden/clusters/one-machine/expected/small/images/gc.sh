@@ -12,7 +12,7 @@ cluster=small
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  small/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  small/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 )
 
 gc_main "$@"

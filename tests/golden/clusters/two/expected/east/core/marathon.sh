@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=east
 service=marathon
-image=registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658
+image=registry.east.example.com:5000/marathon:58ce46a55c784cbf2164f70dab6fddef
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=8080
 
 # Says when a running container may be replaced.
-gate_image=registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=registry.east.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   'east-ops1:2181,east-ops2:2181,east-ops3:2181'

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=east
 service=mesos-master
-image=registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e
+image=registry.east.example.com:5000/mesos:ba865017db45f25abfb2d3075339891b
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=5050
 
 # Says when a running container may be replaced.
-gate_image=registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=registry.east.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=east
 service=zookeeper
-image=registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=registry.east.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=2181
 
 # Says when a running container may be replaced.
-gate_image=registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=registry.east.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -20,12 +20,12 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'haproxy registry.east.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18'
-  'mesos-java registry.east.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158'
-  'marathon registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658'
-  'mesos registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e'
+  'haproxy registry.east.example.com:5000/haproxy:0618c8930bace971d6e96e9eb82d7294'
+  'mesos-java registry.east.example.com:5000/mesos-java:f00b4dde9fb05d59cbb7aaa0d070c302'
+  'marathon registry.east.example.com:5000/marathon:58ce46a55c784cbf2164f70dab6fddef'
+  'mesos registry.east.example.com:5000/mesos:ba865017db45f25abfb2d3075339891b'
   'mirror-image registry.east.example.com:5000/mirror-image:304958a1d4b307346b763fb74e660bb4'
-  'zookeeper registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
+  'zookeeper registry.east.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae'
 )
 
 build_main "$@"

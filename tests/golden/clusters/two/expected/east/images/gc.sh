@@ -12,12 +12,12 @@ cluster=east
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  registry.east.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
-  registry.east.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158
-  registry.east.example.com:5000/marathon:21d1881b51ee041f498977f72098e658
-  registry.east.example.com:5000/mesos:374001d0b89f330f610606c950d60b9e
+  registry.east.example.com:5000/haproxy:0618c8930bace971d6e96e9eb82d7294
+  registry.east.example.com:5000/mesos-java:f00b4dde9fb05d59cbb7aaa0d070c302
+  registry.east.example.com:5000/marathon:58ce46a55c784cbf2164f70dab6fddef
+  registry.east.example.com:5000/mesos:ba865017db45f25abfb2d3075339891b
   registry.east.example.com:5000/mirror-image:304958a1d4b307346b763fb74e660bb4
-  registry.east.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  registry.east.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 )
 
 gc_main "$@"

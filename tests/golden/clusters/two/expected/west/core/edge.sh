@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=west
 service=edge
-image=registry.west.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
+image=registry.west.example.com:5000/haproxy:0618c8930bace971d6e96e9eb82d7294
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=80
 

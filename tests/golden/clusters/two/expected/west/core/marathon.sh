@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=west
 service=marathon
-image=registry.west.example.com:5000/marathon:40223b5beacb6477d6f4a7f21391116c
+image=registry.west.example.com:5000/marathon:0be5b0f46b0e7bec5482e373b6a9febc
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=8080
 
 # Says when a running container may be replaced.
-gate_image=registry.west.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=registry.west.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   'west-ops1:2181,west-ops2:2181,west-ops3:2181'

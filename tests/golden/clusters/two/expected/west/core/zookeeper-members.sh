@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=west
 service=zookeeper
-image=registry.west.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=registry.west.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=2181
 members=(

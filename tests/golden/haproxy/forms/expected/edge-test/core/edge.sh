@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=edge-test
 service=edge
-image=edge-test/haproxy:468371674b22d2d575a3b69594f75d18
+image=edge-test/haproxy:0618c8930bace971d6e96e9eb82d7294
 hosts=(edge1)
 ready_port=18000
 

@@ -20,7 +20,7 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'haproxy edge-test/haproxy:468371674b22d2d575a3b69594f75d18'
+  'haproxy edge-test/haproxy:0618c8930bace971d6e96e9eb82d7294'
 )
 
 build_main "$@"

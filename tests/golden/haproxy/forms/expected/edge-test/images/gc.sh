@@ -12,7 +12,7 @@ cluster=edge-test
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  edge-test/haproxy:468371674b22d2d575a3b69594f75d18
+  edge-test/haproxy:0618c8930bace971d6e96e9eb82d7294
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=inside
-image=demo/haproxy:468371674b22d2d575a3b69594f75d18
+image=demo/haproxy:0618c8930bace971d6e96e9eb82d7294
 hosts=(edge1 edge2 edge3)
 ready_port=8000
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=outside-address
-image=demo/keepalived:b43a84e89ced9d07df90660e5dfbbc55
+image=demo/keepalived:828ae31bd041d04f4cfae26e25998728
 hosts=(edge1 edge2 edge3)
 
 # What differs from host to host.

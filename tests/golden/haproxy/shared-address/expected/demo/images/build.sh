@@ -19,8 +19,8 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'haproxy demo/haproxy:468371674b22d2d575a3b69594f75d18'
-  'keepalived demo/keepalived:b43a84e89ced9d07df90660e5dfbbc55'
+  'haproxy demo/haproxy:0618c8930bace971d6e96e9eb82d7294'
+  'keepalived demo/keepalived:828ae31bd041d04f4cfae26e25998728'
 )
 
 build_main "$@"

@@ -12,8 +12,8 @@ cluster=demo
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  demo/haproxy:468371674b22d2d575a3b69594f75d18
-  demo/keepalived:b43a84e89ced9d07df90660e5dfbbc55
+  demo/haproxy:0618c8930bace971d6e96e9eb82d7294
+  demo/keepalived:828ae31bd041d04f4cfae26e25998728
 )
 
 gc_main "$@"

@@ -12,7 +12,7 @@ cluster=coordination
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=coordination
 service=zookeeper
-image=registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(stage-zk1 stage-zk2 stage-zk3)
 ready_port=12181
 

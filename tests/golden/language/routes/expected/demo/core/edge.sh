@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=edge
-image=registry.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
+image=registry.example.com:5000/haproxy:0618c8930bace971d6e96e9eb82d7294
 hosts=(ops1 ops2)
 ready_port=80
 

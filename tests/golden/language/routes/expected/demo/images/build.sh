@@ -20,7 +20,7 @@ bases=(
 # In the order in which they are built.
 images=(
   'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy registry.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18'
+  'haproxy registry.example.com:5000/haproxy:0618c8930bace971d6e96e9eb82d7294'
 )
 
 build_main "$@"

@@ -13,7 +13,7 @@ cluster=demo
 # What the images of this cluster are called, and what they are now.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:468371674b22d2d575a3b69594f75d18
+  registry.example.com:5000/haproxy:0618c8930bace971d6e96e9eb82d7294
 )
 
 gc_main "$@"

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=farm
 service=masters
-image=farm/mesos:374001d0b89f330f610606c950d60b9e
+image=farm/mesos:ba865017db45f25abfb2d3075339891b
 hosts=(ops1 ops2 ops3)
 ready_port=5050
 
 # Says when a running container may be replaced.
-gate_image=farm/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=farm/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

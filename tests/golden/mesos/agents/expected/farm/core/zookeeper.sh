@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=farm
 service=zookeeper
-image=farm/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+image=farm/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 hosts=(ops1 ops2 ops3)
 ready_port=2181
 
 # Says when a running container may be replaced.
-gate_image=farm/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=farm/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -19,8 +19,8 @@ bases=(
 # Directory and name of each image, and its Dockerfile when that has another name.
 # In the order in which they are built.
 images=(
-  'mesos farm/mesos:374001d0b89f330f610606c950d60b9e'
-  'zookeeper farm/zookeeper:2d0b9e534392610b2ad7e140c1a93511'
+  'mesos farm/mesos:ba865017db45f25abfb2d3075339891b'
+  'zookeeper farm/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae'
 )
 
 build_main "$@"

@@ -12,8 +12,8 @@ cluster=farm
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  farm/mesos:374001d0b89f330f610606c950d60b9e
-  farm/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  farm/mesos:ba865017db45f25abfb2d3075339891b
+  farm/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 )
 
 gc_main "$@"

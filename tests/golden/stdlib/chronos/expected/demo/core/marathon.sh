@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=demo
 service=marathon
-image=registry.example.com:5000/marathon:f0147d5f50c50fa4bc6529f2da0197b9
+image=registry.example.com:5000/marathon:f4d10bdd91c629dc091d25cc400a25ec
 hosts=(ops1 ops2 ops3)
 ready_port=8080
 
 # Says when a running container may be replaced.
-gate_image=registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+gate_image=registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops1:2181,ops2:2181,ops3:2181'

@@ -12,11 +12,11 @@ cluster=demo
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  registry.example.com:5000/mesos-java:9531dc962905f89c3ce9fe6ed382f158
-  registry.example.com:5000/chronos:90502fdb7cc6aa4cb386ad57425e877a
+  registry.example.com:5000/mesos-java:f00b4dde9fb05d59cbb7aaa0d070c302
+  registry.example.com:5000/chronos:c8c0d6d6ed444e3c382cd5e42e27c5c7
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/marathon:f0147d5f50c50fa4bc6529f2da0197b9
-  registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
+  registry.example.com:5000/marathon:f4d10bdd91c629dc091d25cc400a25ec
+  registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
 )
 
 gc_main "$@"

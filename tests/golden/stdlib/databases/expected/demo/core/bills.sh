@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:bbbaeee0dd55d11ecfc0cb94c083504a
+image=registry.example.com:5000/postgres:febab670f0756d885a95479b39cb23a3
 hosts=(ops1)
 ready_port=5432
 

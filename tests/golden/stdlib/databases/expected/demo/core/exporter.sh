@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=exporter
-image=registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3
+image=registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a
 hosts=(ops1 ops2)
 ready_port=9141
 

@@ -12,10 +12,10 @@ cluster=demo
 
 # What the images of this cluster are called, and what they are now.
 images=(
-  registry.example.com:5000/postgres:bbbaeee0dd55d11ecfc0cb94c083504a
-  registry.example.com:5000/ruby:49857bfe0a359712b20ed45d538a7543
-  registry.example.com:5000/zookeeper:2d0b9e534392610b2ad7e140c1a93511
-  registry.example.com:5000/zookeeper-exporter:d64a96f0cf8920eb1cf2f103163601d3
+  registry.example.com:5000/postgres:febab670f0756d885a95479b39cb23a3
+  registry.example.com:5000/ruby:573bcca555afe05a00f5bee85f9948f0
+  registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
+  registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a
 )
 
 gc_main "$@"

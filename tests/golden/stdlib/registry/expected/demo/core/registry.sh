@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=registry
-image=ops1:5000/registry:eaf8c3fa31336586dd041f709d327f14
+image=ops1:5000/registry:22f7d48f921003ff6392bc3bbe304b78
 hosts=(ops1)
 ready_port=5000
 

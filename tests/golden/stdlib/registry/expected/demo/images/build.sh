@@ -20,7 +20,7 @@ bases=(
 # In the order in which they are built.
 images=(
   'debian ops1:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'registry ops1:5000/registry:eaf8c3fa31336586dd041f709d327f14'
+  'registry ops1:5000/registry:22f7d48f921003ff6392bc3bbe304b78'
 )
 
 build_main "$@"

@@ -13,7 +13,7 @@ cluster=demo
 # What the images of this cluster are called, and what they are now.
 images=(
   ops1:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  ops1:5000/registry:eaf8c3fa31336586dd041f709d327f14
+  ops1:5000/registry:22f7d48f921003ff6392bc3bbe304b78
 )
 
 gc_main "$@"

@@ -1,5 +1,5 @@
 # Made by herdc: an edit here stops the next build. Change the source instead.
-# Mesos 1.11.0 from its own repository, at the commit that its tag 1.11.0 names. Masters only: no Java, no Python.
+# Mesos 1.11.0, built from source at the commit of its release tag. For masters only, so without Java and Python.
 FROM docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171 AS build
 RUN apt-get update && apt-get install --yes --no-install-recommends \
       autoconf automake build-essential ca-certificates git libapr1-dev libcurl4-openssl-dev libevent-dev \
@@ -8,7 +8,7 @@ RUN apt-get update && apt-get install --yes --no-install-recommends \
 RUN git init --quiet /source && cd /source \
     && git fetch --quiet --depth 1 https://github.com/apache/mesos 04bc7ee1984d86fbb0bd782ccc69ce44c13ae4b9 \
     && git checkout --quiet --detach 04bc7ee1984d86fbb0bd782ccc69ce44c13ae4b9
-# Its own libraries are older than this compiler's warnings.
+# Warnings are not errors, because the bundled libraries predate this compiler.
 RUN cd /source && ./bootstrap && mkdir build && cd build \
     && ../configure --prefix=/usr/local --disable-java --disable-python --disable-werror --enable-ssl --enable-libevent \
        CFLAGS="-O2 -Wno-error" CXXFLAGS="-O2 -Wno-error" \

@@ -1,8 +1,8 @@
 # Made by herdc: an edit here stops the next build. Change the source instead.
-# What a scheduler on the Java machine needs of Mesos: libmesos with its Java side, Mesos 1.11.0 from its own repository at
-# the commit that its tag names, and a Java machine.
+# Base image for JVM schedulers: a Java runtime, and libmesos with its JNI bindings. Mesos 1.11.0 is built from source
+# at the commit of its release tag.
 FROM docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171 AS build
-# Java's packages link manual pages into a directory that slim images do not have.
+# The Java packages link manual pages into a directory that slim images lack.
 RUN mkdir -p /usr/share/man/man1 && apt-get update && apt-get install --yes --no-install-recommends \
       autoconf automake build-essential ca-certificates default-jdk-headless git libapr1-dev libcurl4-openssl-dev \
       libevent-dev libsasl2-dev libssl-dev libsvn-dev libtool maven patch python3 zlib1g-dev \
@@ -10,7 +10,7 @@ RUN mkdir -p /usr/share/man/man1 && apt-get update && apt-get install --yes --no
 RUN git init --quiet /source && cd /source \
     && git fetch --quiet --depth 1 https://github.com/apache/mesos 04bc7ee1984d86fbb0bd782ccc69ce44c13ae4b9 \
     && git checkout --quiet --detach 04bc7ee1984d86fbb0bd782ccc69ce44c13ae4b9
-# Its own libraries are older than this compiler's warnings.
+# Warnings are not errors, because the bundled libraries predate this compiler.
 RUN cd /source && ./bootstrap && mkdir build && cd build \
     && JAVA_HOME=/usr/lib/jvm/default-java ../configure --prefix=/usr/local --disable-python --disable-werror --enable-ssl \
        --enable-libevent CFLAGS="-O2 -Wno-error" CXXFLAGS="-O2 -Wno-error" \
