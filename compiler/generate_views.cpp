@@ -86,15 +86,6 @@ std::string view_of(const Field& field) {
   return view_of(field.type, field.is(varies));
 }
 
-// BEGIN transitional names
-std::string_view accessor_of(const Field& field) {
-  if (field.name == "machine") return "host_port";
-  if (field.name == "grace") return "start_period";
-  if (field.name == "roll") return "rolling_update";
-  return field.name == "command" && field.owner == BlockType::service ? "entrypoint" : field.name;
-}
-// END transitional names
-
 std::string id_of(const Field& field) {
   return fmt::format("schema::field::{}::{}", info(field.owner).name, field.name);
 }
@@ -151,9 +142,9 @@ class Generator {
 
   /// Accessors are defined after all classes, because they return views by value.
   void add_accessor(const std::string& owner, const Field& field, const std::string& ids) {
-    classes_ += fmt::format("  /// {}\n  {} {}() const;\n", field.doc, view_of(field), accessor_of(field));
+    classes_ += fmt::format("  /// {}\n  {} {}() const;\n", field.doc, view_of(field), field.name);
     definitions_ += fmt::format("inline {0} {1}::{2}() const {{ return {0}(member({3})); }}\n",
-                                view_of(field), owner, accessor_of(field), ids);
+                                view_of(field), owner, field.name, ids);
   }
 
   std::string declarations_, classes_, definitions_;

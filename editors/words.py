@@ -15,6 +15,7 @@ VIM = HERE / "vim/syntax/herd.vim"
 TEXTMATE = HERE / "vscode/syntaxes/herd.tmLanguage.json"
 
 CONSTANTS = {"true", "false", "none"}
+KIND_ALIASES = {"agents"}
 CONDITIONAL = {"if", "then", "else", "for", "in", "and", "or", "not"}
 
 
@@ -26,7 +27,7 @@ def word_lists(reference):
         "conditional": sorted(keywords & CONDITIONAL),
         "constant": sorted(keywords & CONSTANTS),
         "field": sorted({field for shape in shapes for field in shape["fields"]}),
-        "kind": sorted(reference["kinds"]),
+        "kind": sorted({*reference["kinds"], *KIND_ALIASES}),
         "function": sorted(reference["functions"]),
         "root": sorted(reference["roots"]),
         "unit": reference["units"],

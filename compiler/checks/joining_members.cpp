@@ -35,7 +35,7 @@ void joining_members(const model::Model& model, DiagnosticSink& sink) {
                   enumerate(hosts))
           .with_hint(
               "add one host, build, run the scripts on all of them, then the next; or give the service "
-              "`roll { members = … }`, a program that changes the ensemble while it runs")
+              "`rolling_update { members = … }`, a program that changes the ensemble while it runs")
           .with_hint("where no machine runs it yet, take its rows out of herd.lock");
   }
 }

@@ -79,7 +79,7 @@ void unexpanded_variables(const model::Model& model, DiagnosticSink& sink) {
     bool shell = is_run_by_shell(model, declaration.find(fields.image));
     std::string before;
     each_text(declaration, [&](std::string_view name, const std::string& text, const model::Value& value) {
-      if (name != "args" && name != "command") return;
+      if (name != "args" && name != "entrypoint") return;
       const bool sign = is_for_shell(text, std::exchange(before, text));
       const auto found = shell ? "" : sign ? text : variable_in(text, is_set);
       shell = shell || hands_to_shell(text);

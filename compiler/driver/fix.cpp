@@ -139,6 +139,24 @@ Status apply_fixes(Project& project, const Selection& selection, const Options& 
   return success();
 }
 
+bool upgrade_old_spellings(Project& project, const Run& run) {
+  const auto& sources = run.compilation.sources;
+  std::map<FileId, std::map<Span, Edit>> files;
+  for (const auto& error : run.sink.sorted())
+    if (error.code.number == catalog::renamed.code.number)
+      for (const auto& edit : run.edits_of(error.fixes.front()).value_or(std::vector<Edit>{}))
+        files[edit.span.file].emplace(edit.span, edit);
+  if (files.empty()) return false;
+  auto upgraded = std::make_unique<Draft>(std::move(project.files));
+  for (const auto& [file, by_span] : files) {
+    std::vector<Edit> edits;
+    for (const auto& [span, edit] : by_span) edits.push_back(edit);
+    upgraded->texts[sources[file].path] = diagnostics::edited(sources[file].text, edits);
+  }
+  project.files = std::move(upgraded);
+  return true;
+}
+
 bool is_fixable(const Found& found) {
   const auto& own = found.run->compilation.program.files;
   const auto is_own = [&](const Edit& edit) {

@@ -11,6 +11,11 @@ namespace herdc::driver {
 Status apply_fixes(Project& project, const Selection& selection, const Options& options,
                    Environment& environment);
 
+/// Replaces the old spellings (HERD3041) that `run` reported with the current ones, in memory only.
+///
+/// Returns whether `project` changed. The next compilation may report further old spellings.
+bool upgrade_old_spellings(Project& project, const Run& run);
+
 /// Whether `apply_fixes` would mend it.
 bool is_fixable(const Found& found);
 

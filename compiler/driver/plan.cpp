@@ -10,6 +10,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/driver/commands.h"
+#include "compiler/driver/fix.h"
 #include "compiler/driver/git_files.h"
 #include "compiler/driver/project.h"
 #include "compiler/load/file_trees.h"
@@ -374,7 +375,7 @@ int plan(const Options& options, Environment& environment) {
         fmt::format("`{0}` is a revision of git, and no file: `herdc plan --from {0}`", options.file),
         environment);
   Notes notes;
-  const auto earlier = open_earlier(*project, options, notes, environment);
+  auto earlier = open_earlier(*project, options, notes, environment);
   if (!earlier) return exit_could_not_run;
   auto [now, as_it_was] = trace_both(*project, *earlier, options, environment);
   if (now.run->sink.has_errors()) {
@@ -382,6 +383,10 @@ int plan(const Options& options, Environment& environment) {
       environment.out << show({{}, notes, in_words(errors_of(*now.run), *now.run)}, options.format);
     return show_diagnostics(*now.run, options, environment);
   }
+  if (reports(*as_it_was.run, catalog::renamed.code))
+    notes.push_back(
+        fmt::format("{} uses old spellings (HERD3041) and is compiled with the current ones", options.from));
+  while (upgrade_old_spellings(*earlier, *as_it_was.run)) as_it_was = trace(*earlier, options, environment);
   auto before = compile_earlier(std::move(as_it_was), *earlier, options, *now.run, notes, environment);
   note_ignored(*project, *earlier, *now.run, notes, environment);
   for (const auto& note : notes) environment.err << fmt::format("note: {}\n", printable(note));

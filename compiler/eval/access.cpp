@@ -4,6 +4,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/eval/evaluator.h"
+#include "compiler/types/renamed.h"
 
 namespace herdc::sema {
 namespace {
@@ -300,6 +301,7 @@ EvalResult Evaluator::record_attribute(const model::Record& record, const std::s
     }
     return value != nullptr ? *value : Value{{}, place};
   }
+  if (report_renamed_field(record.shape, name, place, sink_)) return std::nullopt;
   auto names = schema::field_names(record.shape);
   if (record.shape == schema::BlockType::port) names.emplace_back("endpoints");
   return unknown_attribute(fmt::format("a {}", schema::info(record.shape).name), name, names, place, frame);

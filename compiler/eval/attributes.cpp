@@ -6,6 +6,7 @@
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/eval/builtins/operations.h"
 #include "compiler/types/declared_names.h"
+#include "compiler/types/renamed.h"
 #include "compiler/types/text_types.h"
 
 namespace herdc::sema {
@@ -135,6 +136,7 @@ EvalResult Evaluator::own_attribute(DeclId id, const std::string& name, Span pla
             fmt::format("`let` is the block's own business; `output {} = …` in it publishes a value", name));
     return std::nullopt;
   }
+  if (report_renamed_field(kind, name, place, sink_)) return std::nullopt;
   return unknown_attribute(fmt::format("the {}", title_of(id)), name, attribute_names(entity(id)), place,
                            frame);
 }

@@ -85,7 +85,7 @@ class Check {
                     enumerate({changed.begin(), changed.end()}))
             .with_hint(
                 "change one host, build, run the scripts on all of them, then the next; or give the service "
-                "`roll { members = … }`, a program that changes the ensemble while it runs");
+                "`rolling_update { members = … }`, a program that changes the ensemble while it runs");
     add_former_name(service.name, former, found);
     return true;
   }
@@ -101,7 +101,8 @@ class Check {
     });
     if (std::max(members.size(), later.size()) > 2 && static_cast<std::size_t>(stops) * 2 >= members.size())
       sink_.report(catalog::majority_stops, hosts_place(service), stops, members.size(), service.name)
-          .with_hint("give the service `roll { gate = … }`, a program that says when a member may stop");
+          .with_hint(
+              "give the service `rolling_update { gate = … }`, a program that says when a member may stop");
   }
 
   /// Marathon never changes what it has reserved for a task with a volume.

@@ -10,6 +10,7 @@
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/resolve/sub_blocks.h"
 #include "compiler/schema/other_words.h"
+#include "compiler/types/renamed.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
@@ -43,7 +44,7 @@ std::string familiar_kind(std::string_view word) {
       std::pair{std::string_view("host"), std::string_view("did you mean `machines`?")},
       std::pair{std::string_view("node"), std::string_view("did you mean `machines`?")},
       std::pair{std::string_view("server"), std::string_view("did you mean `machines`?")},
-      std::pair{std::string_view("agents"), std::string_view("did you mean `slaves`?")},
+      std::pair{std::string_view("agent"), std::string_view("did you mean `slaves`?")},
       std::pair{std::string_view("loadbalancer"), std::string_view("did you mean `proxy`?")},
   };
   for (const auto& [theirs, hint] : words)
@@ -181,7 +182,8 @@ bool misspelt_sub_block(const ast::Block& block, schema::BlockType owner, Diagno
   else if (field && !block.label && !schema::find_kind(word))
     return refuse_block(block, schema::info(*field).type, sink), true;
   const bool quoted = block.label && std::holds_alternative<ast::Text>(block.label->value);
-  if ((block.label && !quoted) || schema::find_kind(word)) return false;
+  if ((block.label && !quoted) || is_kind_name(word)) return false;
+  if (report_renamed_field(owner, word, block.kind.span, sink)) return true;
   const auto names = sub_blocks_of(owner, quoted);
   if (quoted && names.empty()) return false;
   if (!familiar_word(word) && schema::find_later(word)) return false;

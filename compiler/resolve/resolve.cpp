@@ -16,6 +16,7 @@
 #include "compiler/resolve/unordered_references.h"
 #include "compiler/schema/other_words.h"
 #include "compiler/syntax/own_stack.h"
+#include "compiler/types/renamed.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
@@ -282,6 +283,7 @@ class Resolver {
                            ? *blueprint.target.blueprint
                            : blueprint;
     if (lacks_component(made)) return;  // one mistake
+    if (report_renamed_field(blueprint.kind, name.text, name.span, sink_)) return;
     const auto later = familiar_word(name.text) || schema::instead_of(blueprint.kind, name.text)
                            ? std::nullopt
                            : schema::find_later(name.text);

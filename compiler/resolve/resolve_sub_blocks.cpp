@@ -7,6 +7,7 @@
 #include "compiler/resolve/sub_blocks.h"
 #include "compiler/resolve/types.h"
 #include "compiler/resolve/unordered_references.h"
+#include "compiler/types/renamed.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
@@ -185,8 +186,9 @@ const schema::Type* SubBlockResolver::entry_type(const schema::Type& type, const
   if (is_open(type)) return &type;
   const auto shape = type.shapes.front();
   if (const auto id = schema::find_field(shape, name.text)) return &schema::info(*id).type;
-  sink_.report(catalog::unknown_field, name.span, with_article(schema::info(shape).name), name.text)
-      .with_hint(record_field_hint(shape, name.text));
+  if (!report_renamed_field(shape, name.text, name.span, sink_))
+    sink_.report(catalog::unknown_field, name.span, with_article(schema::info(shape).name), name.text)
+        .with_hint(record_field_hint(shape, name.text));
   unknown_entry_ = true;
   return nullptr;
 }

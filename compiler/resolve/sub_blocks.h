@@ -18,10 +18,15 @@ inline bool writes_field(const ast::Block& block, schema::BlockType kind) {
   return is_entry(block) ? row.is(schema::keyed) : row.is_sub_block();
 }
 
+/// Returns whether `word` is the primary keyword of a block kind. An alias may also be the name of a param.
+inline bool is_kind_name(std::string_view word) {
+  return word != schema::slaves_alias && schema::find_kind(word);
+}
+
 /// `options { … }`, which may be for a param that is a map: known when components are.
 inline bool may_be_param(const ast::Block& block, const BlockDecl& blueprint) {
   const bool has_below = blueprint.from != nullptr || blueprint.role == BlockDecl::Role::change;
-  return has_below && !is_entry(block) && !schema::find_kind(block.kind.text) &&
+  return has_below && !is_entry(block) && !is_kind_name(block.kind.text) &&
          !schema::find_field(blueprint.kind, block.kind.text);
 }
 

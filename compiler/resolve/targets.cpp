@@ -7,6 +7,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/resolve/scope.h"
+#include "compiler/types/renamed.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
@@ -119,6 +120,8 @@ class TargetFinder {
         known != declared.end() && known->second.kind == Kind::broken)
       return false;  // reported where it is declared
     if (is_field(name.text, owner)) return refuse_field(name);
+    if (report_renamed_field((owner != nullptr ? *owner : body_).kind, name.text, name.span, sink_))
+      return false;
     auto& diagnostic = sink_.report(catalog::no_such_target, name.span, name.text, verb_);
     if (names.empty()) return diagnostic.with_hint("nothing is declared that could be meant"), false;
     diagnostic.with_hint(suggest(name.text, names, "there are"));
@@ -176,6 +179,7 @@ bool find_field(const ast::Path& path, const BlockDecl& body, Target& target, Di
                     constant != nullptr && !constant->empty();
   if (fits && schema::info(*field).type.form == schema::Type::Form::record) {
     const auto shape = schema::info(*field).type.shapes.front();
+    if (report_renamed_field(shape, *constant, step.span, sink)) return false;
     if (!schema::find_field(shape, *constant)) {
       sink.report(catalog::no_such_target, step.span, *constant, "remove")
           .with_hint(suggest(*constant, schema::field_names(shape), "its fields are"));

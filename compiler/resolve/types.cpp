@@ -8,6 +8,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/resolve/components.h"
+#include "compiler/types/renamed.h"
 
 namespace herdc::sema {
 namespace {
@@ -52,9 +53,8 @@ schema::Type choice(const std::vector<ast::Name>& words) {
 
 /// What other languages call our types.
 std::string_view ours_for(std::string_view name) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 9> familiar = {{{"integer", "int"},
-                                                                                      {"string", "text"},
-                                                                                      {"str", "text"},
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> familiar = {{{"integer", "int"},
+                                                                                      {"str", "string"},
                                                                                       {"boolean", "bool"},
                                                                                       {"float", "number"},
                                                                                       {"double", "number"},
@@ -69,7 +69,7 @@ std::string_view ours_for(std::string_view name) {
 /// What a name that is no type stands for, or what it was meant to be. Listed are those types that params
 /// need; the others belong to single fields.
 Suggestion suggested_type(const std::string& name, const Module& home) {
-  if (name == "list" || name == "map") return fmt::format("write the type of its elements: {}(text)", name);
+  if (name == "list" || name == "map") return fmt::format("write the type of its elements: {}(string)", name);
   if (const auto known = home.names.find(name);
       known != home.names.end() && known->second.kind == NameEntry::Kind::declaration) {
     const auto kind = schema::info(known->second.blueprint->kind).name;
@@ -79,9 +79,9 @@ Suggestion suggested_type(const std::string& name, const Module& home) {
     return diagnostics::replacing(fmt::format("it is called `{}` here", ours), name, std::string(ours));
   const auto near = did_you_mean(name, schema::type_names());
   return near.empty()
-             ? "the types are bool, int, number, text, bytes, duration, path, host, hosts, address, cidr, "
+             ? "the types are bool, int, number, string, bytes, duration, path, host, hosts, address, cidr, "
                "mac, domain, url, regex, date, shell, list(TYPE), map(TYPE), the kinds of blocks, and "
-               "texts with | between them"
+               "strings with | between them"
              : near;
 }
 
@@ -108,6 +108,8 @@ std::optional<schema::Type> type_of(const ast::Type& type, const SymbolTable& ou
     const auto* component = find_component(outline, home, *type.name, sink);
     return component != nullptr ? std::optional(made_from(*component)) : std::nullopt;
   }
+  if (plain && name == schema::slaves_alias) return schema::find_type("slaves");
+  if (plain && report_renamed_type(name, type.span, sink)) return std::nullopt;
   if (const auto later = schema::find_later(name)) {
     sink.report(catalog::not_yet, type.span, *later);
   } else {

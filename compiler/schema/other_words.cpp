@@ -79,13 +79,13 @@ constexpr std::array familiar_words = {
 
 // Of docker, docker-compose and Marathon.
 constexpr std::array same_fields = {
-    OtherWord{BlockType::port, "host_port", "machine"},
-    OtherWord{BlockType::port, "published", "machine"},
+    OtherWord{BlockType::port, "host_port", "host_port"},
+    OtherWord{BlockType::port, "published", "host_port"},
     OtherWord{BlockType::port, "container_port", "listen"},
     OtherWord{BlockType::port, "target", "listen"},
     OtherWord{BlockType::port, "container", "listen"},
     OtherWord{BlockType::port, "port", "listen"},
-    OtherWord{BlockType::port, "host", "machine"},
+    OtherWord{BlockType::port, "host", "host_port"},
     OtherWord{BlockType::health, "test", "command"},
     OtherWord{BlockType::port, "service_port", "service"},
     OtherWord{BlockType::log, "max_file", "files"},
@@ -98,6 +98,8 @@ constexpr std::string_view target_of_route = "did you mean `to` or `servers`?";
 constexpr std::string_view not_exposed =
     "leave it out: `ports` are what the machine publishes, and nothing else has to be opened";
 constexpr std::string_view command_of_app = "with a shell it is `cmd = \"…\"`, without one `args = [\"…\"]`";
+constexpr std::string_view command_of_service =
+    "`args` passes arguments to the image's entrypoint; `entrypoint` replaces it";
 constexpr std::string_view one_each = "one container runs on each machine that `on` names";
 constexpr std::string_view plain_fields = "`memory` and `cpus` are fields of their own: `memory = 1GiB`";
 constexpr std::array sentences = {
@@ -110,6 +112,8 @@ constexpr std::array sentences = {
     OtherWord{BlockType::service, "expose", not_exposed},
     OtherWord{BlockType::app, "expose", not_exposed},
     OtherWord{BlockType::app, "command", command_of_app},
+    OtherWord{BlockType::service, "cmd", command_of_service},
+    OtherWord{BlockType::service, "CMD", command_of_service},
     OtherWord{BlockType::service, "memswap_limit", swap_alone},
     OtherWord{BlockType::app, "memswap_limit", swap_alone},
     OtherWord{BlockType::route, "backend", target_of_route},
@@ -117,11 +121,20 @@ constexpr std::array sentences = {
     OtherWord{BlockType::route, "target", target_of_route},
 };
 
+// Names from earlier versions of the language.
+constexpr std::array renamed_fields = {
+    OtherWord{BlockType::port, "machine", "host_port"},
+    OtherWord{BlockType::health, "grace", "start_period"},
+    OtherWord{BlockType::app_health, "grace", "start_period"},
+    OtherWord{BlockType::service, "roll", "rolling_update"},
+    OtherWord{BlockType::service, "command", "entrypoint"},
+};
+
 template <class Table>
 std::optional<std::string_view> find(const Table& table, BlockType owner, std::string_view word) {
   const auto theirs = replace_all(snake_case(word), "-", "_");
   const auto found = std::find_if(table.begin(), table.end(), [&](const OtherWord& other) {
-    return other.owner == owner && other.theirs == theirs;
+    return other.owner == owner && (other.theirs == theirs || other.theirs == word);
   });
   return found == table.end() ? std::nullopt : std::optional(found->ours);
 }
@@ -141,6 +154,16 @@ std::optional<std::string_view> same_field(BlockType owner, std::string_view wor
 
 std::string_view told_apart(BlockType owner, std::string_view word) {
   return find(sentences, owner, word).value_or("");
+}
+
+std::optional<std::string_view> renamed_field(BlockType owner, std::string_view old_name) {
+  return find(renamed_fields, owner, old_name);
+}
+
+std::optional<std::string_view> renamed_type(std::string_view old_name) {
+  if (old_name == "text") return "string";
+  if (old_name == "roll") return "rolling_update";
+  return std::nullopt;
 }
 
 std::string snake_case(std::string_view camel) {

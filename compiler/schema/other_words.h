@@ -12,12 +12,18 @@ namespace herdc::schema {
 /// in an app, "marathon { require_ports = … }" for `requirePorts`. Nothing for other words.
 std::optional<std::string> instead_of(BlockType owner, std::string_view word);
 
-/// Our field for one that has another name elsewhere and means just the same: `machine` for a port's
+/// Our field for one that has another name elsewhere and means just the same: `host_port` for a port's
 /// `hostPort`.
 std::optional<std::string_view> same_field(BlockType owner, std::string_view word);
 
 /// A sentence for a word whose meaning no field of the block has alone: `memswap_limit`. "" for others.
 std::string_view told_apart(BlockType owner, std::string_view word);
+
+/// Returns the current name of a field of `owner` that was renamed, or std::nullopt for any other name.
+std::optional<std::string_view> renamed_field(BlockType owner, std::string_view old_name);
+
+/// Returns the current name of a type that was renamed, or std::nullopt for any other name.
+std::optional<std::string_view> renamed_type(std::string_view old_name);
 
 /// `backoff_seconds` for `backoffSeconds`.
 std::string snake_case(std::string_view camel);

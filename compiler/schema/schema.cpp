@@ -18,7 +18,7 @@ constexpr std::array scalar_names = {
     ScalarName{Scalar::boolean, "bool"},
     ScalarName{Scalar::integer, "int"},
     ScalarName{Scalar::number, "number"},
-    ScalarName{Scalar::text, "text"},
+    ScalarName{Scalar::text, "string"},
     ScalarName{Scalar::bytes, "bytes"},
     ScalarName{Scalar::duration, "duration"},
     ScalarName{Scalar::scalar, "scalar"},
@@ -232,6 +232,7 @@ std::span<const Field> all_fields() {
 }
 
 std::optional<BlockType> find_kind(std::string_view name) {
+  if (name == slaves_alias) return BlockType::slaves;
   for (const auto& row : shape_rows)
     if (row.declares && row.name == name) return row.shape;
   return std::nullopt;

@@ -29,6 +29,13 @@ namespace field {
   inline constexpr FieldId name = FieldId::owner##_##name; \
   }
 #include "compiler/schema/blocks.def"
+// BEGIN transitional names
+namespace port { inline constexpr FieldId machine = host_port; }
+namespace health { inline constexpr FieldId grace = start_period; }
+namespace app_health { inline constexpr FieldId grace = start_period; }
+namespace service { inline constexpr FieldId roll = rolling_update, command = entrypoint; }
+namespace roll = rolling_update;
+// END transitional names
 }  // namespace field
 
 enum Rules : std::uint8_t {
@@ -144,6 +151,9 @@ const BlockTypeInfo& info(BlockType shape);
 const Field& info(FieldId field);
 std::span<const BlockTypeInfo> all_block_types();
 std::span<const Field> all_fields();
+
+/// A second keyword for `slaves`, which `find_kind` accepts.
+inline constexpr std::string_view slaves_alias = "agents";
 
 std::optional<BlockType> find_kind(std::string_view name);
 std::optional<FieldId> find_field(BlockType owner, std::string_view name);

@@ -10,7 +10,7 @@ std::string port_hint(std::string_view text) {
   const auto listen = text.substr(colon == std::string_view::npos ? 0 : colon + 1);
   const auto machine = text.substr(0, colon);
   const auto port = machine == listen ? std::string(listen)
-                                      : fmt::format("{{ listen = {}, machine = {} }}", listen, machine);
+                                      : fmt::format("{{ listen = {}, host_port = {} }}", listen, machine);
   return fmt::format("each port has a name: `ports {{ http = {} }}`", port);
 }
 

@@ -21,7 +21,7 @@ bool explain_param(const Site& site) {
                                  : "its type cannot be read")
       .with_hint(
           "write `param name : type`, or with a default `param name : int = 1`; "
-          "`list(text)` and `\"tcp\" | \"udp\"` are types too")
+          "`list(string)` and `\"tcp\" | \"udp\"` are types too")
       .with_fix(untyped && site.here() == K::identifier
                     ? diagnostics::replacement_fix(
                           site.reporter.span(site.previous().end, site.previous().end), " :")

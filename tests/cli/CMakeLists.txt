@@ -28,6 +28,7 @@ set(subjects
     many_apps
     marathon_apps
     mutate
+    old_spellings
     packages
     plan
     plan_app_ports

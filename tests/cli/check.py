@@ -196,15 +196,15 @@ class Fix(Check):
                 ('cap_drop = ["ALL"]', 'capabilities { drop = ["ALL"] }'),
                 ('cap_add = ["NET_ADMIN"]', 'capabilities { add = ["NET_ADMIN"] }'),
                 ("log { max_size = 10MiB, max_file = 5 }", "log { max_size = 10MiB, files = 5 }"),
-                ("ports { http = { containerPort = 80, hostPort = 81 } }", "ports { http = { listen = 80, machine = 81 } }"),
+                ("ports { http = { containerPort = 80, hostPort = 81 } }", "ports { http = { listen = 80, host_port = 81 } }"),
                 ("ports { dns = 53/udp }", 'ports { dns = "53/udp" }')):
             self.assertEqual(self.fixed("  " + written), "  " + right)
 
     def test_offers_nothing_that_is_the_next_mistake(self):
         for written, right in (
-                ("command = \"sh -c 'sleep 5; exec app'\"", ['write `["sh", "-c", "sleep 5; exec app"]`']),
-                ('command = "sleep 5; exec app"', []),
-                ('command = "sleep 5"', ['write `["sleep", "5"]`']),
+                ("entrypoint = \"sh -c 'sleep 5; exec app'\"", ['write `["sh", "-c", "sleep 5; exec app"]`']),
+                ('entrypoint = "sleep 5; exec app"', []),
+                ('entrypoint = "sleep 5"', ['write `["sleep", "5"]`']),
                 ('volumes = ["/srv:/data"]', []),
                 ("mem_limit = 3GiB", [])):  # beside `memory`
             self.cluster()

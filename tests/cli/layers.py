@@ -6,7 +6,7 @@ from herdc import Case, main
 ENVIRONMENTS = """
 param size : bytes = 64MiB
 param ids  : int = 1
-param racks : list(text) = []
+param racks : list(string) = []
 environment production { size = 128MiB }
 environment staging { change web { restart = "no" }, change ops { hosts = "stage[1..2]" } }
 """

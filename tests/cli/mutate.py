@@ -21,7 +21,7 @@ test "all of it" {
   require count(web.hosts) == 3
   require count(ops.hosts) == 3
   require web.memory == 64MiB and web.cpus == 0.5
-  require web.ports.http.machine == 8080 and web.ports.admin.machine == 9090
+  require web.ports.http.host_port == 8080 and web.ports.admin.host_port == 9090
   require keys(web.mounts) == ["/data", "/more"]
 }
 """

@@ -6,7 +6,7 @@ from herdc import Case, main
 
 SOURCE = """
 component service sleeper {
-  param text : text = "hello"
+  param text : string = "hello"
   image = image
   args  = ["sleep", text]
 }

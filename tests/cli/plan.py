@@ -187,7 +187,7 @@ class Changes(Plan):
         self.assertIn("1 of 3 ops machines removes master and zookeeper", self.herdc("plan").out)
 
     def test_only_the_program_for_members(self):
-        self.edit(("cpus   = 1\n  mounts", "cpus   = 1\n  remove roll.members\n  mounts"))
+        self.edit(("cpus   = 1\n  mounts", "cpus   = 1\n  remove rolling_update.members\n  mounts"))
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
         self.assertIn("roll.members", [change["name"] for change in steps[-1]["changes"]])

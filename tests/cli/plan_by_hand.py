@@ -36,7 +36,7 @@ class ByHand(Shop):
 
     def test_a_port_at_which_members_are_asked(self):
         """Those that run listen at the old one until they are replaced, and each is to be asked before."""
-        self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { machine = 2182 } }\n"))
+        self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { host_port = 2182 } }\n"))
         todo, = self.by_hand("zookeeper")
         self.assertTrue(todo.startswith("core/zookeeper.sh --ungated on one host after the other"), todo)
         self.assertIn("port 2182", todo)

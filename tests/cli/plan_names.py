@@ -97,7 +97,7 @@ class Names(Plan):
 
     def test_a_member_that_gets_the_data_from_the_others(self):
         """As long as most of them stay."""
-        self.edit(("on     = web", 'on     = ["web1", "web2", "web3"]\n  roll { gate = ["may-go"] }'))
+        self.edit(("on     = web", 'on     = ["web1", "web2", "web3"]\n  rolling_update { gate = ["may-go"] }'))
         self.commit()
         for others, count in (('"web2", "web4"', 0), ('"web4"', 1)):
             self.edit(('"web2", "web3"', others))

@@ -248,7 +248,7 @@ class Reasons(Plan):
 
 
 BEHIND = """\
-param homes : list(text) = ["box1", "box2"]
+param homes : list(string) = ["box1", "box2"]
 machines box { hosts = "box[1..3]", address = "10.0.2.\\(host.number)" }
 slaves cattle { hosts = "cow[1..2]", address = "10.0.1.\\(host.number)", masters = master }
 secret token { file = "/etc/token" }

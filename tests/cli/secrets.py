@@ -43,7 +43,7 @@ RECORDS = {
     "capabilities": ("service", "capabilities {{ {field} }}"),
     "tmpfs": ("service", 'tmpfs {{ "/tmp" = {{ {field} }} }}'),
     "config": ("service", 'config {{ files = ["x"], to = "/etc/x", {field} }}'),
-    "roll": ("service", "roll {{ {field} }}"),
+    "rolling_update": ("service", "rolling_update {{ {field} }}"),
     "log": ("service", "log {{ {field} }}"),
     "app_health": ("app", 'health {{ {field} }}'),
     "upgrade": ("app", "upgrade {{ {field} }}"),
@@ -74,7 +74,7 @@ def fields():
 
 def written(name, kind, value):
     if kind.startswith("map("):
-        key = {"path": '"/x"', "domain": '"x.example.com"', "text": "x", "sysctl_name": '"kernel.sem"'}.get(kind[4:].split(",")[0], "X")
+        key = {"path": '"/x"', "domain": '"x.example.com"', "string": "x", "sysctl_name": '"kernel.sem"'}.get(kind[4:].split(",")[0], "X")
         return f"{name} {{ {key} = {value} }}" if "route" not in kind else f"route {key} {{ to = {value} }}"
     return f"{name} = [{value}]" if kind.startswith("list(") else f"{name} = {value}"
 

@@ -41,7 +41,7 @@ class Tests(Case):
 param size  : bytes = 64MiB
 param copies : int = 1
 param racks : bool = false
-param title : text = "none"
+param title : string = "none"
 environment staging { size = 128MiB }
 environment production { size = 256MiB }
 test "staging is small"    { environment = "staging", require size == 128MiB and environment.name == "staging" }

@@ -9,7 +9,7 @@ from herdc import HERDC, Case, main
 CLUSTER = """\
 cluster demo { domain = "example.com", registry = "registry.example.com:5000" }
 use "more"
-param greeting : text = "hello"
+param greeting : string = "hello"
 let teams = yaml("teams.yml")
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
 image web { base = debian, steps = [{ copy = "site", to = "/srv" }, { copy = "motd", to = "/etc/motd" }] }

@@ -183,10 +183,10 @@ def expected(blocks, name):
             del want["secrets"]
     want["labels"].update({key: text(value) for key, value in app.pop("labels", {}).items()})
     ports = list(app.pop("ports", {}).items())
-    fixed = any("listen" in port or "machine" in port for _, port in ports)
+    fixed = any("listen" in port or "host_port" in port for _, port in ports)
     if host:
         want["portDefinitions"] = [{"name": key, "protocol": port["protocol"], "port": port.get("listen", port.get(
-            "machine", port.get("service", 0)))} for key, port in ports]
+            "host_port", port.get("service", 0)))} for key, port in ports]
         if fixed:
             want["requirePorts"] = True
     container = {}
@@ -196,7 +196,7 @@ def expected(blocks, name):
         if not host:
             container["portMappings"] = [
                 {"name": key, "protocol": port["protocol"], "containerPort": port.get("listen", 0), "hostPort": port.get(
-                    "machine", 0), **({"servicePort": port["service"]} if "service" in port else {})}
+                    "host_port", 0), **({"servicePort": port["service"]} if "service" in port else {})}
                 for key, port in ports]
     if "mounts" in app:
         container["volumes"] = [{"containerPath": path, "hostPath": blocks["volume", mount["volume"]]["host_path"],
@@ -229,7 +229,7 @@ def expected(blocks, name):
 def health_check(health, ports):
     protocol = health.get("protocol", "COMMAND" if "command" in health else "MESOS_HTTP")
     check = {"protocol": protocol, "intervalSeconds": health["interval"], "timeoutSeconds": health["timeout"],
-             "gracePeriodSeconds": health["grace"], "maxConsecutiveFailures": health["retries"]}
+             "gracePeriodSeconds": health["start_period"], "maxConsecutiveFailures": health["retries"]}
     if protocol == "COMMAND":
         check["command"] = {"value": health["command"]}
     else:

@@ -157,7 +157,7 @@ def expected(blocks, addresses, service, host):
         inside = f"{port['listen']}/{port['protocol']}"
         want["ExposedPorts"][inside] = {}
         want["HostConfig.PortBindings"].setdefault(inside, []).append(
-            {"HostIp": port.get("address", addresses[host]), "HostPort": str(port["machine"])})
+            {"HostIp": port.get("address", addresses[host]), "HostPort": str(port["host_port"])})
     for target, mount in sorted(take("mounts", {}).items()):
         path = blocks["volume", mount["volume"]]["host_path"]
         entry = {"Type": "bind", "Source": path[host] if isinstance(path, PerHost) else path, "Target": target}

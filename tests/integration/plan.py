@@ -37,7 +37,7 @@ EDITS = [
     (SOURCE, "reload = \"SIGHUP\"", "reload = \"SIGUSR1\""),
     (CONFIGURATION, "workers=8", "workers=8\nlog=yes"),
     (SOURCE, "volume pages", "volume unused { host_path = \"/srv/unused\" }\nvolume pages"),
-    (SOURCE, "roll { gate = [\"true\"] }", "roll { gate = [\"true\", \"always\"] }"),
+    (SOURCE, "rolling_update { gate = [\"true\"] }", "rolling_update { gate = [\"true\", \"always\"] }"),
     (SOURCE, "service web {\n  image  = tool\n  on     = ops", "service web {\n  image  = tool\n  on     = [\"ops1\", \"ops3\"]"),
     (SOURCE, "on     = [\"ops1\", \"ops3\"]", "on     = [\"ops2\", \"ops3\"]"),
     (SOURCE, "10.80.0.\\(host.number)\"", "10.80.0.\\(host.number)\"\n  directories = [\"/srv/more\"]"),

@@ -58,7 +58,7 @@ service zk for k, v in xs if c from std.zk.server {
   change web["shop"] { x = 1 }
   change every app { }
 }
-component app common { param team : text }
+component app common { param team : string }
 param m : bytes = 4GiB { doc = "d" }
 param t : list(std.x)
 param e : "tcp" | "udp"

@@ -60,7 +60,7 @@ void refuse_port(Draft& draft, const Port& port, const std::string& network) {
           fmt::format("is the machine's own: the process opens port {} itself, {}", port.inside,
                       renumbered ? "and nothing gives it another number" : "at the address that it chooses"))
       .with_hint(
-          fmt::format("leave `{}` out, or take the network `bridge`", renumbered ? "machine" : "address"))
+          fmt::format("leave `{}` out, or take the network `bridge`", renumbered ? "host_port" : "address"))
       .with_fix(diagnostics::replacement_fix(port.span, std::to_string(port.inside)));
 }
 
@@ -120,8 +120,8 @@ void refuse_ports_of_apps(Draft& draft, const std::string& name, const Value& va
   if (const auto* number = port.find(field::port::service))
     draft.sink()
         .report(catalog::port_of_app, number->span, name, "a service port")
-        .with_hint("say `machine`, the port of the machine that it is published on")
-        .with_fix(diagnostics::replacement_fix(number->key_place(), "machine"));
+        .with_hint("say `host_port`, the port of the machine that it is published on")
+        .with_fix(diagnostics::replacement_fix(number->key_place(), "host_port"));
   if (const auto* labels = port.find(field::port::labels))
     draft.sink()
         .report(catalog::port_of_app, labels->key_place(), name, "labels")

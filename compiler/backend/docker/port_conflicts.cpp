@@ -23,7 +23,7 @@ struct Claim {
   bool own = true;  ///< written in the block itself, not in a component of another file
 };
 
-constexpr std::string_view of_service = "`machine` port";
+constexpr std::string_view of_service = "`host_port` port";
 
 class Claims {
  public:

@@ -39,7 +39,7 @@ diagnostics::Fix leaving_machine_out(const Draft& draft, const Port& port) {
   const auto& record = *model::map(draft.app(), field::app::ports).at(port.name).get<model::Record>();
   const auto* machine = record.find(field::port::machine);
   return machine == nullptr ? diagnostics::Fix{}
-                            : diagnostics::removal_fix(machine->span, "leave `machine` out");
+                            : diagnostics::removal_fix(machine->span, "leave `host_port` out");
 }
 
 void check_offered(const Draft& draft, const Port& port, std::int64_t number) {
@@ -117,11 +117,11 @@ void check_fixed(const Draft& draft, std::size_t number) {
   const auto fixed = *fixed_number(port);
   const auto variable = variable_of_port(draft, number);
   if (port.machine && port.listen && port.machine != port.listen)
-    refuse(draft, port, "a process listens on the machine's port, so `listen` and `machine` are one number",
+    refuse(draft, port, "a process listens on the machine's port, so `listen` and `host_port` are one number",
            "leave one of them out");
   else if (port.service && port.service != fixed)
     refuse(draft, port, "Marathon has one number for the port and for load balancers",
-           "leave `listen` and `machine` out, and let the process listen on the port that it is given");
+           "leave `listen` and `host_port` out, and let the process listen on the port that it is given");
   else if (!port.machine && !variable.empty())
     draft.sink()
         .report(catalog::listens_on_given, port.span, fixed, draft.app().name)

@@ -65,7 +65,7 @@ void check_required_ports(const Draft& draft) {
   if (draft.network != Network::host)
     return refuse(
         draft, required->span,
-        "`require_ports` is for ports of the machine's own network; elsewhere `machine` in a port is a "
+        "`require_ports` is for ports of the machine's own network; elsewhere `host_port` in a port is a "
         "demand by itself");
   for (const auto& entry : ports_of(draft.document))
     if (const auto* number = entry.numeric() == nullptr ? entry.find("port") : &entry)

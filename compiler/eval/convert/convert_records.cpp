@@ -6,6 +6,7 @@
 #include "compiler/eval/convert/conversion.h"
 #include "compiler/eval/record_fields.h"
 #include "compiler/types/quantity.h"
+#include "compiler/types/renamed.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
@@ -53,7 +54,7 @@ EvalResult Conversion::convert_record(const Value& value, const Type& type) {
     const bool only_large = text != nullptr && small != *text && port_of_text(Value{small, place_}, record);
     report(catalog::wrong_type, place_, what_, "a port, such as 2181 or \"53/udp\"", describe(value))
         .with_hint(only_large ? diagnostics::replacing(fmt::format("write `\"{}\"`", small), *text, small)
-                              : "two numbers are `{ listen = 2181, machine = 12181 }`: what the process "
+                              : "two numbers are `{ listen = 2181, host_port = 12181 }`: what the process "
                                 "listens on, and the machine's port");
     return std::nullopt;
   }
@@ -73,8 +74,9 @@ EvalResult Conversion::record_of_map(const model::Map& map, schema::BlockType sh
     const auto id = schema::find_field(shape, key);
     if (!id) {
       const auto here = item.key.known() ? item.key : item.span.known() ? item.span : place_;
-      report(catalog::unknown_field, here, with_article(schema::info(shape).name), key)
-          .with_hint(record_field_hint(shape, key));
+      if (!report_renamed_field(shape, key, here, evaluator_.sink()))
+        report(catalog::unknown_field, here, with_article(schema::info(shape).name), key)
+            .with_hint(record_field_hint(shape, key));
       failed = true;
     } else if (!item.is_none()) {
       auto field = at(key, item.span.known() ? item.span : place_).convert(item, schema::info(*id).type);

@@ -139,7 +139,7 @@ EvalResult Conversion::in_range(const Value& value, Scalar scalar) {
   const auto* integer = value.get<std::int64_t>();
   const auto refuse = [&](std::string_view wanted) -> EvalResult {
     auto& diagnostic = report(catalog::out_of_range, place_, what_, wanted, describe(value));
-    if (scalar == Scalar::port_number && what_ == "machine" && *integer == 0)  // Marathon's `hostPort`
+    if (scalar == Scalar::port_number && what_ == "host_port" && *integer == 0)  // Marathon's `hostPort`
       diagnostic.with_hint("where any port will do, none is written")
           .with_fix(diagnostics::removal_fix(diagnostic.span));
     return std::nullopt;
