@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Writes the words of the language into the syntax files for Vim and VS Code.
+"""Updates the keyword lists in the syntax files for Vim and VS Code.
 
-  editors/words.py HERDC          takes them from `HERDC reference --json`
-  editors/words.py HERDC --check  writes nothing; exit code 1 when a file is not current
+  editors/words.py HERDC          reads the lists from `HERDC reference --json`
+  editors/words.py HERDC --check  writes nothing; exits with status 1 if a file is out of date
 """
 import json
 import re
@@ -34,30 +34,30 @@ def word_lists(reference):
     }
 
 
-def no_heads(words):
-    """What stands behind a name in an expression. `for` is none of them: `route for name in names {`."""
+def expression_keywords(words):
+    """Returns the keywords that can follow a name in an expression. `for` is excluded: `route for name in names {`."""
     return sorted({*words["keyword"], *words["conditional"], *words["constant"]} - {"for"})
 
 
 def vim(text, words):
     for group in words.keys() - {"unit"}:
-        listed = " ".join(word for word in words[group] if word != "contains")  # an option of Vim's
+        listed = " ".join(word for word in words[group] if word != "contains")  # a Vim option
         text = re.sub(rf"^(syntax keyword herd{group.title()}(?: contained)?) .*$",
                       lambda line, listed=listed: f"{line[1]} {listed}", text, flags=re.MULTILINE)
-    for group, before, listed in (("Number", r"\)\?", words["unit"]), ("Declared", r"\%(", no_heads(words))):
+    for group, before, listed in (("Number", r"\)\?", words["unit"]), ("Declared", r"\%(", expression_keywords(words))):
         text = re.sub(rf"^(syntax match herd{group} .*?{re.escape(before)}\\%\().*?(\\\))",
                       lambda line, listed=listed: line[1] + r"\|".join(listed) + line[2], text, flags=re.MULTILINE)
     return text
 
 
 def textmate(text, words):
-    """Longer alternatives need no order: each pattern ends at the end of a word."""
-    behind = {
+    """Updates the TextMate grammar. The order of alternatives is irrelevant, because each must end at a word boundary."""
+    lookahead = {
         "field": r'(?=\s*(?:\+?=(?!=)|\{|")|\s+for\b)',
-        "kind": r'(?=\s*\{|\s+(?!(?:' + "|".join(no_heads(words)) + r')\b)["A-Za-z_])',
+        "kind": r'(?=\s*\{|\s+(?!(?:' + "|".join(expression_keywords(words)) + r')\b)["A-Za-z_])',
         "function": r"(?=\s*\()",
     }
-    matches = {group: rf"(?<![\w-])(?:{'|'.join(listed)})(?![\w-]){behind.get(group, '')}"
+    matches = {group: rf"(?<![\w-])(?:{'|'.join(listed)})(?![\w-]){lookahead.get(group, '')}"
                for group, listed in words.items() if group != "unit"}
     matches["number"] = rf"(?<![\w-])\d+(?:\.\d+)?(?:{'|'.join(words['unit'])})?(?!\w)"
     for group, match in matches.items():
@@ -76,7 +76,7 @@ def main():
         after = write(before, words)
         stale |= before != after
         if before != after and check:
-            print(f"{path} is not current: editors/words.py HERDC writes it")
+            print(f"{path} is out of date: run editors/words.py HERDC")
         elif before != after:
             path.write_text(after)
     sys.exit(stale and check)

@@ -1,14 +1,14 @@
-# Herd.g4 → the library herdc_grammar. Debian 12 pairs a generator (4.7.2) with a newer runtime (4.9): they work
-# together, and only at C++17, because that generator writes u8 literals into std::string.
+# Generates the library herdc_grammar from Herd.g4. Debian 12 ships the generator 4.7.2 with the runtime 4.9. That pair
+# works only in C++17, because the generated code assigns u8 literals to std::string.
 find_program(ANTLR4_GENERATOR antlr4)
 if(NOT ANTLR4_GENERATOR)
   message(FATAL_ERROR "antlr4, the parser generator, is missing: install Debian's package antlr4")
 endif()
 find_package(antlr4-runtime REQUIRED)
 
-# The CMake package of the generator reports the runtime's version; only the program itself knows.
-execute_process(COMMAND ${ANTLR4_GENERATOR} OUTPUT_VARIABLE generator_says ERROR_VARIABLE generator_says)
-string(REGEX MATCH "Version ([0-9]+\\.[0-9]+(\\.[0-9]+)?)" found "${generator_says}")
+# The generator's CMake package reports the runtime's version, so run the generator to get its own.
+execute_process(COMMAND ${ANTLR4_GENERATOR} OUTPUT_VARIABLE generator_output ERROR_VARIABLE generator_output)
+string(REGEX MATCH "Version ([0-9]+\\.[0-9]+(\\.[0-9]+)?)" found "${generator_output}")
 set(generator_version "${CMAKE_MATCH_1}")
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" generator_series "${generator_version}")
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" runtime_series "${antlr4-runtime_VERSION}")
@@ -17,15 +17,15 @@ if(NOT generator_series STREQUAL runtime_series AND
    NOT "${generator_series} with ${runtime_series}" STREQUAL known_good)
   message(FATAL_ERROR
     "The parser generator ${ANTLR4_GENERATOR} is version \"${generator_version}\" and the ANTLR runtime is "
-    "version \"${antlr4-runtime_VERSION}\". They do not fit: use both from one release, or Debian 12's pair "
+    "version \"${antlr4-runtime_VERSION}\". They are incompatible: use both from the same release, or Debian 12's pair "
     "4.7.2 with 4.9.")
 endif()
 
-# The generator's vocabulary, from the one list of token kinds.
+# Generate ANTLR's token vocabulary from tokens.def.
 set(token_list ${CMAKE_SOURCE_DIR}/compiler/syntax/tokens.def)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${token_list})
 file(READ ${token_list} tokens)
-string(REPLACE "[" "<bracket>" tokens "${tokens}") # brackets would glue the items of a CMake list together
+string(REPLACE "[" "<bracket>" tokens "${tokens}") # CMake does not split lists inside brackets
 string(REPLACE "]" "</bracket>" tokens "${tokens}")
 string(REGEX MATCHALL "TOKEN\\([^\n]+" token_lines "${tokens}")
 set(number 0)

@@ -1,12 +1,11 @@
 // The grammar of the herd language, over the tokens of compiler/syntax/tokens.def.
 //
-// The tokens come from a hand-written source, which has done three things when the parser sees them:
-// - NEWLINE stands only where a line's end separates two items of a body or two entries of a map, and in one
-//   piece; inside ( ) [ ], an interpolation, a comprehension, and beside an infix operator, `then` or `else`
-//   there is none;
-// - a file is cut into its top-level declarations, each of which is one `file` here;
-// - brackets are balanced.
-// A comma between two items on one line is asked for after parsing, where both items are known.
+// A hand-written scanner produces the tokens and guarantees the following:
+// - A single NEWLINE separates two items of a body or two entries of a map. There is none inside ( ), [ ], an
+//   interpolation or a comprehension, or next to a binary operator, `then` or `else`.
+// - Each top-level declaration is parsed separately, as one `file`.
+// - Brackets are balanced.
+// The comma between two items on one line is optional here. The AST builder reports it if it is missing.
 parser grammar Herd;
 
 options { tokenVocab = HerdTokens; }
@@ -20,9 +19,9 @@ block     : IDENT key? forClause? ifClause? fromClause? body ;
 component : 'component' IDENT IDENT fromClause? body ;
 param     : 'param' IDENT ':' type ( '=' expr )? body? ;
 binding   : ( 'let' | 'output' ) IDENT '=' expr ;
-use       : 'use' TEXT ( 'as' IDENT )? ;
+use       : 'use' STRING ( 'as' IDENT )? ;
 require   : 'require' expr ( ':' NEWLINE? expr )? ;
-allow     : 'allow' IDENT 'because' TEXT ( 'until' TEXT )? ;
+allow     : 'allow' IDENT 'because' STRING ( 'until' STRING )? ;
 change    : 'change' ( 'every' IDENT | path ) body ;
 remove    : 'remove' path ;
 
@@ -30,14 +29,15 @@ forClause  : 'for' IDENT ( ',' IDENT )? 'in' expr ;
 ifClause   : 'if' expr ;
 fromClause : 'from' path ;
 
-type : path ( '(' type ( ',' type )* ')' )? | TEXT ( '|' TEXT )* ;
+type : path ( '(' type ( ',' type )* ')' )? | STRING ( '|' STRING )* ;
 path : IDENT step* ;
 step : '.' IDENT | '[' expr ']' ;
-key  : IDENT | text ;
-text : TEXT | TEXT_HEAD expr ( TEXT_MID expr )* TEXT_TAIL ;
+key  : IDENT | stringLiteral ;
 
-expr       : choice | orExpr ;
-choice     : 'if' expr 'then' expr 'else' expr ;
+stringLiteral : STRING | STRING_HEAD expr ( STRING_MID expr )* STRING_TAIL ;
+
+expr       : ifExpr | orExpr ;
+ifExpr     : 'if' expr 'then' expr 'else' expr ;
 orExpr     : andExpr ( 'or' andExpr )* ;
 andExpr    : notExpr ( 'and' notExpr )* ;
 notExpr    : 'not' notExpr | cmpExpr ;
@@ -47,7 +47,7 @@ addExpr    : mulExpr ( ( '+' | '-' ) mulExpr )* ;
 mulExpr    : unary ( ( '*' | '/' ) unary )* ;
 unary      : '-' unary | access ;
 access     : primary step* ;
-primary    : literal | text | name | call | everyCall | group | list | listFor | map | mapFor ;
+primary    : literal | stringLiteral | name | call | everyCall | group | list | listFor | map | mapFor ;
 
 literal   : NUMBER | 'true' | 'false' | 'none' ;
 name      : IDENT ;

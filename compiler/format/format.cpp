@@ -3,18 +3,17 @@
 #include <algorithm>
 
 #include "compiler/format/layout.h"
-#include "compiler/format/write.h"
 #include "compiler/syntax/dump.h"
 #include "compiler/syntax/parse.h"
 
 namespace herdc::format {
 namespace {
 
-std::string lay_out_anew(const SourceMap& sources, FileId file) {
+std::string reformat(const SourceMap& sources, FileId file) {
   auto pieces = read_pieces(sources, file);
-  auto places = lay_out(pieces);
-  align(pieces, places);
-  return write(pieces, places);
+  auto placements = lay_out(pieces);
+  align(pieces, placements);
+  return write(pieces, placements);
 }
 
 bool same_comments(const ast::File& before, const SourceMap& sources, const ast::File& after,
@@ -25,12 +24,12 @@ bool same_comments(const ast::File& before, const SourceMap& sources, const ast:
                     });
 }
 
-/// Whoever reads the new text reads the same file.
-bool means_the_same(const ast::File& before, const SourceMap& sources, const std::string& text,
-                    syntax::ParseCache& shapes) {
+/// Returns whether `text` has the same AST and comments as `before`.
+bool is_equivalent(const ast::File& before, const SourceMap& sources, const std::string& text,
+                   syntax::ParseCache& cache) {
   SourceMap new_sources;
   DiagnosticSink sink;
-  const auto after = syntax::parse(new_sources, new_sources.add("formatted", text), sink, {}, shapes);
+  const auto after = syntax::parse(new_sources, new_sources.add("formatted", text), sink, {}, cache);
   return !sink.has_errors() && syntax::dump(before) == syntax::dump(after) &&
          same_comments(before, sources, after, new_sources);
 }
@@ -38,11 +37,11 @@ bool means_the_same(const ast::File& before, const SourceMap& sources, const std
 }  // namespace
 
 std::optional<Formatted> format(const SourceMap& sources, FileId file, DiagnosticSink& sink,
-                                syntax::ParseCache& shapes) {
-  const auto parsed = syntax::parse(sources, file, sink, {}, shapes);
+                                syntax::ParseCache& cache) {
+  const auto parsed = syntax::parse(sources, file, sink, {}, cache);
   if (parsed.broken || sink.has_errors()) return std::nullopt;
-  Formatted result{lay_out_anew(sources, file)};
-  result.valid = result.text == sources[file].text || means_the_same(parsed, sources, result.text, shapes);
+  Formatted result{reformat(sources, file)};
+  result.valid = result.text == sources[file].text || is_equivalent(parsed, sources, result.text, cache);
   return result;
 }
 

@@ -4,19 +4,20 @@
 #include <string>
 
 #include "compiler/diagnostics/sink.h"
-#include "compiler/syntax/shapes.h"
+#include "compiler/syntax/parse.h"
 
 namespace herdc::format {
 
 struct Formatted {
   std::string text;
-  /// False when `text` would not mean the same or lacks a comment: a defect of herdc.
+  /// False if `text` has a different meaning or lost a comment, which is a bug in the formatter.
   bool valid = true;
 };
 
-/// The canonical form of a file (docs/reference/formatting.md). Nothing when the file has mistakes; they are
-/// in `sink`.
+/// Formats a file in the canonical style of docs/reference/formatting.md.
+///
+/// Returns std::nullopt if the file has syntax errors, which are reported to `sink`.
 std::optional<Formatted> format(const SourceMap& sources, FileId file, DiagnosticSink& sink,
-                                syntax::ParseCache& shapes);
+                                syntax::ParseCache& cache);
 
 }  // namespace herdc::format

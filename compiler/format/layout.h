@@ -1,25 +1,32 @@
 #pragma once
 
+#include <string>
+
 #include "compiler/format/pieces.h"
 
 namespace herdc::format {
 
-/// Longer lines are broken where they can be. What alignment adds is not counted, nor is a comment behind.
+/// The maximum line length in columns, excluding alignment padding and trailing comments.
 inline constexpr std::uint32_t line_width = 120;
 
-/// Where a piece goes.
-struct Place {
+/// The position of one piece in the output.
+struct Placement {
   bool begins_line = false;
-  bool comma = false;         ///< directly behind the piece before it
-  std::uint32_t indent = 0;   ///< of its line
-  std::uint32_t padding = 0;  ///< blanks in front, beside the one that is always there
+  bool comma = false;         ///< a comma follows the previous piece
+  std::uint32_t indent = 0;   ///< indentation of its line
+  std::uint32_t padding = 0;  ///< extra spaces before it, for alignment
 };
 
-std::vector<Place> lay_out(Pieces& pieces);
+/// Chooses the line breaks and indentation. Returns one placement per piece.
+std::vector<Placement> lay_out(Pieces& pieces);
 
-/// `=` below `=` in the items of a block, and the `:` of params. A blank line, a comment on a line of its own
-/// and an item that goes over several lines end such a group; the latter still belongs to it. Blocks on one
-/// line and the like do not.
-void align(const Pieces& pieces, std::vector<Place>& places);
+/// Aligns the `=` of consecutive fields, and the `:` of consecutive params.
+///
+/// A blank line or a full-line comment ends a group. A multi-line item is the last member of its group.
+/// Single-line blocks do not end a group.
+void align(const Pieces& pieces, std::vector<Placement>& placements);
+
+/// Returns the formatted source, with comments.
+std::string write(const Pieces& pieces, const std::vector<Placement>& placements);
 
 }  // namespace herdc::format

@@ -11,56 +11,56 @@ namespace herdc::format {
 
 using TokenKind = syntax::TokenKind;
 
-inline constexpr std::uint32_t nowhere = 0xFFFFFFFF;
+inline constexpr std::uint32_t no_index = 0xFFFFFFFF;
 
 struct Comment {
   std::string_view text;
-  bool trailing;      ///< behind something on its line
-  bool blank_before;  ///< a blank line stands in front of it
-  bool goes_on;       ///< with what a trailing one says on the line above, in its column
+  bool trailing;      ///< follows code on the same line
+  bool blank_before;  ///< preceded by a blank line
+  bool continuation;  ///< continues the trailing comment above it, in the same column
 };
 
-/// A token with what its surroundings mean for the layout. Commas and line ends that only separate are not
-/// among the pieces: `element` says where something begins that they separate.
+/// A token with its layout context. Separating commas and newlines are not pieces; `element` marks where they
+/// were.
 struct Piece {
   TokenKind kind = TokenKind::end;
   std::string_view text;
-  /// Of a text over several lines that moves with its surroundings: the blanks that are taken off each line.
+  /// The indentation that is stripped from each line of a multi-line string.
   std::string_view margin;
-  bool moves = false;
-  bool tall = false;  ///< the text goes over several lines
+  bool reindented = false;  ///< a string that is reindented with the surrounding code
+  bool multiline = false;   ///< spans several lines
 
-  bool element = false;        ///< begins an item of a body, an entry of a map, an element of a list
-  bool first = false;          ///< stands right behind the bracket around it
-  bool infix = false;          ///< a sign with a value on both sides
-  bool spaced = false;         ///< a blank stands before it on the same line
-  bool inside_text = false;    ///< in an interpolation, which stays on its line
-  bool index = false;          ///< `[` behind a value
-  bool comprehension = false;  ///< a bracket with `for` behind it
-  bool several = false;        ///< a bracket with more than one element
-  bool loose = false;          ///< a `:` behind which a line may end
-  bool breaks = false;         ///< the author's line break in front of it
-  bool blank_before = false;   ///< and a blank line, below its comments
+  bool element = false;               ///< starts an item, a map entry or a list element
+  bool first = false;                 ///< directly follows the enclosing bracket
+  bool infix = false;                 ///< a binary operator
+  bool spaced = false;                ///< preceded by a space when on the same line
+  bool in_interpolation = false;      ///< inside an interpolation, where lines are never broken
+  bool index = false;                 ///< a `[` that indexes a value
+  bool comprehension = false;         ///< a bracket followed by `for`
+  bool has_several_elements = false;  ///< a bracket with more than one element
+  bool breakable = false;             ///< a `:` that allows a line break after it
+  bool breaks = false;                ///< preceded by a line break in the source
+  bool blank_before = false;          ///< preceded by a blank line, after any comments
 
-  std::uint32_t bracket = nowhere;  ///< the one around it; for a closing one, that which it closes
-  std::uint32_t closer = nowhere;   ///< of an opening bracket
-  std::uint32_t first_comment = 0, end_comment = 0;  ///< those in front of it
-  /// Columns from the start of the file, were all of it on one line.
+  std::uint32_t bracket = no_index;  ///< index of the enclosing bracket, or of the matching opening bracket
+  std::uint32_t closer = no_index;   ///< index of the matching closing bracket
+  std::uint32_t first_comment = 0, end_comment = 0;  ///< range of the preceding comments
+  /// The columns that the piece would occupy if the whole file were on one line.
   std::uint32_t begin = 0, end = 0;
 
   bool has_comments() const { return first_comment != end_comment; }
 };
 
 struct Pieces {
-  std::vector<Piece> list;  ///< the last one is of kind `end`
+  std::vector<Piece> list;  ///< the last piece has kind `end`
   std::vector<Comment> comments;
 };
 
-/// Parentheses, and a list of nothing but one map or list: these need no lines of their own around what goes
-/// over several lines inside them.
+/// Returns whether `bracket` stays on the line of its multi-line content. That holds for parentheses, and for
+/// a list whose only element is a map or a list.
 bool hugs(const std::vector<Piece>& list, std::uint32_t bracket);
 
-/// The pieces of a file that parses without a mistake.
+/// Splits a file into pieces. The file must have no syntax errors.
 Pieces read_pieces(const SourceMap& sources, FileId file);
 
 bool is_opening_bracket(TokenKind kind);

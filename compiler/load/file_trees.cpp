@@ -13,9 +13,9 @@ std::string parent_of(const std::string& path) {
 
 Suggestion near_file(const FileSystem& files, const std::string& path) {
   const auto parent = parent_of(path);
-  const auto there = files.status(path).kind == FileKind::missing ? files.list(parent) : Failure{""};
-  if (!there) return "";
-  return did_you_mean(std::string_view(path).substr(parent.empty() ? 0 : parent.size() + 1), *there);
+  const auto siblings = files.status(path).kind == FileKind::missing ? files.list(parent) : Failure{""};
+  if (!siblings) return "";
+  return did_you_mean(std::string_view(path).substr(parent.empty() ? 0 : parent.size() + 1), *siblings);
 }
 
 std::optional<std::string> beside(const std::string& file, std::string_view path) {
@@ -36,11 +36,11 @@ std::optional<std::string> beside(const std::string& file, std::string_view path
 std::optional<std::string> collect_files(const FileSystem& files, const std::string& path,
                                          std::vector<std::string>& found) {
   const auto status = files.status(path);
-  if (found.size() > max_input_files) return fmt::format("it holds more than {} files", max_input_files);
+  if (found.size() > max_input_files) return fmt::format("it contains more than {} files", max_input_files);
   if (status.kind == FileKind::regular) return found.push_back(path), std::nullopt;
   if (status.kind == FileKind::symlink)
-    return fmt::format("`{}` is a symbolic link, which may lead anywhere", path);
-  if (status.kind == FileKind::missing) return fmt::format("there is no file `{}`", path);
+    return fmt::format("`{}` is a symbolic link, and links are not followed", path);
+  if (status.kind == FileKind::missing) return fmt::format("`{}` does not exist", path);
   if (status.kind == FileKind::other) return fmt::format("`{}` is neither a file nor a directory", path);
   const auto names = files.list(path);
   if (!names) return names.failure().message;

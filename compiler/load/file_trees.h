@@ -13,15 +13,21 @@ namespace herdc::sema {
 inline constexpr std::uint64_t max_input_bytes = 64u << 20;
 inline constexpr std::size_t max_input_files = 10'000;
 
+/// Returns the directory part of a project-relative path, or "" for the project root.
 std::string parent_of(const std::string& path);
 
-/// "did you mean `mirror.sh`?", of what lies in the same directory; or nothing.
+/// Suggests a similar name from the same directory if `path` does not exist. Otherwise returns an empty
+/// suggestion.
 Suggestion near_file(const FileSystem& files, const std::string& path);
 
-/// Relative to the directory of `file`; nothing when it leaves the project.
+/// Resolves `path` against the directory of `file`. Returns std::nullopt if `path` is empty or absolute, or
+/// leaves the project.
 std::optional<std::string> beside(const std::string& file, std::string_view path);
 
-/// Regular files below `path`, depth first, sorted by path; a reason when something else is among them.
+/// Appends the regular files under `path` to `found`, depth first and sorted by name.
+///
+/// Returns an error message for a missing path, a symbolic link, a special file, or more than
+/// `max_input_files` files.
 std::optional<std::string> collect_files(const FileSystem& files, const std::string& path,
                                          std::vector<std::string>& found);
 

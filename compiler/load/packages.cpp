@@ -20,21 +20,21 @@ std::string text_member(const json::Value& document, const std::string& name) {
   return member == nullptr || member->text() == nullptr ? "" : *member->text();
 }
 
-/// Why a document says nothing of a package; "" when it does.
-std::string problem_of(const json::Value& document) {
-  if (document.object() == nullptr) return "it is not an object: {\"name\": \"…\", \"version\": \"…\"}";
+/// Returns why `document` is not a valid package manifest, or "" if it is valid.
+std::string validate_manifest(const json::Value& document) {
+  if (document.object() == nullptr) return "expected an object: {\"name\": \"…\", \"version\": \"…\"}";
   for (const auto& [name, value] : *document.object())
     if (name != "name" && name != "version")
-      return fmt::format("it has `name` and `version`, and no `{}`", name);
+      return fmt::format("unknown key `{}`; expected `name` and `version`", name);
   const auto name = text_member(document, "name");
-  if (name.empty()) return "it has no `name`";
-  if (is_root(name)) return fmt::format("the language gives the name `{}` to something of its own", name);
+  if (name.empty()) return "missing `name`";
+  if (is_root(name)) return fmt::format("the name `{}` is reserved", name);
   if (const auto problem = declared_name_problem(name); !problem.empty())
-    return fmt::format("`{}` cannot be its name: {}", name, problem);
-  return text_member(document, "version").empty() ? "it has no `version`" : "";
+    return fmt::format("invalid name `{}`: {}", name, problem);
+  return text_member(document, "version").empty() ? "missing `version`" : "";
 }
 
-/// Of the paths, modes and bytes of all its files.
+/// Computes a digest of the paths, modes and contents of all files under `root`.
 Result<std::string> digest_of(const std::string& root, const FileSystem& files) {
   std::vector<std::string> found;
   if (const auto problem = collect_files(files, root, found)) return Failure{*problem};
@@ -56,16 +56,17 @@ std::optional<Package> open_package(const std::string& root, Span use, const Fil
   auto text = files.read(path, max_package_file_bytes);
   if (!text) {
     sink.report(catalog::bad_package, use, root, text.failure().message)
-        .with_hint(fmt::format("a package is a directory with a file `{}`: {}", package_file, example));
+        .with_hint(
+            fmt::format("a package is a directory that contains a `{}` file: {}", package_file, example));
     return std::nullopt;
   }
   const auto document = json::parse(*text);
-  const Span place{sources.add(path, *text), 0, 0};
-  const auto problem = document ? problem_of(*document) : document.failure().message;
+  const Span span{sources.add(path, *text), 0, 0};
+  const auto problem = document ? validate_manifest(*document) : document.failure().message;
   if (!problem.empty()) {
-    sink.report(catalog::bad_package, place, root, problem)
-        .with_note(use, "it is used here")
-        .with_hint(fmt::format("the file holds what it is called: {}", example));
+    sink.report(catalog::bad_package, span, root, problem)
+        .with_note(use, "used here")
+        .with_hint(fmt::format("the file must contain the package's name and version: {}", example));
     return std::nullopt;
   }
   auto digest = digest_of(root, files);
@@ -74,7 +75,7 @@ std::optional<Package> open_package(const std::string& root, Span use, const Fil
   return std::nullopt;
 }
 
-std::string package_around(const std::string& path, const std::string& around, const FileSystem& files) {
+std::string enclosing_package(const std::string& path, const std::string& around, const FileSystem& files) {
   for (auto at = path; at != around && !at.empty(); at = parent_of(at))
     if (files.status(fmt::format("{}/{}", at, package_file)).kind == FileKind::regular) return at;
   return "";

@@ -4,14 +4,16 @@
 
 namespace herdc::sema {
 
-/// What makes a directory a package: a JSON document with its `name` and `version`.
+/// The manifest that makes a directory a package: a JSON object with `name` and `version`.
 inline constexpr std::string_view package_file = "herd.package";
 
-/// The directory `root` as a package, without its sources; nothing after a diagnostic. `use` names it.
+/// Reads the manifest of the package at `root` and computes its digest, without parsing its sources. Reports
+/// an error and returns std::nullopt on failure. `use` is the span of the importing `use`.
 std::optional<Package> open_package(const std::string& root, Span use, const FileSystem& files,
                                     SourceMap& sources, DiagnosticSink& sink);
 
-/// The root of the package that `path` lies in, below `around`; "" when it lies in none.
-std::string package_around(const std::string& path, const std::string& around, const FileSystem& files);
+/// Returns the root of the innermost package that contains `path` and is below `around`, or "" if there is
+/// none.
+std::string enclosing_package(const std::string& path, const std::string& around, const FileSystem& files);
 
 }  // namespace herdc::sema

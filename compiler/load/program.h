@@ -11,40 +11,42 @@
 
 namespace herdc::sema {
 
-/// `use "vendor/metrics" as metrics`.
+/// A package import: `use "vendor/metrics" as metrics`.
 struct PackageUse {
   ast::Name alias;
   std::string root;
 };
 
-/// A vendored directory with names of its own.
+/// A vendored directory with its own namespace.
 struct Package {
   std::string root;    ///< "vendor/metrics"
-  std::string name;    ///< that its herd.package gives, and its declarations are emitted under
+  std::string name;    ///< from herd.package; prefixes the emitted names of its declarations
   std::string digest;  ///< "sha256:…" of all its files
-  Span use;            ///< the first one
-  bool inner = false;  ///< it lies in another one, whose digest is of this one's files, too
+  Span use;            ///< the first `use` of the package
+  bool inner = false;  ///< nested in another package, whose digest also covers these files
   std::vector<ast::File> files;
   std::vector<PackageUse> uses;
 };
 
-/// Phase 3's result: every file of the project, the standard library, and the defaults of the schema written
-/// as blocks, which are the lowest layer of every declaration.
+/// The parsed files of the project, its packages and the standard library.
 struct Program {
   std::vector<ast::File> files;
   std::vector<PackageUse> uses;
   std::map<std::string, Package> packages;                 ///< by root
   std::map<std::string, std::vector<ast::File>> standard;  ///< by module: "zookeeper"
-  ast::File defaults;
-  bool broken = false;  ///< some declaration did not parse: an unknown name may be one that was left out
+  ast::File defaults;  ///< the schema's defaults as blocks: the lowest layer of every declaration
+  bool broken =
+      false;  ///< a file or declaration was dropped after an error, so unknown names are not reported
 };
 
-/// Reads the entry file and all that it uses, and the standard library ("<module>/<file>.herd"). Paths are
-/// relative to the project root.
+/// Parses `entry`, the files and packages that it uses, and the standard library ("<module>/<file>.herd").
+///
+/// Paths are relative to the project root. Reports unreadable files, `use` cycles and syntax errors to
+/// `sink`.
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
              SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {});
 
-/// `--print=program`: the files and the top-level declarations of each.
+/// Lists the files and their top-level declarations, for `--print=program`.
 std::string dump(const Program& program, const SourceMap& sources);
 
 }  // namespace herdc::sema

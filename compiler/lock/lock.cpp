@@ -29,15 +29,16 @@ Result<model::Build> read_build(const json::Value& row) {
 
 class LockReader {
  public:
-  LockReader(std::string_view text, Span place, DiagnosticSink& sink)
-      : text_(text), place_(place), sink_(sink) {}
+  LockReader(std::string_view text, Span span, DiagnosticSink& sink)
+      : text_(text), span_(span), sink_(sink) {}
 
   Lock read(const json::Value& document) {
     Lock lock;
     const auto* found = document.member("version");
-    if (found == nullptr || found->integer() == nullptr) return bad("it has no version"), lock;
+    if (found == nullptr || found->integer() == nullptr) return report_invalid("missing version"), lock;
     if (*found->integer() != version)
-      return bad(fmt::format("its version is {}, and this herdc knows {}", *found->integer(), version)), lock;
+      return report_invalid(fmt::format("unsupported version {}; expected {}", *found->integer(), version)),
+             lock;
     for (const auto& [name, value] : members(document.member("bases"))) add_digest(lock.bases, name, value);
     for (const auto& [root, value] : members(document.member("packages")))
       add_digest(lock.packages, root, value);
@@ -51,42 +52,43 @@ class LockReader {
   }
 
  private:
-  void bad(std::string_view why) { sink_.report(catalog::bad_lock, place_, why); }
+  void report_invalid(std::string_view why) { sink_.report(catalog::bad_lock, span_, why); }
 
   const json::Value::Object& members(const json::Value* value) {
     static const json::Value::Object empty;
     if (value == nullptr) return empty;
-    if (value->object() == nullptr) bad("an object is expected where something else stands");
+    if (value->object() == nullptr) report_invalid("expected a JSON object");
     return value->object() == nullptr ? empty : *value->object();
   }
 
   void add_digest(std::map<std::string, std::string>& digests, const std::string& name,
                   const json::Value& value) {
     if (value.text() == nullptr || !is_digest(*value.text()))
-      return bad(fmt::format("the digest of `{}` is not \"sha256:\" and 64 hexadecimal digits", name));
+      return report_invalid(
+          fmt::format("the digest of `{}` is not \"sha256:\" and 64 hexadecimal digits", name));
     digests[name] = *value.text();
   }
 
   void add_build(std::map<std::string, model::Build>& builds, const std::string& image,
                  const json::Value& value) {
     auto build = read_build(value);
-    if (!build) return bad(fmt::format("of the image `{}`, {}", image, build.failure().message));
+    if (!build) return report_invalid(fmt::format("image `{}`: {}", image, build.failure().message));
     builds[image] = std::move(*build);
   }
 
   void add_rebuilds(Lock& lock, const std::string& image, const json::Value& value) {
     if (value.integer() == nullptr || *value.integer() < 1)
-      return bad(fmt::format("`rebuilds` of `{}` is not a number from 1 on", image));
+      return report_invalid(fmt::format("`rebuilds` of `{}` is not a positive integer", image));
     lock.rebuilds[image] = *value.integer();
   }
 
   /// Locates a host's row by searching the text, which need not be valid JSON during a merge.
-  Span row_of(const std::string& tree, const std::string& service, const std::string& host) const {
+  Span entry_span(const std::string& tree, const std::string& service, const std::string& host) const {
     std::size_t at = 0;
     for (const auto& key : {std::string("ordinals"), tree, service, host})
       at = text_.find(json::quoted(key), at + 1);
-    if (at == std::string_view::npos) return place_;
-    return {place_.file, static_cast<std::uint32_t>(at),
+    if (at == std::string_view::npos) return span_;
+    return {span_.file, static_cast<std::uint32_t>(at),
             static_cast<std::uint32_t>(at + json::quoted(host).size())};
   }
 
@@ -96,7 +98,7 @@ class LockReader {
     std::vector<std::string> clashing;
     for (const auto& [host, value] : members(&hosts)) {
       if (value.integer() == nullptr || *value.integer() < 1 || *value.integer() > max_ordinal) {
-        bad(fmt::format("the number of `{}` is not a number from 1 to {}", host, max_ordinal));
+        report_invalid(fmt::format("the ordinal of `{}` is not an integer from 1 to {}", host, max_ordinal));
         continue;
       }
       if (!holders.emplace(*value.integer(), host).second) clashing.push_back(host);
@@ -106,19 +108,18 @@ class LockReader {
     for (const auto& host : clashing) {
       const auto number = result[host];
       sink_
-          .report(catalog::duplicate_ordinal, row_of(tree, service, host), holders[number], host, service,
+          .report(catalog::duplicate_ordinal, entry_span(tree, service, host), holders[number], host, service,
                   number)
-          .with_hint(fmt::format(
-              "this happens when two branches each add a host: keep {} for the host that was deployed with "
-              "it "
-              "(either, if neither was), change the other's number to {} in herd.lock, and run `herdc build`",
-              number, ++unused));
+          .with_hint(fmt::format("this happens when two branches each add a host: keep {} for the host that "
+                                 "was deployed with it (either, if neither was), change the other's ordinal "
+                                 "to {} in herd.lock, and run `herdc build`",
+                                 number, ++unused));
     }
     return result;
   }
 
   std::string_view text_;
-  Span place_;
+  Span span_;
   DiagnosticSink& sink_;
 };
 
@@ -143,7 +144,7 @@ std::optional<json::Value> parse_sides(const ConflictSides& sides, FileId file, 
   const auto theirs = json::parse(sides.theirs);
   if (!ours || !theirs) {
     sink.report(catalog::bad_lock, marker, "a side of its merge conflict is not valid JSON")
-        .with_hint("keep the rows of both sides, delete the conflict markers, and run `herdc build`");
+        .with_hint("keep the entries of both sides, delete the conflict markers, and run `herdc build`");
     return std::nullopt;
   }
   std::vector<std::string> disputed;
@@ -156,9 +157,8 @@ std::optional<json::Value> parse_sides(const ConflictSides& sides, FileId file, 
   }
   sink.report(catalog::lock_conflict, marker, enumerate(disputed))
       .with_hint(
-          "keep the rows of both sides; where they differ, keep the host number that was deployed, or the "
-          "newer "
-          "digest; then delete the conflict markers and run `herdc build`");
+          "keep the entries of both sides; where they differ, keep the ordinal that was deployed, or the "
+          "newer digest; then delete the conflict markers and run `herdc build`");
   return std::nullopt;
 }
 
@@ -186,7 +186,7 @@ bool is_digest(std::string_view text) {
 }
 
 Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink) {
-  const Span place{file, 0, 0};
+  const Span span{file, 0, 0};
   const auto sides = split_conflict(text);
   std::optional<json::Value> document;
   if (sides)
@@ -194,17 +194,17 @@ Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink) {
   else if (auto parsed = json::parse(text))
     document = std::move(*parsed);
   else
-    sink.report(catalog::bad_lock, place, parsed.failure().message);
+    sink.report(catalog::bad_lock, span, parsed.failure().message);
   if (!document) return {.usable = false};
   const auto errors = sink.errors();
-  auto lock = LockReader(text, place, sink).read(*document);
+  auto lock = LockReader(text, span, sink).read(*document);
   lock.conflicted = sides.has_value();
   lock.usable = sink.errors() == errors;
   return lock;
 }
 
 OrdinalPlaces ordinal_places(std::string_view text, FileId file) {
-  OrdinalPlaces places;
+  OrdinalPlaces spans;
   const auto document = data::parse_json(text);
   const auto entries = [](const data::Node& node) {
     const auto* map = std::get_if<data::Node::Map>(&node.data);
@@ -215,8 +215,8 @@ OrdinalPlaces ordinal_places(std::string_view text, FileId file) {
       for (const auto& tree : entries(part.value))
         for (const auto& service : entries(tree.value))
           for (const auto& host : entries(service.value))
-            places[{tree.key, service.key, host.key}] = {file, host.key_range.begin, host.value.range.end};
-  return places;
+            spans[{tree.key, service.key, host.key}] = {file, host.key_range.begin, host.value.range.end};
+  return spans;
 }
 
 Result<std::map<std::string, model::Build>> parse_builds(std::string_view text) {
@@ -224,13 +224,13 @@ Result<std::map<std::string, model::Build>> parse_builds(std::string_view text) 
   if (!document) return document.failure();
   const auto* found = document->member("version");
   if (found == nullptr || found->integer() == nullptr || *found->integer() != version)
-    return Failure{fmt::format("its version is not {}", version)};
+    return Failure{fmt::format("unsupported version; expected {}", version)};
   const auto* images = document->member("images");
-  if (images == nullptr || images->object() == nullptr) return Failure{"it names no images"};
+  if (images == nullptr || images->object() == nullptr) return Failure{"missing `images`"};
   std::map<std::string, model::Build> builds;
   for (const auto& [image, row] : *images->object()) {
     auto build = read_build(row);
-    if (!build) return Failure{fmt::format("of the image `{}`, {}", image, build.failure().message)};
+    if (!build) return Failure{fmt::format("image `{}`: {}", image, build.failure().message)};
     builds[image] = std::move(*build);
   }
   return builds;

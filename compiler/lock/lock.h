@@ -11,55 +11,61 @@
 
 namespace herdc::sema {
 
-/// herd.lock: what the source cannot say. Plain data, compared as a whole to see whether it must be written.
+/// The contents of herd.lock: state that cannot be derived from the sources.
 struct Lock {
   /// "docker.io/library/debian:bookworm-20260824-slim" → "sha256:…"
   std::map<std::string, std::string> bases = {};
-  /// tree → service → host → number. A host that left keeps its row: its number is never given again.
+  /// Ordinals by output tree, service and host. Entries of removed hosts are kept, so that ordinals are never
+  /// reused.
   std::map<std::string, std::map<std::string, model::Ordinals>> ordinals = {};
   std::map<std::string, std::string> packages = {};  ///< "vendor/metrics" → "sha256:…" of all its files
-  /// tree → image → what was built of it
+  /// Recorded image builds by output tree and image name.
   std::map<std::string, std::map<std::string, model::Build>> builds = {};
-  /// image → how often `--refresh` asked to build the same source again
+  /// The number of rebuilds requested with `--refresh`, by image name.
   std::map<std::string, std::int64_t> rebuilds = {};
-  bool usable = true;       ///< false after a diagnostic: then nobody complains of what it lacks
+  bool usable = true;       ///< false after a parse error, so that missing entries are not reported
   bool conflicted = false;  ///< The file has conflict markers; the members combine both sides.
 
   bool operator==(const Lock&) const = default;
+  /// Returns the recorded ordinals of a service, or null if there are none.
   const model::Ordinals* find(const std::string& tree, const std::string& service) const;
 };
 
-/// "sha256:" and 64 hexadecimal digits.
+/// Returns whether `text` is "sha256:" followed by 64 lowercase hexadecimal digits.
 bool is_digest(std::string_view text);
 
-/// What a cluster's tree and its rows in herd.lock are called: `coordination`, `coordination-staging`.
+/// Returns the name of a cluster's output tree, which is also its key in herd.lock: `main`, `main-staging`.
 std::string tree_name(const std::string& cluster, const std::string& environment);
 
-/// Reads the text of herd.lock. Malformed text and two hosts with one number are reported; `file` is its
-/// place in the source map. Combines the sides of a merge conflict, or reports the values that differ.
+/// Parses the text of herd.lock, which is `file` in the source map.
+///
+/// Reports malformed content and duplicate ordinals. Merges the two sides of a git conflict, or reports the
+/// values on which they disagree.
 Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink);
+
+/// Serializes `lock` as JSON with sorted keys.
 std::string write_lock(const Lock& lock);
 
-/// Where herd.lock says the numbers: by tree, service and host.
+/// The spans of the ordinals in herd.lock, by output tree, service and host.
 using OrdinalPlaces = std::map<std::array<std::string, 3>, Span>;
 OrdinalPlaces ordinal_places(std::string_view text, FileId file);
 
-/// images/built.json, which images/build.sh writes: what was built, by image.
+/// Parses images/built.json, which images/build.sh writes. Returns the builds by image name.
 Result<std::map<std::string, model::Build>> parse_builds(std::string_view text);
 
-/// What is there now, for telling what is there no more.
+/// The names that currently exist, used to detect renames.
 struct Present {
   std::set<std::string> trees;     ///< of all clusters and environments
-  std::set<std::string> services;  ///< of the tree at hand
+  std::set<std::string> services;  ///< of the current tree
 };
-/// For a service that has no rows: those of one that ran on one of its hosts and is there no more, under
-/// another name, or in a tree of another name. There lie its data, under its numbers. Empty when several
-/// contradict.
+/// Finds the ordinals of a renamed service or cluster, so that its hosts keep the ordinals of their data.
+///
+/// A candidate is a lock entry that shares a host with `hosts` and whose service or tree no longer exists.
+/// Returns an empty map if there is none, or if the candidates disagree.
 model::Ordinals earlier_ordinals(const Lock& lock, const std::string& tree, const std::string& service,
                                  const std::set<std::string>& hosts, const Present& present);
 
-/// Numbers for `hosts` in this order: known ones are kept, a new host gets the next number that was never
-/// given.
+/// Returns `known` extended with the new `hosts`, which receive the next unused ordinals in order.
 model::Ordinals assign_ordinals(const model::Ordinals& known, const std::vector<std::string>& hosts);
 
 }  // namespace herdc::sema

@@ -14,7 +14,7 @@
 #include "compiler/lower/lower_declaration.h"
 
 #include "compiler/types/declared_names.h"
-#include "compiler/types/text_types_engines.h"
+#include "compiler/types/text_types.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
@@ -118,8 +118,9 @@ class Lowering {
     const bool is_app = declaration.kind == BlockType::app;
     const auto name = is_app && declaration.is_set(schema::field::app::group) ? evaluator_.emitted_name(id)
                                                                               : declaration.name;
-    auto problem =
-        is_app || owning_app(declaration) != nullptr ? app_name_problem(name) : declared_name_problem(name);
+    auto problem = is_app || owning_app(declaration) != nullptr
+                       ? text_type_problem(schema::Scalar::app_name, name)
+                       : declared_name_problem(name);
     if (problem.empty() && declaration.name.size() > longest_app_name)
       problem = fmt::format("with its group it is longer than {} characters", longest_app_name);
     if (written || problem.empty()) return;  // what is written is reported where it stands

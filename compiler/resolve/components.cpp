@@ -20,25 +20,25 @@ std::string dotted_path(const ast::Path& path) {
   return text;
 }
 
-std::vector<std::string> component_names(const Module& home, const std::string& prefix) {
+std::vector<std::string> component_names(const Module& module, const std::string& prefix) {
   std::vector<std::string> names;
-  for (const auto& [name, entry] : home.names)
+  for (const auto& [name, entry] : module.names)
     if (entry.kind == NameEntry::Kind::component) names.push_back(prefix + name);
   return names;
 }
 
-std::vector<std::string> all_component_names(const SymbolTable& outline, const Module& from) {
+std::vector<std::string> all_component_names(const SymbolTable& symbols, const Module& from) {
   auto names = component_names(from, "");
-  const auto add = [&](const Module& home, const std::string& prefix) {
-    for (auto& name : component_names(home, prefix)) names.push_back(std::move(name));
+  const auto add = [&](const Module& module, const std::string& prefix) {
+    for (auto& name : component_names(module, prefix)) names.push_back(std::move(name));
   };
   for (const auto& [alias, entry] : from.names)
     if (entry.home != nullptr) add(*entry.home, alias + ".");
-  for (const auto& [module, home] : outline.standard) add(*home, home->prefix());
+  for (const auto& [module_name, module] : symbols.standard) add(*module, module->prefix());
   return names;
 }
 
-/// The home and the name in it that a path means; a null home when there is no such module.
+/// The module and name that a path refers to. The module is null if it does not exist.
 struct UseTarget {
   const Module* home = nullptr;
   std::string name;
@@ -51,29 +51,30 @@ UseTarget package_target(const Module& from, const ast::Path& path) {
   return {package->second.home, name->text};
 }
 
-UseTarget target_of(const SymbolTable& outline, const Module& from, const ast::Path& path) {
+UseTarget target_of(const SymbolTable& symbols, const Module& from, const ast::Path& path) {
   if (path.first.text != "std" && path.steps.empty()) return {&from, path.first.text};
   if (path.first.text != "std") return package_target(from, path);
   if (path.steps.size() != 2) return {};
-  const auto* module = std::get_if<ast::Name>(&path.steps[0].value);
+  const auto* module_name = std::get_if<ast::Name>(&path.steps[0].value);
   const auto* name = std::get_if<ast::Name>(&path.steps[1].value);
-  if (module == nullptr || name == nullptr) return {};
-  const auto home = outline.standard.find(module->text);
-  return {home == outline.standard.end() ? nullptr : home->second.get(), name->text};
+  if (module_name == nullptr || name == nullptr) return {};
+  const auto module = symbols.standard.find(module_name->text);
+  return {module == symbols.standard.end() ? nullptr : module->second.get(), name->text};
 }
 
-/// A near name, else the only component of the module that is named, else all there are.
-Suggestion meant_by(const std::string& path, const std::vector<std::string>& components) {
+/// Suggests a similar name, or else the module's only component, or else lists all components.
+Suggestion suggest_name(const std::string& path, const std::vector<std::string>& components) {
   const auto module = path.substr(0, path.rfind('.') + 1);
-  std::vector<std::string> beside;
-  std::copy_if(components.begin(), components.end(), std::back_inserter(beside),
+  std::vector<std::string> in_module;
+  std::copy_if(components.begin(), components.end(), std::back_inserter(in_module),
                [&](const std::string& name) { return !module.empty() && name.starts_with(module); });
-  if (beside.size() == 1 && did_you_mean(path, components).empty())
-    return diagnostics::replacing(fmt::format("its component is `{}`", beside[0]), path, beside[0]);
-  return suggest(path, components, "the components are");
+  if (in_module.size() == 1 && did_you_mean(path, components).empty())
+    return diagnostics::replacing(fmt::format("the module's component is `{}`", in_module[0]), path,
+                                  in_module[0]);
+  return suggest(path, components, "the available components are");
 }
 
-/// Whose params are reported already.
+/// A block with params has already been reported as lacking `component`.
 bool has_params(const BlockDecl& blueprint) {
   const auto& items = blueprint.body->items;
   return std::any_of(items.begin(), items.end(),
@@ -85,15 +86,14 @@ void report_block(const BlockDecl& block, const ast::Path& path, DiagnosticSink&
   const auto word = block.block->kind;
   const Span before{word.span.file, word.span.begin, word.span.begin};
   sink.report(catalog::not_a_component, path.span, path.first.text)
-      .with_note(block.name.span, fmt::format("it is {}", with_article(word.text)))
-      .with_hint(fmt::format("a pattern for others begins with `component`: `component {} {} {{ … }}`",
-                             word.text, block.name.text))
+      .with_note(block.name.span, fmt::format("this is {}", with_article(word.text)))
+      .with_hint(fmt::format("to make the block reusable, declare it as `component {} {} {{ … }}`", word.text,
+                             block.name.text))
       .with_fix({"write `component`", false, {{before, "component "}}});
 }
 
 }  // namespace
 
-/// perhaps.
 const BlockDecl* named_block(const Module& from, const ast::Path& path, schema::BlockType kind) {
   const auto found = path.steps.empty() ? from.names.find(path.first.text) : from.names.end();
   if (found == from.names.end() || found->second.kind != NameEntry::Kind::declaration) return nullptr;
@@ -102,32 +102,32 @@ const BlockDecl* named_block(const Module& from, const ast::Path& path, schema::
   return blueprint->kind == kind && blueprint->block != nullptr && !itself ? blueprint : nullptr;
 }
 
-const BlockDecl* find_component(const SymbolTable& outline, const Module& from, const ast::Path& path,
+const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, const ast::Path& path,
                                 DiagnosticSink& sink) {
   const auto first = from.names.find(path.first.text);
   if (first != from.names.end() && first->second.kind == NameEntry::Kind::broken) return nullptr;
-  const auto [home, name] = target_of(outline, from, path);
-  const auto found = home == nullptr ? Names::const_iterator{} : home->names.find(name);
-  if ((home == nullptr || found == home->names.end()) && outline.program->broken)
-    return nullptr;  // it may be one that did not parse
-  if (home == nullptr || found == home->names.end() || found->second.kind != NameEntry::Kind::component) {
+  const auto [module, name] = target_of(symbols, from, path);
+  const auto found = module == nullptr ? Names::const_iterator{} : module->names.find(name);
+  if ((module == nullptr || found == module->names.end()) && symbols.program->broken)
+    return nullptr;  // it may have been dropped after a syntax error
+  if (module == nullptr || found == module->names.end() || found->second.kind != NameEntry::Kind::component) {
     sink.report(catalog::not_a_component, path.span, dotted_path(path))
-        .with_hint(meant_by(dotted_path(path), all_component_names(outline, from)));
+        .with_hint(suggest_name(dotted_path(path), all_component_names(symbols, from)));
     return nullptr;
   }
   const auto* component = found->second.blueprint;
   if (name.starts_with('_') && component->name.span.file != path.span.file) {
     sink.report(catalog::private_name, path.span, dotted_path(path), "its file")
-        .with_note(component->name.span, "it is declared here");
+        .with_note(component->name.span, "declared here");
     return nullptr;
   }
   return component;
 }
 
-const BlockDecl* find_component(const SymbolTable& outline, const Module& from, const ast::Path& path,
+const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, const ast::Path& path,
                                 schema::BlockType kind, DiagnosticSink& sink) {
   if (const auto* block = named_block(from, path, kind)) return report_block(*block, path, sink), nullptr;
-  const auto* component = find_component(outline, from, path, sink);
+  const auto* component = find_component(symbols, from, path, sink);
   if (component == nullptr || component->kind == kind) return component;
   sink.report(catalog::wrong_component_kind, path.span, dotted_path(path),
               with_article(schema::info(component->kind).name), with_article(schema::info(kind).name))

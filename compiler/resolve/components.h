@@ -4,19 +4,20 @@
 
 namespace herdc::sema {
 
-/// The component that a path names, seen from a file of `from`; null after a diagnostic.
-const BlockDecl* find_component(const SymbolTable& outline, const Module& from, const ast::Path& path,
+/// Resolves `path` to a component, as seen from the module `from`. Reports an error and returns null on
+/// failure.
+const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, const ast::Path& path,
                                 DiagnosticSink& sink);
 
-/// The component that `from PATH` names for a block of `kind`, seen from a file of `from`; null after a
-/// diagnostic.
-const BlockDecl* find_component(const SymbolTable& outline, const Module& from, const ast::Path& path,
+/// Resolves `path` like the overload above, and also requires a component of `kind`.
+const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, const ast::Path& path,
                                 schema::BlockType kind, DiagnosticSink& sink);
 
-/// The block of the project that a path names, when it is of this kind: perhaps it was meant as a component.
+/// Returns the plain block of `kind` that `path` names, or null. The user probably meant it to be a
+/// component.
 const BlockDecl* named_block(const Module& from, const ast::Path& path, schema::BlockType kind);
 
-/// How one writes it anywhere: `std.ruby.image`.
+/// Returns the qualified name of a component, such as `std.ruby.image`.
 std::string path_of(const BlockDecl& component);
 
 }  // namespace herdc::sema

@@ -7,20 +7,20 @@
 #include <vector>
 
 #include "compiler/load/program.h"
-#include "compiler/resolve/mentions.h"
+#include "compiler/resolve/references.h"
 #include "compiler/schema/schema.h"
 #include "compiler/source/source_map.h"
 
-/// What is declared where, before anything is evaluated. `SymbolTable` keeps pointers into the `Program` it
-/// was made of.
+/// The symbol table: all declarations, before evaluation. It points into the `Program` that it was built
+/// from.
 namespace herdc::sema {
 
 struct BlockDecl;
 struct Module;
 
-/// What a bare name in scope stands for.
+/// The entity that a name refers to.
 struct NameEntry {
-  /// `broken` was declared, but with a mistake that is reported: whoever reads it stays silent.
+  /// `broken` marks a declaration with a reported error. Uses of its name report nothing.
   enum class Kind { param, let, declaration, component, environment, package, broken } kind;
   Span span;
   const ast::Param* param = nullptr;
@@ -30,107 +30,110 @@ struct NameEntry {
 };
 using Names = std::map<std::string, NameEntry, std::less<>>;
 
-/// What a `change` or a `remove` is about: declarations by their path, or a field of the block itself.
+/// The target of a `change` or `remove`: a path to a declaration, or a field of the enclosing block.
 struct Target {
   struct Step {
     std::string name;
     Span span;
-    const ast::Expr* key = nullptr;  ///< of a collection's element
+    const ast::Expr* key = nullptr;  ///< selects an element of a collection
   };
   std::vector<Step> path;
-  const BlockDecl* blueprint = nullptr;  ///< what the path names; null when it was not found, or is a field
+  const BlockDecl* blueprint = nullptr;  ///< null if the target is a field or was not found
   std::string field;                     ///< `remove env.X` in a change
   std::string entry;                     ///< "" for the whole field
 };
 
-/// `remove X` in a body.
+/// A `remove` item and its resolved target.
 struct Removal {
   const ast::Remove* written;
   Span span;
   Target target;
 };
 
-/// A declaring block or a component as written. One blueprint stands for many declarations when it has a
-/// `for` clause or belongs to a component.
+/// A declaration, component, `change` or environment in the source. One `BlockDecl` produces many instances
+/// if it has a `for` clause or belongs to a component.
 struct BlockDecl {
   enum class Role { declaration, component, change, environment } role = Role::declaration;
   schema::BlockType kind;
   ast::Name name;
-  const ast::Block* block = nullptr;  ///< of a declaration
+  const ast::Block* block = nullptr;  ///< null for components and changes
   const ast::Body* body = nullptr;
-  Module* home = nullptr;
-  const BlockDecl* parent = nullptr;     ///< the block or component it stands in
-  const ast::Path* from = nullptr;       ///< as written
-  const BlockDecl* component = nullptr;  ///< what its `from` names
+  Module* home = nullptr;                ///< the module that contains it
+  const BlockDecl* parent = nullptr;     ///< the enclosing block or component
+  const ast::Path* from = nullptr;       ///< the path after `from`
+  const BlockDecl* component = nullptr;  ///< the component that `from` resolves to
   Names names;                           ///< params, lets and owned declarations of its body
-  bool broken = false;             ///< something in it was left out or is unknown: what it lacks may be that
-  std::vector<Span> broken_parts;  ///< sub-blocks of which the same is true
-  std::vector<const BlockDecl*> owned;  ///< in order of writing
-  std::vector<BlockDecl*> changes;      ///< of what its component owns; in an environment, of everything
+  bool broken = false;                   ///< has a reported error, so missing fields are not reported
+  std::vector<Span> broken_parts;        ///< the sub-blocks that have such an error
+  std::vector<const BlockDecl*> owned;   ///< nested declarations, in source order
+  std::vector<BlockDecl*> changes;       ///< the `change` blocks in its body
   std::vector<Removal> removals;
   const ast::Change* change = nullptr;
   Target target;  ///< of a change
 
   bool is_component() const { return role == Role::component; }
-  /// `change every KIND`, in an environment.
+  /// Returns whether this is `change every KIND`.
   bool is_for_every() const { return change != nullptr && change->every.has_value(); }
-  /// What its layer lies on: the component, or what is changed.
+  /// Returns false for a change whose target could not be resolved.
+  bool has_target() const { return is_for_every() || target.blueprint != nullptr; }
+  /// Returns the next lower layer: the component, or the target of a change. May be null.
   const BlockDecl* below() const { return role == Role::change ? target.blueprint : component; }
 };
 
-/// Policies and tests are looked at when everything else is known.
+/// Returns whether the block is a policy or a test. These are evaluated last and can read the whole cluster.
 inline bool sees_everything(const BlockDecl& blueprint) {
   return blueprint.kind == schema::BlockType::policy || blueprint.kind == schema::BlockType::test;
 }
 
-/// `test "…" { … }` as written.
+/// A `test` block and the compilation settings that it requests.
 struct TestBlock {
   std::string name;
   Span span;  ///< of the name
   const BlockDecl* blueprint = nullptr;
-  std::vector<diagnostics::Code> diagnostics;   ///< that compiling must report
-  std::optional<std::string> environment = {};  ///< compiled for it instead of the command line's
+  std::vector<diagnostics::Code> diagnostics;   ///< the diagnostics that the test expects
+  std::optional<std::string> environment = {};  ///< overrides `--env`
   struct Param {
     ast::Name name;
     std::string text;
   };
-  std::vector<Param> params = {};  ///< on top of the command line's
+  std::vector<Param> params = {};  ///< added to those of `--param`
 };
 
 /// A namespace that spans files: the project, a package, or one module of the standard library.
 struct Module {
-  std::string module;  ///< "" for the project, else what its declarations are emitted under
-  std::string root;    ///< of a package
+  std::string module;  ///< the prefix of emitted names; "" for the project
+  std::string root;    ///< the directory of a package
   Names names;
   std::vector<const BlockDecl*> declarations;
   std::vector<TestBlock> tests;
   std::vector<const ast::Require*> requirements;  ///< at the top level of its files
   std::vector<BlockDecl*> environments;
   std::deque<BlockDecl> blueprints;
-  bool lacks_hosts = false;  ///< those of a block that could not be read
-  bool lacks_names = false;  ///< those of what did not parse
+  bool lacks_hosts = false;  ///< a block with `hosts` was dropped after an error
+  bool lacks_names = false;  ///< a declaration was dropped after a syntax error
 
   bool is_standard() const { return !module.empty() && root.empty(); }
-  /// Nothing of it is emitted unless somebody reads it.
+  /// Returns whether this is a package or a standard module. Their declarations are emitted only if
+  /// referenced.
   bool is_library() const { return !module.empty(); }
-  /// In front of the paths of what it declares.
+  /// Returns the prefix of the paths of its declarations, such as "std.zookeeper.".
   std::string prefix() const {
     return is_standard() ? "std." + module + "." : is_library() ? module + "." : "";
   }
 };
 
-/// What the command line chooses.
+/// The environment and params selected on the command line.
 struct BuildConfig {
-  std::string environment;                                  ///< "" when none is named
-  std::vector<std::pair<std::string, std::string>> params;  ///< name and text, in order
+  std::string environment;                                  ///< "" if none is selected
+  std::vector<std::pair<std::string, std::string>> params;  ///< name and unparsed value, in order
   bool operator==(const BuildConfig&) const = default;
 };
 
 struct SymbolTable {
   const Program* program;
-  const BlockDecl* environment = nullptr;                             ///< the chosen one
-  std::vector<std::pair<const ast::Param*, const ast::Expr*>> given;  ///< `--param`, by the param
-  std::deque<ast::Expr> given_texts;
+  const BlockDecl* environment = nullptr;                             ///< the selected environment, or null
+  std::vector<std::pair<const ast::Param*, const ast::Expr*>> given;  ///< the values from `--param`
+  std::deque<ast::Expr> given_values;
   std::string environment_name() const { return environment == nullptr ? "" : environment->name.text; }
   Span environment_place() const { return environment == nullptr ? Span{} : environment->name.span; }
   std::unique_ptr<Module> project;
@@ -138,32 +141,33 @@ struct SymbolTable {
   std::map<std::string, std::unique_ptr<Module>, std::less<>> packages;  ///< by root
 };
 
-/// First part of phase 4: finds every declaration, component, param and let, and reports names that clash,
-/// kinds that do not exist, items in the wrong place and what later versions will bring.
+/// Collects all declarations, components, params and lets. This is the first step of name resolution.
+///
+/// Reports duplicate and invalid names, unknown kinds and misplaced items.
 SymbolTable outline(const Program& program, DiagnosticSink& sink);
 
-/// What stands in the body of a `change`, once the kind of its target is known.
-void outline_change(BlockDecl& change, DiagnosticSink& sink);
+/// Collects the declarations in the body of a `change`, once the kind of its target is known.
+void collect_change_body(BlockDecl& change, DiagnosticSink& sink);
 
-/// Second part: finds the component that each `from` names and refuses one that would be made inside itself;
-/// finds what each `change` and `remove` is about.
-void link(SymbolTable& outline, DiagnosticSink& sink);
+/// Resolves each `from` to its component, and each `change` and `remove` to its target. Reports component
+/// cycles.
+void link(SymbolTable& symbols, DiagnosticSink& sink);
 
-/// Values from the command line stand in the source map under this and their name.
+/// The prefix of the source map entries that hold `--param` values. The param's name follows it.
 inline constexpr std::string_view parameter_prefix = "--param ";
 
-/// Third part: the environment and the params of the command line. False after a diagnostic: then nothing
-/// can be evaluated.
-bool choose(SymbolTable& outline, const BuildConfig& choices, SourceMap& sources, DiagnosticSink& sink);
+/// Selects the environment and binds the `--param` values. Returns false after an error; evaluation must then
+/// be skipped.
+bool choose(SymbolTable& symbols, const BuildConfig& choices, SourceMap& sources, DiagnosticSink& sink);
 
-/// The blocks that a block's own body lies on: its components, base first; for a change, the target and its
-/// components.
+/// Returns the layers below a block, lowest first: its components, or for a change its target and the
+/// target's components.
 std::vector<const BlockDecl*> chain_of(const BlockDecl& blueprint);
-/// What they declare under a name; the highest one's, null when there is none of that kind.
+/// Returns the entry for `name` of `kind` in the highest layer below the block that has one, or null.
 const NameEntry* find_below(const BlockDecl& blueprint, std::string_view name, NameEntry::Kind kind);
 
-/// Last of the static part: every bare name, field, function and component that is written anywhere
-/// exists, also in blocks and components that nobody uses. Gives back what they name.
-References resolve(const SymbolTable& outline, DiagnosticSink& sink);
+/// Checks that every name, field, function and type exists, including those in unused components. Returns the
+/// references that it found.
+References resolve(const SymbolTable& symbols, DiagnosticSink& sink);
 
 }  // namespace herdc::sema

@@ -6,18 +6,55 @@
 #include <utility>
 
 #include "compiler/base/decimal.h"
+#include "compiler/base/limits.h"
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/resolve/functions.h"
-#include "compiler/resolve/written_hosts.h"
 #include "compiler/types/declared_names.h"
+#include "compiler/types/host_pattern.h"
 #include "compiler/types/text_types.h"
 #include "compiler/types/wording.h"
 
 namespace herdc::sema {
 namespace {
 
-/// `prod.example.com`; "" for what is no domain: `web["shop"]`, `web.ports.http`.
+bool yields_host(const ast::String& pattern, std::string_view name) {
+  const auto* text = pattern.constant();
+  if (text == nullptr) return false;
+  const auto hosts = expand_hosts(*text, Limits{}.hosts);
+  return hosts && std::find(hosts->begin(), hosts->end(), name) != hosts->end();
+}
+
+bool yields_host(const ast::Expr& hosts, std::string_view name) {
+  if (const auto* text = std::get_if<ast::String>(&hosts.node)) return yields_host(*text, name);
+  if (const auto* list = std::get_if<ast::List>(&hosts.node))
+    return std::any_of(list->items.begin(), list->items.end(),
+                       [&](const ast::Expr& item) { return yields_host(item, name); });
+  const auto* map = std::get_if<ast::Map>(&hosts.node);
+  return map != nullptr &&
+         std::any_of(map->entries.begin(), map->entries.end(), [&](const ast::MapEntry& entry) {
+           const auto* text = std::get_if<ast::String>(&entry.key.value);
+           return text != nullptr && yields_host(*text, name);
+         });
+}
+
+bool is_hosts(const ast::Field& field) {
+  const auto* key = std::get_if<ast::Name>(&field.key.value);
+  return key != nullptr && key->text == "hosts";
+}
+
+/// Returns whether a constant `hosts` pattern of the module yields the host `name`.
+bool is_declared_host(std::string_view name, const Module& module) {
+  for (const auto& blueprint : module.blueprints)
+    if (schema::defines_hosts(blueprint.kind) && blueprint.body != nullptr)
+      for (const auto& item : blueprint.body->items)
+        if (const auto* field = std::get_if<ast::Field>(&item.node);
+            field != nullptr && is_hosts(*field) && yields_host(field->value, name))
+          return true;
+  return false;
+}
+
+/// Returns the access as a dotted name such as `prod.example.com`, or "" if it cannot be an unquoted domain.
 std::string dotted(const ast::Access& access, const ast::NameRef& first) {
   std::string text = first.name;
   for (const auto& step : access.steps) {
@@ -28,7 +65,7 @@ std::string dotted(const ast::Access& access, const ast::NameRef& first) {
   return text;
 }
 
-/// `53/udp`
+/// Returns the protocol name in an unquoted `53/udp`, or null.
 const ast::NameRef* protocol_of(const ast::Chain& chain) {
   if (chain.links.size() != 1 || chain.links.front().op != ast::Operator::divide) return nullptr;
   const auto* name = std::get_if<ast::NameRef>(&chain.links.front().operand.node);
@@ -44,8 +81,8 @@ bool is_environment_name(const ast::Expr& expr) {
   return name != nullptr && name->text == "name";
 }
 
-/// `protocol = udp`, `restart = no`: a word that the field takes, without its quotes.
-bool takes_word(const schema::Type* type, const std::string& word) {
+/// Returns whether `word` would be a valid value of `type` if it were quoted, as in `protocol = udp`.
+bool accepts_string(const schema::Type* type, const std::string& word) {
   if (type == nullptr) return false;
   if (type->form == schema::Type::Form::choice)
     return std::find(type->words.begin(), type->words.end(), word) != type->words.end();
@@ -58,18 +95,18 @@ bool subtraction(const std::string& name, const Scope& scope) {
   return find_visible(name.substr(0, sign), scope) && (parse_integer(right) || find_visible(right, scope));
 }
 
-/// What other languages call it, and how it is said here.
-std::string_view familiar_function(std::string_view word) {
-  constexpr std::string_view count = "`count(x)` is how many there are";
-  constexpr std::string_view insert = "a value is put into a text with `\\(name)`";
+/// Returns the hint for a function name from another language, or "".
+std::string_view foreign_function_hint(std::string_view word) {
+  constexpr std::string_view count = "use `count(x)` for the number of elements";
+  constexpr std::string_view insert = "interpolate a value with `\\(name)`";
   constexpr std::string_view data =
-      "`yaml(\"…\")` and `json(\"…\")` read data; images take files with `copy`";
-  constexpr std::string_view outside = "what is given from outside is a `param`, set by `--param`";
+      "read data with `yaml(\"…\")` or `json(\"…\")`; add a file to an image with `copy`";
+  constexpr std::string_view outside = "declare a `param` and set it with `--param`";
   constexpr std::pair<std::string_view, std::string_view> words[] = {
       {"length", count},
       {"len", count},
       {"size", count},
-      {"range", "a range is written `1..10`"},
+      {"range", "write a range as `1..10`"},
       {"format", insert},
       {"str", insert},
       {"filter", "write `[for x in list if CONDITION: x]`"},
@@ -83,12 +120,12 @@ std::string_view familiar_function(std::string_view word) {
       {"env", outside},
       {"getenv", outside},
   };
-  for (const auto& [theirs, hint] : words)
-    if (theirs == word) return hint;
+  for (const auto& [foreign, hint] : words)
+    if (foreign == word) return hint;
   return "";
 }
 
-/// Whether a block around has something in it that did not parse.
+/// Returns whether an enclosing block has a syntax error.
 bool is_broken(const Scope& scope) {
   for (const auto* at = scope.blueprint; at != nullptr; at = at->parent)
     if (at->body != nullptr && at->body->broken) return true;
@@ -108,19 +145,19 @@ void ExpressionResolver::resolve(const ast::Expr& e, const Scope& scope) {
 }
 
 void ExpressionResolver::loop_variable(const ast::Name& name, const Scope& scope) {
-  const auto problem = variable_name_problem(name.text);
+  const auto problem = validate_variable_name(name.text);
   if (!problem.empty()) sink_.report(catalog::bad_name, name.span, name.text, "a loop variable", problem);
-  refuse_shadow(name.text, name.span, scope);
+  check_shadowing(name.text, name.span, scope);
 }
 
-void ExpressionResolver::refuse_shadow(std::string_view name, Span span, const Scope& scope) {
+void ExpressionResolver::check_shadowing(std::string_view name, Span span, const Scope& scope) {
   const auto hidden = find_visible(name, scope);
   if (!hidden || *hidden == span) return;
   auto& diagnostic = sink_.report(catalog::shadowed_name, span, name);
-  if (hidden->known()) diagnostic.with_note(*hidden, "this one would be hidden");
+  if (hidden->known()) diagnostic.with_note(*hidden, "the shadowed declaration is here");
 }
 
-void ExpressionResolver::visit(const ast::Text& text, Span, const Scope& scope) {
+void ExpressionResolver::visit(const ast::String& text, Span, const Scope& scope) {
   for (const auto& part : text.parts)
     if (part.expr)
       resolve(**part.expr, scope);
@@ -128,13 +165,14 @@ void ExpressionResolver::visit(const ast::Text& text, Span, const Scope& scope) 
       find_literals(part, scope);
 }
 
-/// `${PORT0}` is meant as it stands, for a shell or for Marathon; what is known here is meant as a value.
-void ExpressionResolver::find_literals(const ast::TextPart& part, const Scope& scope) {
+/// Records `${name}` and `{{ name }}` where `name` is in scope. Others, such as `${PORT0}`, are meant for a
+/// shell or Marathon.
+void ExpressionResolver::find_literals(const ast::StringPart& part, const Scope& scope) {
   find_literals(part, "${", "}", scope);
-  find_literals(part, "{{", "}}", scope);  // as templates of other tools have it
+  find_literals(part, "{{", "}}", scope);
 }
 
-void ExpressionResolver::find_literals(const ast::TextPart& part, std::string_view open,
+void ExpressionResolver::find_literals(const ast::StringPart& part, std::string_view open,
                                        std::string_view close, const Scope& scope) {
   const std::string_view text = part.literal;
   for (auto at = text.find(open); at != std::string_view::npos; at = text.find(open, at + 2)) {
@@ -142,12 +180,12 @@ void ExpressionResolver::find_literals(const ast::TextPart& part, std::string_vi
     auto name = written.substr(open.size());
     name.remove_prefix(std::min(name.find_first_not_of(' '), name.size()));
     const auto end = name.find_first_of(".[} ");
-    const auto place = find_visible(name.substr(0, end), scope);
-    const bool own_word =
-        place && !place->known() && name.substr(std::min(end, name.size())).starts_with('.');
-    if (!written.ends_with(close) || !place || !(place->known() || own_word)) continue;
-    if (place->known()) mentions_.add(*place);
-    mentions_.add_literal({part.span, written});
+    const auto declared = find_visible(name.substr(0, end), scope);
+    const bool predefined =
+        declared && !declared->known() && name.substr(std::min(end, name.size())).starts_with('.');
+    if (!written.ends_with(close) || !declared || !(declared->known() || predefined)) continue;
+    if (declared->known()) references_.add(*declared);
+    references_.add_literal({part.span, written});
   }
 }
 
@@ -156,16 +194,16 @@ void ExpressionResolver::visit(const ast::NameRef& ref, Span span, const Scope& 
 }
 
 void ExpressionResolver::name(const std::string& name, const Quotable& whole, Span span, const Scope& scope) {
-  if (const auto place = find_visible(name, scope)) {
-    mentions_.add(*place);
-    if (name.starts_with('_') && place->known() && place->file != span.file)
-      sink_.report(catalog::private_name, span, name, "its file").with_note(*place, "it is declared here");
+  if (const auto declared = find_visible(name, scope)) {
+    references_.add(*declared);
+    if (name.starts_with('_') && declared->known() && declared->file != span.file)
+      sink_.report(catalog::private_name, span, name, "its file").with_note(*declared, "declared here");
     if (name == "self" && scope.blueprint == nullptr)
       sink_.report(catalog::misplaced_item, span, "`self`")
-          .with_hint("it is the block around the expression, and there is none");
+          .with_hint("`self` refers to the enclosing block, and there is none");
     return;
   }
-  if (outline_.program->broken || is_broken(scope)) return;  // it may be one that did not parse
+  if (symbols_.program->broken || is_broken(scope)) return;  // it may have been dropped after a syntax error
   unknown_name(name, whole, span, scope);
 }
 
@@ -176,7 +214,7 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
   if (function->name == "artifact" &&
       (scope.blueprint == nullptr || scope.blueprint->kind != schema::BlockType::test))
     sink_.report(catalog::misplaced_item, span, "`artifact`")
-        .with_hint("generated files are read in tests: `test \"what it shows\" { require … }`");
+        .with_hint("generated files can only be read in a test: `test \"description\" { require … }`");
   const auto count = call.arguments.size();
   if (count >= function->fewest && count <= function->most) return;
   sink_.report(catalog::wrong_argument_count, span, function->name, argument_count(*function), count)
@@ -186,7 +224,7 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
 void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Scope& scope) {
   if (scope.blueprint == nullptr || !sees_everything(*scope.blueprint)) {
     sink_.report(catalog::misplaced_item, span, "`every`")
-        .with_hint("policies and tests see the whole cluster: `policy NAME { require … }`");
+        .with_hint("`every` is only available in policies and tests: `policy NAME { require … }`");
     return;
   }
   if (schema::find_kind(every.kind.text)) return;
@@ -195,7 +233,7 @@ void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Sco
     return;
   }
   sink_.report(catalog::unknown_kind, every.kind.span, every.kind.text)
-      .with_hint(suggest(every.kind.text, schema::kind_names(), "the kinds are"));
+      .with_hint(suggest(every.kind.text, schema::kind_names(), "the available kinds are"));
 }
 
 void ExpressionResolver::visit(const ast::List& list, Span, const Scope& scope) {
@@ -248,13 +286,13 @@ void ExpressionResolver::visit(const ast::Chain& chain, Span span, const Scope& 
 
 void ExpressionResolver::compare_environment(const ast::Expr& one, const ast::Expr& other,
                                              const Scope& scope) {
-  const auto* text = std::get_if<ast::Text>(&other.node);
+  const auto* text = std::get_if<ast::String>(&other.node);
   if (text == nullptr || text->constant() == nullptr || !is_environment_name(one)) return;
   std::vector<std::string> names;
   for (const auto* environment : scope.home->environments) names.push_back(environment->name.text);
   if (names.empty() || std::find(names.begin(), names.end(), *text->constant()) != names.end()) return;
   sink_.report(catalog::unknown_environment, other.span, *text->constant())
-      .with_hint(suggest(*text->constant(), names, "its environments are"));
+      .with_hint(suggest(*text->constant(), names, "the available environments are"));
 }
 
 void ExpressionResolver::visit(const ast::Not& node, Span, const Scope& scope) {
@@ -276,90 +314,90 @@ void ExpressionResolver::visit(const ast::Access& access, Span span, const Scope
     if (const auto* index = std::get_if<ast::Box<ast::Expr>>(&step.value))
       resolve(**index, scope);
     else
-      mentions_.add_member(std::get<ast::Name>(step.value).text);
+      references_.add_member(std::get<ast::Name>(step.value).text);
 }
 
 void ExpressionResolver::map_key(const ast::Key& key, const Scope& scope, std::map<std::string, Span>& keys) {
   const auto* name = std::get_if<ast::Name>(&key.value);
-  const auto* text = std::get_if<ast::Text>(&key.value);
+  const auto* text = std::get_if<ast::String>(&key.value);
   if (text != nullptr) visit(*text, key.span, scope);
   const std::string* constant = name != nullptr ? &name->text : text->constant();
   if (constant == nullptr) return;
-  const auto [known, fresh] = keys.emplace(*constant, key.span);
-  if (!fresh)
+  const auto [known, inserted] = keys.emplace(*constant, key.span);
+  if (!inserted)
     sink_.report(catalog::duplicate_key, key.span, *constant)
-        .with_note(known->second, "it stands here first")
+        .with_note(known->second, "first defined here")
         .with_fix(diagnostics::removal_fix(key.span));
 }
 
 namespace {
 
-/// Whether the block, or what it is made from, says `output NAME = …`.
+/// Returns whether the block or one of its components declares the output `name`.
 bool has_output(const BlockDecl& blueprint, const std::string& name) {
   auto layers = chain_of(blueprint);
   layers.push_back(&blueprint);
-  const auto says = [&](const ast::Item& item) {
+  const auto declares = [&](const ast::Item& item) {
     const auto* binding = std::get_if<ast::Binding>(&item.node);
     return binding != nullptr && binding->output && binding->name.text == name;
   };
   return std::any_of(layers.begin(), layers.end(), [&](const BlockDecl* layer) {
-    return std::any_of(layer->body->items.begin(), layer->body->items.end(), says);
+    return std::any_of(layer->body->items.begin(), layer->body->items.end(), declares);
   });
 }
 
 }  // namespace
 
-/// What may have been meant; empty when only text can have been.
-Suggestion ExpressionResolver::meant_by(const std::string& name, const Quotable& whole,
-                                        const Scope& scope) const {
-  if (whole.text == name && takes_word(scope.wanted, name))
-    return diagnostics::safe_if(true, diagnostics::replacing(fmt::format("text is quoted: \"{}\"", name),
+/// Returns the hint for an unknown name. It is empty if the name is most likely an unquoted string.
+Suggestion ExpressionResolver::suggest_name(const std::string& name, const Quotable& whole,
+                                            const Scope& scope) const {
+  if (whole.text == name && accepts_string(scope.wanted, name))
+    return diagnostics::safe_if(true, diagnostics::replacing(fmt::format("strings need quotes: \"{}\"", name),
                                                              name, fmt::format("\"{}\"", name)));
-  if (const auto word = our_word(name))
+  if (const auto word = literal_for_foreign_name(name))
     return diagnostics::replacing(fmt::format("write `{}`", *word), name, std::string(*word));
-  if (scope.home != nullptr && is_written_host(name, *scope.home))
-    return diagnostics::replacing(fmt::format("`{0}` is a host: write it in quotes, \"{0}\"", name), name,
+  if (scope.home != nullptr && is_declared_host(name, *scope.home))
+    return diagnostics::replacing(fmt::format("`{0}` is a host name and needs quotes: \"{0}\"", name), name,
                                   whole.text == name ? fmt::format("\"{}\"", name) : "");
-  const bool stands_alone = whole.text == name;  // `web.image` is another matter than `web`
+  const bool stands_alone = whole.text == name;  // the expected type does not apply to `web` in `web.image`
   const auto* kinds = stands_alone ? wanted_kinds(scope) : nullptr;
   if (scope.blueprint != nullptr && has_output(*scope.blueprint, name))
-    return diagnostics::replacing(fmt::format("outputs are read through `self`: `self.{}`", name), name,
-                                  "self." + name);
+    return diagnostics::replacing(fmt::format("read the output as `self.{}`", name), name, "self." + name);
   std::vector<std::string> names;
   if (stands_alone)
     collect_names(scope, names);
   else
     collect_names(scope.wanting(nullptr), names, whole.member);
-  if (const auto near = did_you_mean(name, names); !near.empty()) return near;
+  if (const auto suggestion = did_you_mean(name, names); !suggestion.empty()) return suggestion;
   if (name.find('-') != std::string::npos && subtraction(name, scope))
-    return "subtraction takes spaces around `-`";
+    return "put spaces around `-` to subtract";
   if (scope.blueprint != nullptr && schema::find_field(scope.blueprint->kind, name))
-    return fmt::format("fields are read through `self`: `self.{}`", name);
+    return fmt::format("read the field as `self.{}`", name);
   if (schema::find_field(schema::BlockType::cluster, name))
-    return diagnostics::replacing(fmt::format("the cluster's is `cluster.{}`", name), name,
+    return diagnostics::replacing(fmt::format("read the cluster's field as `cluster.{}`", name), name,
                                   "cluster." + name);
   if (!whole.text.empty() && kinds == nullptr) return "";
   const auto kind = schema::info(kinds == nullptr ? schema::BlockType::service : kinds->front()).name;
-  return fmt::format("declare it: `{} {} {{ … }}`{}", kind, name, kinds == nullptr ? ", say" : "");
+  return fmt::format("declare it: `{} {} {{ … }}`{}", kind, name, kinds == nullptr ? ", for example" : "");
 }
 
 void ExpressionResolver::unknown_name(const std::string& name, const Quotable& whole, Span span,
                                       const Scope& scope) {
   auto& diagnostic = sink_.report(catalog::unknown_name, span, name);
-  if (const auto meant = meant_by(name, whole, scope); !meant.empty()) {
-    diagnostic.with_hint(meant);
+  if (const auto intended = suggest_name(name, whole, scope); !intended.empty()) {
+    diagnostic.with_hint(intended);
     return;
   }
   const auto quoted = fmt::format("\"{}\"", whole.text);
   const bool is_port =
       whole.text.find_first_not_of("0123456789") == whole.text.size() - 4 &&
-      (whole.text.ends_with("/tcp") || whole.text.ends_with("/udp"));  // nothing else is meant by `53/udp`
-  diagnostic.with_hint(fmt::format("a bare word names something declared; text is quoted: {}", quoted))
+      (whole.text.ends_with("/tcp") || whole.text.ends_with("/udp"));  // the fix is safe for `53/udp`
+  diagnostic
+      .with_hint(fmt::format("an unquoted name refers to a declaration; strings need quotes: {}", quoted))
       .with_fix({"write " + quoted, is_port, {{whole.span, quoted}}});
 }
 
 void ExpressionResolver::unknown_function(const ast::Name& name) {
-  const auto familiar = familiar_function(name.text);
+  const auto familiar = foreign_function_hint(name.text);
   sink_.report(catalog::unknown_function, name.span, name.text)
       .with_hint(familiar.empty() ? did_you_mean(name.text, function_names()) : std::string(familiar));
 }

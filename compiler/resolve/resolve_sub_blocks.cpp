@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/base/spelling.h"
-#include "compiler/resolve/kind_words.h"
+#include "compiler/resolve/block_kinds.h"
 #include "compiler/resolve/sub_blocks.h"
 #include "compiler/resolve/types.h"
 #include "compiler/resolve/unordered_references.h"
@@ -13,7 +13,7 @@
 namespace herdc::sema {
 namespace {
 
-/// What is inside `any` is `any` again.
+/// Returns whether `type` is `any`, whose entries also have the type `any`.
 bool is_open(const schema::Type& type) {
   return type.form == schema::Type::Form::scalar && type.scalar == schema::Scalar::any;
 }
@@ -22,7 +22,7 @@ bool has_entries(const schema::Type& type) {
   return type.form == schema::Type::Form::map || type.form == schema::Type::Form::record || is_open(type);
 }
 
-/// The component below `blueprint` that has the param.
+/// Returns the component in the block's chain that declares `param`, or null.
 const BlockDecl* component_with(const BlockDecl& blueprint, const std::string& param) {
   for (const auto* component : chain_of(blueprint))
     if (const auto entry = component->names.find(param);
@@ -33,11 +33,11 @@ const BlockDecl* component_with(const BlockDecl& blueprint, const std::string& p
 
 }  // namespace
 
-void refuse_twice(const ast::Name& name, std::map<std::string, Span>& written, DiagnosticSink& sink) {
-  const auto [known, fresh] = written.emplace(name.text, name.span);
-  if (!fresh)
+void check_unique(const ast::Name& name, std::map<std::string, Span>& written, DiagnosticSink& sink) {
+  const auto [known, inserted] = written.emplace(name.text, name.span);
+  if (!inserted)
     sink.report(catalog::field_written_twice, name.span, name.text)
-        .with_note(known->second, "it is written here first")
+        .with_note(known->second, "first set here")
         .with_fix(diagnostics::removal_fix(name.span));
 }
 
@@ -67,31 +67,32 @@ void SubBlockResolver::body_of(const ast::Block& block, const schema::Type& type
                                const Scope& scope, std::map<std::string, Span>& written) {
   if (!sub_block_header(block, type, scope)) return;
   unknown_entry_ = block.body.broken;
-  std::map<std::string, Span> alone;  // another block may be there instead: see repeated_keys.cpp
+  std::map<std::string, Span>
+      alone;  // conditional blocks may repeat keys; the evaluator checks the active ones
   sub_block(block.body, type, block.kind.text, scope, block.condition ? alone : written);
   if (unknown_entry_) blueprint.broken_parts.push_back(block.body.span);
 }
 
-/// `options { … }` for a param that is a map merges into it, as it does for a field.
+/// Resolves a sub-block that merges into a map-typed param, such as `options { … }`.
 void SubBlockResolver::param_block(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
                                    std::map<std::string, Span>& written) {
   const auto* component = component_with(blueprint, block.kind.text);
   if (component == nullptr) {
-    if (blueprint.from != nullptr && blueprint.component == nullptr) return;  // one mistake
-    blueprint.broken |= misspelt_sub_block(block, blueprint.kind, sink_);
+    if (blueprint.from != nullptr && blueprint.component == nullptr) return;  // already reported
+    blueprint.broken |= report_invalid_sub_block(block, blueprint.kind, sink_);
     return;
   }
   const auto& param = *component->names.at(block.kind.text).param;
-  const auto type = type_of(param.type, outline_, *component->home, sink_);
+  const auto type = type_of(param.type, symbols_, *component->home, sink_);
   if (type && has_entries(*type)) return body_of(block, *type, blueprint, scope, written);
   blueprint.broken = true;
-  if (type) refuse_block(block, *type, sink_);
+  if (type) report_block_for_value(block, *type, sink_);
 }
 
 /// `route "x" { … }`, `route for k, v in x { … }`
 void SubBlockResolver::entry_block(const ast::Block& block, const schema::Type& type, const Scope& scope,
                                    std::map<std::string, Span>& written) {
-  if (block.from) refuse_from(block);
+  if (block.from) report_from(block);
   if (!block.for_clause) return entry_body(block, type, scope, written);
   const auto& loop = *block.for_clause;
   expressions_.resolve(loop.source, scope);
@@ -111,30 +112,30 @@ void SubBlockResolver::entry_body(const ast::Block& block, const schema::Type& t
   const auto host = fields.find("host");
   if (block.label && host != fields.end())
     sink_.report(catalog::field_written_twice, host->second, "host")
-        .with_note(block.label->span, "the name in front of `{` says it already");
+        .with_note(block.label->span, "the block's label already sets it");
   if (!block.label && host == fields.end() && !block.body.broken)
     sink_.report(catalog::missing_field, block.kind.span, fmt::format("this {}", block.kind.text), "`host`")
-        .with_hint("with `for`, each element says its own: `host = …`");
+        .with_hint("with `for`, set `host = …` in the body");
 }
 
 void SubBlockResolver::entry_label(const ast::Key& label, const Scope& scope,
                                    std::map<std::string, Span>* written) {
-  const auto* text = std::get_if<ast::Text>(&label.value);
+  const auto* text = std::get_if<ast::String>(&label.value);
   if (text != nullptr) expressions_.resolve(*text, scope);
   const auto* constant = text == nullptr ? &std::get<ast::Name>(label.value).text : text->constant();
-  if (written != nullptr && constant != nullptr) refuse_twice({*constant, label.span}, *written, sink_);
+  if (written != nullptr && constant != nullptr) check_unique({*constant, label.span}, *written, sink_);
 }
 
-void SubBlockResolver::refuse_from(const ast::Block& block) {
+void SubBlockResolver::report_from(const ast::Block& block) {
   sink_.report(catalog::misplaced_item, block.from->span, "`from`")
-      .with_hint("a sub-block merges into a field; it is no instance of a component");
+      .with_hint("a sub-block cannot be an instance of a component");
 }
 
 bool SubBlockResolver::sub_block_header(const ast::Block& block, const schema::Type& type,
                                         const Scope& scope) {
-  if (refuse_entries(block, type, sink_)) return false;
+  if (reject_entry_header(block, type, sink_)) return false;
   if (block.condition) expressions_.resolve(*block.condition, scope);
-  if (block.from) refuse_from(block);
+  if (block.from) report_from(block);
   return true;
 }
 
@@ -143,13 +144,13 @@ void SubBlockResolver::sub_block(const ast::Body& body, const schema::Type& type
   for (const auto& item : body.items) {
     if (const auto* field = std::get_if<ast::Field>(&item.node)) {
       expressions_.resolve(field->value, scope);
-      refuse_unordered(field->value, type, name, sink_);
+      check_unordered(field->value, type, name, sink_);
       entry_key(field->key, type, written);
     } else if (const auto* block = std::get_if<ast::Block>(&item.node)) {
       nested_block(*block, type, scope, written);
     } else {
-      sink_.report(catalog::misplaced_item, item.span, fmt::format("this, inside `{}`,", name))
-          .with_hint("a sub-block holds `key = value` only");
+      sink_.report(catalog::misplaced_item, item.span, fmt::format("this item inside `{}`", name))
+          .with_hint("a sub-block may only contain `key = value` entries");
     }
   }
 }
@@ -158,8 +159,8 @@ void SubBlockResolver::nested_block(const ast::Block& block, const schema::Type&
                                     std::map<std::string, Span>& written) {
   const auto* inner = entry_type(type, block.kind);
   if (inner == nullptr || !sub_block_header(block, *inner, scope)) return;
-  if (!has_entries(*inner)) return refuse_block(block, *inner, sink_);
-  refuse_twice(block.kind, written, sink_);
+  if (!has_entries(*inner)) return report_block_for_value(block, *inner, sink_);
+  check_unique(block.kind, written, sink_);
   std::map<std::string, Span> inner_written;
   sub_block(block.body, *inner, block.kind.text, scope, inner_written);
 }
@@ -167,28 +168,28 @@ void SubBlockResolver::nested_block(const ast::Block& block, const schema::Type&
 void SubBlockResolver::entry_key(const ast::Key& key, const schema::Type& type,
                                  std::map<std::string, Span>& written) {
   if (const auto* name = std::get_if<ast::Name>(&key.value)) {
-    refuse_twice(*name, written, sink_);
+    check_unique(*name, written, sink_);
     entry_type(type, *name);
     return;
   }
-  const auto& text = std::get<ast::Text>(key.value);
+  const auto& text = std::get<ast::String>(key.value);
   if (type.form == schema::Type::Form::record)
     sink_
         .report(catalog::unknown_field, key.span, with_article(type.to_text()),
                 fmt::format("\"{}\"", text.constant() != nullptr ? *text.constant() : "…"))
-        .with_hint("fields are written without quotes");
-  if (const auto* constant = text.constant()) refuse_twice({*constant, key.span}, written, sink_);
+        .with_hint("field names are not quoted");
+  if (const auto* constant = text.constant()) check_unique({*constant, key.span}, written, sink_);
 }
 
-/// Type of the entry `name` of a map or record; reports a field that a record does not have.
+/// Returns the type of the entry `name` of a map or record. Reports an unknown field and returns null.
 const schema::Type* SubBlockResolver::entry_type(const schema::Type& type, const ast::Name& name) {
   if (type.form == schema::Type::Form::map) return &type.element.front();
   if (is_open(type)) return &type;
-  const auto shape = type.shapes.front();
-  if (const auto id = schema::find_field(shape, name.text)) return &schema::info(*id).type;
-  if (!report_renamed_field(shape, name.text, name.span, sink_))
-    sink_.report(catalog::unknown_field, name.span, with_article(schema::info(shape).name), name.text)
-        .with_hint(record_field_hint(shape, name.text));
+  const auto block_type = type.shapes.front();
+  if (const auto id = schema::find_field(block_type, name.text)) return &schema::info(*id).type;
+  if (!report_renamed_field(block_type, name.text, name.span, sink_))
+    sink_.report(catalog::unknown_field, name.span, with_article(schema::info(block_type).name), name.text)
+        .with_hint(record_field_hint(block_type, name.text));
   unknown_entry_ = true;
   return nullptr;
 }

@@ -8,13 +8,14 @@
 
 namespace herdc::sema {
 
-/// Finds what sub-blocks name: `env { … }`, `route "x" { … }`, `health { … }`.
+/// The resolver for sub-blocks: `env { … }`, `route "x" { … }`, `health { … }`.
 class SubBlockResolver {
  public:
-  SubBlockResolver(const SymbolTable& outline, ExpressionResolver& expressions, DiagnosticSink& sink)
-      : outline_(outline), expressions_(expressions), sink_(sink) {}
+  SubBlockResolver(const SymbolTable& symbols, ExpressionResolver& expressions, DiagnosticSink& sink)
+      : symbols_(symbols), expressions_(expressions), sink_(sink) {}
 
-  /// Of the body of `blueprint`. `written` are the keys that its other blocks of the same name write.
+  /// Resolves `block`, an item of the given declaration. `written` accumulates the keys that its sub-blocks
+  /// of the same name set.
   void check(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
              std::map<std::string, Span>& written);
 
@@ -27,7 +28,7 @@ class SubBlockResolver {
   void entry_block(const ast::Block& block, const schema::Type& type, const Scope& scope, Written& written);
   void entry_body(const ast::Block& block, const schema::Type& type, const Scope& scope, Written& written);
   void entry_label(const ast::Key& label, const Scope& scope, Written* written);
-  void refuse_from(const ast::Block& block);
+  void report_from(const ast::Block& block);
   bool sub_block_header(const ast::Block& block, const schema::Type& type, const Scope& scope);
   void sub_block(const ast::Body& body, const schema::Type& type, std::string_view name, const Scope& scope,
                  Written& written);
@@ -35,13 +36,13 @@ class SubBlockResolver {
   void entry_key(const ast::Key& key, const schema::Type& type, Written& written);
   const schema::Type* entry_type(const schema::Type& type, const ast::Name& name);
 
-  const SymbolTable& outline_;
+  const SymbolTable& symbols_;
   ExpressionResolver& expressions_;
   DiagnosticSink& sink_;
-  bool unknown_entry_ = false;  ///< in the sub-block at hand
+  bool unknown_entry_ = false;  ///< the current sub-block has an error
 };
 
-/// One layer writes a key once.
-void refuse_twice(const ast::Name& name, std::map<std::string, Span>& written, DiagnosticSink& sink);
+/// Adds `name` to `written`, and reports an error if it is already there.
+void check_unique(const ast::Name& name, std::map<std::string, Span>& written, DiagnosticSink& sink);
 
 }  // namespace herdc::sema

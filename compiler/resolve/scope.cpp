@@ -34,7 +34,8 @@ const std::vector<schema::BlockType>* wanted_kinds(const Scope& scope) {
 
 namespace {
 
-/// What runs has fields that nothing else has; any other word may be an output.
+/// Returns whether `member` is a field of services or apps that `kind` lacks. Any other name could be an
+/// output.
 bool lacks(schema::BlockType kind, std::string_view member) {
   const bool of_what_runs = schema::find_field(schema::BlockType::service, member) ||
                             schema::find_field(schema::BlockType::app, member);

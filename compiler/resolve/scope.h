@@ -6,10 +6,10 @@
 
 #include "compiler/resolve/outline.h"
 
-/// Which names are visible where an expression stands, before anything has a value.
+/// Lexical scopes, for name resolution before evaluation.
 namespace herdc::sema {
 
-/// Loop variables around an expression, innermost first.
+/// A linked list of the loop variables in scope, innermost first.
 struct Locals {
   const ast::Name* name = nullptr;
   const Locals* outer = nullptr;
@@ -19,22 +19,24 @@ struct Scope {
   const Module* home = nullptr;
   const BlockDecl* blueprint = nullptr;
   const Locals* locals = nullptr;
-  const schema::Type* wanted = nullptr;  ///< of the field whose value stands there; null when nobody knows
+  const schema::Type* wanted = nullptr;  ///< the expected type, or null if it is unknown
 
   Scope with(const Locals& inner) const { return {home, blueprint, &inner, wanted}; }
   Scope wanting(const schema::Type* type) const { return {home, blueprint, locals, type}; }
 };
 
-/// The kinds of declarations that may stand there; null when it takes something else, or nobody knows.
+/// Returns the kinds that the expected type can refer to, or null if it is unknown or not a reference.
 const std::vector<schema::BlockType>* wanted_kinds(const Scope& scope);
 
-/// The `for` clause in the header; null when there is none.
+/// Returns the block's `for` clause, or null.
 const ast::ForClause* loop_of(const BlockDecl& blueprint);
 
-/// Where a visible name was declared; an unknown span for a root.
+/// Returns the span that declares `name`, an unknown span for a predefined name, or std::nullopt if it is not
+/// in scope.
 std::optional<Span> find_visible(std::string_view name, const Scope& scope);
 
-/// Everything visible that may stand there, for suggestions; in front of `.ports`, no image.
+/// Appends the names in scope to `names`, for suggestions. Skips declarations that have the wrong kind or
+/// cannot have `member`.
 void collect_names(const Scope& scope, std::vector<std::string>& names, std::string_view member = {});
 
 }  // namespace herdc::sema

@@ -2,15 +2,15 @@
 
 #include "compiler/resolve/outline.h"
 
-/// Blocks inside a body that declare nothing: they write a field.
+/// Classification of sub-blocks: nested blocks that set a field instead of declaring something.
 namespace herdc::sema {
 
-/// `route "x" { … }`, `route for k in x { … }`: the block is one entry of a map, or one for each element.
+/// Returns whether `block` has a label or a `for` clause, and so produces map entries: `route "x" { … }`.
 inline bool is_entry(const ast::Block& block) {
   return block.label.has_value() || block.for_clause.has_value();
 }
 
-/// Whether `block`, in the body of a `kind`, writes a field: `env { … }`, or an entry of a keyed one.
+/// Returns whether `block` sets a field of `kind`: `env { … }`, or an entry of a keyed field.
 inline bool writes_field(const ast::Block& block, schema::BlockType kind) {
   const auto field = schema::find_field(kind, block.kind.text);
   if (!field) return false;
@@ -23,7 +23,8 @@ inline bool is_kind_name(std::string_view word) {
   return word != schema::slaves_alias && schema::find_kind(word);
 }
 
-/// `options { … }`, which may be for a param that is a map: known when components are.
+/// Returns whether `block` could set a map-typed param, as in `options { … }`. That can only be decided after
+/// components are linked.
 inline bool may_be_param(const ast::Block& block, const BlockDecl& blueprint) {
   const bool has_below = blueprint.from != nullptr || blueprint.role == BlockDecl::Role::change;
   return has_below && !is_entry(block) && !is_kind_name(block.kind.text) &&

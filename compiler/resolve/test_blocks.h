@@ -6,8 +6,8 @@
 
 namespace herdc::sema {
 
-/// What a `test "…" { … }` says about the compilation that it wants: constants, as that comes first. Nothing,
-/// after a diagnostic, for a block that is no test.
+/// Reads the name and compilation settings of a `test` block. The settings must be literals, because they are
+/// needed before evaluation. Reports an error and returns std::nullopt if the block has no valid name.
 std::optional<TestBlock> read_test(const ast::Block& block, DiagnosticSink& sink);
 
 }  // namespace herdc::sema

@@ -4,8 +4,9 @@
 
 namespace herdc::sema {
 
-/// The type that a param's annotation means, in a file of `home`; nothing after a diagnostic.
-std::optional<schema::Type> type_of(const ast::Type& type, const SymbolTable& outline, const Module& home,
+/// Resolves a param's type annotation in the given module. Reports an error and returns std::nullopt on
+/// failure.
+std::optional<schema::Type> type_of(const ast::Type& type, const SymbolTable& symbols, const Module& module,
                                     DiagnosticSink& sink);
 
 }  // namespace herdc::sema

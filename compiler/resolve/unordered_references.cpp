@@ -7,37 +7,37 @@ namespace {
 
 using schema::Type;
 
-bool holds_references(const Type& type) {
+bool contains_references(const Type& type) {
   if (type.form == Type::Form::reference) return true;
   if (type.form == Type::Form::record) {
     const auto& fields = schema::info(type.shapes.front()).fields;
     return std::any_of(fields.begin(), fields.end(),
-                       [](schema::FieldId id) { return holds_references(schema::info(id).type); });
+                       [](schema::FieldId id) { return contains_references(schema::info(id).type); });
   }
-  return std::any_of(type.element.begin(), type.element.end(), holds_references);
+  return std::any_of(type.element.begin(), type.element.end(), contains_references);
 }
 
-/// Looks at what becomes the value, or an element of it.
+/// Finds `unordered` calls whose result becomes the value or one of its elements.
 struct Finder {
   std::vector<Span> found = {};
 
-  void look(const ast::Expr& expr) {
+  void search(const ast::Expr& expr) {
     std::visit([&](const auto& node) { visit(node, expr.span); }, expr.node);
   }
   void visit(const ast::Call& call, Span span) {
     if (call.function.text == "unordered") return found.push_back(span);
-    for (const auto& argument : call.arguments) look(argument);
+    for (const auto& argument : call.arguments) search(argument);
   }
   void visit(const ast::List& list, Span) {
-    for (const auto& item : list.items) look(item);
+    for (const auto& item : list.items) search(item);
   }
   void visit(const ast::Map& map, Span) {
-    for (const auto& entry : map.entries) look(entry.value);
+    for (const auto& entry : map.entries) search(entry.value);
   }
-  void visit(const ast::Comprehension& node, Span) { look(*node.value); }
+  void visit(const ast::Comprehension& node, Span) { search(*node.value); }
   void visit(const ast::If& node, Span) {
-    look(*node.then);
-    look(*node.otherwise);
+    search(*node.then);
+    search(*node.otherwise);
   }
   template <class Other>
   void visit(const Other&, Span) {}
@@ -45,8 +45,8 @@ struct Finder {
 
 std::vector<Span> unordered_in(const ast::Expr& value, const Type& type) {
   Finder finder;
-  finder.look(value);
-  return !finder.found.empty() && holds_references(type) ? finder.found : std::vector<Span>{};
+  finder.search(value);
+  return !finder.found.empty() && contains_references(type) ? finder.found : std::vector<Span>{};
 }
 
 }  // namespace
@@ -55,17 +55,17 @@ bool holds_unordered(const ast::Expr& value, const Type& type) {
   return !unordered_in(value, type).empty();
 }
 
-void refuse_unordered(const ast::Expr& value, const Type& type, std::string_view field,
-                      DiagnosticSink& sink) {
+void check_unordered(const ast::Expr& value, const Type& type, std::string_view field, DiagnosticSink& sink) {
   for (const auto span : unordered_in(value, type))
     if (field == "after")
-      sink.report(catalog::unordered_reference, span, field, "which is the start order itself")
-          .with_hint("to start after `x`, write `x`; not to wait for it, leave it out of `after`")
-          .with_hint("a value that is read brings an order of its own: write `unordered(x.value)` there");
+      sink.report(catalog::unordered_reference, span, field, "which defines the start order")
+          .with_hint("write `x` to start after it, or omit it from `after` to start independently")
+          .with_hint(
+              "reading a value also creates a dependency; write `unordered(x.value)` where it is read");
     else
-      sink.report(catalog::unordered_reference, span, field, "which takes a declaration and not its values")
-          .with_hint("leave `unordered` out; it belongs around a service's value, where that is read")
-          .with_fix({"leave `unordered` out", false, {{span, "", "unordered"}}});
+      sink.report(catalog::unordered_reference, span, field, "which expects a declaration")
+          .with_hint("remove `unordered`; it only applies to a value that is read from a service")
+          .with_fix({"remove `unordered`", false, {{span, "", "unordered"}}});
 }
 
 }  // namespace herdc::sema

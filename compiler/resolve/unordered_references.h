@@ -6,13 +6,12 @@
 
 namespace herdc::sema {
 
-/// Whether `unordered(x)` stands where a field of this type wants x itself: then `refuse_unordered` reports
-/// it.
+/// Returns whether `check_unordered` reports an error for `value`.
 bool holds_unordered(const ast::Expr& value, const schema::Type& type);
 
-/// `unordered(x)` where a field of this type wants x itself: it is the declaration that is used then, and not
-/// a value that was read, so the order would stay in silence.
-void refuse_unordered(const ast::Expr& value, const schema::Type& type, std::string_view field,
-                      DiagnosticSink& sink);
+/// Reports `unordered(x)` where `type` expects a reference to `x`. A reference always creates a dependency,
+/// so the call would silently have no effect.
+void check_unordered(const ast::Expr& value, const schema::Type& type, std::string_view field,
+                     DiagnosticSink& sink);
 
 }  // namespace herdc::sema

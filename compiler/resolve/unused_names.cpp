@@ -13,12 +13,12 @@ namespace {
 
 using schema::BlockType;
 
-bool runs(const BlockDecl& blueprint) {
+bool is_workload(const BlockDecl& blueprint) {
   return blueprint.kind == BlockType::service || blueprint.kind == BlockType::app ||
          blueprint.kind == BlockType::proxy;
 }
 
-/// A Dockerfile of the user's own may name any of them in FROM.
+/// A user-supplied Dockerfile can refer to any image in FROM, so none can be called unused.
 bool has_own_dockerfile(const BlockDecl& blueprint) {
   const auto& items = blueprint.body->items;
   return blueprint.kind == BlockType::image && std::any_of(items.begin(), items.end(), [](const auto& item) {
@@ -28,8 +28,8 @@ bool has_own_dockerfile(const BlockDecl& blueprint) {
          });
 }
 
-/// What a name is called in the message; "" for what is there for its own sake.
-std::string_view word_for(const NameEntry& entry, bool images_matter) {
+/// Returns the noun for the warning, or "" if the entry is useful without references.
+std::string_view unused_noun(const NameEntry& entry, bool images_matter) {
   if (entry.kind == NameEntry::Kind::param) return "param";
   if (entry.kind == NameEntry::Kind::let) return "let";
   if (entry.kind != NameEntry::Kind::declaration) return "";
@@ -40,50 +40,52 @@ std::string_view word_for(const NameEntry& entry, bool images_matter) {
              : "";
 }
 
-/// A secret that is read, and not given to who reads it: that one is told.
-bool is_missed(const std::string& name, const NameEntry& entry, DiagnosticSink& sink) {
+/// Returns whether another diagnostic already reports that this secret is not passed to its consumer.
+bool is_reported_as_absent(const std::string& name, const NameEntry& entry, DiagnosticSink& sink) {
   if (entry.blueprint == nullptr || entry.blueprint->kind != BlockType::secret) return false;
   const auto* absent = sink.find(catalog::absent_secret.code);
   return absent != nullptr && absent->message.find("/" + name + "`") != std::string::npos;
 }
 
-/// A volume that nobody mounts is the one that a service forgot, where one loses its data.
-bool is_forgotten(const NameEntry& entry, DiagnosticSink& sink) {
+/// If a service is reported as losing or sharing data, an unused volume is the likely cause. Adds a note to
+/// that diagnostic and returns true.
+bool is_reported_as_unmounted(const NameEntry& entry, DiagnosticSink& sink) {
   if (entry.blueprint == nullptr || entry.blueprint->kind != BlockType::volume) return false;
   auto* lost = sink.find(catalog::lost_data.code);
   if (lost == nullptr) lost = sink.find(catalog::mounted_twice.code);
   if (lost == nullptr) lost = sink.find(catalog::shared_data.code);
   if (lost == nullptr) return false;
-  lost->with_note(entry.span, "nothing mounts this one");
+  lost->with_note(entry.span, "this volume is never mounted");
   return true;
 }
 
 }  // namespace
 
-void report_literal_names(const References& mentions, DiagnosticSink& sink) {
-  for (const auto& [text, written] : mentions.literals()) {
+void report_literal_names(const References& references, DiagnosticSink& sink) {
+  for (const auto& [text, written] : references.literals()) {
     sink.report(catalog::literal_name, text, written).with_hint(foreign_interpolation(written));
   }
 }
 
-void report_unused_names(const Module& project, const References& mentions, DiagnosticSink& sink) {
+void report_unused_names(const Module& project, const References& references, DiagnosticSink& sink) {
   const auto& all = project.blueprints;
-  if (std::none_of(all.begin(), all.end(), runs)) return;  // what is there is for others
+  if (std::none_of(all.begin(), all.end(), is_workload))
+    return;  // a project without workloads only provides definitions
   const bool images_matter = std::none_of(all.begin(), all.end(), has_own_dockerfile);
-  const auto look_at = [&](const Names& names) {
+  const auto check_names = [&](const Names& names) {
     for (const auto& [name, entry] : names) {
-      const auto word = word_for(entry, images_matter);
-      if (word.empty() || mentions.has(name, entry.span) || is_forgotten(entry, sink) ||
-          is_missed(name, entry, sink))
+      const auto word = unused_noun(entry, images_matter);
+      if (word.empty() || references.has(name, entry.span) || is_reported_as_unmounted(entry, sink) ||
+          is_reported_as_absent(name, entry, sink))
         continue;
       sink.report(catalog::unused_name, entry.span, word, name)
-          .with_hint("take it out, or name it where it was meant to be used")
+          .with_hint("remove it, or reference it where it is needed")
           .with_fix(diagnostics::removal_fix(entry.span));
     }
   };
-  look_at(project.names);
+  check_names(project.names);
   for (const auto& blueprint : all)
-    if (blueprint.role != BlockDecl::Role::environment) look_at(blueprint.names);
+    if (blueprint.role != BlockDecl::Role::environment) check_names(blueprint.names);
 }
 
 }  // namespace herdc::sema

@@ -4,9 +4,9 @@
 
 namespace herdc::sema {
 
-/// Params, lets, volumes, secrets, images and bases of the project that nothing names.
-void report_unused_names(const Module& project, const References& mentions, DiagnosticSink& sink);
-/// `${name}` where a value was meant.
-void report_literal_names(const References& mentions, DiagnosticSink& sink);
+/// Warns about the project's unreferenced params, lets, volumes, secrets, images and bases.
+void report_unused_names(const Module& project, const References& references, DiagnosticSink& sink);
+/// Warns about `${name}` in a string where `\(name)` was probably intended.
+void report_literal_names(const References& references, DiagnosticSink& sink);
 
 }  // namespace herdc::sema

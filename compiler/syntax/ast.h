@@ -1,17 +1,54 @@
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "compiler/source/span.h"
-#include "compiler/syntax/box.h"
 
-/// One `.herd` file as plain data, close to what was written: no name is looked up, no text converted. Chains
-/// of operators and of accesses are flat lists, so the depth of the tree is bounded by the nesting limit and
-/// never by the length of a line.
+/// The abstract syntax tree of one `.herd` file. Names are not resolved and literals are not evaluated.
+///
+/// Operator chains and member accesses are flat lists, so the nesting limit bounds the depth of the tree.
 namespace herdc::ast {
+
+/// A non-null owning pointer that propagates constness, for members of incomplete type.
+template <class T>
+class Box {
+ public:
+  Box(T value) : value_(std::make_unique<T>(std::move(value))) {}
+  Box(Box&&) noexcept = default;
+  Box& operator=(Box&&) noexcept = default;
+
+  T& operator*() { return *value_; }
+  const T& operator*() const { return *value_; }
+  T* operator->() { return value_.get(); }
+  const T* operator->() const { return value_.get(); }
+
+ private:
+  std::unique_ptr<T> value_;
+};
+
+/// An optional value on the heap. It keeps nodes small that rarely have the value.
+template <class T>
+class OptionalBox {
+ public:
+  OptionalBox() = default;
+  OptionalBox(T value) : value_(std::make_unique<T>(std::move(value))) {}
+  OptionalBox(std::optional<T> value) : value_(value ? std::make_unique<T>(std::move(*value)) : nullptr) {}
+
+  explicit operator bool() const { return has_value(); }
+  bool has_value() const { return value_ != nullptr; }
+  T& operator*() { return *value_; }
+  const T& operator*() const { return *value_; }
+  T* operator->() { return value_.get(); }
+  const T* operator->() const { return value_.get(); }
+
+ private:
+  std::unique_ptr<T> value_;
+};
 
 struct Expr;
 
@@ -20,15 +57,15 @@ struct Name {
   Span span;
 };
 
-/// Text between quotes after escapes: literal parts and interpolated expressions in turn.
-struct TextPart {
+/// One part of a string: either a literal with its escapes decoded, or an interpolated expression.
+struct StringPart {
   Span span;
   std::string literal;  ///< used when `expr` is absent
   std::optional<Box<Expr>> expr;
 };
-struct Text {
-  std::vector<TextPart> parts;
-  /// The whole text when nothing is interpolated.
+struct String {
+  std::vector<StringPart> parts;
+  /// Returns the value of a string without interpolations, or null if it has any.
   const std::string* constant() const {
     static const std::string empty;
     if (parts.empty()) return &empty;
@@ -36,7 +73,11 @@ struct Text {
   }
 };
 
-/// As written: "0.5" and "", or "2" and "GiB". Units are checked by the parser.
+// BEGIN transitional names
+using Text = String;
+// END transitional names
+
+/// A numeric literal as written: "0.5" and "", or "2" and "GiB". The parser has validated the unit.
 struct Number {
   std::string digits;
   std::string unit;
@@ -60,10 +101,10 @@ struct List {
   std::vector<Expr> items;
 };
 
-/// An identifier or quoted text in front of `=`.
+/// The identifier or string to the left of `=`.
 struct Key {
   Span span;
-  std::variant<Name, Text> value;
+  std::variant<Name, String> value;
 };
 struct MapEntry;
 struct Map {
@@ -124,7 +165,7 @@ struct Access {
 
 struct Expr {
   Span span;
-  std::variant<None, Bool, Number, Text, NameRef, Call, EveryKind, List, Map, Comprehension, If, Chain, Not,
+  std::variant<None, Bool, Number, String, NameRef, Call, EveryKind, List, Map, Comprehension, If, Chain, Not,
                Negate, Access>
       node;
 };
@@ -140,7 +181,7 @@ struct MapEntry {
 };
 struct ForClause {
   Span span;
-  Name first;  ///< the item, or the key when there is a second
+  Name first;  ///< the element, or the key if `second` is present
   std::optional<Name> second;
   Expr source;
 };
@@ -152,19 +193,19 @@ struct Path {
   std::vector<Step> steps;
 };
 
-/// `list(text)`, `bytes`, `std.x.y`, `"tcp" | "udp"`
+/// A type annotation: `list(string)`, `bytes`, `std.x.y`, `"tcp" | "udp"`.
 struct Type {
   Span span;
-  Rare<Path> name;  ///< absent for an enum
+  OptionalBox<Path> name;  ///< absent for an enum
   std::vector<Type> arguments;
-  std::vector<Name> texts;  ///< the words of an enum
+  std::vector<Name> choices;  ///< the values of an enum
 };
 
 struct Item;
 struct Body {
-  Span span;  ///< with its braces
+  Span span;  ///< includes the braces
   std::vector<Item> items;
-  bool broken = false;  ///< an item was left out: a field that seems to be missing may be one that was
+  bool broken = false;  ///< an item was dropped after an error, so missing fields are not reported
 };
 
 struct Field {
@@ -175,24 +216,24 @@ struct Field {
 /// `KIND [LABEL] [for …] [if …] [from PATH] { … }`
 struct Block {
   Name kind;
-  Rare<Key> label;
-  Rare<ForClause> for_clause;
-  Rare<Expr> condition;
-  Rare<Path> from;
+  OptionalBox<Key> label;
+  OptionalBox<ForClause> for_clause;
+  OptionalBox<Expr> condition;
+  OptionalBox<Path> from;
   Body body;
 };
 /// `component KIND NAME [from BASE] { … }`
 struct Component {
   Name kind;
   Name name;
-  Rare<Path> from;
+  OptionalBox<Path> from;
   Body body;
 };
 struct Param {
   Name name;
   Type type;
-  Rare<Expr> fallback;
-  Rare<Body> body;
+  OptionalBox<Expr> fallback;
+  OptionalBox<Body> body;
 };
 struct Binding {
   bool output = false;  ///< `output`, otherwise `let`
@@ -200,22 +241,22 @@ struct Binding {
   Expr value;
 };
 struct Use {
-  Text path;
+  String path;
   Span path_span;
   std::optional<Name> alias;
 };
 struct Require {
   Expr condition;
-  Rare<Expr> message;
+  OptionalBox<Expr> message;
 };
 struct Allow {
   Name code;
-  Text reason;
-  std::optional<Text> until;
+  String reason;
+  std::optional<String> until;
 };
 struct Change {
   std::optional<Name> every;  ///< `change every KIND`
-  Rare<Path> target;          ///< `change PATH`
+  OptionalBox<Path> target;   ///< `change PATH`
   Body body;
 };
 struct Remove {
@@ -233,9 +274,9 @@ struct Comment {
 
 struct File {
   FileId id;
-  std::vector<Item> items;        ///< broken declarations are left out; their diagnostics are in the sink
-  std::vector<Comment> comments;  ///< in order of place
-  bool broken = false;            ///< something was left out: an unknown name may be one that was
+  std::vector<Item> items;        ///< without declarations that have syntax errors
+  std::vector<Comment> comments;  ///< in source order
+  bool broken = false;  ///< a declaration was dropped after an error, so unknown names are not reported
 };
 
 }  // namespace herdc::ast

@@ -3,20 +3,18 @@
 #include <algorithm>
 #include <optional>
 
-#include "compiler/syntax/lines.h"
-
 namespace herdc::syntax {
 namespace {
 
 using K = TokenKind;
 
-/// A `{` behind these begins a map, behind anything else a block's body.
+/// Returns whether a `{` after `kind` starts a map rather than a block body.
 bool before_value(K kind) {
   return kind == K::equals || kind == K::append || kind == K::colon || kind == K::then || kind == K::else_ ||
          is_infix(kind);
 }
 
-/// Of a header without its body: a kind, a name, the path of a component.
+/// Returns whether `kind` can be part of a block header: a kind, a name or a component path.
 bool is_header_word(K kind) {
   return kind == K::identifier || kind == K::dot || kind == K::component || kind == K::change ||
          kind == K::every;
@@ -25,14 +23,71 @@ bool begins_clause(K kind) {
   return kind == K::for_ || kind == K::if_ || kind == K::from;
 }
 
-class Walker {
+/// A counter of the parser's recursion depth: brackets, interpolations, prefix `-` and `not`, and nested `if`
+/// expressions.
+class NestingCounter {
  public:
-  Walker(std::span<const Token> raw, std::size_t begin, std::string_view text, Brackets mode,
-         std::size_t max_nesting)
+  /// Updates the depth for the next token. `previous` is the kind of the token before it.
+  void pass(TokenKind kind, TokenKind previous);
+  std::size_t depth() const { return depth_; }
+
+ private:
+  struct Level {
+    std::size_t conditionals = 0;  // `if` since the last separator
+    std::size_t prefixes = 0;      // `-` and `not` since the last operand
+  };
+  void open();
+  void close();
+  void end_operand();
+  void separate();
+
+  std::vector<Level> levels_{Level{}};
+  std::size_t depth_ = 0;
+};
+
+void NestingCounter::open() {
+  levels_.push_back({});
+  ++depth_;
+}
+
+void NestingCounter::close() {
+  if (levels_.size() == 1) return;
+  depth_ -= 1 + levels_.back().conditionals + levels_.back().prefixes;
+  levels_.pop_back();
+}
+
+void NestingCounter::end_operand() {
+  depth_ -= levels_.back().prefixes;
+  levels_.back().prefixes = 0;
+}
+
+void NestingCounter::separate() {
+  end_operand();
+  depth_ -= levels_.back().conditionals;
+  levels_.back().conditionals = 0;
+}
+
+void NestingCounter::pass(TokenKind kind, TokenKind previous) {
+  if (kind == K::identifier || kind == K::string || kind == K::number)
+    return end_operand();  // the common case
+  if (kind == K::equals || kind == K::dot) return;
+  if (closes(kind)) close();
+  if (ends_operand(kind)) end_operand();
+  if (kind == K::newline || kind == K::comma) separate();
+  const bool at_operand = !ends_operand(previous);
+  if (kind == K::not_ || (kind == K::minus && at_operand)) ++depth_, ++levels_.back().prefixes;
+  if (kind == K::if_ && at_operand) ++depth_, ++levels_.back().conditionals;
+  if (opens(kind)) open();
+}
+
+class BracketMatcher {
+ public:
+  BracketMatcher(std::span<const Token> raw, std::size_t begin, std::string_view text, MatchMode mode,
+                 std::size_t max_nesting)
       : raw_(raw), text_(text), mode_(mode), max_nesting_(max_nesting), at_(begin) {}
 
-  Walk run() {
-    result_.tokens.reserve(128);  // of most declarations all
+  MatchedDeclaration run() {
+    result_.tokens.reserve(128);  // enough for most declarations
     while (!done_) step();
     result_.tokens.push_back({K::end, false, false, end_offset(), end_offset()});
     result_.end = at_;
@@ -42,12 +97,12 @@ class Walker {
  private:
   struct Open {
     Token token;
-    bool newlines;  // separate what stands inside
+    bool newlines;  // newlines separate the contents
   };
 
   const Token& here() const { return raw_[at_]; }
-  /// The first token behind `at` that is no newline.
-  std::size_t behind_newlines(std::size_t at) const {
+  /// Returns the index of the first token at or after `at` that is not a newline.
+  std::size_t skip_newlines(std::size_t at) const {
     while (raw_[at].kind == K::newline) ++at;
     return at;
   }
@@ -60,28 +115,28 @@ class Walker {
     nesting_.pass(token.kind, previous());
     if (nesting_.depth() > max_nesting_ && !result_.too_deep) {
       result_.too_deep = true;
-      result_.mistakes.push_back({BracketMistake::too_deep, token, {}});
+      result_.errors.push_back({BracketError::too_deep, token, {}});
     }
-    if (result_.too_deep) result_.tokens.clear();  // nobody will parse them
-    result_.took_line = result_.took_line || token.took_line;
+    if (result_.too_deep) result_.tokens.clear();  // the declaration will not be parsed
+    result_.swallowed_line = result_.swallowed_line || token.swallowed_line;
     result_.tokens.push_back(token);
   }
 
-  /// Neither a bracket nor what one could be missed at, unless they are being repaired.
+  /// Returns whether a token of this kind can be copied without any checks.
   bool is_plain(K kind) const {
-    return mode_ == Brackets::strict && (kind == K::identifier || kind == K::equals || kind == K::text ||
-                                         kind == K::number || kind == K::dot || kind == K::comma);
+    return mode_ == MatchMode::strict && (kind == K::identifier || kind == K::equals || kind == K::string ||
+                                          kind == K::number || kind == K::dot || kind == K::comma);
   }
 
   void step() {
     while (is_plain(here().kind)) emit(raw_[at_++]);
-    if (const auto closer = closer_of_fields()) take_as_map(*closer);
-    const Token token = here_as_taken();
+    if (const auto closer = find_field_list_end()) retype_as_map(*closer);
+    const Token token = current_token();
     if (token.kind == K::end) return finish();
     if (token.kind == K::newline) return step_newline();
-    if (mode_ == Brackets::repair) {
-      if (const auto closer = closer_of_unopened_list(at_)) return open_list(*closer, at_);
-      if (const auto closer = closer_of_unopened_map(at_)) return open_map(*closer, at_);
+    if (mode_ == MatchMode::repair) {
+      if (const auto closer = find_unopened_list_end(at_)) return open_list(*closer, at_);
+      if (const auto closer = find_unopened_map_end(at_)) return open_map(*closer, at_);
     }
     if (token.kind == K::colon) close_before_colon();
     ++at_;
@@ -98,34 +153,35 @@ class Walker {
     }
   }
 
-  /// `env = [ A = "1" ]`: what closes a list whose first element is a field.
-  std::optional<std::size_t> closer_of_fields() const {
-    if (here().kind != K::bracket_open || previous() != K::equals || is_taken(at_)) return std::nullopt;
-    const auto first = behind_newlines(at_ + 1);
+  /// Finds the `]` of a list whose first element is a field, as in `env = [ A = "1" ]`.
+  std::optional<std::size_t> find_field_list_end() const {
+    if (here().kind != K::bracket_open || previous() != K::equals || is_retyped(at_)) return std::nullopt;
+    const auto first = skip_newlines(at_ + 1);
     const bool field = looks_like_item(raw_, first) && raw_[first + 1].kind == K::equals;
     return field ? next_closer(at_ + 1) : std::nullopt;
   }
-  void take_as_map(std::size_t closer) {
-    result_.mistakes.push_back({BracketMistake::fields_in_list, here(), raw_[closer]});
-    taken_.push_back({at_, K::brace_open});
-    taken_.push_back({closer, K::brace_close});
+  void retype_as_map(std::size_t closer) {
+    result_.errors.push_back({BracketError::fields_in_list, here(), raw_[closer]});
+    retyped_.push_back({at_, K::brace_open});
+    retyped_.push_back({closer, K::brace_close});
   }
-  bool is_taken(std::size_t at) const {
-    return std::any_of(taken_.begin(), taken_.end(), [&](const auto& taken) { return taken.first == at; });
+  bool is_retyped(std::size_t at) const {
+    return std::any_of(retyped_.begin(), retyped_.end(),
+                       [&](const auto& taken) { return taken.first == at; });
   }
-  Token here_as_taken() const {
+  Token current_token() const {
     Token token = here();
-    for (const auto& [at, kind] : taken_)
+    for (const auto& [at, kind] : retyped_)
       if (at == at_) token.kind = kind;
     return token;
   }
 
   void step_newline() {
-    const auto next = behind_newlines(at_);
-    if (const auto closer = closer_of_unopened_map(next)) return open_map(*closer, next);
-    if (mode_ == Brackets::repair && !open_.empty() && repair_at_line(next)) return;
-    if (const auto header = unopened_header(next)) return open_body(*header, next);
-    if (const auto closer = closer_of_unopened_list(next)) return open_list(*closer, next);
+    const auto next = skip_newlines(at_);
+    if (const auto closer = find_unopened_map_end(next)) return open_map(*closer, next);
+    if (mode_ == MatchMode::repair && !open_.empty() && repair_at_line(next)) return;
+    if (const auto header = find_header_without_brace(next)) return open_body(*header, next);
+    if (const auto closer = find_unopened_list_end(next)) return open_list(*closer, next);
     const Token newline = here();
     at_ = next;
     if (continues(next)) return;
@@ -136,9 +192,9 @@ class Walker {
     }
   }
 
-  /// `service a`, `env` or `app x for a in b` alone on a line, and items below it that are indented deeper:
-  /// where that line begins among the tokens.
-  std::optional<std::size_t> unopened_header(std::size_t next) const {
+  /// Finds a block header without its `{`: a line such as `service a` that is followed by indented items.
+  /// Returns the index of the header's first output token.
+  std::optional<std::size_t> find_header_without_brace(std::size_t next) const {
     if (!newlines_count() || !ends_operand(previous()) || !looks_like_item(raw_, next)) return std::nullopt;
     const auto& tokens = result_.tokens;
     auto at = tokens.size();
@@ -153,7 +209,7 @@ class Walker {
     return deeper ? std::optional(at) : std::nullopt;
   }
   void open_body(std::size_t header, std::size_t next) {
-    result_.mistakes.push_back({BracketMistake::unopened, result_.tokens[header], result_.tokens.back()});
+    result_.errors.push_back({BracketError::unopened, result_.tokens[header], result_.tokens.back()});
     const Token brace{K::brace_open, false, false, end_offset(), end_offset()};
     emit(brace);
     open_.push_back({brace, true});
@@ -161,10 +217,9 @@ class Walker {
     at_ = next;
   }
 
-  /// `args = "a", "b"]`, or `args =` alone on a line: the `]` of the list that begins at `next` without its
-  /// `[`.
-  std::optional<std::size_t> closer_of_unopened_list(std::size_t next) const {
-    if (mode_ == Brackets::strict || (previous() != K::equals && previous() != K::append))
+  /// Finds the `]` of a list that starts at `next` without its `[`, as in `args = "a", "b"]`.
+  std::optional<std::size_t> find_unopened_list_end(std::size_t next) const {
+    if (mode_ == MatchMode::strict || (previous() != K::equals && previous() != K::append))
       return std::nullopt;
     bool several = here().kind == K::newline;
     std::size_t depth = 0, braces = 0;
@@ -182,16 +237,16 @@ class Walker {
     return std::nullopt;
   }
   void open_list(std::size_t closer, std::size_t next) {
-    result_.mistakes.push_back({BracketMistake::unopened_list, result_.tokens.back(), raw_[closer]});
+    result_.errors.push_back({BracketError::unopened_list, result_.tokens.back(), raw_[closer]});
     const Token bracket{K::bracket_open, false, false, end_offset(), end_offset()};
     emit(bracket);
     open_.push_back({bracket, false});
     at_ = next;
   }
 
-  /// What closes the bracket that stands open before `at`, when that is near.
+  /// Finds the closing bracket of the innermost bracket that is open at `at`, within a limited distance.
   std::optional<std::size_t> next_closer(std::size_t at) const {
-    constexpr std::size_t near = 100;  // so that looking for it again and again stays linear
+    constexpr std::size_t near = 100;  // keeps repeated searches linear
     std::size_t depth = 0;
     for (const auto end = std::min(at + near, raw_.size()); at < end; ++at) {
       if (closes(raw_[at].kind) && depth-- == 0) return at;
@@ -200,9 +255,9 @@ class Walker {
     return std::nullopt;
   }
 
-  /// `[{ a = 1 }, a = 2 }]`: the `}` of the map that begins at `next` without its `{`.
-  std::optional<std::size_t> closer_of_unopened_map(std::size_t next) const {
-    if (mode_ == Brackets::strict || open_.empty() || open_.back().token.kind != K::bracket_open)
+  /// Finds the `}` of a map that starts at `next` without its `{`, as in `[{ a = 1 }, a = 2 }]`.
+  std::optional<std::size_t> find_unopened_map_end(std::size_t next) const {
+    if (mode_ == MatchMode::strict || open_.empty() || open_.back().token.kind != K::bracket_open)
       return std::nullopt;
     const auto size = result_.tokens.size();
     const bool behind_map =
@@ -210,21 +265,21 @@ class Walker {
     if ((!behind_map && previous() != K::bracket_open) || !looks_like_item(raw_, next)) return std::nullopt;
     const auto closer = next_closer(next);
     if (!closer || raw_[*closer].kind != K::brace_close) return std::nullopt;
-    const bool goes_on =
-        raw_[*closer + 1].kind == K::comma || raw_[behind_newlines(*closer + 1)].kind == K::bracket_close;
-    return goes_on ? closer : std::nullopt;
+    const bool continued =
+        raw_[*closer + 1].kind == K::comma || raw_[skip_newlines(*closer + 1)].kind == K::bracket_close;
+    return continued ? closer : std::nullopt;
   }
   void open_map(std::size_t closer, std::size_t next) {
-    result_.mistakes.push_back({BracketMistake::unopened_map, raw_[closer], raw_[next]});
+    result_.errors.push_back({BracketError::unopened_map, raw_[closer], raw_[next]});
     const Token brace{K::brace_open, false, false, raw_[next].begin, raw_[next].begin};
     emit(brace);
     open_.push_back({brace, true});
     at_ = next;
   }
 
-  /// `require max(a, b : "why"`: no `:` can stand between parentheses.
+  /// Closes open parentheses before a `:`, which they cannot contain: `require max(a, b : "why"`.
   void close_before_colon() {
-    while (mode_ == Brackets::repair && !open_.empty() && open_.back().token.kind == K::paren_open) {
+    while (mode_ == MatchMode::repair && !open_.empty() && open_.back().token.kind == K::paren_open) {
       const auto closer = next_closer(at_);
       if (closer && raw_[*closer].kind == K::paren_close) return;
       close_call();
@@ -233,15 +288,16 @@ class Walker {
   void close_call() {
     auto& tokens = result_.tokens;
     const auto end = end_of_call();
-    const auto place = tokens[end - 1].end;
+    const auto offset = tokens[end - 1].end;
     result_.balanced = false;
-    result_.mistakes.push_back({BracketMistake::unclosed, open_.back().token, tokens[end - 1]});
+    result_.errors.push_back({BracketError::unclosed, open_.back().token, tokens[end - 1]});
     open_.pop_back();
     nesting_.pass(K::paren_close, previous());
     tokens.insert(tokens.begin() + static_cast<std::ptrdiff_t>(end),
-                  {K::paren_close, false, false, place, place});
+                  {K::paren_close, false, false, offset, offset});
   }
-  /// `mod(a, 2 == 1`: what is compared is rather the call than its last argument.
+  /// Guesses where an unclosed call ends. In `mod(a, 2 == 1`, the call is more likely to be compared than its
+  /// last argument.
   std::size_t end_of_call() const {
     const auto& tokens = result_.tokens;
     auto end = tokens.size(), at = tokens.size();
@@ -253,24 +309,24 @@ class Walker {
     return at > 0 && tokens[at - 1].kind == K::identifier ? end : tokens.size();
   }
 
-  /// The line break before `next` does not separate anything.
+  /// Returns whether the item continues on the line that starts at `next`.
   bool continues(std::size_t next) {
     const K before = previous(), after = raw_[next].kind;
-    if (after == K::then || after == K::else_ || is_reason(next)) return true;
+    if (after == K::then || after == K::else_ || starts_require_message(next)) return true;
     if (is_infix(before) || before == K::then || before == K::else_)
       return (before != K::minus || infix_minus()) && !(newlines_count() && looks_like_item(raw_, next));
     return after == K::brace_open && is_stray_brace(before, next);
   }
-  /// `require a == b :` and its reason on the next line, at top level.
-  bool is_reason(std::size_t next) const {
+  /// Returns whether `next` starts the message of a top-level `require a == b :` on the previous line.
+  bool starts_require_message(std::size_t next) const {
     return open_.empty() && previous() == K::colon && result_.tokens.front().kind == K::require &&
            !looks_like_item(raw_, next) && !looks_like_declaration(raw_, next);
   }
   bool newlines_count() const { return open_.empty() || open_.back().newlines; }
-  /// `service a` and `{` on the next line: reported, and taken as one line.
+  /// Detects a `{` on the line after its header. Records the error and joins the two lines.
   bool is_stray_brace(K before, std::size_t next) {
     if (!ends_operand(before) || before == K::brace_close || !newlines_count()) return false;
-    result_.mistakes.push_back({BracketMistake::on_next_line, raw_[next], {}});
+    result_.errors.push_back({BracketError::on_next_line, raw_[next], {}});
     return true;
   }
   bool infix_minus() const {
@@ -278,22 +334,22 @@ class Walker {
     return size >= 2 && ends_operand(result_.tokens[size - 2].kind);
   }
 
-  /// False when the token is not to be emitted.
+  /// Handles a closing bracket. Returns whether to emit it.
   bool step_closer(const Token& token) {
     if (!open_.empty() && matches(open_.back(), token) &&
-        !(mode_ == Brackets::repair && belongs_further_out(token))) {
+        !(mode_ == MatchMode::repair && closes_outer_block(token))) {
       open_.pop_back();
       return true;
     }
-    if (mode_ == Brackets::strict) return give_up(), false;
+    if (mode_ == MatchMode::strict) return abort_matching(), false;
     return repair_closer(token);
   }
   static bool matches(const Open& open, const Token& closer) {
     const K wanted = closer_of(open.token.kind);
-    return wanted == closer.kind || (wanted == K::text_tail && closer.kind == K::text_mid);
+    return wanted == closer.kind || (wanted == K::string_tail && closer.kind == K::string_mid);
   }
 
-  void give_up() {
+  void abort_matching() {
     result_.balanced = false;
     done_ = true;
   }
@@ -302,7 +358,7 @@ class Walker {
     done_ = true;
     if (open_.empty()) return;
     result_.balanced = false;
-    if (mode_ == Brackets::repair) close_all();
+    if (mode_ == MatchMode::repair) close_all();
   }
 
   // Repairs.
@@ -315,28 +371,29 @@ class Walker {
     if (previous() == K::newline) result_.tokens.pop_back();
     emit({closer_of(opener.kind), false, false, end_offset(), end_offset()});
   }
-  /// Closes the innermost bracket, as the one that was forgotten.
-  void close_forgotten() {
+  /// Records the innermost bracket as unclosed, and closes it.
+  void close_missing() {
     result_.balanced = false;
     const auto& opener = open_.back().token;
     if (opener.begin < opener.end && text_.substr(opener.begin).starts_with("{{"))
-      return close_innermost();  // the second one is reported, since no item begins so
-    result_.mistakes.push_back({BracketMistake::unclosed, open_.back().token, last_inside()});
+      return close_innermost();  // the parser reports the second `{`
+    result_.errors.push_back({BracketError::unclosed, open_.back().token, last_inside()});
     close_innermost();
   }
-  /// The last token that separates nothing: a lost bracket belongs behind it.
+  /// Returns the last token that is not a separator. A missing bracket belongs after it.
   Token last_inside() const {
     auto at = result_.tokens.size() - 1;
     while (at > 0 && (result_.tokens[at].kind == K::newline || result_.tokens[at].kind == K::comma)) --at;
     return result_.tokens[at];
   }
-  /// One mistake, whatever stood open around it.
+  /// Closes all open brackets and records a single error.
   void close_all() {
-    close_forgotten();
+    close_missing();
     while (!open_.empty()) close_innermost();
   }
 
-  /// What the indentation of the next line says about brackets that should be closed by now.
+  /// Closes the brackets that should be closed according to the next line's indentation. Returns true if that
+  /// line starts a new declaration.
   bool repair_at_line(std::size_t next) {
     const Token& first = raw_[next];
     if (first.kind == K::end || closes(first.kind)) return false;
@@ -347,17 +404,18 @@ class Walker {
       done_ = true;
       return true;
     }
-    while (!open_.empty() && should_be_closed(next, column)) close_forgotten();
+    while (!open_.empty() && should_be_closed(next, column)) close_missing();
     return false;
   }
   bool should_be_closed(std::size_t next, std::size_t column) const {
     if (!looks_like_item(raw_, next)) return false;
     const auto& inner = open_.back();
-    if (inner.token.kind != K::brace_open) return true;  // `name =` or `name {` cannot stand there
+    if (inner.token.kind != K::brace_open) return true;  // only braces can contain items
     return open_.size() > 1 && column > 0 && column <= line_indentation(inner.token);
   }
-  /// A `}` on a line of its own, indented as an outer block: the inner one lacks its own.
-  bool belongs_further_out(const Token& closer) const {
+  /// Returns whether `closer` is indented like an outer block, which means that the inner block lacks its
+  /// `}`.
+  bool closes_outer_block(const Token& closer) const {
     if (!closer.starts_line || closer.kind != K::brace_close || open_.size() < 2) return false;
     const auto column = line_indentation(closer);
     if (line_indentation(open_.back().token) <= column) return false;
@@ -366,16 +424,16 @@ class Walker {
     });
   }
 
-  /// One of the brackets that stand open is closed by `token`; an interpolation is a wall.
-  bool opened_around(const Token& token) const {
+  /// Returns whether `token` matches any open bracket. The search stops at an interpolation.
+  bool matches_any_open(const Token& token) const {
     for (auto open = open_.rbegin(); open != open_.rend(); ++open) {
       if (matches(*open, token)) return true;
-      if (closer_of(open->token.kind) == K::text_tail) return false;
+      if (closer_of(open->token.kind) == K::string_tail) return false;
     }
     return false;
   }
 
-  /// `cpus = 16)` on a line of its own: the block goes on below.
+  /// Returns whether `token` is a stray bracket at the end of a line of a multi-line block: `cpus = 16)`.
   bool ends_line_of_block(const Token& token) const {
     const auto& opener = open_.back().token;
     return opener.kind == K::brace_open && token.kind != K::brace_close && raw_[at_].kind == K::newline &&
@@ -384,43 +442,79 @@ class Walker {
 
   bool repair_closer(const Token& token) {
     result_.balanced = false;
-    const bool outer = opened_around(token);
+    const bool outer = matches_any_open(token);
     if (outer) {
-      do close_forgotten();
-      while (!matches(open_.back(), token) || belongs_further_out(token));
+      do close_missing();
+      while (!matches(open_.back(), token) || closes_outer_block(token));
       open_.pop_back();
       return true;
     }
-    const K next = raw_[behind_newlines(at_)].kind;
+    const K next = raw_[skip_newlines(at_)].kind;
     const bool stray =
         open_.empty() || next == closer_of(open_.back().token.kind) || ends_line_of_block(token);
     if (stray) {
-      result_.mistakes.push_back({BracketMistake::stray, token, {}});
+      result_.errors.push_back({BracketError::stray, token, {}});
       return false;
     }
-    result_.mistakes.push_back({BracketMistake::wrong, token, open_.back().token});
+    result_.errors.push_back({BracketError::wrong, token, open_.back().token});
     close_innermost();
     return false;
   }
 
   const std::span<const Token> raw_;
   std::string_view text_;
-  Brackets mode_;
+  MatchMode mode_;
   std::size_t max_nesting_;
   std::size_t at_;
   bool done_ = false;
-  bool value_brace_ = false;  // the last bracket opened is that of a map
+  bool value_brace_ = false;  // the most recently opened bracket starts a map
   std::vector<Open> open_;
-  std::vector<std::pair<std::size_t, K>> taken_;  // brackets read as others, by their index
-  Nesting nesting_;
-  Walk result_;
+  std::vector<std::pair<std::size_t, K>>
+      retyped_;  // brackets that are treated as another kind, by token index
+  NestingCounter nesting_;
+  MatchedDeclaration result_;
 };
 
 }  // namespace
 
-Walk walk(std::span<const Token> raw, std::size_t begin, std::string_view text, Brackets mode,
-          std::size_t max_nesting) {
-  return Walker(raw, begin, text, mode, max_nesting).run();
+MatchedDeclaration match_brackets(std::span<const Token> raw, std::size_t begin, std::string_view text,
+                                  MatchMode mode, std::size_t max_nesting) {
+  return BracketMatcher(raw, begin, text, mode, max_nesting).run();
+}
+
+namespace {
+
+bool is_newline_or_end(K kind) {
+  return kind == K::newline || kind == K::end;
+}
+
+}  // namespace
+
+std::size_t indentation(std::string_view text, std::size_t offset) {
+  const auto before = text.find_last_of("\r\n", offset == 0 ? 0 : offset - 1);
+  const auto start = before == std::string_view::npos || offset == 0 ? 0 : before + 1;
+  const auto first = text.find_first_not_of(" \t", start);
+  return std::min(first, text.size()) - start;
+}
+
+bool looks_like_declaration(std::span<const Token> raw, std::size_t at) {
+  const K first = raw[at].kind;
+  if (first == K::component || first == K::param || first == K::let || first == K::use) return true;
+  if (first != K::identifier) return false;
+  const K second = raw[at + 1].kind;
+  if (second != K::identifier && second != K::string && second != K::brace_open) return false;
+  for (std::size_t i = at + 1; !is_newline_or_end(raw[i].kind); ++i)
+    if (raw[i].kind == K::brace_open) return true;
+  return false;
+}
+
+bool looks_like_item(std::span<const Token> raw, std::size_t at) {
+  const K first = raw[at].kind, second = raw[at].kind == K::end ? K::end : raw[at + 1].kind;
+  if (first == K::param || first == K::let || first == K::output || first == K::require ||
+      first == K::allow || first == K::change || first == K::remove)
+    return true;
+  if (first == K::identifier && (second == K::brace_open || second == K::identifier)) return true;
+  return (first == K::identifier || first == K::string) && (second == K::equals || second == K::append);
 }
 
 }  // namespace herdc::syntax

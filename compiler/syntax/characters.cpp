@@ -27,16 +27,18 @@ void report_character(Reporter& reporter, std::size_t at, utf8::Decoded found) {
   const auto name = code_point_name(found.code_point);
   if (is_control(found.code_point)) {
     reporter.report(catalog::control_character, begin, end, name)
-        .with_hint(found.code_point == 0 ? "is this a text file?" : "in text, write it as `\\u{…}`")
-        .with_fix({"leave it out", false, {{reporter.span(begin, end), ""}}});
+        .with_hint(found.code_point == 0 ? "the file appears to be binary"
+                                         : "in a string, write it as `\\u{…}`")
+        .with_fix({"remove it", false, {{reporter.span(begin, end), ""}}});
     return;
   }
   auto& diagnostic = reporter.report(catalog::misleading_character, begin, end, name);
   if (found.code_point == 0xFEFF)
-    diagnostic.with_hint("a byte order mark is accepted as the first character only");
+    diagnostic.with_hint("a byte order mark is only allowed at the start of the file");
   else
-    diagnostic.with_hint("what a reader sees would not be what is compiled; in text, write it as `\\u{…}`");
-  diagnostic.with_fix({"leave it out", false, {{reporter.span(begin, end), ""}}});
+    diagnostic.with_hint(
+        "it can make the source look different from what is compiled; in a string, write it as `\\u{…}`");
+  diagnostic.with_fix({"remove it", false, {{reporter.span(begin, end), ""}}});
 }
 
 }  // namespace
@@ -53,10 +55,10 @@ bool is_unusual_space(char32_t c) {
 
 bool is_plain_ascii(std::string_view text) {
   const auto is_other = [](unsigned char c) { return (c >= 0x7F) | ((c < ' ') & (c != '\n')); };
-  constexpr std::size_t piece = 64;  // of a known length and without a branch: the processor takes 16 at once
+  constexpr std::size_t chunk = 64;  // a fixed-size, branch-free loop can be vectorized
   unsigned char others = 0;
-  for (; text.size() >= piece && others == 0; text.remove_prefix(piece))
-    for (std::size_t i = 0; i < piece; ++i) others |= is_other(text[i]);
+  for (; text.size() >= chunk && others == 0; text.remove_prefix(chunk))
+    for (std::size_t i = 0; i < chunk; ++i) others |= is_other(text[i]);
   return others == 0 && std::ranges::none_of(text, is_other);
 }
 
@@ -66,14 +68,14 @@ bool check_encoding(Reporter& reporter) {
   const auto begin = static_cast<std::uint32_t>(*at);
   const auto byte = fmt::format("0x{:02X}", static_cast<unsigned char>(reporter.text()[*at]));
   reporter.report(catalog::invalid_utf8, begin, begin + 1, byte, *at)
-      .with_hint("save the file as UTF-8; nothing else in it was read");
+      .with_hint("save the file as UTF-8; the rest of the file was not checked");
   return false;
 }
 
 void check_characters(Reporter& reporter) {
   const auto text = reporter.text();
   std::size_t at = text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0;
-  while (at < text.size() && !reporter.flooded()) {
+  while (at < text.size() && !reporter.limit_exceeded()) {
     const auto byte = static_cast<unsigned char>(text[at]);
     if ((byte >= 0x20 && byte < 0x7F) || byte == '\n') {
       ++at;

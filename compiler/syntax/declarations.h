@@ -6,31 +6,34 @@
 
 namespace herdc::syntax {
 
-/// Cuts the tokens of a file into its top-level declarations and lays each out for the parser: brackets
-/// balanced, newlines only where they separate, nesting bounded. Two that stand on one line stay together.
-class Declarations {
+/// An iterator over the top-level declarations of a file.
+///
+/// Each declaration has balanced brackets and bounded nesting, and contains only the newlines that act as
+/// separators. Declarations that share a line are returned together.
+class DeclarationSplitter {
  public:
-  /// Tokens of a file up to one of kind `end`.
-  Declarations(std::span<const Token> tokens, Reporter& reporter) : raw_(tokens), reporter_(reporter) {}
+  /// `tokens` must end with a token of kind `end`.
+  DeclarationSplitter(std::span<const Token> tokens, Reporter& reporter)
+      : raw_(tokens), reporter_(reporter) {}
 
-  /// The next one, ending with a token of kind `end`; nothing at the end of the file. One that is nested too
-  /// deep is reported and skipped.
+  /// Returns the tokens of the next declaration followed by an `end` token, or std::nullopt at the end of the
+  /// file. Reports and skips declarations that exceed the nesting limit.
   std::optional<std::vector<Token>> next();
-  /// Some tokens were reported here and left out, or brackets were added.
+  /// Returns whether error recovery dropped or inserted any token.
   bool repaired() const { return repaired_; }
 
  private:
   bool skip_to_declaration();
-  bool skip_orphans();
+  bool skip_after_early_close();
   std::size_t last_token_before(std::size_t index) const;
-  Walk walk_declaration(std::size_t begin);
+  MatchedDeclaration match_declaration(std::size_t begin);
 
   const std::span<const Token> raw_;
   Reporter& reporter_;
   std::size_t at_ = 0;
   std::size_t unbalanced_ = 0;
-  std::size_t last_ = 0;             // last token of the declaration before
-  std::size_t orphans_checked_ = 0;  // up to here they have been looked for
+  std::size_t last_ = 0;                 // last token of the previous declaration
+  std::size_t early_close_checked_ = 0;  // `skip_after_early_close` has searched up to this index
   bool repaired_ = false;
 };
 

@@ -11,7 +11,7 @@ std::string port_hint(std::string_view text) {
   const auto machine = text.substr(0, colon);
   const auto port = machine == listen ? std::string(listen)
                                       : fmt::format("{{ listen = {}, host_port = {} }}", listen, machine);
-  return fmt::format("each port has a name: `ports {{ http = {} }}`", port);
+  return fmt::format("ports are named: `ports {{ http = {} }}`", port);
 }
 
 }  // namespace herdc::syntax

@@ -5,7 +5,7 @@
 
 namespace herdc::syntax {
 
-/// How a port is written here that docker writes "8080:80"; "" when the text is none.
+/// Returns a hint that translates a Docker port mapping such as "8080:80", or "" if `text` is not one.
 std::string port_hint(std::string_view text);
 
 }  // namespace herdc::syntax

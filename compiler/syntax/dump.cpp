@@ -17,8 +17,7 @@ std::string quoted(std::string_view text) {
   return fmt::format("\"{}\"", printable(replace_all(replace_all(shown, "\n", "\\n"), "\t", "\\t")));
 }
 
-/// One line for each node; what is inside stands two columns further in. As deep as the tree, which is
-/// bounded.
+/// Prints one line per node and indents children by two spaces. The nesting limit bounds the recursion.
 class Dumper {
  public:
   std::string take() { return std::move(out_); }
@@ -56,9 +55,9 @@ class Dumper {
   }
   void key_line(std::string_view what, const Key& key, std::string_view after = "") {
     if (const auto* name = std::get_if<Name>(&key.value)) return line("{} {}{}", what, name->text, after);
-    const auto& text = std::get<Text>(key.value);
+    const auto& text = std::get<String>(key.value);
     if (const auto* constant = text.constant()) return line("{} {}{}", what, quoted(*constant), after);
-    line("{} text{}", what, after);
+    line("{} string{}", what, after);
     inside([&] { show(text); });
   }
   void show(const Block& block) {
@@ -135,7 +134,7 @@ class Dumper {
       line("type enum");
     inside([&] {
       for (const auto& argument : type.arguments) show(argument);
-      for (const auto& text : type.texts) line("{}", quoted(text.text));
+      for (const auto& text : type.choices) line("{}", quoted(text.text));
     });
   }
 
@@ -147,9 +146,9 @@ class Dumper {
   void show(const None&) { line("none"); }
   void show(const Bool& value) { line("{}", value.value); }
   void show(const Number& value) { line("number {}{}", value.digits, value.unit); }
-  void show(const Text& text) {
-    if (const auto* constant = text.constant()) return line("text {}", quoted(*constant));
-    line("text");
+  void show(const String& text) {
+    if (const auto* constant = text.constant()) return line("string {}", quoted(*constant));
+    line("string");
     inside([&] {
       for (const auto& part : text.parts) {
         if (part.expr)

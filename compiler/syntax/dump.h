@@ -6,7 +6,8 @@
 
 namespace herdc::syntax {
 
-/// `--print=ast`: one node a line, indented, without places, so that it is the same for another layout.
+/// Formats `file` for `--print=ast`, one node per line. Spans are omitted, so the result does not depend on
+/// the source layout.
 std::string dump(const ast::File& file);
 
 }  // namespace herdc::syntax

@@ -6,25 +6,29 @@
 
 namespace herdc::syntax {
 
-/// "2GiB" → digits and unit; nothing, and a diagnostic, when it cannot be told what was meant.
+/// Splits a number token such as "2GiB" into digits and unit. Reports an invalid number, and returns
+/// std::nullopt unless the intended value is unambiguous.
 std::optional<ast::Number> read_number(const Token& token, Reporter& reporter);
 
-/// One stretch of a text between its quotes and interpolations, as bytes of the source.
-struct TextPiece {
+/// The byte range of one literal segment of a string, between its quotes and interpolations.
+struct StringSegment {
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
 };
-/// How the text was quoted, which decides what its characters mean.
+/// The quoting style of a string.
 struct Quoting {
-  bool block = false;    ///< between triple quotes
-  bool foreign = false;  ///< between quotes of another kind (reported already): nothing is an escape
+  bool block = false;  ///< triple quotes
+  bool foreign =
+      false;  ///< single or typographic quotes, which are already reported; escapes are not decoded
 };
+/// Returns the quoting style of the string that starts with the token `first`.
 Quoting quoting_of(const Token& first, std::string_view source);
-/// What stands between the delimiters of one text token.
-TextPiece piece_of(const Token& token, Quoting quoting, std::string_view source);
+/// Returns the range between the delimiters of one string token.
+StringSegment segment_of(const Token& token, Quoting quoting, std::string_view source);
 
-/// Escapes read, line ends as LF, and in a text between triple quotes its indentation taken off. One literal
-/// for each piece.
-std::vector<std::string> read_text(const std::vector<TextPiece>& pieces, Quoting quoting, Reporter& reporter);
+/// Decodes each segment of a string: resolves escapes, normalizes line endings to LF and, in a triple-quoted
+/// string, strips the indentation. Reports invalid escapes and insufficient indentation.
+std::vector<std::string> read_string(const std::vector<StringSegment>& segments, Quoting quoting,
+                                     Reporter& reporter);
 
 }  // namespace herdc::syntax

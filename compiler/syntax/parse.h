@@ -1,22 +1,40 @@
 #pragma once
 
+#include <string>
+#include <unordered_map>
+#include <vector>
+
 #include "compiler/base/limits.h"
 #include "compiler/diagnostics/sink.h"
+#include "compiler/syntax/antlr/tree.h"
 #include "compiler/syntax/ast.h"
 
 namespace herdc::syntax {
 
-/// Published limits of the front end (docs/reference/language.md); each is tested at N and N+1.
+/// Limits on one source file, as documented in the language reference.
 inline constexpr std::uint64_t max_file_bytes = 16u << 20;
 inline constexpr std::size_t max_tokens = 5'000'000;
 
-/// Phase 2: one source file into its tree. Never throws, never recurses deeper than the limit of
-/// nesting allows. Every top-level declaration is parsed by itself: a broken one costs only itself.
+/// A cache of parse trees, keyed by the sequence of token kinds.
+///
+/// The grammar sees only token kinds, so declarations with the same structure share one parse tree.
+class ParseCache {
+ public:
+  /// Returns the parse tree of one declaration. The reference is valid until the next call.
+  const antlr_adapter::ParseResult& parse(const std::vector<Token>& tokens);
+
+ private:
+  std::unordered_map<std::string, antlr_adapter::ParseResult> trees_;
+};
+
+/// Parses one source file and reports its syntax errors to `sink`.
+///
+/// Each top-level declaration is parsed separately, so an error drops at most that declaration. Throws only
+/// `std::bad_alloc`. The caller needs no particular stack size.
 ast::File parse(const SourceMap& sources, FileId file, DiagnosticSink& sink, const Limits& limits = {});
 
-/// The same for one of many files that look alike: what `shapes` knows is not parsed again.
-class ParseCache;
+/// Parses a file like the overload above, sharing `cache` with other files.
 ast::File parse(const SourceMap& sources, FileId file, DiagnosticSink& sink, const Limits& limits,
-                ParseCache& shapes);
+                ParseCache& cache);
 
 }  // namespace herdc::syntax

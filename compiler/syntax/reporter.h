@@ -8,8 +8,8 @@
 
 namespace herdc::syntax {
 
-/// Where one file's mistakes go: knows the file, so that the phases speak of byte offsets only, and ends a
-/// flood.
+/// A diagnostic sink for one file. It takes byte offsets instead of spans, and enforces the limit on errors
+/// per file.
 class Reporter {
  public:
   Reporter(const SourceMap& sources, FileId file, DiagnosticSink& sink, const Limits& limits = {})
@@ -27,9 +27,9 @@ class Reporter {
     return report(definition, at.begin, at.end, args...);
   }
 
-  bool flooded() const { return count_ > limits_.mistakes; }
+  /// Returns whether the error limit was exceeded. Further diagnostics are discarded.
+  bool limit_exceeded() const { return count_ > limits_.mistakes; }
   const Limits& limits() const { return limits_; }
-  std::size_t count() const { return count_; }
   std::string_view text() const { return text_; }
   std::string_view text(const Token& token) const {
     return text_.substr(token.begin, token.end - token.begin);
@@ -38,14 +38,18 @@ class Reporter {
   Span span(const Token& token) const { return span(token.begin, token.end); }
 
  private:
-  diagnostics::Diagnostic& overflow(std::uint32_t begin, std::uint32_t end);
+  diagnostics::Diagnostic& overflow(std::uint32_t begin, std::uint32_t end) {
+    if (count_ == limits_.mistakes + 1)
+      sink_.report(catalog::too_many_errors, span(begin, end), limits_.mistakes);
+    return discarded_ = {};
+  }
 
   std::string_view text_;
   FileId file_;
   DiagnosticSink& sink_;
   Limits limits_;
   std::size_t count_ = 0;
-  diagnostics::Diagnostic swallowed_;
+  diagnostics::Diagnostic discarded_;
 };
 
 }  // namespace herdc::syntax

@@ -5,21 +5,19 @@
 
 namespace herdc::syntax {
 
-/// The scanner at work. Its functions each take what begins at the place where it stands, and move behind it;
-/// scanner.cpp has those for names, numbers and signs, scanner_text.cpp those for text and interpolations,
-/// scanner_foreign.cpp those for what belongs to other languages, and scanner_passages.cpp those for several
-/// lines of it.
+/// The scanner. Each `scan_` function consumes the construct at the current offset.
+///
+/// The functions that handle invalid input are defined in recovery/foreign_syntax.cpp.
 class Scanner {
  public:
-  /// Of the bytes from `begin`, where a line begins, to `end`.
-  Scanner(Reporter& reporter, std::size_t begin, std::size_t end);
+  explicit Scanner(Reporter& reporter);
   std::optional<TokenList> run();
 
  private:
-  /// An interpolation that is open: of which text, and how many parentheses stand open inside it.
-  struct Hole {
-    bool block;              // of a text between triple quotes
-    std::size_t text_begin;  // offset of the opening quotes
+  /// An open interpolation and the string that contains it.
+  struct Interpolation {
+    bool block;                // the string is triple-quoted
+    std::size_t string_begin;  // offset of the opening quotes
     std::size_t first_token;
     std::size_t begin;  // offset of `\(`
     std::size_t parens = 0;
@@ -28,7 +26,7 @@ class Scanner {
   char peek(std::size_t ahead = 0) const { return at_ + ahead < text_.size() ? text_[at_ + ahead] : '\0'; }
   bool starts_with(std::string_view what) const { return text_.substr(at_).starts_with(what); }
   static std::uint32_t offset(std::size_t at) { return static_cast<std::uint32_t>(at); }
-  /// The token from `begin` to where the scanner stands.
+  /// Appends a token that extends from `begin` to the current offset.
   void push(TokenKind kind, std::size_t begin) {
     list_.tokens.emplace_back(kind, line_start_, false, offset(begin), offset(at_));
     line_start_ = false;
@@ -45,22 +43,22 @@ class Scanner {
   void scan_comment();
   void scan_word();
   void take_word();
-  bool joins_number(std::string_view word);
+  bool join_unit(std::string_view word);
   void scan_number();
-  void take_glued(std::size_t begin);
-  void scan_sign();
-  static TokenKind sign_kind(std::string_view sign);
+  void take_adjacent(std::size_t begin);
+  void scan_punctuation();
+  static TokenKind punctuation_kind(std::string_view sign);
 
   void scan_quote();
-  void scan_text(Hole text, std::size_t begin, bool first);
-  void open_hole(Hole text, std::size_t begin, bool first);
-  void close_hole();
-  void report_unterminated(const Hole& text);
-  void report_hole(const Hole& hole);
-  void give_up_text();
-  void replace_by_bad(Hole text);
+  void scan_string(Interpolation text, std::size_t begin, bool first);
+  void open_interpolation(Interpolation text, std::size_t begin, bool first);
+  void close_interpolation();
+  void report_unterminated(const Interpolation& text);
+  void report_unclosed_interpolation(const Interpolation& interpolation);
+  void abandon_string();
+  void replace_with_bad_token(Interpolation text);
 
-  void scan_wide();
+  void scan_non_ascii();
   bool is_foreign_letter(std::size_t at) const;
   void scan_foreign_word(std::size_t begin);
   void scan_foreign_quotes(char32_t open, std::size_t size);
@@ -69,19 +67,19 @@ class Scanner {
   void scan_semicolon();
   void scan_unknown();
 
-  // These say whether there was one.
+  // These return false, and consume nothing, if the construct is not at the current offset.
   bool scan_conflict();
-  bool scan_sections();
-  bool scan_instructions();
+  bool scan_foreign_sections();
+  bool scan_dockerfile_lines();
   bool scan_heredoc();
 
   Reporter& reporter_;
   std::string_view text_;
   std::size_t at_ = 0;
   bool line_start_ = true;
-  bool in_conflict_ = false;  ///< between the lines that `git merge` left
+  bool in_conflict_ = false;  ///< between merge conflict markers
   TokenList list_;
-  std::vector<Hole> holes_;  ///< innermost last
+  std::vector<Interpolation> interpolations_;  ///< innermost last
 };
 
 inline bool is_word_char(char c) {

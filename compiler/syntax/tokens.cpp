@@ -40,8 +40,8 @@ bool ends_operand(TokenKind kind) {
   switch (kind) {
     case K::identifier:
     case K::number:
-    case K::text:
-    case K::text_tail:
+    case K::string:
+    case K::string_tail:
     case K::bad:
     case K::brace_close:
     case K::paren_close:
@@ -59,8 +59,8 @@ bool starts_operand(TokenKind kind) {
   switch (kind) {
     case K::identifier:
     case K::number:
-    case K::text:
-    case K::text_head:
+    case K::string:
+    case K::string_head:
     case K::paren_open:
     case K::bracket_open:
     case K::brace_open:
@@ -76,13 +76,13 @@ bool starts_operand(TokenKind kind) {
 }
 
 bool opens(TokenKind kind) {
-  return kind == K::brace_open || kind == K::paren_open || kind == K::bracket_open || kind == K::text_head ||
-         kind == K::text_mid;
+  return kind == K::brace_open || kind == K::paren_open || kind == K::bracket_open ||
+         kind == K::string_head || kind == K::string_mid;
 }
 
 bool closes(TokenKind kind) {
   return kind == K::brace_close || kind == K::paren_close || kind == K::bracket_close ||
-         kind == K::text_tail || kind == K::text_mid;
+         kind == K::string_tail || kind == K::string_mid;
 }
 
 TokenKind closer_of(TokenKind opener) {
@@ -94,7 +94,7 @@ TokenKind closer_of(TokenKind opener) {
     case K::bracket_open:
       return K::bracket_close;
     default:
-      return K::text_tail;
+      return K::string_tail;
   }
 }
 

@@ -9,46 +9,46 @@
 namespace herdc::syntax {
 
 enum class TokenKind : std::uint8_t {
-  end = 0,  ///< after the last one
+  end = 0,  ///< end of input
 #define TOKEN(name, grammar_name, spelling) name,
 #include "compiler/syntax/tokens.def"
 #undef TOKEN
 };
 
-/// What the source text between two byte offsets is. Spelling and value stay in the source.
+/// A token: its kind and its byte range in the source.
 struct Token {
   TokenKind kind = TokenKind::end;
-  bool starts_line = false;  ///< only white space stands before it on its line
-  /// A bad token that took the rest of its line, and with it brackets that were meant as such.
-  bool took_line = false;
+  bool starts_line = false;  ///< first token on its line
+  /// Set on a bad token that extends to the end of its line and may have swallowed brackets.
+  bool swallowed_line = false;
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
 };
 static_assert(sizeof(Token) <= 32);
 
-/// One file as tokens. Ends with one token of kind `end`; comments stand beside.
+/// The tokens and comments of one file. The last token has kind `end`.
 struct TokenList {
   std::vector<Token> tokens;
   std::vector<ast::Comment> comments;
-  bool incomplete = false;  ///< a part of the file was left out, and that is reported
+  bool incomplete = false;  ///< part of the file was skipped after an error
 };
 
-/// "=" or "from"; empty for kinds whose spelling varies.
+/// Returns the fixed spelling of `kind`, such as "=" or "from", or "" if it varies.
 std::string_view spelling(TokenKind kind);
 bool is_keyword(TokenKind kind);
 std::vector<std::string_view> all_keywords();
 bool is_comparison(TokenKind kind);
-/// Has a value on its right and, but for `-`, one on its left.
+/// Returns whether `kind` is a binary operator. `-` can also be a prefix operator.
 bool is_infix(TokenKind kind);
-/// A value can end here, so that an operator after it is infix and a value after it lacks a comma.
+/// Returns whether an operand can end with a token of this kind.
 bool ends_operand(TokenKind kind);
 bool starts_operand(TokenKind kind);
-/// Opens or closes a bracket or an interpolation; `text_mid` does both.
+/// Returns whether `kind` opens a bracket or an interpolation. `string_mid` both closes and opens one.
 bool opens(TokenKind kind);
 bool closes(TokenKind kind);
-/// The kind that closes what `opener` opened.
+/// Returns the kind of the token that closes `opener`.
 TokenKind closer_of(TokenKind opener);
-/// The keyword that `word` is, or `identifier`.
+/// Returns the keyword kind of `word`, or `identifier` if it is not a keyword.
 TokenKind word_kind(std::string_view word);
 
 }  // namespace herdc::syntax

@@ -12,8 +12,8 @@ constexpr std::array<std::string_view, 10> units = {"B",  "KiB", "MiB", "GiB", "
                                                     "ms", "s",   "min", "h",   "d"};
 
 struct Foreign {
-  std::string_view spelling;  // in lower case
-  std::array<std::string_view, 2> meant;
+  std::string_view spelling;  // lowercase
+  std::array<std::string_view, 2> intended;
 };
 constexpr Foreign foreign[] = {
     {"b", {"B", ""}},           {"byte", {"B", ""}},
@@ -53,13 +53,13 @@ bool is_unit(std::string_view text) {
 }
 
 std::vector<std::string_view> intended_units(std::string_view text) {
-  if (text == "M") return {"MiB"};  // nobody writes minutes so
+  if (text == "M") return {"MiB"};  // an uppercase M never means minutes
   const auto lower = to_lower(text);
   for (const auto& unit : units)
     if (to_lower(unit) == lower) return {unit};
-  for (const auto& [spelling, meant] : foreign) {
+  for (const auto& [spelling, intended] : foreign) {
     if (spelling != lower) continue;
-    return meant[1].empty() ? std::vector{meant[0]} : std::vector{meant[0], meant[1]};
+    return intended[1].empty() ? std::vector{intended[0]} : std::vector{intended[0], intended[1]};
   }
   return {};
 }

@@ -6,11 +6,11 @@
 
 namespace herdc::syntax {
 
-/// `B KiB MiB GiB TiB` and `ms s min h d`.
+/// Returns the units of the language: `B KiB MiB GiB TiB` and `ms s min h d`.
 std::span<const std::string_view> all_units();
 bool is_unit(std::string_view text);
-/// The units that other tools' spelling may mean, likeliest first: "GB" is `GiB`, "m" is `min` or `MiB`.
-/// Empty when nothing is near.
+/// Returns the units that a spelling from another tool may mean, most likely first: `GiB` for "GB", `min` and
+/// `MiB` for "m". Returns an empty list for an unknown spelling.
 std::vector<std::string_view> intended_units(std::string_view text);
 
 }  // namespace herdc::syntax

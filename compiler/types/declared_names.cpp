@@ -30,27 +30,27 @@ bool is_root(std::string_view name) {
 
 std::string declared_name_problem(std::string_view name) {
   const auto emitted = without_underscore(name);
-  if (emitted.size() < 2) return "it needs two characters at least";
-  if (emitted.size() > 63) return "it is longer than 63 characters, the limit of a host name's label";
+  if (emitted.size() < 2) return "it must be at least two characters long";
+  if (emitted.size() > 63) return "it is longer than 63 characters, the limit of a DNS label";
   const bool characters =
       std::all_of(emitted.begin(), emitted.end(), [](char c) { return is_name_character(c) || c == '-'; });
-  if (!characters) return "small letters, digits and dashes are what host names and containers share";
-  if (!is_lower(emitted.front())) return "it begins with something other than a small letter";
-  if (!is_name_character(emitted.back())) return "it ends in a dash";
+  if (!characters) return "only lowercase letters, digits and dashes are allowed";
+  if (!is_lower(emitted.front())) return "it must start with a lowercase letter";
+  if (!is_name_character(emitted.back())) return "it must not end with a dash";
   return "";
 }
 
-std::string good_declared_name(std::string_view name) {
+std::string suggest_declared_name(std::string_view name) {
   auto good = to_lower(replace_all(name, "_", "-"));
   return good != name && declared_name_problem(good).empty() ? good : "";
 }
 
-std::string variable_name_problem(std::string_view name) {
+std::string validate_variable_name(std::string_view name) {
   const auto rest = without_underscore(name);
   const bool characters =
       std::all_of(rest.begin(), rest.end(), [](char c) { return is_name_character(c) || c == '_'; });
-  if (rest.empty() || !characters) return "it may hold small letters, digits and `_`";
-  if (!is_lower(rest.front())) return "it begins with something other than a small letter";
+  if (rest.empty() || !characters) return "only lowercase letters, digits and `_` are allowed";
+  if (!is_lower(rest.front())) return "it must start with a lowercase letter";
   return "";
 }
 

@@ -7,21 +7,24 @@
 
 #include "compiler/schema/schema.h"
 
-/// Which names may be given, and which are taken.
+/// Naming rules and reserved names.
 namespace herdc::sema {
 
-/// The five names that are always there.
+/// Returns the predefined names: `std`, `self`, `host`, `cluster` and `environment`.
 std::span<const std::string_view> root_names();
 bool is_root(std::string_view name);
 
-/// `_?[a-z][a-z0-9-]*[a-z0-9]` of at most 63 characters for declarations; `_?[a-z][a-z0-9_]*` for params,
-/// lets, outputs and loop variables. "" when `name` fits, otherwise what is wrong.
+/// Validates the name of a declaration: `_?[a-z][a-z0-9-]*[a-z0-9]`, at most 63 characters, so that it can be
+/// a host or container name. Returns an error message, or "" if it is valid.
 std::string declared_name_problem(std::string_view name);
-/// `MyWeb_1` as it may be written: `myweb-1`; "" when that is no good name either.
-std::string good_declared_name(std::string_view name);
-std::string variable_name_problem(std::string_view name);
+/// Returns a valid spelling of `name`, such as `myweb-1` for `MyWeb_1`, or "" if there is none.
+std::string suggest_declared_name(std::string_view name);
+/// Validates the name of a param, let, output or loop variable: `_?[a-z][a-z0-9_]*`. Returns an error
+/// message, or "" if it is valid.
+std::string validate_variable_name(std::string_view name);
 
-/// Attributes that are computed for every declaration of a kind: `name`, and `hosts` where there are some.
+/// Returns the attributes that every declaration of `kind` has without a field: `name` and `hosts`, where
+/// applicable.
 std::vector<std::string> computed_attributes(schema::BlockType kind);
 
 }  // namespace herdc::sema

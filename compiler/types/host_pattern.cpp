@@ -31,20 +31,20 @@ Result<HostNames> expand_range(std::string_view part, std::size_t limit) {
   const auto first = integer(first_text), last = integer(last_text);
   const auto step = step_word == std::string_view::npos ? 1 : integer(trim(part.substr(step_word + 6)));
   if (!first || !last)
-    return bad(part, "a range is written `first..last` or `first..last step n`, with digits on both sides");
-  if (!step || *step == 0) return bad(part, "the step is a whole number from 1");
+    return bad(part, "write a range as `first..last` or `first..last step n`, with digits on both sides");
+  if (!step || *step == 0) return bad(part, "the step must be a positive integer");
   if (*last < *first) return bad(part, "the range ends before it begins");
   const auto is_padded = [](std::string_view text) { return text.size() > 1 && text[0] == '0'; };
   const bool padded = is_padded(first_text) || is_padded(last_text);
   if (padded && first_text.size() != last_text.size())
-    return bad(part, "with leading zeros both ends have the same width");
+    return bad(part, "zero-padded bounds must have the same width");
   HostNames names;
   for (auto i = *first; i <= *last && names.size() <= limit; i += *step)
     names.push_back(fmt::format("{:0{}}", i, padded ? first_text.size() : 1));
   return names;
 }
 
-/// "100-120" and "100:120", as other tools write a range: where its sign stands.
+/// Returns the position of the separator if `part` is a range in another notation: "100-120", "100:120".
 std::optional<std::size_t> sign_of_range(std::string_view part) {
   const auto sign = part.find_first_of("-:");
   const bool range = sign != std::string_view::npos && integer(trim(part.substr(0, sign))) &&
@@ -56,10 +56,10 @@ Result<HostNames> expand_part(std::string_view part, std::size_t limit) {
   if (part.find("..") != std::string_view::npos) return expand_range(part, limit);
   if (const auto sign = sign_of_range(part))
     return bad(part,
-               fmt::format("a range is written `{}..{}`", part.substr(0, *sign), part.substr(*sign + 1)));
+               fmt::format("write the range as `{}..{}`", part.substr(0, *sign), part.substr(*sign + 1)));
   HostNames names;
   for (const auto& word : split(part, ",")) names.emplace_back(trim(word));
-  if (std::find(names.begin(), names.end(), "") != names.end()) return bad(part, "an empty element");
+  if (std::find(names.begin(), names.end(), "") != names.end()) return bad(part, "empty element");
   return names;
 }
 
@@ -80,13 +80,13 @@ std::string host_name_problem(std::string_view name) {
   if (name.size() > 63) return "it is longer than 63 characters";
   const auto fits = [](char c) { return is_lower(c) || is_digit(c) || c == '-'; };
   if (name.find(',') != std::string_view::npos)
-    return "several hosts are a list of texts, or alternatives in brackets: \"ops[1,2]\"";
-  if (name.find("${") != std::string_view::npos) return "`$` and `{` put no value into a text here";
+    return "for several hosts, use a list of strings or alternatives in brackets: \"ops[1,2]\"";
+  if (name.find("${") != std::string_view::npos) return "`${…}` is not interpolated";
   if (name.find('{') != std::string_view::npos)
-    return "ranges and alternatives stand in square brackets: \"ops[1..3]\", \"ops[a,b]\"";
+    return "ranges and alternatives use square brackets: \"ops[1..3]\", \"ops[a,b]\"";
   if (!std::all_of(name.begin(), name.end(), fits))
-    return "a host name holds small letters, digits and dashes";
-  if (name.front() == '-' || name.back() == '-') return "a host name does not begin or end with a dash";
+    return "a host name may only contain lowercase letters, digits and dashes";
+  if (name.front() == '-' || name.back() == '-') return "a host name must not start or end with a dash";
   return "";
 }
 

@@ -8,12 +8,14 @@
 
 namespace herdc::sema {
 
-/// "ops[100..120 step 10]" → ops100, ops110, ops120. Brackets hold a range (`a..b`, `a..b step n`; a leading
-/// zero fixes the width) or a list (`x,y`); several brackets multiply, the last one runs fastest. Each must
-/// be a host name. Of more than `limit` names, one more than that comes.
+/// Expands a host pattern: "ops[100..120 step 10]" yields ops100, ops110 and ops120.
+///
+/// Brackets contain a range (`a..b` or `a..b step n`; a leading zero fixes the width) or alternatives
+/// (`x,y`). Several brackets form a product in which the last varies fastest. Stops after `limit + 1` names.
+/// Fails if the pattern is malformed or yields an invalid host name.
 Result<std::vector<std::string>> expand_hosts(std::string_view pattern, std::size_t limit);
 
-/// "" for a lower-case DNS label, otherwise what is wrong with it.
+/// Validates a lowercase DNS label. Returns an error message, or "" if it is valid.
 std::string host_name_problem(std::string_view name);
 
 }  // namespace herdc::sema

@@ -12,13 +12,13 @@ const Unit* find_unit(const Units& units, std::string_view name) {
   return nullptr;
 }
 
-/// digits × factor as a whole number.
+/// Returns `digits * factor`, or std::nullopt if that is not an integer or overflows.
 std::optional<std::int64_t> scaled(std::string_view digits, std::int64_t factor) {
   if (digits.find('.') == std::string_view::npos) {
     const auto whole = parse_integer(digits);
     return whole ? multiply(*whole, factor) : std::nullopt;
   }
-  __extension__ using Wide = __int128;  // the product may be past 64 bits where the result itself fits
+  __extension__ using Wide = __int128;  // the intermediate product can exceed 64 bits
   const auto number = Decimal::parse(digits);
   if (!number) return std::nullopt;
   const Wide product = Wide{number->millionths()} * factor;

@@ -7,10 +7,11 @@
 
 namespace herdc::sema {
 
-/// A number with or without a unit: "12" (int), "0.5" (number), "2GiB" (bytes), "5min" (duration). Nothing
-/// when it is none of them or cannot be held exactly ("0.3B").
+/// Parses a number with an optional unit: "12" (int), "0.5" (number), "2GiB" (bytes), "5min" (duration).
+///
+/// Returns std::nullopt if it is malformed or cannot be represented exactly, such as "0.3B".
 std::optional<model::Value::Data> parse_quantity(std::string_view digits, std::string_view unit);
-/// The same from one text.
+/// Parses a quantity whose digits and unit are in one string. Rejects leading zeros.
 std::optional<model::Value::Data> parse_quantity(std::string_view text);
 
 }  // namespace herdc::sema

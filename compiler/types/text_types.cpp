@@ -7,19 +7,19 @@
 #include <chrono>
 
 #include "compiler/base/regex.h"
+#include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
+#include "compiler/schema/other_words.h"
 #include "compiler/types/declared_names.h"
 #include "compiler/types/host_pattern.h"
-#include "compiler/types/text_types_containers.h"
-#include "compiler/types/text_types_engines.h"
 
 namespace herdc::sema {
 namespace {
 
 using schema::Scalar;
 
-bool all_of(std::string_view text, bool (*fits)(char)) {
-  return std::all_of(text.begin(), text.end(), fits);
+bool all_of(std::string_view text, bool (*valid)(char)) {
+  return std::all_of(text.begin(), text.end(), valid);
 }
 bool is_hex(char c) {
   return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
@@ -28,12 +28,11 @@ bool is_word(char c) {
   return is_letter(c) || is_digit(c) || c == '_' || c == '.' || c == '-';
 }
 
-/// The library's matcher recurses over its input, so that is kept short.
 bool matches(std::string_view text, const Regex& grammar) {
   return text.size() <= 1024 && grammar.matches(text);
 }
 
-/// Nothing but digits, no leading zero, at most `most`.
+/// Returns whether `text` is a decimal number up to `most`, without leading zeros.
 bool is_number_up_to(std::string_view text, unsigned most) {
   if (text.empty() || text.size() > 5 || !all_of(text, is_digit) || (text.size() > 1 && text[0] == '0'))
     return false;
@@ -42,8 +41,8 @@ bool is_number_up_to(std::string_view text, unsigned most) {
   return value <= most;
 }
 
-/// `${NAME}`, as shells and other languages put a value into a text. Anything else in braces may be a name.
-bool holds_variable(std::string_view text) {
+/// Returns whether `text` contains a shell-style variable such as `${NAME}`.
+bool contains_variable(std::string_view text) {
   for (auto at = text.find("${"); at != std::string_view::npos; at = text.find("${", at + 2)) {
     const auto end = text.find('}', at);
     if (end == std::string_view::npos) return false;
@@ -55,81 +54,80 @@ bool holds_variable(std::string_view text) {
   return false;
 }
 
-std::string path_problem(std::string_view text) {
-  if (!text.starts_with('/')) return "it does not begin with `/`";
+std::string validate_path(std::string_view text) {
+  if (!text.starts_with('/')) return "it must start with `/`";
   if (text.size() > 4095) return "it is longer than 4095 bytes";
   if (std::any_of(text.begin(), text.end(),
                   [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }))
-    return "it holds a control character";
-  if (text.find("//") != std::string_view::npos) return "it holds an empty component";
-  if (holds_variable(text)) return "nobody replaces `${…}` in it";
+    return "it contains a control character";
+  if (text.find("//") != std::string_view::npos) return "it contains an empty component";
+  if (contains_variable(text)) return "`${…}` is not interpolated";
   for (const auto& part : split(text, "/"))
-    if (part == "." || part == "..") return fmt::format("`{}` has no place in it", part);
-  if (text.size() > 1 && text.ends_with('/')) return "it ends in `/`";
+    if (part == "." || part == "..") return fmt::format("it must not contain `{}`", part);
+  if (text.size() > 1 && text.ends_with('/')) return "it must not end with `/`";
   return "";
 }
 
-std::string address_problem(std::string_view text) {
-  if (text.find(':') != std::string_view::npos) return "herdc knows IPv4 only: write it as 10.0.0.1";
+std::string validate_address(std::string_view text) {
+  if (text.find(':') != std::string_view::npos) return "only IPv4 is supported, such as 10.0.0.1";
   const auto parts = split(text, ".");
-  const bool fits = parts.size() == 4 && std::all_of(parts.begin(), parts.end(),
-                                                     [](const auto& p) { return is_number_up_to(p, 255); });
-  return fits ? "" : "write four numbers from 0 to 255 without leading zeros, such as 10.0.0.1";
+  const bool valid = parts.size() == 4 && std::all_of(parts.begin(), parts.end(),
+                                                      [](const auto& p) { return is_number_up_to(p, 255); });
+  return valid ? "" : "write four numbers from 0 to 255 without leading zeros, such as 10.0.0.1";
 }
 
-/// A host's address in place of a network's says one thing and means another.
-std::string network_problem(std::string_view address, unsigned bits) {
+/// Rejects a network address with host bits set, which is probably not what the user intended.
+std::string validate_network(std::string_view address, unsigned bits) {
   std::uint64_t number = 0;
   for (const auto& part : split(address, ".")) number = number * 256 + std::stoul(part);
   const std::uint64_t hosts = std::uint64_t{1} << (32 - bits);
   if (number % hosts == 0) return "";
   const auto network = number - number % hosts;
-  return fmt::format("it is the address of one machine; the network is {}.{}.{}.{}/{}", network >> 24,
+  return fmt::format("it has host bits set; the network is {}.{}.{}.{}/{}", network >> 24,
                      network >> 16 & 255, network >> 8 & 255, network & 255, bits);
 }
 
-std::string cidr_problem(std::string_view text) {
-  if (text.find(':') != std::string_view::npos) return "herdc knows IPv4 only: write it as 10.0.0.0/16";
+std::string validate_cidr(std::string_view text) {
+  if (text.find(':') != std::string_view::npos) return "only IPv4 is supported, such as 10.0.0.0/16";
   const auto slash = text.find('/');
-  if (slash == std::string_view::npos) return "write address/bits, such as 10.0.0.0/16";
-  if (!is_number_up_to(text.substr(slash + 1), 32)) return "the bits are a number from 0 to 32";
-  if (auto problem = address_problem(text.substr(0, slash)); !problem.empty()) return problem;
-  return network_problem(text.substr(0, slash),
-                         static_cast<unsigned>(std::stoul(std::string(text.substr(slash + 1)))));
+  if (slash == std::string_view::npos) return "use CIDR notation, such as 10.0.0.0/16";
+  if (!is_number_up_to(text.substr(slash + 1), 32)) return "the prefix length must be from 0 to 32";
+  if (auto problem = validate_address(text.substr(0, slash)); !problem.empty()) return problem;
+  return validate_network(text.substr(0, slash),
+                          static_cast<unsigned>(std::stoul(std::string(text.substr(slash + 1)))));
 }
 
-std::string mac_problem(std::string_view text) {
+std::string validate_mac(std::string_view text) {
   const auto parts = split(text, ":");
-  const bool fits = parts.size() == 6 && std::all_of(parts.begin(), parts.end(), [](const auto& p) {
-                      return p.size() == 2 && all_of(p, is_hex);
-                    });
-  if (!fits) return "write six pairs of hexadecimal digits with colons";
+  const bool valid = parts.size() == 6 && std::all_of(parts.begin(), parts.end(), [](const auto& p) {
+                       return p.size() == 2 && all_of(p, is_hex);
+                     });
+  if (!valid) return "write six pairs of hexadecimal digits, separated by colons";
   const auto lower = to_lower(text);
   if (lower == "00:00:00:00:00:00") return "it is all zeros";
-  return std::string_view("13579bdf").find(lower[1]) != std::string_view::npos
-             ? "it is a group address, not that of one card"
-             : "";
+  return std::string_view("13579bdf").find(lower[1]) != std::string_view::npos ? "it is a multicast address"
+                                                                               : "";
 }
 
-std::string domain_problem(std::string_view text) {
+std::string validate_domain(std::string_view text) {
   if (text.size() > 253) return "it is longer than 253 characters";
-  if (text.size() > 1 && text.ends_with('.')) return "leave out the dot at its end";
-  if (text.find("${") != std::string_view::npos) return host_name_problem(text);  // a dot may stand in it
+  if (text.size() > 1 && text.ends_with('.')) return "remove the trailing dot";
+  if (text.find("${") != std::string_view::npos)
+    return host_name_problem(text);  // the variable may contain a dot
   for (const auto& label : split(text, "."))
     if (auto problem = host_name_problem(label); !problem.empty())
       return label == text ? problem : fmt::format("in `{}`: {}", label, problem);
   return "";
 }
 
-std::string registry_problem(std::string_view text) {
-  if (text.find("://") != std::string_view::npos) return "leave out the scheme: a registry is host[:port]";
-  if (text.find('/') != std::string_view::npos)
-    return "leave out the path: a registry is host[:port], and images have their own names in it";
+std::string validate_registry(std::string_view text) {
+  if (text.find("://") != std::string_view::npos) return "remove the scheme: a registry is host[:port]";
+  if (text.find('/') != std::string_view::npos) return "remove the path: a registry is host[:port]";
   const auto colon = text.find(':');
   if (colon != std::string_view::npos &&
       (!is_number_up_to(text.substr(colon + 1), 65535) || text.substr(colon + 1) == "0"))
-    return "the port behind `:` is a number from 1 to 65535";
-  return domain_problem(text.substr(0, colon));
+    return "the port must be a number from 1 to 65535";
+  return validate_domain(text.substr(0, colon));
 }
 
 bool is_repository_component(std::string_view part) {
@@ -137,27 +135,29 @@ bool is_repository_component(std::string_view part) {
   return part.size() <= 128 && matches(part, grammar);
 }
 
-/// The OCI distribution grammar, with a registry in front: without one docker would guess.
-std::string repository_problem(std::string_view text) {
+/// Validates a repository by the grammar of the OCI distribution specification. The registry is required,
+/// because Docker would otherwise assume one.
+std::string validate_repository(std::string_view text) {
   if (text.find('@') != std::string_view::npos)
-    return "the digest belongs into herd.lock; `herdc lock` writes it";
+    return "remove the digest; `herdc lock` records it in herd.lock";
   const auto parts = split(text, "/");
   if (parts.size() < 2 || (parts[0].find('.') == std::string::npos &&
                            parts[0].find(':') == std::string::npos && parts[0] != "localhost"))
-    return "write the registry too, such as docker.io/library/debian";
-  if (auto problem = registry_problem(parts[0]); !problem.empty()) return problem;
-  if (text.find(':', parts[0].size()) != std::string_view::npos) return "the tag is a field of its own";
-  const bool fits =
+    return "include the registry, as in docker.io/library/debian";
+  if (auto problem = validate_registry(parts[0]); !problem.empty()) return problem;
+  if (text.find(':', parts[0].size()) != std::string_view::npos) return "put the tag in the `tag` field";
+  const bool valid =
       text.size() <= 255 && std::all_of(parts.begin() + 1, parts.end(), is_repository_component);
-  return fits ? ""
-              : "the parts hold small letters and digits, separated by single dots, dashes or underscores";
+  return valid ? ""
+               : "each part must consist of lowercase letters and digits, separated by single dots, dashes "
+                 "or underscores";
 }
 
-std::string tag_problem(std::string_view text) {
-  if (text == "latest") return "it is another image tomorrow: name a version";
-  const bool fits = !text.empty() && text.size() <= 128 && all_of(text, is_word) && text.front() != '.' &&
-                    text.front() != '-';
-  return fits ? "" : "a tag holds up to 128 letters, digits, `_`, `.` and `-`";
+std::string validate_tag(std::string_view text) {
+  if (text == "latest") return "mutable tags are not allowed; use a specific version";
+  const bool valid = !text.empty() && text.size() <= 128 && all_of(text, is_word) && text.front() != '.' &&
+                     text.front() != '-';
+  return valid ? "" : "a tag consists of up to 128 letters, digits, `_`, `.` and `-`";
 }
 
 bool is_account(std::string_view text) {
@@ -167,45 +167,42 @@ bool is_account(std::string_view text) {
   return name || (text.size() <= 5 && is_number_up_to(text, 65535));
 }
 
-std::string user_problem(std::string_view text) {
+std::string validate_user(std::string_view text) {
   const auto colon = text.find(':');
-  const bool fits = is_account(text.substr(0, colon)) &&
-                    (colon == std::string_view::npos || is_account(text.substr(colon + 1)));
-  return fits ? "" : "write a name or a number, with a group behind a colon if you like: \"2181:2181\"";
+  const bool valid = is_account(text.substr(0, colon)) &&
+                     (colon == std::string_view::npos || is_account(text.substr(colon + 1)));
+  return valid ? "" : "write a user name or ID, optionally followed by a group: \"2181:2181\"";
 }
 
-std::string owner_problem(std::string_view text) {
+std::string validate_owner(std::string_view text) {
   const auto parts = split(text, ":");
-  const bool fits = parts.size() == 2 && std::all_of(parts.begin(), parts.end(), [](const auto& part) {
-                      return is_number_up_to(part, 65535);
-                    });
-  return fits ? ""
-              : "write the numbers of a user and a group, such as \"2181:2181\": names differ between "
-                "machines";
+  const bool valid = parts.size() == 2 && std::all_of(parts.begin(), parts.end(), [](const auto& part) {
+                       return is_number_up_to(part, 65535);
+                     });
+  return valid ? "" : "write numeric IDs, such as \"2181:2181\", because names differ between hosts";
 }
 
-std::string restart_problem(std::string_view text) {
+std::string validate_restart(std::string_view text) {
   constexpr std::string_view limited = "on-failure:";
   if (text == "no" || text == "always" || text == "unless-stopped" || text == "on-failure") return "";
   if (text.starts_with(limited) && is_number_up_to(text.substr(limited.size()), 65535)) return "";
-  return "it is \"no\", \"always\", \"unless-stopped\", \"on-failure\" or \"on-failure:N\"";
+  return "expected \"no\", \"always\", \"unless-stopped\", \"on-failure\" or \"on-failure:N\"";
 }
 
-// A dash at the end of a name, and a dash or plus at the end of a version, tell apt-get to remove or to
-// install.
-std::string package_problem(std::string_view text) {
+// apt-get treats a trailing `-` or `+` as an instruction to remove or install, so those forms are rejected.
+std::string validate_package(std::string_view text) {
   static const Regex grammar("[a-z0-9][a-z0-9+.-]*[a-z0-9+.](:[a-z0-9]+)?(=[A-Za-z0-9.+:~-]*[A-Za-z0-9.~])?");
-  return matches(text, grammar) ? "" : "write a Debian package, with =VERSION behind it if you like";
+  return matches(text, grammar) ? "" : "write a Debian package name, optionally followed by =VERSION";
 }
 
-std::string mode_problem(std::string_view text) {
-  return text == "0644" || text == "0755"
-             ? ""
-             : "a build context keeps the executable bit only: \"0644\" or \"0755\"";
+std::string validate_mode(std::string_view text) {
+  return text == "0644" || text == "0755" ? ""
+                                          : "only \"0644\" and \"0755\" are supported, because a build "
+                                            "context preserves only the executable bit";
 }
 
-/// Those that docker knows by name on Linux (signal(7)).
-std::string signal_problem(std::string_view text) {
+/// Accepts the Linux signal names that Docker supports. Source: signal(7).
+std::string validate_signal(std::string_view text) {
   constexpr std::array<std::string_view, 31> names = {
       "HUP",  "INT",  "QUIT", "ILL",    "TRAP",   "ABRT",  "BUS",  "FPE",  "KILL", "USR1", "SEGV",
       "USR2", "PIPE", "ALRM", "TERM",   "STKFLT", "CHLD",  "CONT", "STOP", "TSTP", "TTIN", "TTOU",
@@ -213,115 +210,269 @@ std::string signal_problem(std::string_view text) {
   const bool known =
       text.starts_with("SIG") && std::find(names.begin(), names.end(), text.substr(3)) != names.end();
   static const Regex real_time("SIGRT(MIN([+]([0-9]|1[0-5]))?|MAX(-([0-9]|1[0-4]))?)");
-  return known || matches(text, real_time) ? "" : "write a signal of Linux, such as SIGTERM";
+  return known || matches(text, real_time) ? "" : "write a Linux signal name, such as SIGTERM";
 }
 
-/// Names with dots are for programs that take their settings from them, such as Elasticsearch's
-/// `node.attr.box-type`; no shell could read one, nor any other name with a dash.
-std::string env_name_problem(std::string_view text) {
+/// Dashes are allowed only in dotted names, which programs such as Elasticsearch read as settings
+/// (`node.attr.box-type`).
+std::string validate_env_name(std::string_view text) {
   const bool dotted = text.find('.') != std::string_view::npos;
   const auto belongs = [&](char c) {
     return is_letter(c) || is_digit(c) || c == '_' || c == '.' || (dotted && c == '-');
   };
-  const bool fits = !text.empty() && text.size() <= 254 && (is_letter(text.front()) || text.front() == '_') &&
-                    std::all_of(text.begin(), text.end(), belongs);
-  return fits ? "" : "it holds letters, digits, `_` and `.`, and begins with a letter or `_`";
+  const bool valid = !text.empty() && text.size() <= 254 &&
+                     (is_letter(text.front()) || text.front() == '_') &&
+                     std::all_of(text.begin(), text.end(), belongs);
+  return valid ? "" : "it must consist of letters, digits, `_` and `.`, and start with a letter or `_`";
 }
 
-std::string label_name_problem(std::string_view text) {
-  if (text.starts_with("org.herdc.")) return "labels below `org.herdc.` are herdc's own";
-  const bool fits = !text.empty() && text.size() <= 128 &&
-                    all_of(text, [](char c) { return is_word(c) || c == '/'; }) &&
-                    (is_letter(text.front()) || is_digit(text.front()));
-  return fits ? ""
-              : "a label's name begins with a letter or digit and holds letters, digits, `_`, `.`, `-` and "
-                "`/`";
+std::string validate_label_name(std::string_view text) {
+  if (text.starts_with("org.herdc.")) return "the prefix `org.herdc.` is reserved";
+  const bool valid = !text.empty() && text.size() <= 128 &&
+                     all_of(text, [](char c) { return is_word(c) || c == '/'; }) &&
+                     (is_letter(text.front()) || is_digit(text.front()));
+  return valid
+             ? ""
+             : "it must consist of letters, digits, `_`, `.`, `-` and `/`, and start with a letter or digit";
 }
 
-std::string shell_problem(std::string_view text) {
+std::string validate_shell(std::string_view text) {
   if (text.empty()) return "it is empty";
-  return text.find('\0') != std::string_view::npos ? "it holds a NUL" : "";
+  return text.find('\0') != std::string_view::npos ? "it contains a NUL character" : "";
 }
 
-std::string url_problem(std::string_view text) {
+std::string validate_url(std::string_view text) {
   static const Regex grammar("[a-z][a-z0-9+.-]*://[^\\s\\x00-\\x1f\\x7f]+");
   if (!matches(text, grammar)) return "write scheme://host/path";
   const auto rest = text.substr(text.find("://") + 3);
   const auto at = rest.find('@');
   return at != std::string_view::npos && at < rest.find('/')
-             ? "it holds a user or password in front of `@`, which does not belong into a file in git"
+             ? "it contains credentials before `@`, which must not be committed"
              : "";
 }
 
-std::string date_problem(std::string_view text) {
+std::string validate_date(std::string_view text) {
   static const Regex grammar("[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])");
-  if (!matches(text, grammar)) return "write it as in 2026-05-31";
+  if (!matches(text, grammar)) return "use the format 2026-05-31";
   const auto part = [&](std::size_t at, std::size_t size) {
     return static_cast<unsigned>(std::stoul(std::string(text.substr(at, size))));
   };
   using namespace std::chrono;
   const year_month_day date{year(static_cast<int>(part(0, 4))), month(part(5, 2)), day(part(8, 2))};
-  return date.ok() ? "" : "its month does not have that day";
+  return date.ok() ? "" : "the day is out of range for the month";
 }
 
-std::string hosts_problem(std::string_view text) {
+std::string validate_hosts(std::string_view text) {
   const auto expanded = expand_hosts(text, 100'000);
   return expanded ? "" : expanded.failure().message;
 }
 
-std::string regex_problem(std::string_view text) {
+std::string validate_regex(std::string_view text) {
   if (text.size() > 1024) return "it is longer than 1024 bytes";
-  return text.find('\0') != std::string_view::npos ? "it holds a NUL" : "";
+  return text.find('\0') != std::string_view::npos ? "it contains a NUL character" : "";
 }
 
-struct TextType {
+// The capabilities that dockerd 20.10 accepts, determined by trying each one.
+constexpr std::array<std::string_view, 39> linux_capabilities = {
+    "ALL",          "AUDIT_CONTROL",  "AUDIT_READ", "AUDIT_WRITE",     "BLOCK_SUSPEND",    "CHOWN",
+    "FOWNER",       "DAC_OVERRIDE",   "FSETID",     "DAC_READ_SEARCH", "IPC_LOCK",         "IPC_OWNER",
+    "KILL",         "LEASE",          "MAC_ADMIN",  "LINUX_IMMUTABLE", "MAC_OVERRIDE",     "MKNOD",
+    "NET_ADMIN",    "NET_BROADCAST",  "NET_RAW",    "SETFCAP",         "NET_BIND_SERVICE", "SETGID",
+    "SETPCAP",      "SETUID",         "SYSLOG",     "SYS_ADMIN",       "SYS_BOOT",         "SYS_CHROOT",
+    "SYS_MODULE",   "SYS_NICE",       "SYS_PACCT",  "SYS_PTRACE",      "SYS_RAWIO",        "SYS_TIME",
+    "SYS_RESOURCE", "SYS_TTY_CONFIG", "WAKE_ALARM"};
+constexpr std::array<std::string_view, 3> newer_capabilities = {"BPF", "CHECKPOINT_RESTORE", "PERFMON"};
+
+template <class Names>
+bool is_listed(const Names& names, std::string_view name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+// Namespaced kernel parameters, besides `net.*` and `fs.mqueue.*`. Source: runc's configuration validator.
+constexpr std::array<std::string_view, 8> namespaced_parameters = {
+    "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem",
+    "kernel.shmall", "kernel.shmmax", "kernel.shmmni", "kernel.shm_rmid_forced"};
+
+bool is_parameter_path(std::string_view text) {
+  const auto valid = [](char c) {
+    return is_letter(c) || is_digit(c) || c == '_' || c == '-' || c == '/' || c == '.';
+  };
+  return text.size() <= 255 && std::all_of(text.begin(), text.end(), valid) && !text.ends_with('.') &&
+         text.find("..") == std::string_view::npos;
+}
+
+std::string validate_capability(std::string_view text) {
+  if (is_listed(linux_capabilities, text)) return "";
+  if (is_listed(newer_capabilities, text)) return "Docker 20.10 does not support it";
+  auto plain = to_upper(text);
+  if (plain.starts_with("CAP_")) plain = plain.substr(4);
+  if (is_listed(linux_capabilities, plain)) return fmt::format("write \"{}\"", plain);
+  const auto suggestion = did_you_mean(plain, {linux_capabilities.begin(), linux_capabilities.end()}).text;
+  return suggestion.empty() ? "use a name from capabilities(7), without the CAP_ prefix" : suggestion;
+}
+
+std::string validate_sysctl_name(std::string_view text) {
+  if (!is_parameter_path(text)) return "use sysctl's dotted notation, such as \"net.core.somaxconn\"";
+  if (text.starts_with("net.") || text.starts_with("fs.mqueue.") || is_listed(namespaced_parameters, text))
+    return "";
+  if (text.find('.') == std::string_view::npos)
+    return "use sysctl's dotted notation, such as \"net.core.somaxconn\"";
+  return "it applies to the whole host; set it in /etc/sysctl.d";
+}
+
+bool is_digits(std::string_view text) {
+  return !text.empty() && text.size() <= 5 && all_of(text, is_digit) && (text.size() == 1 || text[0] != '0');
+}
+
+bool is_name(std::string_view text) {
+  return !text.empty() && text.size() <= 128 && is_lower(text[0]) &&
+         all_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '_'; });
+}
+
+/// Checks one segment of an app ID: labels of lowercase letters, digits and inner dashes, joined by dots.
+/// Source: Marathon 1.11, `PathId.ID_PATH_SEGMENT_PATTERN`.
+bool is_id_segment(std::string_view text) {
+  return std::ranges::all_of(split(text, "."), [](const std::string& label) {
+    return !label.empty() && label.front() != '-' && label.back() != '-' &&
+           all_of(label, [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
+  });
+}
+
+constexpr std::string_view id_segment_rule =
+    "lowercase letters and digits, with dashes or single dots between them";
+
+std::string validate_version(std::string_view text) {
+  const auto parts = split(text, ".");
+  const bool valid =
+      (parts.size() == 2 || parts.size() == 3) &&
+      std::all_of(parts.begin(), parts.end(), [](const auto& part) { return is_digits(part); });
+  return valid ? "" : "write two or three numbers separated by dots, such as \"1.11\"";
+}
+
+std::string validate_word(std::string_view text) {
+  const bool valid =
+      !text.empty() && text.size() <= 255 && all_of(text, [](char c) { return c > ' ' && c < 0x7F; });
+  if (!valid) return "it must be non-empty printable ASCII without spaces";
+  return text.find('#') == std::string_view::npos ? "" : "`#` starts a comment in apt's configuration";
+}
+
+std::string validate_flag_name(std::string_view text) {
+  if (text.find('-') != std::string_view::npos) return "Mesos flags use `_` instead of `-`";
+  return is_name(text) ? "" : "a flag name consists of lowercase letters, digits and `_`";
+}
+
+std::string validate_marathon_field(std::string_view text) {
+  if (is_name(text)) return "";
+  const auto snake = schema::snake_case(text);
+  const auto instead = schema::instead_of(schema::BlockType::app, text).value_or("");
+  if (!instead.empty() && !instead.starts_with("marathon"))
+    return fmt::format("use the app's `{}` field instead", instead);
+  return fmt::format("write Marathon fields in snake_case: `{}`", is_name(snake) ? snake : "backoff_seconds");
+}
+
+std::string validate_app_group(std::string_view text) {
+  if (!text.starts_with('/')) return "it must start with `/`, as in /retail";
+  const auto labels = split(text.substr(1), "/");
+  const bool valid = text.size() <= 1024 && std::all_of(labels.begin(), labels.end(), [](const auto& label) {
+                       return is_id_segment(label);
+                     });
+  return valid ? "" : fmt::format("each part between slashes must consist of {}", id_segment_rule);
+}
+
+std::string validate_app_name(std::string_view text) {
+  if (text.find('/') != std::string_view::npos) return "the part before the last `/` belongs in `group`";
+  return is_id_segment(text) ? "" : fmt::format("Marathon accepts {}", id_segment_rule);
+}
+
+/// Marathon accepts any non-empty name (1.11, `EnvVarValidation`), so only names that cannot be passed to a
+/// process or displayed are rejected.
+std::string validate_app_env_name(std::string_view text) {
+  const bool valid =
+      !text.empty() && text.find_first_of("= ") == std::string_view::npos && printable(text) == text;
+  return valid ? "" : "it must not be empty or contain `=`, spaces or control characters";
+}
+
+std::string validate_app_label_name(std::string_view text) {
+  if (text.starts_with("org.herdc.")) return validate_label_name(text);
+  return !text.empty() && printable(text) == text ? "" : "it must not be empty or contain control characters";
+}
+
+/// Accepts Marathon's port names (1.11, `LegacyName`), and also `_`, which only services can use.
+std::string validate_port_name(std::string_view text) {
+  const bool valid = !text.empty() && text.front() != '-' && text.back() != '-' &&
+                     all_of(text, [](char c) { return is_lower(c) || is_digit(c) || c == '-' || c == '_'; });
+  return valid ? "" : "it must consist of lowercase letters and digits, with dashes between them";
+}
+
+std::string validate_url_path(std::string_view text) {
+  if (!text.starts_with('/')) return "it must start with `/`";
+  if (text.size() > 1024) return "it is longer than 1024 bytes";
+  constexpr std::string_view others = "/-._~!$&'()*+,;=:@%?";  // RFC 3986: pchar and query
+  const bool valid = std::all_of(text.begin(), text.end(), [&](char c) {
+    return is_letter(c) || is_digit(c) || others.find(c) != std::string_view::npos;
+  });
+  return valid ? "" : "it contains a character that must be percent-encoded";
+}
+
+std::string validate_server_address(std::string_view text) {
+  const auto colon = text.find(':');
+  if (colon == std::string_view::npos) return "write address:port, such as 10.0.0.9:8080";
+  if (text.find(':', colon + 1) != std::string_view::npos)
+    return "only IPv4 is supported, such as 10.0.0.9:8080";
+  const auto port = text.substr(colon + 1);
+  if (!is_digits(port) || port == "0" || (port.size() == 5 && port > "65535"))
+    return "the port must be a number from 1 to 65535";
+  return validate_address(text.substr(0, colon));
+}
+
+struct StringType {
   Scalar type;
   std::string_view title;
   std::string (*problem)(std::string_view);
 };
-constexpr std::array text_types = {
-    TextType{Scalar::path, "an absolute path", path_problem},
-    TextType{Scalar::host, "a host name", host_name_problem},
-    TextType{Scalar::hosts, "a host pattern", hosts_problem},
-    TextType{Scalar::address, "an IPv4 address", address_problem},
-    TextType{Scalar::cidr, "a network", cidr_problem},
-    TextType{Scalar::mac, "a hardware address", mac_problem},
-    TextType{Scalar::domain, "a domain", domain_problem},
-    TextType{Scalar::url, "a URL", url_problem},
-    TextType{Scalar::regex, "a regular expression", regex_problem},
-    TextType{Scalar::date, "a date", date_problem},
-    TextType{Scalar::shell, "a shell command", shell_problem},
-    TextType{Scalar::name, "a name", declared_name_problem},
-    TextType{Scalar::env_name, "the name of an environment variable", env_name_problem},
-    TextType{Scalar::label_name, "the name of a label", label_name_problem},
-    TextType{Scalar::port_name, "the name of a port", port_name_problem},
-    TextType{Scalar::registry, "a registry", registry_problem},
-    TextType{Scalar::repository, "a repository", repository_problem},
-    TextType{Scalar::tag, "a tag", tag_problem},
-    TextType{Scalar::user, "a user", user_problem},
-    TextType{Scalar::restart, "a restart policy", restart_problem},
-    TextType{Scalar::package, "a package", package_problem},
-    TextType{Scalar::mode, "permission bits", mode_problem},
-    TextType{Scalar::signal, "a signal", signal_problem},
-    TextType{Scalar::version, "a version", version_problem},
-    TextType{Scalar::word, "one word", word_problem},
-    TextType{Scalar::flag_name, "the name of a flag", flag_name_problem},
-    TextType{Scalar::marathon_field, "a field of Marathon", marathon_field_problem},
-    TextType{Scalar::app_group, "a group of Marathon", app_group_problem},
-    TextType{Scalar::app_name, "the name of an app", app_name_problem},
-    TextType{Scalar::app_env_name, "the name of an environment variable", app_env_name_problem},
-    TextType{Scalar::app_label_name, "the name of a label", app_label_name_problem},
-    TextType{Scalar::url_path, "the path of a URL", url_path_problem},
-    TextType{Scalar::server_address, "address and port of a server", server_address_problem},
-    TextType{Scalar::capability, "a capability", capability_problem},
-    TextType{Scalar::owner, "an owner", owner_problem},
-    TextType{Scalar::sysctl_name, "a kernel parameter of a container", sysctl_name_problem},
+constexpr std::array string_types = {
+    StringType{Scalar::path, "an absolute path", validate_path},
+    StringType{Scalar::host, "a host name", host_name_problem},
+    StringType{Scalar::hosts, "a host pattern", validate_hosts},
+    StringType{Scalar::address, "an IPv4 address", validate_address},
+    StringType{Scalar::cidr, "a CIDR block", validate_cidr},
+    StringType{Scalar::mac, "a MAC address", validate_mac},
+    StringType{Scalar::domain, "a domain", validate_domain},
+    StringType{Scalar::url, "a URL", validate_url},
+    StringType{Scalar::regex, "a regular expression", validate_regex},
+    StringType{Scalar::date, "a date", validate_date},
+    StringType{Scalar::shell, "a shell command", validate_shell},
+    StringType{Scalar::name, "a name", declared_name_problem},
+    StringType{Scalar::env_name, "an environment variable name", validate_env_name},
+    StringType{Scalar::label_name, "a label name", validate_label_name},
+    StringType{Scalar::port_name, "a port name", validate_port_name},
+    StringType{Scalar::registry, "a registry", validate_registry},
+    StringType{Scalar::repository, "a repository", validate_repository},
+    StringType{Scalar::tag, "a tag", validate_tag},
+    StringType{Scalar::user, "a user", validate_user},
+    StringType{Scalar::restart, "a restart policy", validate_restart},
+    StringType{Scalar::package, "a package", validate_package},
+    StringType{Scalar::mode, "a file mode", validate_mode},
+    StringType{Scalar::signal, "a signal", validate_signal},
+    StringType{Scalar::version, "a version", validate_version},
+    StringType{Scalar::word, "a single word", validate_word},
+    StringType{Scalar::flag_name, "a flag name", validate_flag_name},
+    StringType{Scalar::marathon_field, "a Marathon field", validate_marathon_field},
+    StringType{Scalar::app_group, "a Marathon group", validate_app_group},
+    StringType{Scalar::app_name, "an app name", validate_app_name},
+    StringType{Scalar::app_env_name, "an environment variable name", validate_app_env_name},
+    StringType{Scalar::app_label_name, "a label name", validate_app_label_name},
+    StringType{Scalar::url_path, "a URL path", validate_url_path},
+    StringType{Scalar::server_address, "a server address with a port", validate_server_address},
+    StringType{Scalar::capability, "a capability", validate_capability},
+    StringType{Scalar::owner, "an owner", validate_owner},
+    StringType{Scalar::sysctl_name, "a namespaced kernel parameter", validate_sysctl_name},
 };
 
-const TextType* find(Scalar type) {
-  const auto found =
-      std::find_if(text_types.begin(), text_types.end(), [&](const auto& row) { return row.type == type; });
-  return found == text_types.end() ? nullptr : &*found;
+const StringType* find(Scalar type) {
+  const auto found = std::find_if(string_types.begin(), string_types.end(),
+                                  [&](const auto& row) { return row.type == type; });
+  return found == string_types.end() ? nullptr : &*found;
 }
 
 }  // namespace

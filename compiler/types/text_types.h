@@ -7,11 +7,11 @@
 
 namespace herdc::sema {
 
-/// What a text of this type is called in a message ("an IPv4 address"), and why `text` is none ("" when it is
-/// one).
+/// Returns the name of a string type for use in messages, such as "an IPv4 address".
 std::string_view text_type_title(schema::Scalar type);
+/// Validates `text` as a value of the string type `type`. Returns an error message, or "" if it is valid.
 std::string text_type_problem(schema::Scalar type, std::string_view text);
-/// Whether `type` is a text with a grammar of its own.
+/// Returns whether `type` is a string type with its own grammar. The functions above require such a type.
 bool is_text_type(schema::Scalar type);
 
 }  // namespace herdc::sema

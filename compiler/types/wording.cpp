@@ -18,7 +18,8 @@ namespace {
 
 std::string kinds_of(const Type& type) {
   std::vector<std::string> names;
-  for (const auto shape : type.shapes) names.push_back(fmt::format("`{}`", schema::info(shape).name));
+  for (const auto block_type : type.shapes)
+    names.push_back(fmt::format("`{}`", schema::info(block_type).name));
   return enumerate(names, "or");
 }
 
@@ -26,7 +27,7 @@ std::string kinds_of(const Type& type) {
 
 std::string with_article(std::string_view kind) {
   if (kind.ends_with('s')) return std::string(kind);
-  if (kind == "health" || kind == "log") return fmt::format("`{}`", kind);  // there is one only
+  if (kind == "health" || kind == "log") return fmt::format("`{}`", kind);  // these are not countable
   return fmt::format(
       "{} {}", std::string_view("aeiou").find(kind.front()) != std::string_view::npos ? "an" : "a", kind);
 }
@@ -37,7 +38,7 @@ std::string plural(std::string_view kind) {
                              : fmt::format("{}s", kind);
 }
 
-std::optional<std::string_view> familiar_word(std::string_view word) {
+std::optional<std::string_view> field_for_foreign_name(std::string_view word) {
   constexpr std::array words = {
       std::pair{std::string_view("volumes"), std::string_view("mounts")},
       std::pair{std::string_view("environment"), std::string_view("env")},
@@ -58,19 +59,19 @@ std::optional<std::string_view> familiar_word(std::string_view word) {
       std::pair{std::string_view("stop_grace_period"), std::string_view("stop_timeout")},
       std::pair{std::string_view("working_dir"), std::string_view("workdir")},
   };
-  for (const auto& [theirs, ours] : words)
-    if (theirs == word) return ours;
+  for (const auto& [foreign, replacement] : words)
+    if (foreign == word) return replacement;
   return std::nullopt;
 }
 
 Suggestion record_field_hint(schema::BlockType owner, const std::string& word) {
   if (const auto sentence = schema::told_apart(owner, word); !sentence.empty()) return std::string(sentence);
-  if (const auto ours = schema::same_field(owner, word))
+  if (const auto replacement = schema::same_field(owner, word))
     // `container_port` and `max_file` have one meaning, but `port`, `host` and `test` have several.
-    return diagnostics::safe_if(
-        schema::snake_case(word).find('_') != std::string::npos,
-        diagnostics::replacing(fmt::format("it is written `{}` here", *ours), word, std::string(*ours)));
-  return suggest(word, schema::field_names(owner), "its fields are");
+    return diagnostics::safe_if(schema::snake_case(word).find('_') != std::string::npos,
+                                diagnostics::replacing(fmt::format("this field is named `{}`", *replacement),
+                                                       word, std::string(*replacement)));
+  return suggest(word, schema::field_names(owner), "the available fields are");
 }
 
 Suggestion foreign_interpolation(std::string_view text) {
@@ -83,7 +84,7 @@ Suggestion foreign_interpolation(std::string_view text) {
   if (name.empty()) return "";
   const auto end = text.find_first_not_of('}', close);
   return diagnostics::replacing(
-      fmt::format("a value is put into a text with `\\({})`", name),
+      fmt::format("interpolate a value with `\\({})`", name),
       std::string(text.substr(begin, end == std::string_view::npos ? end : end - begin)),
       fmt::format("\\({})", name));
 }
@@ -98,25 +99,25 @@ std::string_view scalar_title(Scalar scalar) {
     case Scalar::number:
       return "a number";
     case Scalar::bytes:
-      return "bytes, such as 2GiB";
+      return "a size, such as 2GiB";
     case Scalar::duration:
       return "a duration, such as 30s";
     case Scalar::scalar:
-      return "text, a number, true or false";
+      return "a string, a number or a boolean";
     case Scalar::env_value:
-      return "text, a number, true, false or a secret";
+      return "a string, a number, a boolean or a secret";
     case Scalar::count_limit:
       return "a number or \"unlimited\"";
     case Scalar::size_limit:
-      return "bytes, such as 64MiB, or \"unlimited\"";
+      return "a size, such as 64MiB, or \"unlimited\"";
     case Scalar::port_number:
       return "a port from 1 to 65535";
     case Scalar::file:
-      return "the path of a file";
+      return "a file path";
     case Scalar::dockerfile:
       return "the path of a Dockerfile";
     default:
-      return "text";
+      return "a string";
   }
 }
 
@@ -139,7 +140,7 @@ std::string type_title(const Type& type) {
   return "";
 }
 
-std::optional<std::string_view> our_word(std::string_view name) {
+std::optional<std::string_view> literal_for_foreign_name(std::string_view name) {
   constexpr std::array words = {
       std::pair{std::string_view("null"), std::string_view("none")},
       std::pair{std::string_view("nil"), std::string_view("none")},
@@ -152,8 +153,8 @@ std::optional<std::string_view> our_word(std::string_view name) {
       std::pair{std::string_view("TRUE"), std::string_view("true")},
       std::pair{std::string_view("FALSE"), std::string_view("false")},
   };
-  for (const auto& [theirs, ours] : words)
-    if (theirs == name) return ours;
+  for (const auto& [foreign, replacement] : words)
+    if (foreign == name) return replacement;
   return std::nullopt;
 }
 

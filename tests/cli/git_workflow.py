@@ -210,7 +210,7 @@ class Lock(Repository):
     def assert_the_hint_resolves_the_clash(self):
         result = self.herdc("build")
         self.assert_one(result, "HERD7003")
-        self.assertIn("change the other's number to 5 in herd.lock", result.err)
+        self.assertIn("change the other's ordinal to 5 in herd.lock", result.err)
         self.replace("herd.lock", '"ops6": 4', '"ops6": 5')
         self.assert_code(self.herdc("build", "--check"), 1)
         self.assert_build_resolves()

@@ -134,7 +134,7 @@ class Refused(Packages):
 
     def test_two_of_one_name(self):
         self.package("vendor/again", "metrics", "let x = 1\n")
-        self.assert_says(USER + 'use "vendor/again" as again\n', "HERD2049", "and so is that of")
+        self.assert_says(USER + 'use "vendor/again" as again\n', "HERD2049", "is also the name of")
 
     def test_a_link_in_it(self):
         os.symlink("/etc/passwd", self.directory / "vendor/metrics/link")
@@ -157,7 +157,7 @@ class Refused(Packages):
                      'cluster c1 { }', 'allow HERD4110 because "x"', 'test "t" { }', 'x = 1'):
             with self.subTest(text):
                 self.write("vendor/metrics/metrics.herd", SOURCE + text + "\n")
-                self.assert_says(USER, "HERD2012", "a package offers components")
+                self.assert_says(USER, "HERD2012", "a package may only contain components")
 
     def test_names(self):
         for text, code, words in (("let x = metrics", "HERD3035", "metrics.NAME"), ("let x = metrics.nothing", "HERD2016", "interval"),

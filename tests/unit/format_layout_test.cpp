@@ -2,7 +2,7 @@
 
 #include "compiler/format/format.h"
 
-/// tests/format has the rules of the layout, one file a subject; here is what files cannot show.
+/// The layout rules are tested in tests/format. These are the cases that need more than a pair of files.
 namespace herdc::format {
 namespace {
 
@@ -20,7 +20,7 @@ std::string formatted(std::string text) {
   return result->text;
 }
 
-TEST_CASE("a file with a mistake has no canonical form, and its diagnostics are there") {
+TEST_CASE("a file with a syntax error is reported and not formatted") {
   for (const char* text :
        {"service web {", "let a = 2 GiB", "let a = [1 2]", "let a = 'x'", "let a = 1;\n"}) {
     DiagnosticSink sink;
@@ -30,7 +30,7 @@ TEST_CASE("a file with a mistake has no canonical form, and its diagnostics are 
   }
 }
 
-TEST_CASE("each piece of a value has its blanks") {
+TEST_CASE("spacing within expressions") {
   const std::pair<const char*, const char*> values[] = {
       {"- 1", "-1"},
       {"a - 1", "a - 1"},
@@ -52,7 +52,7 @@ TEST_CASE("each piece of a value has its blanks") {
   }
 }
 
-TEST_CASE("deep nesting and long lines take no time") {
+TEST_CASE("deep nesting and long lines are formatted quickly") {
   const std::size_t deep = 200;
   const auto nested = "let v = " + std::string(deep, '[') + std::string(deep, ']') + "\n";
   CHECK(formatted(nested) == nested);

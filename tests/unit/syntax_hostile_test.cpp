@@ -33,7 +33,7 @@ Codes codes_on_small_stack(const std::string& text) {
 }
 
 /// `depth` levels of one kind of nesting around a value or block.
-struct BlockType {
+struct NestingCase {
   const char* name;
   std::string before, open, middle, close, after;
   std::string nested(std::size_t depth) const {
@@ -41,7 +41,7 @@ struct BlockType {
   }
 };
 
-const std::vector<BlockType> shapes = {
+const std::vector<NestingCase> shapes = {
     {"parentheses", "a = ", "(", "1", ")", ""},
     {"lists", "a = ", "[", "", "]", ""},
     {"maps", "a = ", "{b = ", "1", "}", ""},
@@ -59,14 +59,14 @@ const std::vector<BlockType> shapes = {
     {"types", "param a : ", "list(", "int", ")", ""},
 };
 
-/// Of the text around those that stand in one.
-std::size_t own_levels(const BlockType& shape) {
+/// Returns the extra nesting level of a case that starts inside an interpolation.
+std::size_t own_levels(const NestingCase& shape) {
   return shape.before.find("\\(") == std::string::npos ? 0 : 1;
 }
 
 }  // namespace
 
-TEST_CASE("nesting up to the limit is a result, one more a diagnostic, also on a stack of 1 MiB") {
+TEST_CASE("nesting up to the limit parses and one more level is an error, even on a stack of 1 MiB") {
   for (const auto& shape : shapes) {
     INFO(shape.name);
     const auto limit = herdc::Limits{}.nesting - own_levels(shape);
@@ -115,7 +115,7 @@ TEST_CASE("chains of other links are flat too") {
   CHECK(codes_on_small_stack("param a : \"x\"" + repeat(" | \"y\"", 20'000)).empty());
 }
 
-TEST_CASE("bytes that are no text") {
+TEST_CASE("invalid bytes and control characters") {
   CHECK(codes_on_small_stack("").empty());
   CHECK(codes_on_small_stack("\xEF\xBB\xBF").empty());
   CHECK(codes_on_small_stack(std::string(1, '\0')) == Codes{1002});
@@ -127,7 +127,7 @@ TEST_CASE("bytes that are no text") {
   CHECK(codes_on_small_stack("a = \"\x1b[31m\"") == Codes{1002});
 }
 
-TEST_CASE("floods end") {
+TEST_CASE("the number of errors is limited") {
   for (const std::string part : {"/*", "\"${", "\"\"\"\\(", "'", "}", ")", "=", "é ", "\"", "a b ",
                                  "for in if then else ", ")]}", "([{"}) {
     INFO(part);
@@ -137,7 +137,7 @@ TEST_CASE("floods end") {
   CHECK(codes_on_small_stack("a = \"" + repeat("a", 1'000'000)) == Codes{1020});
 }
 
-TEST_CASE("a file has at most so many bytes and tokens") {
+TEST_CASE("file size and token count are limited") {
   using herdc::syntax::max_file_bytes;
   using herdc::syntax::max_tokens;
   CHECK(ParsedSource(repeat("#", max_file_bytes)).codes().empty());

@@ -14,14 +14,14 @@ std::size_t count(const std::string& text, const std::string& part) {
 
 }  // namespace
 
-TEST_CASE("a broken declaration costs only itself") {
+TEST_CASE("an error drops only its own declaration") {
   const ParsedSource source("let a = 1\nlet b = = 2\nlet c = 3\n");
   CHECK(source.codes() == Codes{1050});
   CHECK(source.tree() == "let a\n  number 1\nlet c\n  number 3\n");
   CHECK(source.file.broken);
 }
 
-TEST_CASE("several mistakes in one block are found once each, and its sound items stay") {
+TEST_CASE("each error in a block is reported once, and its valid items are kept") {
   const ParsedSource source(R"(service zk {
   memory =
   cpus = 1
@@ -41,14 +41,14 @@ TEST_CASE("several mistakes in one block are found once each, and its sound item
   CHECK(block.body.broken);
 }
 
-TEST_CASE("the body of a block whose header is wrong is read for its mistakes") {
+TEST_CASE("the body of a block with an invalid header is still checked") {
   CHECK(ParsedSource("service zoo keeper {\n  memory: 2GiB\n  env {\n    A =\n  }\n}\n").codes() ==
         Codes{1057, 1053, 1050});
   CHECK(ParsedSource("service a extends b {\n  x = 1\n}\nlet y = 2\n").codes() == Codes{1061});
   CHECK(ParsedSource("component service { x = }\n").codes() == Codes{1074, 1050});
 }
 
-TEST_CASE("a body without a mistake is not broken") {
+TEST_CASE("a valid body is not marked as broken") {
   const ParsedSource source("a { x = 2g }\nb { y = 1 }\nc { z = 007 }");
   CHECK(source.codes() == Codes{1025, 1026});
   const auto broken = [&](std::size_t i) {
@@ -70,7 +70,7 @@ TEST_CASE("a bracket that is never closed ends before the next declaration") {
         "block service\n  label b\n  field z\n    number 1\nblock service\n  label c\n");
 }
 
-TEST_CASE("indentation tells which of two blocks was not closed") {
+TEST_CASE("indentation determines which block is unclosed") {
   const ParsedSource source("service a {\n  env {\n    A = 1\n  memory = 2GiB\n}\nservice b { }\n");
   CHECK(source.codes() == Codes{1040});
   CHECK(source.messages().find("test.herd:2:7") != std::string::npos);
@@ -86,7 +86,7 @@ TEST_CASE("blocks without indentation are fine while their brackets match") {
   CHECK(source.codes().empty());
 }
 
-TEST_CASE("indentation alone is no mistake") {
+TEST_CASE("unusual indentation is not an error") {
   CHECK(ParsedSource("a { x = 1 }\n  b {\n    y = 1\n}\n  let z = [\n1\n]").codes().empty());
 }
 
@@ -97,11 +97,11 @@ TEST_CASE("a block that was closed too early") {
         "block service\n  label a\n  block env\n    field A\n      number 1\nblock service\n  label b\n");
 }
 
-TEST_CASE("text that takes the rest of its line takes no bracket message with it") {
+TEST_CASE("an unterminated string causes no bracket errors") {
   CHECK(ParsedSource("service a { x = \"foo }\nservice b { }\n").codes() == Codes{1020});
 }
 
-TEST_CASE("after 200 mistakes the rest of a file is not shown") {
+TEST_CASE("errors after the first 200 are not shown") {
   const ParsedSource source(repeat("a = \n", 201));
   CHECK(source.found().size() == 201);
   CHECK(count(source.messages(), "HERD1013") == 1);

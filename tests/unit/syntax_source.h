@@ -7,7 +7,7 @@
 #include "compiler/syntax/dump.h"
 #include "compiler/syntax/parse.h"
 
-/// One text as a parsed file, with what was reported about it.
+/// A source text, its AST and its diagnostics.
 struct ParsedSource {
   herdc::SourceMap sources;
   herdc::DiagnosticSink sink;

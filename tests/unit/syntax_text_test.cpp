@@ -4,7 +4,7 @@
 
 namespace {
 
-/// The constant value of the text that `literal` is written as.
+/// Returns the value of the string `literal`.
 std::string text_of(const std::string& literal) {
   const ParsedSource source("let x = " + literal);
   INFO(source.messages());
@@ -24,7 +24,7 @@ std::string literal_tree(const std::string& literal) {
 
 }  // namespace
 
-TEST_CASE("text keeps what stands between its quotes") {
+TEST_CASE("a string preserves its contents") {
   CHECK(text_of(R"h("")h").empty());
   CHECK(text_of(R"h("plain")h") == "plain");
   CHECK(text_of(R"h("${HOME} %d {x} 100% # no comment")h") == "${HOME} %d {x} 100% # no comment");
@@ -37,7 +37,7 @@ TEST_CASE("escapes") {
   CHECK(text_of(R"h("\\(x)")h") == "\\(x)");
 }
 
-TEST_CASE("text in triple quotes loses its first newline and the indentation of its last line") {
+TEST_CASE("a triple-quoted string loses its first newline and the indentation of its last line") {
   CHECK(text_of("\"\"\"\n    one\n      two\n\n    \"\"\"") == "one\n  two\n\n");
   CHECK(text_of("\"\"\"one \"quoted\" two\"\"\"") == "one \"quoted\" two");
   CHECK(text_of("\"\"\"\n  a\n  b\"\"\"") == "a\nb");
@@ -47,7 +47,7 @@ TEST_CASE("text in triple quotes loses its first newline and the indentation of 
   CHECK(ParsedSource("let x = \"\"\"\n   a\n  b\n   \"\"\"").codes() == std::vector{1029});
 }
 
-TEST_CASE("interpolated values stand between the literal parts, and may hold text themselves") {
+TEST_CASE("interpolations alternate with literal parts and may contain strings") {
   CHECK(literal_tree(R"h("a\(b)c")h") == "let x\n  text\n    \"a\"\n    \\()\n      name b\n    \"c\"\n");
   CHECK(literal_tree(R"h("\(b)\(c)")h") == "let x\n  text\n    \\()\n      name b\n    \\()\n      name c\n");
   CHECK(literal_tree(R"h("\(join([a, (b)], ","))")h") ==
@@ -68,7 +68,7 @@ TEST_CASE("numbers keep their digits and their unit") {
   CHECK(literal_tree("1..3") == "let x\n  chain\n    number 1\n    ..\n      number 3\n");
 }
 
-TEST_CASE("a unit of another program is replaced by the one that was meant") {
+TEST_CASE("a unit from another tool is replaced with the intended one") {
   const ParsedSource source("let a = 2GB\nlet b = 10sec\nlet c = 3 MiB");
   CHECK(source.codes() == std::vector{1025, 1025, 1028});
   CHECK(source.tree() == "let a\n  number 2GiB\nlet b\n  number 10s\nlet c\n  number 3MiB\n");

@@ -14,7 +14,7 @@ std::string read(const std::filesystem::path& path) {
   return text.str();
 }
 
-/// The tree of sound text.
+/// Returns the AST dump of valid source.
 std::string tree_of(const std::string& text) {
   const ParsedSource source(text);
   INFO(source.messages());
@@ -23,7 +23,7 @@ std::string tree_of(const std::string& text) {
   return source.tree();
 }
 
-/// The tree of a single value.
+/// Returns the AST dump of one expression.
 std::string value_of(const std::string& text) {
   const auto tree = tree_of("let x = " + text);
   std::string value;
@@ -34,7 +34,7 @@ std::string value_of(const std::string& text) {
 
 }  // namespace
 
-TEST_CASE("the four clusters of the language parse without a word") {
+TEST_CASE("the sample clusters parse without diagnostics") {
   const auto folder = std::filesystem::path("tests/unit/data/clusters");
   std::size_t files = 0;
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
@@ -45,7 +45,7 @@ TEST_CASE("the four clusters of the language parse without a word") {
   CHECK(files == 4);
 }
 
-TEST_CASE("every item has its place in the tree") {
+TEST_CASE("every kind of item appears in the AST") {
   CHECK(tree_of(R"(
 service zk for k, v in xs if c from std.zk.server {
   memory = 2GiB, args += ["a"]
@@ -76,37 +76,37 @@ use "vendor/x" as x
     number 2GiB
   field args +=
     list
-      text "a"
+      string "a"
   field "quoted"
     number 1
   block env
     field A
-      text "x"
+      string "x"
   output connect
     number 1
   allow HERD4110 because "r" until "d"
   require
     name a
     message
-      text "m"
+      string "m"
   remove env
     .A
   change web
     []
-      text "shop"
+      string "shop"
     field x
       number 1
   change every app
 component app common
   param team
-    type text
+    type string
 param m
   type bytes
   default
     number 4GiB
   body
     field doc
-      text "d"
+      string "d"
 param t
   type list
     type std
@@ -119,7 +119,7 @@ use "vendor/x" as x
 )");
 }
 
-TEST_CASE("operators bind as the grammar says") {
+TEST_CASE("operator precedence") {
   CHECK(value_of("a + b * -c == d and not e in f or g") == R"(chain
   chain
     chain
@@ -172,7 +172,7 @@ TEST_CASE(
   CHECK(tree_of("a { require x :\n \"m\" }") == tree_of("a { require x : \"m\" }"));
 }
 
-TEST_CASE("comments stand beside the tree, in their order") {
+TEST_CASE("comments are collected in source order") {
   const ParsedSource source("# one\na = 1 # two\n");
   REQUIRE(source.file.comments.size() == 2);
   CHECK(source.sources.text(source.file.comments[1].span) == "# two");

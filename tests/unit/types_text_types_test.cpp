@@ -29,7 +29,7 @@ TEST_CASE("host patterns") {
   CHECK(expanded("x[0..2]") == Names{"x0", "x1", "x2"});
 }
 
-TEST_CASE("what a container may do, and whose data it is") {
+TEST_CASE("capabilities, kernel parameters and owners") {
   const auto fits = [](Scalar type, std::string_view text) { return text_type_problem(type, text).empty(); };
   for (const auto* name : {"ALL", "NET_ADMIN", "SYS_TIME"}) CHECK(fits(Scalar::capability, name));
   for (const auto* name : {"", "net_admin", "CAP_KILL", "BPF", "KILL "})
@@ -45,7 +45,7 @@ TEST_CASE("what a container may do, and whose data it is") {
     CHECK_FALSE(fits(Scalar::owner, owner));
 }
 
-TEST_CASE("what is no host pattern") {
+TEST_CASE("invalid host patterns") {
   for (const std::string pattern : {"",
                                     " ",
                                     "Ops1",
@@ -83,10 +83,10 @@ TEST_CASE("what is no host pattern") {
   CHECK_FALSE(expand_hosts(std::string(64, 'a'), 1));
 }
 
-TEST_CASE("a pattern is bounded before it is expanded") {
+TEST_CASE("pattern expansion stops at the limit") {
   CHECK(expanded("x[1..1000]").size() == 1000);
   CHECK(expand_hosts("x[1..1000]", 1000)->size() == 1000);
-  CHECK(expand_hosts("x[1..999999999999]", 1000)->size() == 1001);  // the caller sees that it is too many
+  CHECK(expand_hosts("x[1..999999999999]", 1000)->size() == 1001);  // the extra name signals the overflow
   CHECK_FALSE(expand_hosts("x[1..99999999999999999999]", 1000));
   CHECK(expand_hosts("x[1..100][1..100]", 1000)->size() == 1001);
   CHECK(expand_hosts("x[1..999][1..999][1..999][1..999][1..999][1..999]", 1000)->size() == 1001);
@@ -109,7 +109,7 @@ TEST_CASE("paths") {
               std::string("/a\0b", 4), "~/a", "/a\x1b", "/" + std::string(4096, 'a')});
 }
 
-TEST_CASE("addresses, networks and cards") {
+TEST_CASE("IP addresses, CIDR blocks and MAC addresses") {
   check_type(Scalar::address, {"10.0.0.1", "0.0.0.0", "255.255.255.255"},
              {"", "10.0.0", "10.0.0.256", "10.0.0.01", "10.0.0.1.", ".10.0.0.1", "10.0.0.1/24", "::1",
               "10.0.0.1 ", "0x7f.0.0.1", "10.0.0.-1", "10.0.0.1\n", "1e1.0.0.1", "١.0.0.1"});
@@ -135,7 +135,7 @@ TEST_CASE("names of domains, registries and repositories") {
              {"", "latest", "-a", ".a", "a/b", "a b", "a:b", "a\n", "é", std::string(129, 'a')});
 }
 
-TEST_CASE("what reaches docker's command line") {
+TEST_CASE("values that are passed to Docker") {
   check_type(
       Scalar::user, {"root", "0", "1000:1000", "app:app", "_x", "2181:2181"},
       {"", ":", "a:", ":a", "A", "-1", "a b", "1000:1000:1", "65536", "$USER", "a\n", std::string(33, 'a')});
@@ -150,7 +150,7 @@ TEST_CASE("what reaches docker's command line") {
   check_type(Scalar::mode, {"0644", "0755"}, {"", "644", "755", "0777", "4755", "u+x"});
 }
 
-TEST_CASE("packages, addresses of pages, dates") {
+TEST_CASE("packages, URLs and dates") {
   check_type(Scalar::package, {"curl", "libstdc++6", "curl=7.88.1-10+deb12u8", "libc6:i386", "g++"},
              {"", "a", "-o", "--yes", "curl ", "curl;id", "curl\n", "CURL", "curl=", "curl-", "curl=7-",
               "curl=7+", "$(id)", "a&b", "../x.deb"});
@@ -162,7 +162,7 @@ TEST_CASE("packages, addresses of pages, dates") {
   check_type(Scalar::shell, {"true", "echo a && b"}, {"", std::string("a\0b", 3)});
 }
 
-TEST_CASE("no text type is troubled by a long or a binary text") {
+TEST_CASE("string types handle long and binary input") {
   std::string every_byte;
   for (int byte = 0; byte < 256; ++byte) every_byte += static_cast<char>(byte);
   for (int i = 0; i <= static_cast<int>(Scalar::dockerfile); ++i) {

@@ -2,7 +2,7 @@
 
 #include "Herd.h"
 
-namespace herdc::syntax::antlr_fence {
+namespace herdc::syntax::antlr_adapter {
 namespace {
 
 using K = TokenKind;
@@ -16,7 +16,7 @@ bool is_sequence(std::size_t rule) {
 }
 
 bool starts_item(K kind) {
-  return kind == K::identifier || kind == K::text || kind == K::text_head ||
+  return kind == K::identifier || kind == K::string || kind == K::string_head ||
          (kind >= K::param && kind <= K::use) || kind == K::component || kind == K::require ||
          kind == K::allow || kind == K::change || kind == K::remove;
 }
@@ -24,17 +24,17 @@ bool heads_block(K kind) {
   return kind == K::identifier || kind == K::component || kind == K::change;
 }
 bool starts_entry(K kind) {
-  return kind == K::identifier || kind == K::text || kind == K::text_head;
+  return kind == K::identifier || kind == K::string || kind == K::string_head;
 }
 
-/// May stand where an item, or in a map an entry, has just ended.
+/// Returns whether `kind` may follow a complete item or map entry.
 bool fits_sequence(std::size_t rule, K kind) {
   if (kind == K::comma || kind == K::newline) return true;
   if (rule == Herd::RuleFile) return starts_item(kind) || kind == K::end;
   return kind == K::brace_close || (rule == Herd::RuleMap ? starts_entry(kind) : starts_item(kind));
 }
 
-/// First token of the item or map entry that `context` is in or, between two of them, stands behind.
+/// Returns the first token of the item or map entry that contains `context`.
 std::size_t start_of_item(const antlr4::RuleContext* context) {
   while (context->parent != nullptr && !is_recovery_point(context->getRuleIndex()))
     context = static_cast<const antlr4::RuleContext*>(context->parent);
@@ -50,7 +50,8 @@ antlr4::ParserRuleContext* last_item(antlr4::ParserRuleContext* sequence) {
 
 }  // namespace
 
-/// Walks the item from its begin over balanced brackets to the first separator that is not before `at_least`.
+/// Returns the separator that ends the item at `begin`, skipping balanced brackets. The result is at least
+/// `at_least`.
 std::size_t ErrorStrategy::end_of_item(std::size_t begin, std::size_t at_least) const {
   std::size_t depth = 0;
   std::size_t at = begin;
@@ -64,8 +65,8 @@ std::size_t ErrorStrategy::end_of_item(std::size_t begin, std::size_t at_least) 
   return std::max(at, at_least);
 }
 
-/// The body of a block whose header is wrong; it is still read, for the mistakes in it. `end` when there is
-/// none.
+/// Returns the `{` of a block with an invalid header, so that errors in its body are still found. Returns
+/// `end` if there is none.
 std::size_t ErrorStrategy::body_of_item(std::size_t begin, std::size_t failed, std::size_t end) const {
   if (!heads_block(tokens_[begin].kind)) return end;
   std::size_t depth = 0;
@@ -79,11 +80,11 @@ std::size_t ErrorStrategy::body_of_item(std::size_t begin, std::size_t failed, s
 }
 
 void ErrorStrategy::note(antlr4::ParserRuleContext* context, std::size_t token) {
-  // A body that does not begin is the fault of the header before it.
+  // A missing body is attributed to the header.
   if (context->getRuleIndex() == Herd::RuleBody && context->start->getTokenIndex() == token)
     context = static_cast<antlr4::ParserRuleContext*>(context->parent);
-  mistakes.push_back({static_cast<std::uint32_t>(token), static_cast<std::uint32_t>(start_of_item(context)),
-                      static_cast<Rule>(context->getRuleIndex())});
+  errors.push_back({static_cast<std::uint32_t>(token), static_cast<std::uint32_t>(start_of_item(context)),
+                    static_cast<Rule>(context->getRuleIndex())});
 }
 
 antlr4::Token* ErrorStrategy::recoverInline(antlr4::Parser* parser) {
@@ -113,8 +114,8 @@ void ErrorStrategy::recover(antlr4::Parser* parser, std::exception_ptr cause) {
   stream->seek(end);
 }
 
-/// Called by the generated code before each turn of a loop. Between two items, what cannot follow is the
-/// fault of the item before it: `a = 1 < 2 < 3`, or an item of its own that begins with nothing known.
+/// The generated parser calls this before each loop iteration. An unexpected token between items is
+/// attributed to the previous item if there is one, as in `a = 1 < 2 < 3`.
 void ErrorStrategy::sync(antlr4::Parser* parser) {
   auto* context = parser->getContext();
   const auto rule = context->getRuleIndex();
@@ -125,7 +126,7 @@ void ErrorStrategy::sync(antlr4::Parser* parser) {
   if (fits_sequence(rule, tokens_[at].kind)) return;
   auto* item = last_item(context);
   const auto begin = item == nullptr ? at : item->start->getTokenIndex();
-  mistakes.push_back(
+  errors.push_back(
       {static_cast<std::uint32_t>(at), static_cast<std::uint32_t>(begin), static_cast<Rule>(rule)});
   if (item != nullptr)
     item->exception = std::make_exception_ptr(antlr4::InputMismatchException(parser));
@@ -134,4 +135,4 @@ void ErrorStrategy::sync(antlr4::Parser* parser) {
   stream->seek(end_of_item(begin, at));
 }
 
-}  // namespace herdc::syntax::antlr_fence
+}  // namespace herdc::syntax::antlr_adapter

@@ -3,16 +3,15 @@
 #include "compiler/syntax/antlr/token_stream.h"
 #include "compiler/syntax/antlr/tree.h"
 
-namespace herdc::syntax::antlr_fence {
+namespace herdc::syntax::antlr_adapter {
 
-/// What to do at a mistake: note it once, leave every rule up to the item or map entry that holds it, and go
-/// on where that ends: at a newline, a comma or the bracket around it. It never makes tokens up and never
-/// takes a newline away.
+/// The error recovery strategy. It records each error once, unwinds to the enclosing item or map entry, and
+/// resumes at the newline, comma or bracket that ends it. It never inserts tokens or consumes a newline.
 class ErrorStrategy final : public antlr4::ANTLRErrorStrategy {
  public:
   explicit ErrorStrategy(std::span<const Token> tokens) : tokens_(tokens) {}
 
-  std::vector<ParseError> mistakes;
+  std::vector<ParseError> errors;
 
   void reset(antlr4::Parser*) override { unwinding_ = false; }
   antlr4::Token* recoverInline(antlr4::Parser* parser) override;
@@ -28,7 +27,7 @@ class ErrorStrategy final : public antlr4::ANTLRErrorStrategy {
   std::size_t body_of_item(std::size_t begin, std::size_t failed, std::size_t end) const;
 
   std::span<const Token> tokens_;
-  bool unwinding_ = false;  // a noted mistake is on its way up to its item
+  bool unwinding_ = false;  // an exception is propagating to the enclosing item
 };
 
-}  // namespace herdc::syntax::antlr_fence
+}  // namespace herdc::syntax::antlr_adapter

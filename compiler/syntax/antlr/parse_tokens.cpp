@@ -3,7 +3,7 @@
 #include "Herd.h"
 #include "compiler/syntax/antlr/error_strategy.h"
 
-namespace herdc::syntax::antlr_fence {
+namespace herdc::syntax::antlr_adapter {
 namespace {
 
 using grammar::Herd;
@@ -17,8 +17,8 @@ using grammar::Herd;
 #include "compiler/syntax/antlr/rules.def"
 #undef RULE
 
-/// A step of the operator ladder that holds nothing but the next one says nothing.
-bool is_ladder(Rule rule) {
+/// Returns whether `rule` is a precedence level. Levels with a single child are omitted from the tree.
+bool is_precedence_level(Rule rule) {
   return rule >= Rule::expr && rule <= Rule::primary;
 }
 
@@ -32,14 +32,14 @@ bool is_token(const antlr4::tree::ParseTree& tree) {
   return typeid(tree) == typeid(antlr4::tree::TerminalNodeImpl);
 }
 
-antlr4::ParserRuleContext* below_ladder(antlr4::ParserRuleContext* context) {
-  while (is_ladder(static_cast<Rule>(context->getRuleIndex())) && context->children.size() == 1 &&
+antlr4::ParserRuleContext* skip_precedence_levels(antlr4::ParserRuleContext* context) {
+  while (is_precedence_level(static_cast<Rule>(context->getRuleIndex())) && context->children.size() == 1 &&
          !is_token(*context->children.front()))
     context = static_cast<antlr4::ParserRuleContext*>(context->children.front());
   return context;
 }
 
-/// As deep as the nesting of the input, which is bounded before the parser runs.
+/// The recursion is bounded, because the nesting limit is checked before parsing.
 Node convert(antlr4::ParserRuleContext* context) {
   Node node;
   node.rule = static_cast<Rule>(context->getRuleIndex());
@@ -49,15 +49,14 @@ Node convert(antlr4::ParserRuleContext* context) {
       context->stop == nullptr ? node.begin : static_cast<std::uint32_t>(context->stop->getTokenIndex() + 1);
   for (auto* child : context->children) {
     if (is_token(*child)) continue;
-    auto converted = convert(below_ladder(static_cast<antlr4::ParserRuleContext*>(child)));
+    auto converted = convert(skip_precedence_levels(static_cast<antlr4::ParserRuleContext*>(child)));
     node.broken = node.broken || (converted.broken && !is_item(converted.rule));
     node.children.push_back(std::move(converted));
   }
   return node;
 }
 
-/// SLL sees as much as LL here: each decision of the grammar falls within two tokens, inside the rule that
-/// makes it.
+/// SLL prediction is sufficient: every decision needs at most two tokens of lookahead within its own rule.
 void prepare(Herd& parser, const std::shared_ptr<ErrorStrategy>& strategy) {
   parser.removeErrorListeners();
   parser.setErrorHandler(strategy);
@@ -65,7 +64,7 @@ void prepare(Herd& parser, const std::shared_ptr<ErrorStrategy>& strategy) {
       antlr4::atn::PredictionMode::SLL);
 }
 
-/// The runtime asks by a dynamic_cast what every rule's parent is known to be.
+/// Avoids the runtime's dynamic_cast of each rule's parent.
 class Parser final : public Herd {
  public:
   using Herd::Herd;
@@ -76,31 +75,31 @@ class Parser final : public Herd {
   }
 };
 
-Parsed parse_unguarded(std::span<const Token> tokens) {
+ParseResult parse_unguarded(std::span<const Token> tokens) {
   TokenSpanStream stream(tokens);
   Parser parser(&stream);
   auto strategy = std::make_shared<ErrorStrategy>(tokens);
   prepare(parser, strategy);
   auto* tree = parser.file();
-  Parsed parsed;
+  ParseResult parsed;
   parsed.file = convert(tree);
-  parsed.mistakes = std::move(strategy->mistakes);
+  parsed.errors = std::move(strategy->errors);
   return parsed;
 }
 
-Parsed failed(std::string_view why) {
-  Parsed parsed;
+ParseResult failed(std::string_view why) {
+  ParseResult parsed;
   parsed.failure = why;
   return parsed;
 }
 
 }  // namespace
 
-Parsed parse_tokens(std::span<const Token> tokens) {
+ParseResult parse_tokens(std::span<const Token> tokens) {
   try {
     return parse_unguarded(tokens);
   } catch (const std::bad_alloc&) {
-    throw;  // what the runtime shares between parsers may be half set up: no other parser may follow
+    throw;  // the runtime's shared state may be inconsistent, so parsing must stop
   } catch (const std::exception& error) {
     return failed(error.what());
   } catch (...) {
@@ -108,4 +107,4 @@ Parsed parse_tokens(std::span<const Token> tokens) {
   }
 }
 
-}  // namespace herdc::syntax::antlr_fence
+}  // namespace herdc::syntax::antlr_adapter

@@ -1,6 +1,6 @@
 #include "compiler/syntax/antlr/token_stream.h"
 
-namespace herdc::syntax::antlr_fence {
+namespace herdc::syntax::antlr_adapter {
 
 TokenSpanStream::TokenSpanStream(std::span<const Token> tokens) {
   tokens_.reserve(tokens.size());
@@ -14,4 +14,4 @@ antlr4::Token* TokenSpanStream::LT(ssize_t distance) {
   return &tokens_[std::min(static_cast<std::size_t>(wanted), tokens_.size() - 1)];
 }
 
-}  // namespace herdc::syntax::antlr_fence
+}  // namespace herdc::syntax::antlr_adapter

@@ -6,9 +6,9 @@
 
 #include "compiler/syntax/tokens.h"
 
-namespace herdc::syntax::antlr_fence {
+namespace herdc::syntax::antlr_adapter {
 
-/// A token as the runtime wants it: it knows its kind and its place in the stream, never text or lines.
+/// An ANTLR token that has only a kind and an index.
 class StreamToken final : public antlr4::Token {
  public:
   StreamToken(TokenKind kind, std::size_t index) : kind_(kind), index_(static_cast<std::uint32_t>(index)) {}
@@ -32,7 +32,7 @@ class StreamToken final : public antlr4::Token {
   std::uint32_t index_;
 };
 
-/// Never asked for a token, but the runtime dereferences the stream's source here and there.
+/// A placeholder, because the runtime dereferences the stream's token source.
 class NoTokenSource final : public antlr4::TokenSource {
  public:
   std::unique_ptr<antlr4::Token> nextToken() override {
@@ -47,7 +47,7 @@ class NoTokenSource final : public antlr4::TokenSource {
   }
 };
 
-/// The tokens of one declaration, all in memory; the last one is its end.
+/// An ANTLR token stream over one declaration, whose last token has kind `end`.
 class TokenSpanStream final : public antlr4::TokenStream {
  public:
   explicit TokenSpanStream(std::span<const Token> tokens);
@@ -77,4 +77,4 @@ class TokenSpanStream final : public antlr4::TokenStream {
   mutable NoTokenSource source_;
 };
 
-}  // namespace herdc::syntax::antlr_fence
+}  // namespace herdc::syntax::antlr_adapter

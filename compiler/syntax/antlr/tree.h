@@ -7,8 +7,8 @@
 
 #include "compiler/syntax/tokens.h"
 
-/// The fence around the ANTLR runtime: tokens go in, a plain tree comes out, and nothing is ever thrown.
-namespace herdc::syntax::antlr_fence {
+/// An adapter for the ANTLR runtime that converts tokens to a plain parse tree.
+namespace herdc::syntax::antlr_adapter {
 
 enum class Rule : std::uint8_t {
 #define RULE(name, grammar_name) name,
@@ -16,31 +16,31 @@ enum class Rule : std::uint8_t {
 #undef RULE
 };
 
-/// What one rule of the grammar matched: the tokens [begin, end) of the declaration, and the rules inside.
-/// Tokens are not children; those that are no child's stand between the children.
+/// A parse tree node: one grammar rule that matched the tokens [begin, end). Only rules are children; tokens
+/// are not.
 struct Node {
   Rule rule = Rule::file;
-  bool broken = false;  ///< a mistake stands in it, below it only in items of their own
+  bool broken = false;  ///< contains a parse error, not counting errors in nested items
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
   std::vector<Node> children;
 };
 
-/// The parser could not go on at `token`.
+/// A parse error at the token with index `token`.
 struct ParseError {
   std::uint32_t token = 0;
-  std::uint32_t item = 0;  ///< first token of the item or map entry around it
-  Rule rule = Rule::file;  ///< the innermost that was being read
+  std::uint32_t item = 0;  ///< first token of the enclosing item or map entry
+  Rule rule = Rule::file;  ///< the innermost rule being parsed
 };
 
-struct Parsed {
+struct ParseResult {
   Node file;
-  std::vector<ParseError> mistakes;
-  std::string failure;  ///< of the parser itself; then nothing else counts
+  std::vector<ParseError> errors;
+  std::string failure;  ///< set after an internal error; the other members are then empty
 };
 
-/// Parses one laid-out declaration; the last token is of kind `end`. After a mistake it goes on behind the
-/// item or the map entry that holds it, so that each is found once. Throws `std::bad_alloc` and nothing else.
-Parsed parse_tokens(std::span<const Token> tokens);
+/// Parses one declaration from `DeclarationSplitter`. After an error, resumes after the enclosing item or map
+/// entry. Throws only `std::bad_alloc`.
+ParseResult parse_tokens(std::span<const Token> tokens);
 
-}  // namespace herdc::syntax::antlr_fence
+}  // namespace herdc::syntax::antlr_adapter

@@ -1,4 +1,4 @@
-" gq formats with herdc. What it cannot read comes back as it was; its messages are left to `:make`.
+" gq formats with herdc. Input with syntax errors is returned unchanged; use `:make` to see the errors.
 if exists('b:did_ftplugin')
   finish
 endif
