@@ -7,6 +7,7 @@
 #include "compiler/artifact/tree.h"
 #include "compiler/backend/state.h"
 #include "compiler/diagnostics/sink.h"
+#include "compiler/domain/rule.h"
 #include "compiler/graph/dependency_graph.h"
 #include "compiler/image/contexts.h"
 #include "compiler/model/model.h"
@@ -35,6 +36,8 @@ struct Backend {
   void (*check)(const model::Model& model, DiagnosticSink& sink) = nullptr;
   /// What its scripts bring about on machines, for `herdc plan`. Null when nothing of it runs by itself.
   void (*state)(const Input& input, const Compared& compared, State& state) = nullptr;
+  /// The rules that apply only to this backend's platform. They run after the general rules.
+  std::span<const domain::Rule> rules = {};
 };
 
 /// All backends, in the order in which they emit. One line each in registry.cpp.

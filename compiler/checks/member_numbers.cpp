@@ -68,10 +68,10 @@ std::optional<Problem> problem_of_list(const std::string& text, const std::strin
 }
 
 std::optional<Problem> problem_on(const Model& model, const model::Declaration& service, HostId host) {
-  const auto *id = variable(service, "ZK_SERVER_ID"), *hosts = variable(service, "HOSTS");
-  const auto* name = variable(service, "HOSTNAME");
+  const auto *id = domain::env_value(service, "ZK_SERVER_ID"), *hosts = domain::env_value(service, "HOSTS");
+  const auto* name = domain::env_value(service, "HOSTNAME");
   if (id == nullptr || hosts == nullptr) return std::nullopt;
-  const auto number = whole_number(*id, host);
+  const auto number = domain::integer_on(*id, host);
   const auto* list = model::for_host(*hosts, host).get<std::string>();
   const auto* own =
       name == nullptr ? &model.hosts[host].name : model::for_host(*name, host).get<std::string>();

@@ -31,8 +31,8 @@ bool is_published(const model::Declaration& service, std::int64_t port) {
 void check(const model::Declaration& service, model::HostId host, DiagnosticSink& sink) {
   std::vector<std::string> closed, missing;
   for (const auto& [name, said_by, usual] : meetings) {
-    const auto* said = variable(service, said_by);
-    const auto port = said == nullptr ? usual : whole_number(*said, host).value_or(usual);
+    const auto* said = domain::env_value(service, said_by);
+    const auto port = said == nullptr ? usual : domain::integer_on(*said, host).value_or(usual);
     if (is_published(service, port)) continue;
     closed.push_back(std::to_string(port));
     missing.push_back(fmt::format("{} = {}", name, port));
@@ -53,7 +53,8 @@ void check(const model::Declaration& service, model::HostId host, DiagnosticSink
 void member_ports(const model::Model& model, DiagnosticSink& sink) {
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto hosts = model.hosts_of(id);
-    const bool lists_members = variable(model[id], "HOSTS") != nullptr;  // else each serves by itself
+    const bool lists_members =
+        domain::env_value(model[id], "HOSTS") != nullptr;  // else each serves by itself
     if (hosts.size() > 1 && lists_members && is_zookeeper(model, model[id]) &&
         model::text(model[id], field::service::network) == "bridge")
       check(model[id], hosts.front(), sink);

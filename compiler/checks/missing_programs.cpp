@@ -146,7 +146,7 @@ void check(const Model& model, const Declaration& container, const Value& image,
   if (health == nullptr) return;
   const auto& command = *health->find(field::health::command);
   const auto& words = *command.get<model::List>();
-  if (!words.empty() && sink.find(catalog::spaced_program.code, words.front().span) != nullptr) return;
+  if (!words.empty() && words.front().get<std::string>()->find(' ') != std::string::npos) return;
   std::string text;
   for (const auto& word : words) text += model::word(model, word) + " ";
   check(model, container, image, text, command.span, sink);

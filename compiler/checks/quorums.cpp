@@ -33,11 +33,12 @@ void check_quorum(const Declaration& masters, const model::Value& value, std::in
 /// Mesos masters take the quorum of their log from a variable, and do not compare it with anything.
 void quorums(const model::Model& model, DiagnosticSink& sink) {
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    const auto* value = is_master(model[id]) ? variable(model[id], "MESOS_QUORUM") : nullptr;
+    const auto* value =
+        domain::is_mesos_master(model[id]) ? domain::env_value(model[id], "MESOS_QUORUM") : nullptr;
     if (value == nullptr) continue;
     const auto hosts = model.hosts_of(id);
     for (const auto host : hosts)
-      if (const auto quorum = whole_number(*value, host))
+      if (const auto quorum = domain::integer_on(*value, host))
         check_quorum(model[id], model::for_host(*value, host), *quorum,
                      static_cast<std::int64_t>(hosts.size()), sink);
   }

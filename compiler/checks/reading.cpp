@@ -40,31 +40,12 @@ const model::List& first_list(const std::vector<const Declaration*>& images, sch
 
 }  // namespace
 
-const Value* variable(const Declaration& declaration, std::string_view name) {
-  const auto id = declaration.kind == schema::BlockType::app ? field::app::env : field::service::env;
-  const auto& env = model::map(declaration, id);
-  const auto found = env.find(name);
-  return found == env.end() ? model::raw_field(declaration, {"env", name}) : &found->second;
-}
-
-std::optional<std::int64_t> whole_number(const Value& value, HostId host) {
-  const auto& own = model::for_host(value, host);
-  if (const auto* number = own.get<std::int64_t>()) return *number;
-  const auto* text = own.get<std::string>();
-  return text == nullptr ? std::nullopt : parse_integer(*text);
-}
-
 void each_container(const Model& model,
                     const std::function<void(const Declaration&, const ContainerFields&)>& see) {
   for (const auto id : model.of_kind(schema::BlockType::service))
     see(model[id], {field::service::image, field::service::mounts, field::service::env});
   for (const auto id : model.of_kind(schema::BlockType::app))
     see(model[id], {field::app::image, field::app::mounts, field::app::env});
-}
-
-bool is_master(const Declaration& service) {
-  const auto* provides = model::find_text(service, field::service::provides);
-  return provides != nullptr && *provides == "mesos-master";
 }
 
 bool is_known(const Model& model, const Value& image) {
@@ -114,7 +95,7 @@ bool is_of_image(const Model& model, const Declaration& container, const Value& 
 }
 
 bool is_ensemble(const Model& model, const Declaration& service) {
-  return is_master(service) || is_zookeeper(model, service) || variable(service, "ZK_SERVER_ID") != nullptr;
+  return domain::ensemble_of(model, service).has_value();
 }
 
 std::map<std::vector<HostId>, std::vector<DeclId>> ensembles_by_hosts(const Model& model) {

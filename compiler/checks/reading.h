@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "compiler/domain/agents.h"
+#include "compiler/domain/ensemble.h"
 #include "compiler/model/images.h"
 #include "compiler/model/model.h"
 #include "compiler/model/mounts.h"
@@ -15,11 +17,6 @@ namespace herdc::checks {
 
 using model::Mounted;
 
-/// An entry of `env`; null when it has none of that name.
-const model::Value* variable(const model::Declaration& declaration, std::string_view name);
-/// The whole number that it is on one host, also when it is written as text.
-std::optional<std::int64_t> whole_number(const model::Value& value, model::HostId host);
-
 /// The fields that a service and an app have in common, as each of the two kinds has them.
 struct ContainerFields {
   schema::FieldId image, mounts, env;
@@ -28,7 +25,6 @@ struct ContainerFields {
 void each_container(const model::Model& model,
                     const std::function<void(const model::Declaration&, const ContainerFields&)>& see);
 
-bool is_master(const model::Declaration& service);
 /// Whether all that is in an image is known: it is a bare Debian or Ubuntu, or steps upon one.
 bool is_known(const model::Model& model, const model::Value& image);
 /// The container as it runs: with the variables, program and arguments of its image where it has none itself.

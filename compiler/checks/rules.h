@@ -4,17 +4,15 @@
 
 #include "compiler/diagnostics/catalog_rules.h"
 #include "compiler/diagnostics/sink.h"
+#include "compiler/domain/rule.h"
 #include "compiler/model/model.h"
 
 /// What a careful operator would object to in a cluster that compiles: warnings and refusals, which `allow`
 /// takes back for one block.
 namespace herdc::checks {
 
-/// Numbers of optional rules that somebody wants to hear of.
-using Selected = std::set<int>;
-
-/// All rules, but for optional ones that are not selected. The model has no errors.
-void check(const model::Model& model, const Selected& selected, DiagnosticSink& sink);
+/// Returns the rules that apply to every platform.
+std::span<const domain::Rule> rules();
 
 // One rule each, in a file of its name.
 void host_networking(const model::Model& model, DiagnosticSink& sink);
@@ -33,10 +31,6 @@ void member_lists(const model::Model& model, DiagnosticSink& sink);
 void joining_members(const model::Model& model, DiagnosticSink& sink);
 void racks(const model::Model& model, DiagnosticSink& sink);
 void spoken_for(const model::Model& model, DiagnosticSink& sink);
-void places_of_tasks(const model::Model& model, DiagnosticSink& sink);
-void crowded_slaves(const model::Model& model, DiagnosticSink& sink);
-void containerizers(const model::Model& model, DiagnosticSink& sink);
-void launch_timeouts(const model::Model& model, DiagnosticSink& sink);
 void shared_data(const model::Model& model, DiagnosticSink& sink);
 void hidden_files(const model::Model& model, DiagnosticSink& sink);
 void kept_data(const model::Model& model, DiagnosticSink& sink);
@@ -63,7 +57,6 @@ void missing_programs(const model::Model& model, DiagnosticSink& sink);
 
 // Optional ones.
 void any_disk(const model::Model& model, DiagnosticSink& sink);
-void open_masters(const model::Model& model, DiagnosticSink& sink);
 void unopened_checks(const model::Model& model, DiagnosticSink& sink);
 
 }  // namespace herdc::checks

@@ -10,7 +10,7 @@
 #include "compiler/base/numbered_name.h"
 #include "compiler/base/text.h"
 #include "compiler/checks/reading.h"
-#include "compiler/checks/slaves.h"
+#include "compiler/domain/placement.h"
 
 namespace herdc::checks {
 namespace {
@@ -148,10 +148,11 @@ class Survey {
       std::sort(hosts.begin(), hosts.end());
       together[{std::move(hosts), is_ensemble(model_, model_[id])}].push_back(id);
     }
-    Admissions admissions(model_);
+    domain::Placement admissions(model_);
     for (const auto id : model_.of_kind(schema::BlockType::app)) {
       std::vector<HostId> hosts;
-      for (const auto* slave : admissions.of(constraints_of(model_[id])).slaves) hosts.push_back(slave->host);
+      for (const auto* slave : admissions.match(domain::constraints_of(model_[id])).agents)
+        hosts.push_back(slave->host);
       if (!hosts.empty()) together[{std::move(hosts), false}].push_back(id);
     }
     for (const auto& [key, who] : together) {

@@ -32,7 +32,7 @@ void add_given(const model::List& words, std::string_view name, std::vector<cons
 std::vector<const Value*> told_by(const Declaration& container, std::string_view variable,
                                   std::initializer_list<std::string_view> options) {
   std::vector<const Value*> given;
-  if (const auto* value = checks::variable(container, variable)) given.push_back(value);
+  if (const auto* value = domain::env_value(container, variable)) given.push_back(value);
   for (const auto id : {field::app::args, field::service::command, field::service::args})
     for (const auto name : options) add_given(model::list(container, id), name, given);
   return given;
@@ -54,7 +54,7 @@ bool is_client(const Declaration& container) {
 std::optional<std::int64_t> number_in(const Value& told) {
   if (told.get<model::PerHost>() != nullptr) return std::nullopt;
   const auto* text = told.get<std::string>();
-  if (text == nullptr || !text->starts_with(option)) return whole_number(told, {});
+  if (text == nullptr || !text->starts_with(option)) return domain::integer_on(told, {});
   return parse_integer(text->substr(option.size() + 1));
 }
 

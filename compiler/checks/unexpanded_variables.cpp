@@ -73,7 +73,7 @@ void unexpanded_variables(const model::Model& model, DiagnosticSink& sink) {
     const bool no_ports =
         task && model::map(declaration, schema::field::app::ports).empty();  // reported there
     const auto is_set = [&](std::string_view name) {
-      return (is_of_environment(name) || variable(declaration, name) != nullptr) &&
+      return (is_of_environment(name) || domain::env_value(declaration, name) != nullptr) &&
              !(no_ports && name.starts_with("PORT"));
     };
     bool shell = is_run_by_shell(model, declaration.find(fields.image));

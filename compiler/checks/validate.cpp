@@ -55,7 +55,8 @@ void check_image(const Declaration& image, DiagnosticSink& sink) {
     for (const auto& entry : image.fields)
       if (entry.field != field::image::dockerfile && entry.field != field::image::name &&
           entry.field != field::image::base && entry.field != field::image::reads &&
-          entry.field != field::image::keeps && entry.field != field::image::replication && !entry.is_default)
+          entry.field != field::image::keeps && entry.field != field::image::ensemble &&
+          entry.field != field::image::replication && !entry.is_default)
         sink.report(catalog::image_form, entry.value.span,
                     fmt::format("a `dockerfile` and `{}`", schema::info(entry.field).name))
             .with_hint("write it into the Dockerfile");

@@ -39,7 +39,8 @@ class ZooKeeperPaths {
  public:
   ZooKeeperPaths(const Model& model, DiagnosticSink& sink) : model_(model), sink_(sink) {
     for (const auto id : model.of_kind(schema::BlockType::service)) {
-      const auto* value = is_master(model[id]) ? variable(model[id], "MESOS_ZK") : nullptr;
+      const auto* value =
+          domain::is_mesos_master(model[id]) ? domain::env_value(model[id], "MESOS_ZK") : nullptr;
       const auto* text = value == nullptr ? nullptr : value->get<std::string>();
       if (auto address = text == nullptr ? std::nullopt : address_in(*text);
           address && address->behind.size() > 1)
@@ -74,7 +75,7 @@ class ZooKeeperPaths {
       sink_.report(catalog::zookeeper_path, value.span, name, "it names no path in ZooKeeper")
           .with_note(reader.span, "given to this one, which does not start without")
           .with_hint("such as zk://ops100:2181,ops110:2181,ops120:2181/marathon");
-    } else if (name == "zk" || (names_masters(name) && !is_master(reader))) {
+    } else if (name == "zk" || (names_masters(name) && !domain::is_mesos_master(reader))) {
       if (const auto* masters = masters_elsewhere(*address))
         report(*masters, reader, name, text, *address, value);
     }

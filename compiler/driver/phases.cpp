@@ -96,7 +96,10 @@ void check_and_emit(Emission e, const SourceMap& sources, Phase last, const Inpu
   model::index_kinds(e.model);
   for (const auto id : checks::validate(e.model, sink)) e.model.declarations[id].valid = false;
   name_instances();
-  if (!sink.has_errors()) checks::check(e.model, inputs.selected, sink);
+  if (!sink.has_errors()) {
+    domain::run_rules(checks::rules(), e.model, inputs.selected, sink);
+    for (const auto& target : backend::all()) domain::run_rules(target.rules, e.model, inputs.selected, sink);
+  }
   name_instances();
   refuse_unexplained(sink);
   ended("check");

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <map>
 
+#include "compiler/domain/marathons.h"
 #include "compiler/model/common_machines.h"
-#include "compiler/model/marathons.h"
 #include "compiler/picture/picture.h"
 #include "compiler/picture/resources.h"
 
@@ -154,10 +154,10 @@ std::vector<model::Edge> edges_of_proxies(const Model& model) {
 
 /// No edge of the model says who launches apps, since no script waits for that.
 std::vector<model::Edge> edges_to_marathons(const Model& model) {
-  const auto all = model::marathons_of(model);
+  const auto all = domain::marathons_of(model);
   std::vector<model::Edge> edges;
   for (const auto app : model.of_kind(BlockType::app))
-    if (const auto marathon = model::marathon_of(model, all, app); marathon.valid())
+    if (const auto marathon = domain::marathon_of(model, all, app); marathon.valid())
       edges.push_back({app, marathon, model::EdgeKind::starts, model[app].span});
   return edges;
 }

@@ -35,13 +35,13 @@ class Cluster:
         lines = [f"cluster {self.name} {{", f'  domain = "{self.name}.example.com"', "  machines all {",
                  f"    hosts = {{ {hosts} }}", f'    address = "10.0.{address}.\\(host.number + 1)"', "  }"]
         for name, (on, decides, reads) in self.services.items():
-            env = ["ZK_SERVER_ID = 1"] * decides + [
+            env = [
                 f'READS_{other.upper()}_ = join([{", ".join(f"{other}.hosts[{i}]" for i in range(few))}], ",")'
                 for other, few in reads]
             if name in self.abroad:
                 env.append(f'ABROAD = join({self.abroad[name]}.hosts, ",")')
             lines.append(f"  service {name} {{ image = debian, on = {json.dumps(on)}, memory = 64MiB, cpus = 0.1, "
-                         f"env {{ {', '.join(env)} }} }}")
+                         f"{'ensemble {}, ' * decides}env {{ {', '.join(env)} }} }}")
         return "\n".join(lines + ["}", ""])
 
     def taken(self, machines):
@@ -122,7 +122,7 @@ class Survive(Case):
         self.cluster(more="""
 machines node { hosts = "node[1..300]", address = "10.1.\\(div(host.number, 100)).\\(mod(host.number, 100) + 1)" }
 service store for n in 1..100 { name = "store\\(n)", image = debian, on = ["node\\(n)", "node\\(n + 100)", "node\\(n + 200)"],
-                                memory = 1GiB, cpus = 1, env { ZK_SERVER_ID = host.ordinal } }
+                                memory = 1GiB, cpus = 1, ensemble {} }
 """)
         began = time.monotonic()
         result = self.herdc("check", "--survive", "2", "--format", "json")

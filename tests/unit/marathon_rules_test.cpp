@@ -94,7 +94,8 @@ Slaves with_flag(const std::string& name, model::Value value) {
   model::Map flags;
   flags.emplace(name, std::move(value));
   farm.add(schema::BlockType::slaves, "cattle", {FileId{0}, 40, 41},
-           {{schema::field::slaves::flags, test::map(flags)}});
+           {{schema::field::slaves::hosts, test::list({test::value(model::HostId{0})})},
+            {schema::field::slaves::flags, test::map(flags)}});
   return slaves_of(farm.model);
 }
 

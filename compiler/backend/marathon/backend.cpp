@@ -10,7 +10,7 @@
 #include "compiler/backend/marathon/marathons.h"
 #include "compiler/backend/marathon/rules.h"
 #include "compiler/base/parallel.h"
-#include "compiler/model/marathons.h"
+#include "compiler/domain/marathons.h"
 
 namespace herdc::marathon {
 namespace {
@@ -37,7 +37,7 @@ class Emission {
       : input_(input),
         model_(input.model),
         surroundings_(surroundings_of(model_, input.images)),
-        marathons_(marathons_of(model_)),
+        marathons_(domain::marathons_of(model_)),
         tree_(tree),
         sink_(sink),
         together_(sink) {}

@@ -15,6 +15,15 @@ void check(const model::Model& model, DiagnosticSink& sink);
 /// What the scripts bring about, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 
+void launch_timeouts(const model::Model& model, DiagnosticSink& sink);
+void places_of_tasks(const model::Model& model, DiagnosticSink& sink);
+void crowded_slaves(const model::Model& model, DiagnosticSink& sink);
+inline constexpr std::array model_rules = {
+    domain::Rule{"launch-timeout", launch_timeouts},
+    domain::Rule{"task-placement", places_of_tasks},
+    domain::Rule{"agent-capacity", crowded_slaves},
+};
+
 namespace honoured {
 namespace field = schema::field;
 inline constexpr std::array fields = {
@@ -37,6 +46,7 @@ inline constexpr backend::Backend backend = {
     .emit = &emit,
     .check = &check,
     .state = &state,
+    .rules = model_rules,
 };
 
 }  // namespace herdc::marathon

@@ -6,7 +6,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/model/marathons.h"
+#include "compiler/domain/marathons.h"
 
 namespace herdc::marathon {
 namespace {
@@ -52,7 +52,7 @@ DeclId marathon_for(const model::Model& model, const std::vector<DeclId>& all, D
   const auto& on = model[app].find(field::app::on);
   if (on != nullptr) {
     const auto id = *on->get<DeclId>();
-    if (!is_marathon(model[id]))
+    if (!domain::is_marathon(model[id]))
       sink.report(catalog::not_a_marathon, on->span, model[id].name,
                   "it does not say `provides = \"marathon\"`");
     return id;
@@ -69,7 +69,7 @@ void check_order(const model::Model& model, const std::vector<DeclId>& all, Decl
                  DiagnosticSink& sink) {
   for (const auto& value : model::list(model[app], field::app::after)) {
     const auto other = *value.get<DeclId>();
-    if (marathon_of(model, all, app) != marathon_of(model, all, other))
+    if (domain::marathon_of(model, all, app) != domain::marathon_of(model, all, other))
       sink.report(catalog::app_of_another_marathon, value.span, model[app].name, model[other].name)
           .with_hint("leave it out: each Marathon knows its own apps only");
   }

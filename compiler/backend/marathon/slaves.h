@@ -4,7 +4,6 @@
 #include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "compiler/model/model.h"
 
@@ -16,7 +15,7 @@ struct Slaves {
   std::set<std::string> attributes;
   bool attributes_known = true;  ///< no flag is a misspelt `attributes`
   bool ports_known = true;       ///< false when some slaves say it in a way that is not understood here
-  std::vector<std::pair<std::int64_t, std::int64_t>> ports;  ///< ranges that some slave offers
+  std::set<std::pair<std::uint64_t, std::uint64_t>> ports;  ///< ranges that some slave offers
   std::optional<Decimal> most_cpus;         ///< of the largest one; nothing when a pool does not say
   std::optional<model::Bytes> most_memory;  ///< that one of them has for tasks
 

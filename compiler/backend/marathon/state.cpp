@@ -9,7 +9,7 @@
 #include "compiler/backend/marathon/marathons.h"
 #include "compiler/backend/marathon/meant_ports.h"
 #include "compiler/base/text.h"
-#include "compiler/model/marathons.h"
+#include "compiler/domain/marathons.h"
 
 namespace herdc::marathon {
 namespace {
@@ -134,7 +134,7 @@ Property marathon_of(const model::Model& model, const std::vector<model::DeclId>
 
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
   const auto surroundings = surroundings_of(input.model, input.images);
-  const auto marathons = marathons_of(input.model);
+  const auto marathons = domain::marathons_of(input.model);
   const auto routes = routes_by_app(input.model);
   DiagnosticSink told;  // when they were emitted
   for (const auto id : input.model.of_kind(schema::BlockType::app)) {

@@ -8,6 +8,7 @@
 #include "compiler/backend/mesos/grammar.h"
 #include "compiler/backend/mesos/spelling.h"
 #include "compiler/base/text.h"
+#include "compiler/domain/agents.h"
 
 namespace herdc::mesos {
 namespace {
@@ -36,14 +37,14 @@ std::string value_problem(std::string_view text) {
   if (text.empty()) return "its value is empty";
   if (text.find(';') != std::string_view::npos) return "`;` begins the next attribute";
   if (auto problem = argument_problem(text); !problem.empty()) return problem;
-  if (text.starts_with('[')) return parse_ranges(text).problem;
+  if (text.starts_with('[')) return domain::parse_ranges(text).problem;
   if (text.find(' ') != std::string_view::npos) return "Mesos removes spaces from it";
   const bool plain = text.find_first_of("[]{}") == std::string_view::npos && brackets_match(text);
   return plain ? "" : "brackets are for ranges: [1-5,7-9]";
 }
 
 std::string ranges_text(std::string_view text) {
-  return text.starts_with('[') ? to_text(parse_ranges(text)) : std::string(text);
+  return text.starts_with('[') ? to_text(domain::parse_ranges(text)) : std::string(text);
 }
 
 /// Refuses a string that Mesos would parse as ranges or as a number, because attributes have no quoting.
@@ -88,12 +89,9 @@ Word one_value(const Spelling& s, const std::string& name, const Value& value) {
 
 /// `rack:r1,zone:a`, which Mesos would take for one attribute. An address has a `//` behind its colon.
 bool is_list_of_attributes(std::string_view text) {
-  const auto tokens = split(text, ";");
-  return std::all_of(tokens.begin(), tokens.end(), [](std::string_view token) {
-    const auto colon = std::min(token.find(':'), token.size());
-    const auto value = token.substr(std::min(colon + 1, token.size()));
-    return name_problem(token.substr(0, colon)).empty() && value_problem(value).empty() &&
-           !value.starts_with("//");
+  return std::ranges::all_of(domain::split_attributes(text), [](const domain::FlagEntry& entry) {
+    const auto value = entry.value.value_or("");
+    return name_problem(entry.name).empty() && value_problem(value).empty() && !value.starts_with("//");
   });
 }
 
@@ -102,13 +100,12 @@ Word spell_text(const Spelling& s, const Value& value, const std::string& text) 
   if (text.starts_with("file://")) return s.checked(value, text, file_problem(text));
   if (const auto meant = with_own_separators(text); meant != text && is_list_of_attributes(meant))
     return s.badly_separated(value, meant);
-  for (const auto& token : split(text, ";")) {
-    const auto colon = token.find(':');
-    if (colon == std::string::npos) return s.bad(value, fmt::format("`{}` has no `:`", token));
-    auto problem = name_problem(token.substr(0, colon));
-    if (problem.empty()) problem = value_problem(token.substr(colon + 1));
-    if (!problem.empty()) return s.bad(value, fmt::format("`{}`: {}", token, problem));
-    refuse_other_type(s, token.substr(0, colon), value, token.substr(colon + 1));
+  for (const auto& entry : domain::split_attributes(text)) {
+    if (!entry.value) return s.bad(value, fmt::format("`{}` has no `:`", entry.text));
+    auto problem = name_problem(entry.name);
+    if (problem.empty()) problem = value_problem(*entry.value);
+    if (!problem.empty()) return s.bad(value, fmt::format("`{}`: {}", entry.text, problem));
+    refuse_other_type(s, entry.name, value, *entry.value);
   }
   return s.checked(value, text, argument_problem(text));
 }

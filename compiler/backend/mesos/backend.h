@@ -15,6 +15,13 @@ void check(const model::Model& model, DiagnosticSink& sink);
 /// What the scripts bring about, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 
+void containerizers(const model::Model& model, DiagnosticSink& sink);
+void open_masters(const model::Model& model, DiagnosticSink& sink);
+inline constexpr std::array model_rules = {
+    domain::Rule{"docker-containerizer", containerizers},
+    domain::Rule{"framework-authentication", open_masters},
+};
+
 namespace honoured {
 namespace field = schema::field;
 inline constexpr std::array fields = {
@@ -30,6 +37,7 @@ inline constexpr backend::Backend backend = {
     .emit = &emit,
     .check = &check,
     .state = &state,
+    .rules = model_rules,
 };
 
 }  // namespace herdc::mesos

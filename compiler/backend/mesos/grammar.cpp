@@ -235,38 +235,4 @@ std::string with_own_separators(std::string_view text) {
   return result;
 }
 
-Ranges parse_ranges(std::string_view text) {
-  Ranges ranges;
-  const auto plain = replace_all(text, " ", "");
-  if (plain.size() < 2 || plain.front() != '[' || plain.back() != ']')
-    return {{}, "ranges are written [31000-32000,33000-34000]"};
-  for (const auto& part : split(plain.substr(1, plain.size() - 2), ",")) {
-    const auto ends = split(part, "-");
-    const auto begin = ends.size() == 2 ? parse_count(ends[0]) : std::nullopt;
-    const auto end = ends.size() == 2 ? parse_count(ends[1]) : std::nullopt;
-    if (!begin || !end) return {{}, fmt::format("`{}` is not a range such as 31000-32000", part)};
-    ranges.list.emplace_back(*begin, *end);
-  }
-  ranges.problem = ranges_problem(ranges);
-  return ranges;
-}
-
-std::string ranges_problem(Ranges ranges) {
-  auto& list = ranges.list;
-  if (list.empty()) return "it has no range";
-  std::sort(list.begin(), list.end());
-  for (std::size_t i = 0; i < list.size(); ++i) {
-    const auto& [begin, end] = list[i];
-    if (begin > end) return fmt::format("{}-{} ends before it begins", begin, end);
-    if (i > 0 && begin <= list[i - 1].second) return fmt::format("{} is in two of its ranges", begin);
-  }
-  return "";
-}
-
-std::string to_text(const Ranges& ranges) {
-  std::vector<std::string> parts;
-  for (const auto& [begin, end] : ranges.list) parts.push_back(fmt::format("{}-{}", begin, end));
-  return "[" + join(parts, ",") + "]";
-}
-
 }  // namespace herdc::mesos

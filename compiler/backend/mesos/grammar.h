@@ -36,14 +36,4 @@ bool is_number(std::string_view text);  ///< what Mesos takes for a scalar where
 /// `rack=r1, zone=a` as Mesos separates it: `rack:r1;zone:a`. Commas inside brackets belong to a value.
 std::string with_own_separators(std::string_view text);
 
-struct Ranges {
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> list;
-  std::string problem;
-};
-/// `[1-5,7-9]`
-Ranges parse_ranges(std::string_view text);
-/// "" when they can stand in one value: each begins before it ends, none meets another.
-std::string ranges_problem(Ranges ranges);
-std::string to_text(const Ranges& ranges);
-
 }  // namespace herdc::mesos

@@ -12,20 +12,17 @@
 #include "compiler/backend/mesos/spelling.h"
 #include "compiler/base/json.h"
 #include "compiler/base/text.h"
+#include "compiler/domain/agents.h"
 
 namespace herdc::mesos {
 namespace {
 
+using domain::Ranges;
 using model::List;
 using model::Map;
 using model::Value;
 
 constexpr std::int64_t mebibyte = 1 << 20;
-
-/// "cpus" of "cpus(web)".
-std::string_view plain_name(std::string_view key) {
-  return key.substr(0, key.find('('));
-}
 
 bool is_name(std::string_view name) {
   return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
@@ -34,7 +31,7 @@ bool is_name(std::string_view name) {
 }
 
 std::string key_problem(std::string_view key) {
-  const auto name = plain_name(key);
+  const auto name = domain::resource_name(key);
   if (!is_name(name)) return fmt::format("`{}` is no name of a resource", key);
   if (name.size() == key.size()) return "";
   if (!key.ends_with(')')) return fmt::format("the role of `{}` is not closed with `)`", key);
@@ -42,10 +39,10 @@ std::string key_problem(std::string_view key) {
 }
 
 std::string scalar_problem(std::string_view key, Decimal number) {
-  if (plain_name(key) == "ports") return "ports are ranges, such as \"[31000-32000]\"";
+  if (domain::resource_name(key) == "ports") return "ports are ranges, such as \"[31000-32000]\"";
   if (number <= Decimal()) return "an amount is more than 0";
   if (scalar(number).empty()) return "Mesos keeps three decimals";
-  return plain_name(key) == "gpus" && !number.is_integer() ? "gpus are whole" : "";
+  return domain::resource_name(key) == "gpus" && !number.is_integer() ? "gpus are whole" : "";
 }
 
 std::string set_problem(const std::vector<std::string>& items) {
@@ -71,7 +68,7 @@ Amount set_amount(const std::vector<std::string>& items) {
 Amount text_amount(std::string_view key, std::string_view text) {
   const auto plain = replace_all(text, " ", "");
   if (plain.starts_with('[')) {
-    const auto ranges = parse_ranges(plain);
+    const auto ranges = domain::parse_ranges(plain);
     return {to_text(ranges), ranges.problem};
   }
   if (plain.size() > 1 && plain.starts_with('{') && plain.ends_with('}'))
@@ -107,12 +104,14 @@ Amount list_amount(const Spelling& s, const Value& value) {
   std::vector<std::string> items;
   for (const auto& item : list) items.push_back(s.text(item).value_or(""));
   const auto text = "[" + join(items, ",") + "]";
-  if (const auto parsed = parse_ranges(text); !parsed.list.empty()) return {to_text(parsed), parsed.problem};
+  if (const auto parsed = domain::parse_ranges(text); !parsed.list.empty())
+    return {to_text(parsed), parsed.problem};
   return set_amount(items);
 }
 
 Amount size_amount(std::string_view key, model::Bytes size) {
-  if (plain_name(key) != "mem" && plain_name(key) != "disk") return {"", "only `mem` and `disk` are sizes"};
+  if (domain::resource_name(key) != "mem" && domain::resource_name(key) != "disk")
+    return {"", "only `mem` and `disk` are sizes"};
   if (size.count % mebibyte != 0) return {"", "Mesos counts whole MB (1048576 bytes) here"};
   return {std::to_string(size.count / mebibyte), size.count > 0 ? "" : "an amount is more than 0"};
 }
@@ -152,10 +151,8 @@ std::string_view type_of(std::string_view amount) {
 
 Types types_of(const std::vector<std::string>& tokens) {
   Types types;
-  for (const std::string_view token : tokens) {
-    const auto colon = token.find(':');
-    types.emplace_back(plain_name(token.substr(0, colon)), type_of(token.substr(colon + 1)));
-  }
+  for (const auto& entry : domain::split_resources(join(tokens, ";")))
+    types.emplace_back(domain::resource_name(entry.name), type_of(entry.value.value_or("")));
   return types;
 }
 
@@ -208,12 +205,14 @@ Word spell_json_text(const Spelling& s, const Value& value, const std::string& t
   return s.checked(value, line, problem.empty() ? argument_problem(line) : problem);
 }
 
+bool is_name_and_amount(const domain::FlagEntry& entry) {
+  return entry.value && entry.value->find(':') == std::string::npos;
+}
+
 bool is_list_of_resources(std::string_view text) {
-  const auto tokens = split(text, ";");
-  return std::all_of(tokens.begin(), tokens.end(), [](std::string_view token) {
-    const auto sides = split(token, ":");
-    return sides.size() == 2 && key_problem(sides[0]).empty() &&
-           text_amount(sides[0], sides[1]).problem.empty();
+  return std::ranges::all_of(domain::split_resources(text), [](const domain::FlagEntry& entry) {
+    return is_name_and_amount(entry) && key_problem(entry.name).empty() &&
+           text_amount(entry.name, *entry.value).problem.empty();
   });
 }
 
@@ -224,10 +223,9 @@ Word spell_resource_string(const Spelling& s, const Value& value, const std::str
   if (const auto meant = with_own_separators(text); meant != text && is_list_of_resources(meant))
     return s.badly_separated(value, meant);
   std::vector<std::string> tokens;
-  for (const auto& part : split(text, ";")) {
-    const auto sides = split(part, ":");
-    if (sides.size() != 2) return s.bad(value, fmt::format("`{}` is not `name:amount`", part));
-    auto word = token(s, sides[0], Value(sides[1], value.span));
+  for (const auto& entry : domain::split_resources(text)) {
+    if (!is_name_and_amount(entry)) return s.bad(value, fmt::format("`{}` is not `name:amount`", entry.text));
+    auto word = token(s, entry.name, Value(*entry.value, value.span));
     if (!word) return std::nullopt;
     tokens.push_back(*word);
   }

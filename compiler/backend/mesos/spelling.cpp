@@ -8,6 +8,7 @@
 #include "compiler/backend/mesos/grammar.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
+#include "compiler/domain/agents.h"
 
 namespace herdc::mesos {
 namespace {
@@ -151,7 +152,7 @@ Word spell_bytes(const Spelling& s, const Value& value) {
 Word spell_range(const Spelling& s, const Value& value) {
   const auto text = s.text(value);
   if (!text) return s.wrong_type(value);
-  const auto ranges = parse_ranges(*text);
+  const auto ranges = domain::parse_ranges(*text);
   return s.checked(value, to_text(ranges), ranges.problem);
 }
 

@@ -1,13 +1,14 @@
-#include "compiler/checks/reading.h"
-#include "compiler/checks/rules.h"
+#include "compiler/backend/mesos/backend.h"
+#include "compiler/domain/agents.h"
+#include "compiler/domain/environment.h"
 
-namespace herdc::checks {
+namespace herdc::mesos {
 
 /// Whoever reaches the port of a master can register as a framework, and run what it likes on each slave.
 void open_masters(const model::Model& model, DiagnosticSink& sink) {
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    if (!is_master(model[id])) continue;
-    const auto* asks = variable(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
+    if (!domain::is_mesos_master(model[id])) continue;
+    const auto* asks = domain::env_value(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
     if (asks != nullptr && model::scalar_text(*asks) != "false") continue;
     sink.report(catalog::open_masters, model[id].span, model[id].path)
         .with_hint(
@@ -17,4 +18,4 @@ void open_masters(const model::Model& model, DiagnosticSink& sink) {
   }
 }
 
-}  // namespace herdc::checks
+}  // namespace herdc::mesos

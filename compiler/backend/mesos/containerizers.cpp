@@ -1,9 +1,9 @@
 #include <algorithm>
 
-#include "compiler/checks/rules.h"
-#include "compiler/checks/slaves.h"
+#include "compiler/backend/mesos/backend.h"
+#include "compiler/domain/agents.h"
 
-namespace herdc::checks {
+namespace herdc::mesos {
 namespace {
 
 namespace field = schema::field;
@@ -27,7 +27,7 @@ void containerizers(const model::Model& model, DiagnosticSink& sink) {
   const Value* first = nullptr;
   for (const auto id : model.of_kind(schema::BlockType::slaves))
     for (const auto host : model.hosts_of(id)) {
-      const auto* said = flag(model[id], "containerizers", host);
+      const auto* said = domain::agent_flag(model[id], "containerizers", host);
       if (said == nullptr || has_docker(*said)) return;  // herdc says what apps need where nobody does
       if (first == nullptr) first = said;
     }
@@ -39,4 +39,4 @@ void containerizers(const model::Model& model, DiagnosticSink& sink) {
       .with_fix(diagnostics::replacement_fix(first->span, right));
 }
 
-}  // namespace herdc::checks
+}  // namespace herdc::mesos

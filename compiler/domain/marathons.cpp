@@ -1,8 +1,11 @@
-#include "compiler/model/marathons.h"
+#include "compiler/domain/marathons.h"
 
-namespace herdc::model {
+namespace herdc::domain {
 
 namespace field = schema::field;
+using model::Declaration;
+using model::DeclId;
+using model::Model;
 
 bool is_marathon(const Declaration& service) {
   const auto* provides = find_text(service, field::service::provides);
@@ -22,4 +25,4 @@ DeclId marathon_of(const Model& model, const std::vector<DeclId>& all, DeclId ap
   return all.size() == 1 ? all.front() : DeclId{};
 }
 
-}  // namespace herdc::model
+}  // namespace herdc::domain

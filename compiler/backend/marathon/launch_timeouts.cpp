@@ -1,12 +1,12 @@
 #include <fmt/format.h>
 
+#include "compiler/backend/marathon/backend.h"
 #include "compiler/base/decimal.h"
-#include "compiler/checks/reading.h"
-#include "compiler/checks/rules.h"
-#include "compiler/checks/slaves.h"
+#include "compiler/domain/agents.h"
+#include "compiler/domain/environment.h"
 #include "compiler/model/units.h"
 
-namespace herdc::checks {
+namespace herdc::marathon {
 namespace {
 
 using model::Model;
@@ -25,12 +25,12 @@ std::optional<Timeout> launch_timeout(const Model& model, model::DeclId masters,
   std::optional<Timeout> least;
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto* provides = model::find_text(model[id], schema::field::service::provides);
-    const auto* value = variable(model[id], "MARATHON_TASK_LAUNCH_TIMEOUT");
+    const auto* value = domain::env_value(model[id], "MARATHON_TASK_LAUNCH_TIMEOUT");
     if (provides == nullptr || *provides != "marathon" || value == nullptr) continue;
     const bool serves = std::any_of(model.edges.begin(), model.edges.end(), [&](const model::Edge& edge) {
       return edge.from == id && edge.to == masters;
     });
-    const auto number = whole_number(*value, model.hosts_of(id).front());
+    const auto number = domain::integer_on(*value, model.hosts_of(id).front());
     if (!serves || !number || (least && least->milliseconds <= *number)) continue;
     const bool own = value->span.file == model[id].span.file;
     least = {*number,
@@ -52,7 +52,7 @@ void launch_timeouts(const Model& model, DiagnosticSink& sink) {
     std::string marathon;
     const auto launch =
         launch_timeout(model, model::reference(pool, schema::field::slaves::masters), marathon);
-    const auto* value = flag(pool, "executor_registration_timeout", model.hosts_of(id).front());
+    const auto* value = domain::agent_flag(pool, "executor_registration_timeout", model.hosts_of(id).front());
     const auto* patience = value == nullptr ? nullptr : value->get<model::Duration>();
     if (!launch || patience == nullptr || patience->milliseconds <= launch->milliseconds) continue;
     sink.report(catalog::short_launch, launch->span.known() ? launch->span : value->span, marathon,
@@ -68,4 +68,4 @@ void launch_timeouts(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-}  // namespace herdc::checks
+}  // namespace herdc::marathon

@@ -4,12 +4,12 @@
 #include <map>
 #include <set>
 
+#include "compiler/backend/marathon/backend.h"
 #include "compiler/base/text.h"
-#include "compiler/checks/rules.h"
-#include "compiler/checks/slaves.h"
-#include "compiler/model/offers.h"
+#include "compiler/domain/agents.h"
+#include "compiler/domain/placement.h"
 
-namespace herdc::checks {
+namespace herdc::marathon {
 namespace {
 
 using model::Declaration;
@@ -24,22 +24,23 @@ struct Room {
   bool for_new_ones = true;  ///< whether those of an upgrade need room beside the others
 };
 
-constexpr std::int64_t many = 1'000'000;  // tasks, where nothing limits them
+constexpr std::int64_t unlimited_tasks = 1'000'000;  // tasks, where nothing limits them
 
 std::int64_t fitting(std::int64_t there, std::int64_t needed) {
-  return needed <= 0 ? many : there / needed;
+  return needed <= 0 ? unlimited_tasks : there / needed;
 }
 
 std::int64_t fitting_memory(const Declaration& pool, const Declaration& app) {
-  const auto there = model::offered_memory(pool);
+  const auto there = domain::offered_memory(pool);
   const auto* needed = app.find(field::app::memory);
-  return !there || needed == nullptr ? many : fitting(there->count, needed->get<model::Bytes>()->count);
+  return !there || needed == nullptr ? unlimited_tasks
+                                     : fitting(there->count, needed->get<model::Bytes>()->count);
 }
 
 std::int64_t fitting_cpus(const Declaration& pool, const Declaration& app) {
   const auto *there = pool.find(field::slaves::cpus), *needed = app.find(field::app::cpus);
   return there == nullptr || needed == nullptr
-             ? many
+             ? unlimited_tasks
              : fitting(there->get<Decimal>()->millionths(), needed->get<Decimal>()->millionths());
 }
 
@@ -50,16 +51,16 @@ bool has_fixed_port(const Declaration& app) {
   });
 }
 
-class Placement {
+class TaskPlacement {
  public:
-  Placement(const Model& model, DiagnosticSink& sink) : model_(model), sink_(sink), admissions_(model) {}
+  TaskPlacement(const Model& model, DiagnosticSink& sink) : model_(model), sink_(sink), admissions_(model) {}
 
-  bool has_slaves() const { return !admissions_.slaves().empty(); }
+  bool has_slaves() const { return !admissions_.agents().empty(); }
 
   void check(const Declaration& app) {
-    const auto constraints = constraints_of(app);
-    const auto& admitted = admissions_.of(constraints);
-    if (admitted.slaves.empty()) return report_nowhere(app, admitted.last);
+    const auto constraints = domain::constraints_of(app);
+    const auto& admitted = admissions_.match(constraints);
+    if (admitted.agents.empty()) return report_nowhere(app, admitted.last);
     const auto instances = model::integer(app, field::app::instances);
     const auto room = room_for(app, constraints, admitted);
     if (room.tasks == 0) return;  // no slave is large enough for one, which is reported by itself
@@ -74,8 +75,8 @@ class Placement {
     return std::min(fitting_memory(pool, app), fitting_cpus(pool, app));
   }
 
-  Room room_for(const Declaration& app, const std::vector<Constraint>& constraints,
-                const Admissions::Admitted& admitted) const {
+  Room room_for(const Declaration& app, const std::vector<domain::Constraint>& constraints,
+                const domain::Placement::Match& admitted) const {
     std::int64_t all = 0, machines = 0;
     for (const auto& [pool, slaves] : admitted.pools) {
       const auto tasks = tasks_on(model_[pool], app);
@@ -88,14 +89,14 @@ class Placement {
       room = {machines, "a port of the machine is there once on each slave",
               model::place(app, field::app::ports)};
     for (const auto& constraint : constraints)
-      if (const auto most = most_by(constraint, admitted.slaves); most && *most < room.tasks)
+      if (const auto most = most_by(constraint, admitted.agents); most && *most < room.tasks)
         room = {*most, fmt::format("{} {} allows no more", constraint.field, constraint.operation),
                 constraint.span, constraint.operation != "GROUP_BY"};
     return room;
   }
 
-  static std::optional<std::int64_t> most_by(const Constraint& constraint,
-                                             const std::vector<const Slave*>& slaves) {
+  static std::optional<std::int64_t> most_by(const domain::Constraint& constraint,
+                                             const std::vector<const domain::Agent*>& slaves) {
     const bool unique = constraint.operation == "UNIQUE", groups = constraint.operation == "GROUP_BY";
     if (!unique && !groups && constraint.operation != "MAX_PER") return std::nullopt;
     const auto each = unique ? std::optional(std::int64_t{1}) : parse_integer(constraint.value);
@@ -107,7 +108,8 @@ class Placement {
       values.insert(found->second);
     }
     const auto there = static_cast<std::int64_t>(values.size());
-    // Marathon puts a second task into a group only when it has seen as many groups as GROUP_BY asks for.
+    // Marathon puts a second task into a group only when it has seen as unlimited_tasks groups as GROUP_BY
+    // asks for.
     if (groups) return *each > there ? std::optional(there) : std::nullopt;
     return *each * there;
   }
@@ -137,9 +139,9 @@ class Placement {
     return app.is_set(field::app::instances) ? model::place(app, field::app::instances) : app.span;
   }
 
-  void report_nowhere(const Declaration& app, const Constraint& constraint) {
+  void report_nowhere(const Declaration& app, const domain::Constraint& constraint) {
     std::set<std::string, NaturalLess> values;
-    for (const auto& slave : admissions_.slaves())
+    for (const auto& slave : admissions_.agents())
       values.insert(slave.attributes.find(constraint.field)->second);
     std::vector<std::string> some(values.begin(), values.end());
     const bool more = some.size() > 5;
@@ -177,16 +179,16 @@ class Placement {
 
   const Model& model_;
   DiagnosticSink& sink_;
-  Admissions admissions_;
+  domain::Placement admissions_;
 };
 
 }  // namespace
 
 /// A deployment that finds no place for its tasks waits without end, and says nothing.
 void places_of_tasks(const Model& model, DiagnosticSink& sink) {
-  Placement placement(model, sink);
+  TaskPlacement placement(model, sink);
   if (!placement.has_slaves()) return;
   for (const auto id : model.of_kind(schema::BlockType::app)) placement.check(model[id]);
 }
 
-}  // namespace herdc::checks
+}  // namespace herdc::marathon

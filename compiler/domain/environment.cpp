@@ -1,0 +1,23 @@
+#include "compiler/domain/environment.h"
+
+#include "compiler/model/apps.h"
+
+namespace herdc::domain {
+
+const model::Value* env_value(const model::Declaration& workload, std::string_view name) {
+  const bool is_app = workload.kind == schema::BlockType::app;
+  const auto& env = model::map(workload, is_app ? schema::field::app::env : schema::field::service::env);
+  const auto found = env.find(name);
+  return found == env.end() ? model::raw_field(workload, {"env", name}) : &found->second;
+}
+
+std::optional<std::int64_t> integer_on(const model::Value& value, model::HostId host) {
+  const auto text = model::scalar_text(model::for_host(value, host));
+  return text ? parse_integer(*text) : std::nullopt;
+}
+
+std::string port_variable(std::string_view port_name) {
+  return "PORT_" + to_upper(replace_all(port_name, "-", "_"));
+}
+
+}  // namespace herdc::domain

@@ -1,0 +1,81 @@
+#include "compiler/domain/placement.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/base/regex.h"
+#include "compiler/base/text.h"
+
+namespace herdc::domain {
+namespace {
+
+/// Compiles the pattern of a LIKE or UNLIKE constraint, which Marathon evaluates with `java.util.regex`.
+///
+/// Returns std::nullopt if the pattern is invalid, which the Marathon backend reports, or if it uses syntax
+/// that RE2 might read differently: inline flags, nested or intersected classes, and uncommon escapes.
+std::optional<Regex> compile_java_pattern(const std::string& pattern) {
+  static const Regex portable(R"((\\[dDwW[:punct:]]|\[\^?(\\[dw[:punct:]]|[^][\\&])+\]|[^[\\])*)");
+  if (!portable.matches(pattern) || pattern.find("(?") != std::string::npos) return std::nullopt;
+  const Regex regex(pattern);
+  return regex.valid() ? std::optional(regex) : std::nullopt;
+}
+
+/// A constraint with its pattern compiled.
+class Condition {
+ public:
+  explicit Condition(const Constraint& constraint) : constraint_(constraint) {
+    if (constraint.operation == "LIKE" || constraint.operation == "UNLIKE")
+      expression_ = compile_java_pattern(constraint.value);
+  }
+
+  bool matches(const Agent& agent) const {
+    const auto found = agent.attributes.find(constraint_.field);
+    if (found == agent.attributes.end()) return true;  // the Marathon backend reports unknown attributes
+    if (constraint_.value.empty()) return true;
+    if (constraint_.operation == "IS" || constraint_.operation == "CLUSTER")
+      return found->second == constraint_.value;
+    return !expression_ || expression_->matches(found->second) == (constraint_.operation == "LIKE");
+  }
+
+ private:
+  const Constraint& constraint_;
+  std::optional<Regex> expression_;
+};
+
+}  // namespace
+
+Placement::Placement(const model::Model& model) : agents_(agents_of(model)) {
+  for (auto& agent : agents_) agent.attributes["hostname"] = model.hosts[agent.host].name;
+}
+
+std::vector<Constraint> constraints_of(const model::Declaration& app) {
+  std::vector<Constraint> result;
+  for (const auto& value : model::list(app, schema::field::app::constraints)) {
+    const auto& words = *value.get<model::List>();
+    const auto word = [&](std::size_t i) {
+      return i < words.size() ? model::scalar_text(words[i]).value_or("") : "";
+    };
+    result.push_back({word(0), to_upper(word(1)), word(2), value.span});
+  }
+  return result;
+}
+
+const Placement::Match& Placement::match(const std::vector<Constraint>& constraints) {
+  std::string key;
+  for (const auto& c : constraints) key += fmt::format("{}\n{}\n{}\n", c.field, c.operation, c.value);
+  const auto [found, inserted] = cache_.try_emplace(key);
+  auto& result = found->second;
+  if (!inserted) return result;
+  for (const auto& agent : agents_) result.agents.push_back(&agent);
+  for (const auto& constraint : constraints) {
+    if (result.agents.empty()) break;
+    const Condition condition(constraint);
+    std::erase_if(result.agents, [&](const Agent* agent) { return !condition.matches(*agent); });
+    result.last = constraint;
+  }
+  for (const auto* agent : result.agents) ++result.pools[agent->pool];
+  return result;
+}
+
+}  // namespace herdc::domain
