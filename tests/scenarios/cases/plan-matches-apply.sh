@@ -4,13 +4,13 @@ guard "--plan makes the same decision as a real run" core/lib.sh '/^plan() {/,/^
 RANDOM=${HERDC_SEED:-11}
 start_cluster
 
-declare -A beacon=([memory]=32MiB [cpus]=0.1 [stop_timeout]=1s [command]='["sleep", "infinity"]' [restart]='"always"')
+declare -A beacon=([memory]=32MiB [cpus]=0.1 [stop_timeout]=1s [entrypoint]='["sleep", "infinity"]' [restart]='"always"')
 values_of() {
   case $1 in
     memory) echo 32MiB 40MiB 48MiB ;;
     cpus) echo 0.1 0.2 0.5 ;;
     stop_timeout) echo 1s 2s ;;
-    command) echo '["sleep","infinity"]' '["sleep","1000000"]' ;;
+    entrypoint) echo '["sleep","infinity"]' '["sleep","1000000"]' ;;
     restart) echo '"always"' '"unless-stopped"' ;;
   esac
 }
