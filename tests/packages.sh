@@ -30,6 +30,7 @@ test_set=(
   fish zsh mandoc                       # consumers of `herdc completion` and `herdc man`
   dpkg-dev                              # dpkg-shlibdeps, for the package
   python3-jsonschema                    # validates Marathon apps and SARIF
+  python3-yaml python3-ruamel.yaml      # YAML 1.1 and 1.2 parsers for the test of the YAML printer
   pre-commit                            # the hooks of .pre-commit-hooks.yaml
 )
 

@@ -1,5 +1,8 @@
 #include "compiler/backend/registry.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <array>
 
 #include "compiler/backend/docker/backend.h"
@@ -7,62 +10,91 @@
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/backend/runbook/backend.h"
+#include "compiler/base/assert.h"
 
 namespace herdc::backend {
 namespace {
 
-constexpr std::array backends = {
+constexpr std::array registered = {
     docker::backend, mesos::backend, marathon::backend, haproxy::backend, runbook::backend,
 };
 
-bool is_honoured(schema::FieldId field) {
-  static const auto by_id = [] {
-    std::vector<bool> honoured(schema::all_fields().size());
-    for (const auto& backend : backends)
-      for (const auto id : backend.honours) honoured[static_cast<std::size_t>(id)] = true;
-    return honoured;
-  }();
-  return by_id[static_cast<std::size_t>(field)];
-}
-
-/// Nothing is dropped in silence.
-void report_dropped(const model::Declaration& declaration, DiagnosticSink& sink) {
-  for (const auto& entry : declaration.fields) {
-    const auto& row = schema::info(entry.field);
-    if (entry.is_default || row.is(schema::compiled) || is_honoured(entry.field)) continue;
-    sink.report(catalog::not_honoured, entry.value.span, row.name, declaration.name)
-        .with_hint("leave it out, or make sure that it is not needed")
-        .with_fix(diagnostics::removal_fix(entry.value.span));
+/// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.
+std::string ignored_by(std::span<const Backend> backends, const model::Model& model,
+                       const model::Declaration& declaration, schema::FieldId field) {
+  bool is_honoured = false;
+  for (const auto& backend : backends) {
+    if (std::ranges::find(backend.honours, field) != backend.honours.end())
+      is_honoured = true;
+    else if (backend.claims != nullptr && backend.claims(model, declaration))
+      return fmt::format("the {} backend", backend.name);
   }
+  return is_honoured ? "" : "every backend";
 }
 
 }  // namespace
 
 std::span<const Backend> all() {
-  return backends;
+  return registered;
 }
 
 artifact::Tree emit(const Input& input, DiagnosticSink& sink) {
   artifact::Tree tree;
   tree.name = input.tree;
   tree.max_size = input.max_size;
-  for (const auto& shape : schema::all_block_types())
-    for (const auto id : input.model.of_kind(shape.shape)) report_dropped(input.model[id], sink);
-  for (const auto& backend : backends) backend.emit(input, tree, sink);
+  report_ignored_fields(all(), input.model, sink);
+  for (const auto& backend : all()) backend.emit(input, tree, sink);
   return tree;
-}
-
-State state(const Input& input, const Compared& compared) {
-  State all;
-  for (const auto& backend : backends)
-    if (backend.state != nullptr) backend.state(input, compared, all);
-  return all;
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {
   if (!model.cluster.valid()) return;
-  for (const auto& backend : backends)
+  for (const auto& backend : all())
     if (backend.check != nullptr) backend.check(model, sink);
+}
+
+void report_ignored_fields(std::span<const Backend> backends, const model::Model& model, DiagnosticSink& sink) {
+  for (const auto& declaration : model.declarations) {
+    if (!declaration.in_use) continue;
+    for (const auto& entry : declaration.fields) {
+      const auto& field = schema::info(entry.field);
+      if (entry.is_default || field.is(schema::compiled)) continue;
+      if (const auto who = ignored_by(backends, model, declaration, entry.field); !who.empty())
+        sink.report(catalog::not_honoured, entry.value.span, who, field.name, declaration.name)
+            .with_hint("remove the field; it has no effect on the generated files")
+            .with_fix(diagnostics::removal_fix(entry.value.span));
+    }
+  }
+}
+
+State state(const Input& input, const Compared& compared) {
+  State resources;
+  for (const auto& backend : all())
+    if (backend.state != nullptr) backend.state(input, compared, resources);
+  return resources;
+}
+
+const std::vector<const ResourceKind*>& resource_kinds() {
+  static const auto kinds = [] {
+    std::vector<const ResourceKind*> result;
+    for (const auto& backend : all())
+      for (const auto& kind : backend.resource_kinds) result.push_back(&kind);
+    std::ranges::stable_sort(result, {}, &ResourceKind::summary_rank);
+    return result;
+  }();
+  return kinds;
+}
+
+const ResourceKind& kind_of(const Resource& resource) {
+  const auto found = std::ranges::find(resource_kinds(), resource.kind, &ResourceKind::name);
+  HERDC_ASSERT(found != resource_kinds().end(), "a backend must declare the kinds of its resources");
+  return **found;
+}
+
+bool is_checksum_line(std::string_view line) {
+  return std::ranges::any_of(all(), [&](const Backend& backend) {
+    return !backend.checksum_line.empty() && line.starts_with(backend.checksum_line);
+  });
 }
 
 }  // namespace herdc::backend

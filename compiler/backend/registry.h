@@ -1,10 +1,12 @@
 #pragma once
 
+#include <limits>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "compiler/artifact/tree.h"
+#include "compiler/backend/changes.h"
 #include "compiler/backend/state.h"
 #include "compiler/diagnostics/sink.h"
 #include "compiler/domain/rule.h"
@@ -14,42 +16,72 @@
 
 namespace herdc::backend {
 
-/// What a backend may look at; all of it is constant.
+/// The read-only input of a backend: one cluster without errors.
 struct Input {
   const model::Model& model;
   const graph::DependencyGraph& graph;
   const image::Contexts& images;
   const SourceMap& sources;
-  std::string tree = {};  ///< its name, which has that of the environment in it
+  std::string tree = {};  ///< the name of the generated directory, including the environment
   std::size_t max_size = std::numeric_limits<std::size_t>::max();  ///< of all generated files, in bytes
 };
 
-/// One target. `emit` adds artifacts to the tree and reports what it cannot represent. Each backend says
-/// which fields it honours: a set field that is in nobody's `honours`, nor marked `compiled` in the schema,
-/// is reported, never dropped.
+/// A target platform. Each backend defines one of these in its folder, and registry.cpp lists them.
 struct Backend {
   std::string_view name;
   std::string_view summary;
+  /// The fields that the backend translates or rejects. See `report_ignored_fields`.
   std::span<const schema::FieldId> honours;
+  /// Adds the backend's files to `tree`, and reports what the platform cannot represent.
   void (*emit)(const Input& input, artifact::Tree& tree, DiagnosticSink& sink);
-  /// What `emit` would report of declarations that are sound with all that they use, while others are not.
+  /// Reports what `emit` would report for the valid declarations of a model that has errors.
   void (*check)(const model::Model& model, DiagnosticSink& sink) = nullptr;
-  /// What its scripts bring about on machines, for `herdc plan`. Null when nothing of it runs by itself.
+  /// Appends the resources that the generated files deploy, for `herdc plan`.
   void (*state)(const Input& input, const Compared& compared, State& state) = nullptr;
-  /// The rules that apply only to this backend's platform. They run after the general rules.
+  /// Returns whether the backend deploys `declaration`, and must therefore honour all of its fields.
+  bool (*claims)(const model::Model& model, const model::Declaration& declaration) = nullptr;
+  /// The kinds of all resources that `state` produces.
+  std::span<const ResourceKind> resource_kinds = {};
+  /// The checks of `herdc plan` that apply only to this platform.
+  std::span<const PlanCheck> plan_checks = {};
+  /// The prefix of a generated line that holds a checksum of its file. Plans omit such lines from diffs.
+  std::string_view checksum_line = {};
+  /// The rules that apply only to this platform. They run after the general rules.
   std::span<const domain::Rule> rules = {};
 };
 
-/// All backends, in the order in which they emit. One line each in registry.cpp.
+/// Implements `Backend::claims` for a backend that deploys every declaration of the given kinds.
+template <schema::BlockType... kinds>
+bool claims_all(const model::Model&, const model::Declaration& declaration) {
+  return ((declaration.kind == kinds) || ...);
+}
+
+/// Returns all backends, in the order in which they run.
 std::span<const Backend> all();
 
-/// Phase 7: every backend's artifacts. (Their paths are checked where trees are written.)
+/// Runs every backend and returns the generated files. Their paths are validated when they are written.
 artifact::Tree emit(const Input& input, DiagnosticSink& sink);
 
-/// What all backends bring about.
+/// Runs the `check` of every backend. This replaces `emit` if the model has errors.
+void check(const model::Model& model, DiagnosticSink& sink);
+
+/// Warns about each field that the source sets but `backends` would ignore (HERD5001).
+///
+/// Every backend that claims a declaration must honour the field. Declarations that no backend claims, such
+/// as the cluster, volumes and secrets, hold shared settings: there it is enough that one backend honours the
+/// field. Fields that the schema marks as `compiled` are used by the compiler itself and are exempt.
+void report_ignored_fields(std::span<const Backend> backends, const model::Model& model, DiagnosticSink& sink);
+
+/// Returns the resources of all backends.
 State state(const Input& input, const Compared& compared);
 
-/// In place of `emit` where there were errors: what every backend has to say of the sound declarations.
-void check(const model::Model& model, DiagnosticSink& sink);
+/// Returns the resource kinds of all backends, sorted by `summary_rank`.
+const std::vector<const ResourceKind*>& resource_kinds();
+
+/// Returns the kind of `resource`. It is an internal error if no backend declares that kind.
+const ResourceKind& kind_of(const Resource& resource);
+
+/// Returns whether `line` starts with the `checksum_line` of a backend.
+bool is_checksum_line(std::string_view line);
 
 }  // namespace herdc::backend

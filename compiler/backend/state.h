@@ -10,40 +10,46 @@
 
 namespace herdc::backend {
 
-/// What a new value does to what runs, weakest first. `none`: only what is made anew gets it. `refuse`: the
-/// program that runs it takes no other value. `move`: what runs goes, and another one comes elsewhere.
+/// The effect of changing a property, least disruptive first.
+///
+/// `none`: only future deployments see the value. `refuse`: the platform rejects the change. `move`: the
+/// resource is removed and created again elsewhere.
 enum class Effect { none, update_in_place, reload, restart, drain, replace, refuse, move };
 
-/// One thing that a script tells a program, under the name that the script's own --plan has for it.
+/// One setting of a resource, named as in the `--plan` output of the resource's script.
 struct Property {
   std::string name;   ///< "memory", "env MESOS_ZK"
-  std::string value;  ///< "set" for what is there or not
+  std::string value;  ///< "set" if only its presence matters
   Effect effect = Effect::replace;
   Span origin;
-  std::shared_ptr<const std::string> lines = {};  ///< in place of a value: text that is compared line by line
-  /// When one side has none, nothing differs: the id of an image, or what a program takes when told nothing.
+  std::shared_ptr<const std::string> lines = {};  ///< a multi-line value; replaces `value`
+  /// Whether a missing value counts as equal to any other, as for an image ID or a platform default.
   bool may_be_unknown = false;
-  bool stays = false;  ///< on the machine when the source has it no more
-  /// Of each of its lines, or of its value. Without it `origin` is all, and of a file what the tree knows.
+  bool stays = false;  ///< it remains on the host after it is removed from the source
+  /// The origins of each line, or of `value`. If null, those of the generated file `name` or `origin` are
+  /// used.
   std::shared_ptr<const artifact::LineOrigins> origins = {};
-  /// Of what is in a list: the begin of the name up to its number, "healthChecks.0". Another number alone is
-  /// no difference.
+  /// For a property of a list element, the prefix of `name` up to the index: "healthChecks.0". A change of
+  /// the index alone is not a difference.
   std::string element = {};
 };
 
-/// Something that runs on a machine, or that others run: a container, an agent, an app, an image.
+/// A deployed object, such as a container, an agent, an app or an image.
 struct Resource {
-  std::string kind;  ///< "service"
+  std::string kind;  ///< the `name` of one of the backend's `resource_kinds`
   std::string name;  ///< "zookeeper"
-  std::string host;  ///< "" for what has no machine of its own
+  std::string host;  ///< empty if the resource is not tied to a host
   Span place;
-  bool gated = false;                ///< one after the other, each asked for before
-  std::vector<Property> properties;  ///< empty when none of its files has changed
+  bool gated = false;                ///< hosts are updated one at a time, each after a gate has passed
+  std::vector<Property> properties;  ///< may be empty if none of its files changed
 };
 
 using State = std::vector<Resource>;
 
-/// A value and all that went into it.
+/// The name of the property that lists a host's services in start order, separated by ", ".
+inline constexpr const char* start_order_property = "start order";
+
+/// Returns a single-line property. The first of `origins` is shown as its location.
 inline Property property(std::string name, std::string value, Effect effect,
                          const std::vector<Span>& origins) {
   const auto first = origins.empty() ? Span{} : origins.front();
@@ -59,8 +65,8 @@ inline Property property(std::string name, std::string value, Effect effect,
           std::make_shared<const artifact::LineOrigins>(std::move(of_value))};
 }
 
-/// A list that is compared line by line.
-struct Lines {
+/// A builder for a multi-line value with the origins of each line.
+struct LineList {
   std::string text;
   artifact::LineOrigins origins;
 
@@ -69,7 +75,8 @@ struct Lines {
     origins.add(from);
   }
 };
-inline Property property(std::string name, Lines lines, Effect effect, Span origin) {
+/// Returns a multi-line property.
+inline Property property(std::string name, LineList lines, Effect effect, Span origin) {
   return {std::move(name),
           "",
           effect,
@@ -80,27 +87,32 @@ inline Property property(std::string name, Lines lines, Effect effect, Span orig
           std::make_shared<const artifact::LineOrigins>(std::move(lines.origins))};
 }
 
-/// The text of a file of the tree, which outlives the state.
+/// Returns a non-owning pointer to the contents of `file`, which must outlive the state.
 inline std::shared_ptr<const std::string> lines_of(const artifact::Artifact& file) {
   return {std::shared_ptr<const std::string>(), &file.bytes};
 }
 
-/// What its lines come from, likewise.
+/// Returns a non-owning pointer to the line origins of `file`.
 inline std::shared_ptr<const artifact::LineOrigins> origins_of(const artifact::Artifact& file) {
   return {std::shared_ptr<const artifact::LineOrigins>(), &file.origins};
 }
 
-/// The tree that two compilations are compared by. What only has files that are the same needs no properties.
+/// One revision's generated files and the paths that differ in the other. Backends use it to skip the
+/// properties of unchanged resources.
 struct Compared {
   const artifact::Tree& tree;
-  const std::set<std::string>& changed;  ///< paths that differ between the two trees
+  const std::set<std::string>& changed;
 
   bool differs(const std::string& path) const { return changed.contains(path); }
-  /// Whether anything below the directory does; it ends with `/`.
+  /// Returns whether any file below `directory` differs. `directory` must end with `/`.
   bool differs_below(const std::string& directory) const {
     const auto next = changed.lower_bound(directory);
     return next != changed.end() && next->starts_with(directory);
   }
 };
+
+// BEGIN transitional names
+using Lines = LineList;
+// END transitional names
 
 }  // namespace herdc::backend

@@ -7,28 +7,29 @@
 
 namespace herdc::plan {
 
-/// A line that only one of two texts has, or that stands elsewhere among its neighbours.
+/// A line that was added, removed or moved.
 struct ChangedLine {
-  char sign;                  ///< `+` new, `-` gone, `~` moved
-  std::size_t before, after;  ///< its number in each text that has it, from 0
+  char sign;                  ///< `+` added, `-` removed, `~` moved
+  std::size_t before, after;  ///< zero-based line numbers in the texts that have it
   std::string text;
-  std::string section;   ///< what it is in: "backend www.example.com"
-  bool renames = false;  ///< the line before it: what is in the section is the same
+  std::string section;   ///< the enclosing section: "backend www.example.com"
+  bool renames = false;  ///< it replaces the previous line as the heading of an unchanged section
 
   bool is_in(bool now) const { return sign != (now ? '-' : '+'); }
   std::size_t number(bool now) const { return now ? after : before; }
 };
 
-/// A thousand changed lines have the causes of the first ones.
-constexpr std::size_t enough_lines = 100;
+/// The number of changed lines in one file whose causes are traced.
+constexpr std::size_t max_traced_lines = 100;
 
-/// In the order of the texts. Each section is compared with the same one of the other text: what is indented
-/// more than a line is in it, and so is what follows a `[heading]`.
+/// Compares two texts section by section, and returns the changed lines in text order.
+///
+/// A section is a line with the more deeply indented lines below it, or a `[heading]` with the lines after
+/// it.
 std::vector<ChangedLine> changed_lines(std::string_view before, std::string_view after);
-/// Of a text that herdc has worded, where `# ` begins a comment: without those and blank lines, unless they
-/// are all.
-std::vector<ChangedLine> without_remarks(std::vector<ChangedLine> lines);
-/// Whether the texts are the same but for blank lines, comments, and the title of a page.
-bool only_remarks_differ(std::string_view before, std::string_view after);
+/// Removes blank lines and `# ` comments from the changes to a generated file, unless nothing else changed.
+std::vector<ChangedLine> without_comments(std::vector<ChangedLine> lines);
+/// Returns whether the texts differ only in blank lines and in lines that start with `# `.
+bool only_comments_differ(std::string_view before, std::string_view after);
 
 }  // namespace herdc::plan

@@ -1,15 +1,19 @@
+#include <fmt/format.h>
 #include <algorithm>
 #include <map>
 #include <optional>
 #include <tuple>
 
 #include "compiler/base/text.h"
+#include "compiler/base/utf8.h"
 #include "compiler/dockerfile/secret_files.h"
-#include "compiler/plan/by_hand.h"
-#include "compiler/plan/contents.h"
-#include "compiler/plan/machine_names.h"
+#include "compiler/domain/model_diff.h"
+#include "compiler/image/health.h"
+#include "compiler/model/units.h"
+#include "compiler/model/views.h"
+#include "compiler/plan/explainer.h"
+#include "compiler/plan/groups.h"
 #include "compiler/plan/property_pairs.h"
-#include "compiler/plan/reasons.h"
 
 namespace herdc::plan {
 namespace {
@@ -17,6 +21,67 @@ namespace {
 using backend::Effect;
 using backend::Property;
 using backend::Resource;
+using Phrases = std::vector<std::string>;
+
+std::string count_phrase(const std::string& count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == "1" ? "" : "s");
+}
+
+/// Adds the CPUs, the memory and the ports ("port http 8080"). The port of an app may have no number.
+void add_resources(model::Workload workload, Phrases& phrases) {
+  phrases.push_back(count_phrase(workload.cpus()->to_text(), "cpu"));
+  phrases.push_back(model::to_text(*workload.memory()));
+  Phrases ports;
+  for (const auto& [name, port] : workload.ports().in_written_order())
+    ports.push_back(port.listen() ? fmt::format("{} {}", name, *port.listen()) : name);
+  if (!ports.empty()) phrases.push_back((ports.size() == 1 ? "port " : "ports ") + enumerate(ports));
+}
+
+std::string describe_health_check(std::string_view check) {
+  constexpr std::size_t max_length = 60;
+  return check.empty() ? "no health check" : "health check " + utf8::shortened(check, max_length);
+}
+
+Phrases describe_app(const model::Model& model, model::AppView app) {
+  Phrases phrases = {app.image() ? "image " + model[*app.image()].path : "no image",
+                     count_phrase(std::to_string(*app.instances()), "instance")};
+  add_resources(app, phrases);
+  const auto health = app.health();
+  const auto request = (health.protocol() ? *health.protocol() + " " : "") + health.path().value_or("/");
+  phrases.push_back(describe_health_check(health ? health.command().value_or(request) : ""));
+  return phrases;
+}
+
+Phrases describe_service(const Revision& revision, model::ServiceView service) {
+  Phrases phrases = {"image " + revision.model[*service.image()].path};
+  add_resources(service, phrases);
+  phrases.push_back(describe_health_check(service.health()
+                                              ? join(service.health().command().to_vector(), " ")
+                                              : image::health_command(revision.images, *service.image())));
+  return phrases;
+}
+
+Phrases describe_image(const model::Model& model, model::ImageView image) {
+  if (image->library) return {};
+  if (image.dockerfile()) return {"built from " + image.dockerfile()->path};
+  Phrases phrases;
+  if (image.base()) phrases.push_back("built on " + model[*image.base()].path);
+  if (!image.steps().empty()) phrases.push_back(count_noun(image.steps().size(), "step"));
+  return phrases;
+}
+
+/// Describes the app, service or image of a step if it is newly declared: "image shop, 2 instances, 64MiB".
+Phrases describe_new_declaration(const Revision& before, const Revision& after, const Step& step) {
+  if (step.action != Action::add || step.kind->declared_by.empty()) return {};
+  const auto type = step.kind->declared_by.front();
+  const auto* declaration = domain::find_by_name(after.model, type, step.name);
+  if (declaration == nullptr || domain::find_by_name(before.model, type, step.name) != nullptr) return {};
+  if (const auto app = model::as<model::AppView>(*declaration)) return describe_app(after.model, app);
+  if (const auto service = model::as<model::ServiceView>(*declaration))
+    return describe_service(after, service);
+  if (const auto image = model::as<model::ImageView>(*declaration)) return describe_image(after.model, image);
+  return {};
+}
 
 std::set<std::string> changed_files(const artifact::Tree& before, const artifact::Tree& after) {
   std::set<std::string> changed;
@@ -31,9 +96,10 @@ std::set<std::string> changed_files(const artifact::Tree& before, const artifact
   return changed;
 }
 
-backend::State state_of(const Side& side, const std::set<std::string>& changed) {
-  if (!side.model.cluster.valid()) return {};  // this cluster is new, or gone
-  return backend::state({side.model, side.graph, side.images, side.sources}, {side.tree, changed});
+backend::State state_of(const Revision& revision, const std::set<std::string>& changed) {
+  if (!revision.model.cluster.valid()) return {};  // the cluster is not in this revision
+  return backend::state({revision.model, revision.graph, revision.images, revision.sources},
+                        {revision.tree, changed});
 }
 
 Action action_of(Effect effect) {
@@ -57,11 +123,11 @@ Action action_of(Effect effect) {
   return Action::replace;
 }
 
-/// What is a comment in somebody else's file, nobody here knows.
+/// Returns the changed lines. Comments are omitted only for generated files, whose syntax is known.
 std::vector<ChangedLine> lines_to_show(std::string_view old, std::string_view now) {
   auto lines = changed_lines(old, now);
-  const bool is_ours = old.starts_with(image::banner) || now.starts_with(image::banner);
-  return is_ours ? without_remarks(std::move(lines)) : lines;
+  const bool is_generated = old.starts_with(image::banner) || now.starts_with(image::banner);
+  return is_generated ? without_comments(std::move(lines)) : lines;
 }
 
 bool is_secret_file(std::string_view path, std::string_view old, std::string_view now) {
@@ -73,37 +139,38 @@ ChangedLine redacted(const ChangedLine& line) {
   return {line.sign, line.before, line.after, "(sensitive contents hidden)", ""};
 }
 
-/// Compares the two versions of one resource.
-class Difference {
+/// The comparison of the two versions of one resource, either of which may be null.
+class ResourceDiff {
  public:
-  Difference(const Reasons& reasons, const Resource* before, const Resource* after)
-      : reasons_(reasons), before_(before), after_(after) {
+  ResourceDiff(const Explainer& explainer, const Resource* before, const Resource* after)
+      : explainer_(explainer), before_(before), after_(after) {
     const auto& resource = after != nullptr ? *after : *before;
-    step_ = {Action::keep, resource.gated, resource.kind, resource.name, resource.host, "", "", {}};
+    step_ = {Action::keep, resource.gated, &backend::kind_of(resource), resource.name, resource.host};
   }
 
-  /// One, or two for what goes here and comes elsewhere.
+  /// Returns one step, or a removal and an addition if the resource moves.
   std::vector<Step> steps() {
     if (before_ == nullptr || after_ == nullptr) {
       step_.action = before_ == nullptr ? Action::add : Action::remove;
       const auto& either = after_ != nullptr ? *after_ : *before_;
-      step_.because = reasons_.why_here(either, after_ != nullptr);
-      step_.place = reasons_.declared(either, after_ != nullptr);
+      step_.because = explainer_.explain_presence(either, after_ != nullptr);
+      step_.location = explainer_.declaration_location(either, after_ != nullptr);
       return {std::move(step_)};
     }
     compare_both();
     if (moves_.empty()) return {std::move(step_)};
     step_.changes = std::move(moves_);
-    auto gone = step_, comes = step_;
-    gone.action = Action::remove;
-    comes.action = Action::add;
-    return {std::move(gone), std::move(comes)};
+    auto removal = step_, addition = step_;
+    removal.action = Action::remove;
+    addition.action = Action::add;
+    return {std::move(removal), std::move(addition)};
   }
 
  private:
   void compare_both() {
-    if (before_->name != after_->name)  // of the group that a machine is in
-      step_.changes.push_back({step_.kind, before_->name, after_->name, reasons_.place(*after_), "", {}});
+    if (before_->name != after_->name)  // the host moved to another group
+      step_.changes.push_back(
+          {after_->kind, before_->name, after_->name, explainer_.location(*after_), "", {}});
     for (const auto& [old, now] : pair_properties(before_->properties, after_->properties))
       compare(old.get(), now.get());
   }
@@ -114,8 +181,8 @@ class Difference {
     if (before != nullptr && after != nullptr && value_of(*before) == value_of(*after)) return;
     auto old = before == nullptr ? "" : value_of(*before), now = after == nullptr ? "" : value_of(*after);
     if (either.may_be_unknown && (old.empty() || now.empty())) return;
-    if (either.effect == Effect::move && reasons_.is_renamed(old, now)) return;
-    if (old == now && either.lines == nullptr)  // a variable without text, and none
+    if (either.effect == Effect::move && explainer_.is_service_rename(old, now)) return;
+    if (old == now && either.lines == nullptr)  // distinguishes an empty value from a missing one
       (before != nullptr ? old : now) = "''";
     step_.action = std::min(step_.action, action_of(either.effect));
     auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
@@ -125,9 +192,9 @@ class Difference {
     Change change{either.name,
                   old,
                   now,
-                  reasons_.place(before, after, lines),
-                  reasons_.why(step_, before, after, lines),
-                  reasons_.with_places(before, after, lines),
+                  explainer_.location(before, after, lines),
+                  explainer_.explain(step_, before, after, lines),
+                  explainer_.format_lines(before, after, lines),
                   either.effect == Effect::refuse};
     (either.effect == Effect::move ? moves_ : step_.changes).push_back(std::move(change));
   }
@@ -135,20 +202,21 @@ class Difference {
   void leave_behind(const Property& before) {
     step_.changes.push_back({before.name,
                              "set",
-                             std::string(left_behind),
-                             reasons_.place(&before, nullptr, {}),
-                             reasons_.why(step_, &before, nullptr, {}),
+                             std::string(backend::left_behind),
+                             explainer_.location(&before, nullptr, {}),
+                             explainer_.explain(step_, &before, nullptr, {}),
                              {},
                              false});
   }
 
-  /// What is said of texts that differ, though no line does: nothing for another order.
+  /// Describes two multi-line values that differ although no line does. Both results are empty for a
+  /// reordering.
   static std::pair<std::string, std::string> without_lines(const Property* before, const Property* after) {
     if (before == nullptr) return {"", "empty"};
     if (after == nullptr) return {"empty", ""};
     const bool ended = before->lines->ends_with('\n'), ends = after->lines->ends_with('\n');
     if (ended == ends) return {};
-    constexpr const char* end = "a line end at its end";
+    constexpr const char* end = "trailing newline";
     return {ended ? end : "", ends ? end : ""};
   }
 
@@ -156,156 +224,153 @@ class Difference {
     return property.lines == nullptr ? property.value : *property.lines;
   }
 
-  const Reasons& reasons_;
+  const Explainer& explainer_;
   const Resource* before_;
   const Resource* after_;
   Step step_;
-  std::vector<Change> moves_;  ///< why it is another one from now on
+  std::vector<Change> moves_;  ///< the changes with `Effect::move`
 };
 
-using Key = std::tuple<std::string, std::string, std::string>;
-using Pairs = std::map<Key, std::pair<const Resource*, const Resource*>>;
+using ResourceKey = std::tuple<std::string, std::string, std::string>;
+using ResourcePairs = std::map<ResourceKey, std::pair<const Resource*, const Resource*>>;
 
-/// A machine belongs to one group, and has one agent: in another group it is the same one.
-Key key_of(const Resource& resource) {
-  const bool once = resource.kind == "machines" || resource.kind == "slaves";
-  return {resource.kind, once ? "" : resource.name, resource.host};
+ResourceKey resource_key(const Resource& resource) {
+  return {resource.kind, backend::kind_of(resource).one_per_host ? "" : resource.name, resource.host};
 }
 
-Pairs pair_up(const backend::State& before, const backend::State& after) {
-  Pairs pairs;
-  for (const auto& resource : before) pairs[key_of(resource)].first = &resource;
-  for (const auto& resource : after) pairs[key_of(resource)].second = &resource;
+ResourcePairs pair_up(const backend::State& before, const backend::State& after) {
+  ResourcePairs pairs;
+  for (const auto& resource : before) pairs[resource_key(resource)].first = &resource;
+  for (const auto& resource : after) pairs[resource_key(resource)].second = &resource;
   return pairs;
 }
 
-/// Whether a service only got its program for members, or lost it: its own step says so.
-bool is_said_by_service(const Resource* before, const Resource* after, const Pairs& pairs) {
+/// Returns whether only an aspect of a resource is added or removed. The step of that resource shows this.
+bool is_covered_by_parent(const Resource* before, const Resource* after, const ResourcePairs& pairs) {
   const auto& either = before != nullptr ? *before : *after;
-  if (either.kind != "members of" || (before != nullptr && after != nullptr)) return false;
-  return std::any_of(pairs.begin(), pairs.end(), [&](const auto& row) {
+  const auto* parent = backend::kind_of(either).part_of;
+  if (parent == nullptr || (before != nullptr && after != nullptr)) return false;
+  return std::ranges::any_of(pairs, [&](const auto& row) {
     const auto& [kind, name, host] = row.first;
-    return kind == "service" && name == either.name && row.second.first != nullptr &&
+    return kind == parent->name && name == either.name && row.second.first != nullptr &&
            row.second.second != nullptr;
   });
 }
 
-/// What no property says: lines of files that differ all the same are shown with the resource that they are
-/// for. Those that only repeat others are left out.
-class Leftovers {
+/// Changes to generated files that no property accounts for. They are shown with the resource that owns the
+/// file, unless that resource already has changes.
+class UnattributedChanges {
  public:
-  Leftovers(const Side& before, const Side& after, const Reasons& reasons, std::vector<Step>& steps)
-      : before_(before), after_(after), reasons_(reasons) {
+  UnattributedChanges(const Revision& before, const Revision& after, const Explainer& explainer,
+                      std::vector<Step>& steps)
+      : before_(before), after_(after), explainer_(explainer) {
     for (auto& step : steps) steps_[{step.kind, step.name}].push_back(&step);
+    for (const auto* revision : {&after, &before})
+      for (auto& owners = owners_[revision]; const auto& declaration : revision->model.declarations)
+        if (declaration.in_use)
+          owners.emplace(fmt::format("{} {}", schema::info(declaration.kind).name, declaration.path),
+                         &declaration);
   }
 
   void add(const std::string& path) {
     const auto steps = steps_for(path);
-    const auto said = [](const Step* step) { return step->action != Action::keep || !step->changes.empty(); };
-    if (steps.empty() || std::any_of(steps.begin(), steps.end(), said) ||
+    const auto has_changes = [](const Step* step) {
+      return step->action != Action::keep || !step->changes.empty();
+    };
+    if (steps.empty() || std::any_of(steps.begin(), steps.end(), has_changes) ||
         text_in(before_, path) == text_in(after_, path))
       return;
     const auto change = change_of(path);
     for (auto* step : steps) step->changes.push_back(change);
   }
 
-  /// Of a file that is for no resource, such as the runbook. Its title alone is worth no word, and one that
-  /// only one side has went with the name of something.
+  /// Returns a step for a file that belongs to no resource, such as the runbook. Ignores changes to its title
+  /// and files that only one revision has, because both result from renaming something else.
   std::optional<Step> step_of_file(const std::string& path) const {
     const auto old = text_in(before_, path), now = text_in(after_, path);
-    if (old.empty() || now.empty() || !steps_for(path).empty() || only_remarks_differ(old, now))
+    if (old.empty() || now.empty() || !steps_for(path).empty() || only_comments_differ(old, now))
       return std::nullopt;
-    return Step{Action::keep, false, "file", path, "", "", "", {change_of(path)}};
+    return Step{Action::keep, false, &file_kind, path, "", {change_of(path)}};
   }
 
  private:
-  using Name = std::pair<std::string, std::string>;
-
   Change change_of(const std::string& path) const {
     const Property file{path, "", Effect::none, {}};
-    const auto lines = without_remarks(changed_lines(text_in(before_, path), text_in(after_, path)));
+    const auto lines = without_comments(changed_lines(text_in(before_, path), text_in(after_, path)));
     return {path,
             "",
             "",
-            reasons_.place(&file, &file, lines),
-            reasons_.why({}, &file, &file, lines),
-            reasons_.with_places(&file, &file, lines)};
+            explainer_.location(&file, &file, lines),
+            explainer_.explain({}, &file, &file, lines),
+            explainer_.format_lines(&file, &file, lines)};
   }
 
+  /// Returns the steps of the resources that a generated file belongs to.
   std::vector<Step*> steps_for(const std::string& path) const {
-    if (path == "marathon/launch.sh") return all_apps();
-    for (const auto& resource : {resource_of(path), resource_beside(path)})
-      if (const auto found = steps_.find(resource); found != steps_.end()) return found->second;
-    return {};
-  }
-
-  std::vector<Step*> all_apps() const {
+    const auto* owner = owner_of(path);
     std::vector<Step*> steps;
-    for (const auto& [resource, own] : steps_)
-      if (resource.first == "app") steps.insert(steps.end(), own.begin(), own.end());
+    for (const auto* kind : backend::resource_kinds()) {
+      if (path == kind->shared_file) {
+        for (const auto& [key, own] : steps_)
+          if (key.first == kind) steps.insert(steps.end(), own.begin(), own.end());
+      } else if (owner != nullptr && std::ranges::count(kind->declared_by, owner->kind) > 0 &&
+                 std::ranges::any_of(kind->directories,
+                                     [&](auto prefix) { return path.starts_with(prefix); })) {
+        if (const auto found = steps_.find({kind, owner->name}); found != steps_.end()) return found->second;
+      }
+    }
     return steps;
   }
 
-  /// "core/web.sh" is for the service web, "slaves/cattle/provision.sh" for the agents of cattle.
-  static Name resource_of(std::string_view path) {
-    const auto slash = path.find('/');
-    if (slash == std::string_view::npos) return {};
-    const auto directory = path.substr(0, slash);
-    const auto name = path.substr(slash + 1, path.find_first_of("/.", slash + 1) - slash - 1);
-    if (directory == "core") return {"service", std::string(name)};
-    if (directory == "marathon")  // the name of an app may contain dots
-      return {"app", std::string(path.substr(slash + 1, path.rfind('.') - slash - 1))};
-    if (directory == "images") return {"image", std::string(name)};
-    return {std::string(directory), std::string(name)};  // machines, slaves
+  const model::Declaration* owner_of(const std::string& path) const {
+    const auto& revision = after_.tree.artifacts.contains(path) ? after_ : before_;
+    const auto& owners = owners_.at(&revision);
+    const auto found = owners.find(revision.tree.artifacts.at(path).owner);
+    return found == owners.end() ? nullptr : found->second;
   }
 
-  /// "core/zookeeper-members.sh" is for the service, too, and "core/ops-up.sh" for the machines ops.
-  static Name resource_beside(std::string_view path) {
-    const auto name = resource_of(path).second;
-    for (const auto& [end, kind] : {std::pair("-members", "service"), std::pair("-up", "machines")})
-      if (path.starts_with("core/") && name.ends_with(end))
-        return {kind, name.substr(0, name.size() - std::string_view(end).size())};
-    return {};
+  static std::string_view text_in(const Revision& revision, const std::string& path) {
+    const auto file = revision.tree.artifacts.find(path);
+    return file == revision.tree.artifacts.end() ? std::string_view() : file->second.bytes;
   }
 
-  static std::string_view text_in(const Side& side, const std::string& path) {
-    const auto file = side.tree.artifacts.find(path);
-    return file == side.tree.artifacts.end() ? std::string_view() : file->second.bytes;
-  }
-
-  const Side& before_;
-  const Side& after_;
-  const Reasons& reasons_;
-  std::map<Name, std::vector<Step*>> steps_;
+  const Revision& before_;
+  const Revision& after_;
+  const Explainer& explainer_;
+  std::map<std::pair<const backend::ResourceKind*, std::string>, std::vector<Step*>> steps_;
+  /// The declarations of each revision, keyed as in `Artifact::owner`.
+  std::map<const Revision*, std::map<std::string, const model::Declaration*>> owners_;
 };
 
-/// Where no machine acts, the summary names all that is another one.
-void add_files(const Leftovers& leftovers, const std::set<std::string>& changed, std::vector<Step>& steps) {
-  std::vector<Step> files;  // the others have to stay where they are until all are found
+/// Adds steps for the changed files without a resource, so that a plan with no other actions still names
+/// them.
+void add_files(const UnattributedChanges& unattributed, const std::set<std::string>& changed,
+               std::vector<Step>& steps) {
+  std::vector<Step> files;  // appending now would invalidate the pointers into `steps`
   for (const auto& path : changed)
-    if (auto step = leftovers.step_of_file(path)) files.push_back(std::move(*step));
+    if (auto step = unattributed.step_of_file(path)) files.push_back(std::move(*step));
   steps.insert(steps.end(), files.begin(), files.end());
 }
 
-/// That of `first`, if the host is there.
-std::map<std::string, std::string> groups_of_hosts(const Side& first, const Side& second) {
+/// Returns the machine group of each host, from `first` if it has the host and otherwise from `second`.
+std::map<std::string, std::string> groups_of_hosts(const Revision& first, const Revision& second) {
   std::map<std::string, std::string> groups;
-  for (const auto* side : {&first, &second})
-    for (const auto& host : side->model.hosts) groups.emplace(host.name, side->model[host.machines].name);
+  for (const auto* revision : {&first, &second})
+    for (const auto& host : revision->model.hosts)
+      groups.emplace(host.name, revision->model[host.machines].name);
   return groups;
 }
 
-/// What is said of a machine that is removed, and of one with its address that is added to the same group.
-/// Most often it only got another name, but nobody knows (HERD7039).
-std::map<std::string, std::string> remarks_on_addresses(const Renamed& renamed,
-                                                        const std::map<std::string, std::string>& groups) {
-  std::map<std::string, std::string> remarks;
+/// Returns a note for both names of each host that appears to be renamed within its group (see HERD7039).
+std::map<std::string, std::string> address_notes(const domain::HostRenames& renamed,
+                                                 const std::map<std::string, std::string>& groups) {
+  std::map<std::string, std::string> notes;
   for (const auto& [old, now] : renamed) {
     if (groups.at(old) != groups.at(now)) continue;
-    remarks.emplace(old, "its address has another name now");
-    remarks.emplace(now, "its address had another name");
+    notes.emplace(old, "its address now belongs to another host name");
+    notes.emplace(now, "its address belonged to another host name");
   }
-  return remarks;
+  return notes;
 }
 
 }  // namespace
@@ -334,39 +399,38 @@ std::string_view to_text(Action action) {
   return "";
 }
 
-std::vector<Step> compare(const Side& before, const Side& after) {
+std::vector<Step> compare(const Revision& before, const Revision& after) {
   const auto changed = changed_files(before.tree, after.tree);
   const auto old = state_of(before, changed), now = state_of(after, changed);
-  const Reasons reasons(before, after);
-  const auto groups = groups_of_hosts(after, before), former_groups = groups_of_hosts(before, after);
-  const auto renamed = renamed_machines(before.model, after.model);
-  const auto remarks = remarks_on_addresses(renamed, groups);
+  const Explainer explainer(before, after);
+  const auto groups = groups_of_hosts(after, before), old_groups = groups_of_hosts(before, after);
+  const backend::Transition transition{before, after};
+  const auto notes = address_notes(transition.host_renames, groups);
   std::vector<Step> steps;
   const auto pairs = pair_up(old, now);
   for (const auto& [key, pair] : pairs) {
-    if (is_said_by_service(pair.first, pair.second, pairs)) continue;
-    for (auto& step : Difference(reasons, pair.first, pair.second).steps()) {
+    if (is_covered_by_parent(pair.first, pair.second, pairs)) continue;
+    for (auto& step : ResourceDiff(explainer, pair.first, pair.second).steps()) {
       if (const auto group = groups.find(step.host); group != groups.end()) {
         step.group = group->second;
-        step.former_group = former_groups.at(step.host);
+        step.old_group = old_groups.at(step.host);
       }
-      if (step.kind == "members of" &&
-          begins_empty(turnover(before.model, after.model, {}, step.name), renamed))
-        step.action = Action::replace;
-      if (const auto remark = remarks.find(step.host); step.kind == "machines" && remark != remarks.end())
-        step.because += (step.because.empty() ? "" : "; ") + remark->second;
-      add_by_hand(before, after, renamed, pair.first, step);
-      step.contents = contents_of_new(before, after, step);
+
+      if (const auto note = notes.find(step.host);
+          step.kind->represents(schema::BlockType::machines) && note != notes.end())
+        step.because += (step.because.empty() ? "" : "; ") + note->second;
+      if (step.kind->complete_step != nullptr) step.kind->complete_step(transition, pair.first, step);
+      step.description = join(describe_new_declaration(before, after, step), ", ");
       steps.push_back(std::move(step));
     }
   }
-  Leftovers leftovers(before, after, reasons, steps);
-  for (const auto& path : changed) leftovers.add(path);
+  UnattributedChanges unattributed(before, after, explainer, steps);
+  for (const auto& path : changed) unattributed.add(path);
   if (std::all_of(steps.begin(), steps.end(), [](const Step& step) { return step.action == Action::keep; }))
-    add_files(leftovers, changed, steps);
+    add_files(unattributed, changed, steps);
   std::sort(steps.begin(), steps.end(), [](const Step& a, const Step& b) {
     if (a.action != b.action) return a.action < b.action;
-    if (a.kind != b.kind) return a.kind < b.kind;
+    if (a.kind != b.kind) return a.kind->name < b.kind->name;
     if (a.name != b.name) return natural_less(a.name, b.name);
     return natural_less(a.host, b.host);
   });

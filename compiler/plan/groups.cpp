@@ -13,42 +13,44 @@
 namespace herdc::plan {
 namespace {
 
-constexpr std::size_t most_named = 6;     ///< machines; more are counted
-constexpr std::ptrdiff_t most_lines = 8;  ///< of a file that are shown
+using backend::max_listed_names;
+
+constexpr std::ptrdiff_t max_shown_lines = 8;
 
 std::string values_of(const Step& step) {
-  auto values = step.contents + "\n";
+  auto values = step.description + "\n";
   for (const auto& c : step.changes)
     values += fmt::format("{}\n{}\n{}\n", c.before, c.after, join(c.lines, "\n"));
   return values;
 }
 
-/// The same for steps that stand together.
-std::string key_of(const Step& step) {
-  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind);
+/// Returns a key that is equal for steps with the same changes.
+std::string exact_key(const Step& step) {
+  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind->name);
   key += step.host.empty() ? values_of(step) : step.name;
-  key += step.because + join(step.by_hand, "\n");
-  for (const auto& c : step.changes) key += fmt::format("\n{}\n{}\n{}", c.name, c.place, c.because);
+  key += step.because + join(step.manual_steps, "\n");
+  for (const auto& c : step.changes) key += fmt::format("\n{}\n{}\n{}", c.name, c.location, c.because);
   return key;
 }
 
-/// The same for what one line of the source does, whatever the values are that it leads to.
-std::string cause_of(const Step& step) {
-  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind);
-  key += step.because + join(step.by_hand, "\n") + step.place;
+/// Returns a key that is equal for steps with the same cause, regardless of their values.
+std::string cause_key(const Step& step) {
+  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind->name);
+  key += step.because + join(step.manual_steps, "\n") + step.location;
   for (const auto& c : step.changes)
-    key += fmt::format("\n{}\n{}", c.name, c.because.empty() ? c.place : c.because);
+    key += fmt::format("\n{}\n{}", c.name, c.because.empty() ? c.location : c.because);
   return key;
 }
 
-/// What each step stands with. Of a few things each is shown with its own values.
-std::vector<std::string> keys_of(const std::vector<Step>& steps) {
-  std::map<std::string, std::set<std::string>> things;  // by their cause
-  for (const auto& step : steps) things[cause_of(step)].insert(key_of(step));
+/// Returns the group key of each step. Steps are grouped by cause only if there would be too many groups
+/// otherwise.
+std::vector<std::string> group_keys(const std::vector<Step>& steps) {
+  std::map<std::string, std::set<std::string>> variants;  // exact keys by cause key
+  for (const auto& step : steps) variants[cause_key(step)].insert(exact_key(step));
   std::vector<std::string> keys;
   for (const auto& step : steps) {
-    auto cause = cause_of(step);
-    keys.push_back(things[cause].size() > most_named ? std::move(cause) : key_of(step));
+    auto cause = cause_key(step);
+    keys.push_back(variants[cause].size() > max_listed_names ? std::move(cause) : exact_key(step));
   }
   return keys;
 }
@@ -58,215 +60,210 @@ void add_once(std::vector<T>& all, const T& one) {
   if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(one);
 }
 
-struct Noun {
-  std::string_view kind, one, many;
-};
-constexpr std::array nouns = {Noun{"service", "container", "containers"},
-                              Noun{"slaves", "slave", "slaves"},
-                              Noun{"app", "app", "apps"},
-                              Noun{"image", "image", "images"},
-                              Noun{"machines", "machine", "machines"},
-                              Noun{"members of", "ensemble", "ensembles"}};
-
-/// "3 machines are updated in place"
-std::string is_done(Action action, std::size_t count) {
-  constexpr std::array done = {"refused",   "removed",  "replaced",         "drained",
-                               "restarted", "reloaded", "updated in place", "added"};
-  return fmt::format("{} {}", count == 1 ? "is" : "are", done[static_cast<std::size_t>(action)]);
+/// Returns "will be restarted".
+std::string future_passive(Action action) {
+  constexpr std::array participles = {"refused",   "removed",  "replaced",         "drained",
+                                      "restarted", "reloaded", "updated in place", "added"};
+  return fmt::format("will be {}", participles[static_cast<std::size_t>(action)]);
 }
 
-/// What is removed is missed in the group that the machine was in.
+/// Returns the machine group of a step. A removal counts towards the host's old group.
 const std::string& group_of(const Step& step, Action action) {
-  return action == Action::remove ? step.former_group : step.group;
+  return action == Action::remove ? step.old_group : step.group;
 }
 
-/// Of those that will be there; for what is removed, of those that there were.
+/// Returns the size of a machine group: its old size for a removal, and otherwise its new size.
 std::size_t machines_in(const std::string& group, Action action, const std::vector<Step>& steps) {
   const auto absent = action == Action::remove ? Action::add : Action::remove;
   return static_cast<std::size_t>(std::count_if(steps.begin(), steps.end(), [&](const Step& step) {
-    return step.kind == "machines" && group_of(step, action) == group && step.action != absent;
+    return step.kind->represents(schema::BlockType::machines) && group_of(step, action) == group &&
+           step.action != absent;
   }));
 }
 
-/// Services that do the same on the same machines of one group, whatever the reasons are.
-struct Turn {
+/// Services that have the same action on the same hosts of one machine group.
+struct ServiceAction {
   std::string group;
   Action action;
   bool gated;
   std::vector<std::string> hosts, names;
 
-  bool is_like(const Turn& other) const {
+  bool matches(const ServiceAction& other) const {
     return std::tie(group, action, gated) == std::tie(other.group, other.action, other.gated);
   }
 };
 
-/// Adds what `added` has and a turn like it lacks, or the turn itself.
+/// Appends the `more` list of `added` to a matching entry for which `same` holds, or else appends `added`.
 template <class Same>
-void add_turn(std::vector<Turn>& turns, const Turn& added, std::vector<std::string> Turn::*more, Same same) {
-  const auto found = std::find_if(turns.rbegin(), turns.rend(),
-                                  [&](const Turn& turn) { return turn.is_like(added) && same(turn); });
-  if (found == turns.rend())
-    turns.push_back(added);
+void merge_entry(std::vector<ServiceAction>& entries, const ServiceAction& added,
+                 std::vector<std::string> ServiceAction::*more, Same same) {
+  const auto found = std::find_if(entries.rbegin(), entries.rend(), [&](const ServiceAction& entry) {
+    return entry.matches(added) && same(entry);
+  });
+  if (found == entries.rend())
+    entries.push_back(added);
   else
     ((*found).*more).push_back((added.*more).front());
 }
 
-std::vector<Turn> turns_of_services(const std::vector<Step>& steps) {
-  std::vector<Turn> of_one, joined;
+std::vector<ServiceAction> service_actions(const std::vector<Step>& steps) {
+  std::vector<ServiceAction> per_service, joined;
   for (const auto& step : steps)
-    if (step.kind == "service" && step.action != Action::keep)
-      add_turn(of_one, {group_of(step, step.action), step.action, step.gated, {step.host}, {step.name}},
-               &Turn::hosts, [&](const Turn& turn) { return turn.names.front() == step.name; });
-  for (const auto& turn : of_one)
-    add_turn(joined, turn, &Turn::names, [&](const Turn& other) { return other.hosts == turn.hosts; });
+    if (step.kind->represents(schema::BlockType::service) && step.action != Action::keep)
+      merge_entry(per_service,
+                  {group_of(step, step.action), step.action, step.gated, {step.host}, {step.name}},
+                  &ServiceAction::hosts,
+                  [&](const ServiceAction& entry) { return entry.names.front() == step.name; });
+  for (const auto& entry : per_service)
+    merge_entry(joined, entry, &ServiceAction::names,
+                [&](const ServiceAction& other) { return other.hosts == entry.hosts; });
   return joined;
 }
 
-/// "2 of 3 ops machines replace zookeeper, one at a time"
+/// Returns sentences such as "db will be replaced on 2 of 3 ops machines, one at a time".
 std::vector<std::string> service_sentences(const std::vector<Step>& steps) {
   std::vector<std::string> texts;
-  for (const auto& turn : turns_of_services(steps)) {
-    const auto all = machines_in(turn.group, turn.action, steps);
-    const bool one_at_a_time = turn.gated && turn.hosts.size() > 1 &&
-                               (turn.action == Action::replace || turn.action == Action::restart);
-    texts.push_back(fmt::format("{} of {} {} {} {}{} {}{}", turn.hosts.size(), all, turn.group,
-                                all == 1 ? "machine" : "machines", to_text(turn.action),
-                                turn.hosts.size() == 1 ? "s" : "", some_of(turn.names),
-                                one_at_a_time ? ", one at a time" : ""));
+  for (const auto& entry : service_actions(steps)) {
+    const auto all = machines_in(entry.group, entry.action, steps);
+    const bool one_at_a_time = entry.gated && entry.hosts.size() > 1 &&
+                               (entry.action == Action::replace || entry.action == Action::restart);
+    texts.push_back(fmt::format("{} {} on {} of {} {} {}{}", backend::some_of(entry.names),
+                                future_passive(entry.action), entry.hosts.size(), all, entry.group,
+                                all == 1 ? "machine" : "machines", one_at_a_time ? ", one at a time" : ""));
   }
   return texts;
 }
 
-std::size_t count_of(const std::vector<Step>& steps, const Noun& noun, Action action) {
+std::size_t count_of(const std::vector<Step>& steps, const backend::ResourceKind* kind, Action action) {
   return static_cast<std::size_t>(std::count_if(steps.begin(), steps.end(), [&](const Step& step) {
-    return step.kind == noun.kind && step.action == action;
+    return step.kind == kind && step.action == action;
   }));
 }
 
-/// "200 slaves are restarted"; services have sentences of their own.
+/// Returns sentences such as "200 agents will be restarted" for everything except services.
 std::vector<std::string> counted_sentences(const std::vector<Step>& steps) {
   std::vector<std::string> texts;
-  for (const auto& noun : nouns)
+  for (const auto* kind : backend::resource_kinds()) {
+    if (kind->represents(schema::BlockType::service)) continue;
     for (int i = 0; i < static_cast<int>(Action::keep); ++i) {
       const auto action = static_cast<Action>(i);
-      const auto count = noun.kind == "service" ? 0 : count_of(steps, noun, action);
-      if (count > 0)
-        texts.push_back(fmt::format("{} {}", count_noun(count, noun.one, noun.many), is_done(action, count)));
+      if (const auto count = count_of(steps, kind, action); count > 0)
+        texts.push_back(fmt::format("{} {}", count_noun(count, kind->noun), future_passive(action)));
     }
+  }
   return texts;
 }
 
-/// "200 slaves, 1 app"
-std::string kept_things(const std::vector<Step>& steps, bool all) {
+/// Counts the unchanged resources, of `all` kinds or only of those that are always counted: "200 agents, 1
+/// app".
+std::string unchanged_counts(const std::vector<Step>& steps, bool all) {
   std::vector<std::string> texts;
-  for (const auto& noun : nouns) {
-    const auto count = noun.kind == "members of" ? 0 : count_of(steps, noun, Action::keep);
-    if (count > 0 && (all || noun.kind == "slaves" || noun.kind == "app"))
-      texts.push_back(count_noun(count, noun.one, noun.many));
+  for (const auto* kind : backend::resource_kinds()) {
+    const auto count = kind->part_of != nullptr ? 0 : count_of(steps, kind, Action::keep);
+    if (count > 0 && (all || kind->always_counted)) texts.push_back(count_noun(count, kind->noun));
   }
   return join(texts, ", ");
 }
 
 bool is_file(const Step& step) {
-  return step.kind == "file";
+  return step.kind == &file_kind;
 }
 
-/// "only RUNBOOK.md and the scripts of service web change": what runs keeps running, and its script does
-/// something else from now on. "" when none does.
-std::string sentence_of_texts(const std::vector<Step>& steps) {
+/// Summarizes changes that affect no running resource: "only RUNBOOK.md and the scripts of service web
+/// change". Returns "" if there are none.
+std::string file_changes_sentence(const std::vector<Step>& steps) {
   std::vector<std::string> files, names;
   for (const auto& step : steps) {
     if (step.action != Action::keep || step.changes.empty()) continue;
     if (is_file(step))
       files.push_back(step.name);
     else
-      add_once(names, step.kind + " " + step.name);
+      add_once(names, fmt::format("{} {}", step.kind->name, step.name));
   }
   if (files.empty() && names.empty()) return "";
   const bool is_one = files.size() == 1 && names.empty();
-  if (!names.empty()) files.push_back("the scripts of " + some_of(names));
+  if (!names.empty()) files.push_back("the scripts of " + backend::some_of(names));
   return fmt::format("only {} {}", enumerate(files), is_one ? "changes" : "change");
 }
 
-/// Lines with one of these signs.
+/// Counts the lines that start with one of `signs`.
 std::ptrdiff_t count(const std::vector<std::string>& lines, std::string_view signs) {
   return std::count_if(lines.begin(), lines.end(),
                        [&](const auto& line) { return signs.find(line.front()) != std::string_view::npos; });
 }
 
-/// What is said of a change, as far as it is not said of the same one on another host.
+/// Returns the parts of `change` that differ from the same change on the host that is `shown`.
 std::vector<std::string> differences(const Change& change, const Change& shown) {
   std::vector<std::string> texts;
-  if (change_text(change) != change_text(shown)) texts.push_back(change_text(change));
-  const auto said = first_lines(shown);
-  for (const auto& line : first_lines(change))
-    if (std::ranges::count(said, line) == 0) texts.push_back(printable(change.name + ": " + line));
+  if (format_change(change) != format_change(shown)) texts.push_back(format_change(change));
+  const auto shown_already = shown_lines(shown);
+  for (const auto& line : shown_lines(change))
+    if (std::ranges::count(shown_already, line) == 0) texts.push_back(printable(change.name + ": " + line));
   return texts;
 }
 
-bool leaves_something(const Step& step) {
+bool leaves_something_behind(const Step& step) {
   return std::any_of(step.changes.begin(), step.changes.end(),
-                     [](const Change& change) { return change.after == left_behind; });
+                     [](const Change& change) { return change.after == backend::left_behind; });
 }
 
 }  // namespace
 
-std::string some_of(const std::vector<std::string>& names) {
-  if (names.size() <= most_named) return enumerate(names);
-  return fmt::format("{}, …", fmt::join(names.begin(), names.begin() + 3, ", "));
-}
+const backend::ResourceKind file_kind{.name = "file", .plural_name = "files", .noun = "file"};
 
-std::vector<Group> group_steps(const std::vector<Step>& steps) {
-  std::vector<Group> groups;
-  const auto keys = keys_of(steps);
-  std::map<std::string, std::size_t> places;
+std::vector<StepGroup> group_steps(const std::vector<Step>& steps) {
+  std::vector<StepGroup> groups;
+  const auto keys = group_keys(steps);
+  std::map<std::string, std::size_t> positions;
   std::set<std::pair<std::size_t, std::string>> hosts;
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const auto& step = steps[i];
-    const auto [place, is_new] = places.emplace(keys[i], groups.size());
+    const auto [position, is_new] = positions.emplace(keys[i], groups.size());
     if (is_new) groups.push_back({&step, {}, {}});
-    auto& group = groups[place->second];
+    auto& group = groups[position->second];
     if (values_of(step) != values_of(*group.first)) group.others.push_back(&step);
     if (group.names.empty() || group.names.back() != step.name) group.names.push_back(step.name);
-    if (!step.host.empty() && hosts.emplace(place->second, step.host).second)
+    if (!step.host.empty() && hosts.emplace(position->second, step.host).second)
       group.hosts.push_back(step.host);
-    if (!step.place.empty()) add_once(group.places, step.place);
+    if (!step.location.empty()) add_once(group.locations, step.location);
   }
   return groups;
 }
 
-std::string action_words(const Step& step) {
-  if (step.action == Action::keep && leaves_something(step)) return "leave behind";
+std::string action_label(const Step& step) {
+  if (step.action == Action::keep && leaves_something_behind(step)) return "leave behind";
   if (step.action == Action::keep && !step.changes.empty())
-    return is_file(step) ? "keep (text)" : "keep (script)";
-  const bool asks = step.gated && (step.action == Action::replace || step.action == Action::restart);
-  return fmt::format("{}{}", to_text(step.action), asks ? " (gated)" : "");
+    return is_file(step) ? "keep (file)" : "keep (script)";
+  const bool is_gated = step.gated && (step.action == Action::replace || step.action == Action::restart);
+  return fmt::format("{}{}", to_text(step.action), is_gated ? " (gated)" : "");
 }
 
-std::string what(const Group& group) {
-  const auto& kind = group.first->kind;
-  const auto& names = group.names;
-  if (names.size() == 1 || kind.ends_with('s') || kind.ends_with(" of")) return kind + " " + some_of(names);
-  if (names.size() <= most_named) return fmt::format("{}s {}", kind, enumerate(names));
-  return fmt::format("{} {}s: {}", names.size(), kind, some_of(names));
+std::string format_resources(const StepGroup& group) {
+  const auto& kind = *group.first->kind;
+  const auto count = group.names.size();
+  const auto names = backend::some_of(group.names);
+  if (count == 1 || kind.plural_name == kind.name) return fmt::format("{} {}", kind.name, names);
+  if (count <= max_listed_names) return fmt::format("{} {}", kind.plural_name, names);
+  return fmt::format("{} {}: {}", count, kind.plural_name, names);
 }
 
-std::string places_text(const Group& group) {
-  if (group.places.empty()) return "";
-  const bool is_gone = group.first->action == Action::remove;
-  return some_of(group.places) + std::string(is_gone ? in_earlier_sources : "");
+std::string format_locations(const StepGroup& group) {
+  if (group.locations.empty()) return "";
+  const bool is_removed = group.first->action == Action::remove;
+  return backend::some_of(group.locations) + std::string(is_removed ? in_earlier_sources : "");
 }
 
-std::string about_values(const Group& group) {
+std::string values_note(const StepGroup& group) {
   if (group.others.empty()) return "";
-  const bool of_one = group.names.size() == 1;
-  return fmt::format("the values are those of {}; each {} has its own",
-                     of_one ? group.first->host : group.first->name, of_one ? "host" : group.first->kind);
+  const bool by_host = group.names.size() == 1;
+  return fmt::format("values shown for {}; they differ per {}",
+                     by_host ? group.first->host : group.first->name,
+                     by_host ? "host" : group.first->kind->name);
 }
 
-std::vector<std::string> other_values(const Group& group) {
+std::vector<std::string> per_host_differences(const StepGroup& group) {
   std::vector<std::string> texts;
-  if (group.names.size() > 1 || group.hosts.size() > most_named) return texts;
+  if (group.names.size() > 1 || group.hosts.size() > max_listed_names) return texts;
   for (const auto* step : group.others)
     for (auto first = group.first->changes.begin(); const auto& change : step->changes)
       for (const auto& text : differences(change, *first++))
@@ -274,27 +271,22 @@ std::vector<std::string> other_values(const Group& group) {
   return texts;
 }
 
-std::string hosts_text(const std::vector<std::string>& hosts) {
-  if (hosts.size() > most_named) return fmt::format("{} machines", hosts.size());
-  return enumerate(hosts);
-}
-
-std::string change_text(const Change& change) {
-  if (const auto more = count(change.lines, "+"), less = count(change.lines, "-"); more + less > 0)
-    return fmt::format("{}: {} more, {} less{}", change.name, more, less,
-                       count(change.lines, "~") > 0 ? ", others in another order" : "");
-  if (change.before.empty() && change.after.empty()) return fmt::format("{}: in another order", change.name);
+std::string format_change(const Change& change) {
+  if (const auto more = count(change.lines, "+"), fewer = count(change.lines, "-"); more + fewer > 0)
+    return fmt::format("{}: {} added, {} removed{}", change.name, more, fewer,
+                       count(change.lines, "~") > 0 ? ", others reordered" : "");
+  if (change.before.empty() && change.after.empty()) return fmt::format("{}: reordered", change.name);
   const auto values = excerpts(change.before, change.after);
   return fmt::format("{}: {} -> {}", printable(change.name), values.before, values.after);
 }
 
-std::vector<std::string> first_lines(const Change& change) {
+std::vector<std::string> shown_lines(const Change& change) {
   const auto all = count(change.lines, "+-~");
-  if (all <= most_lines + 1) return change.lines;  // "and 1 more" is as long as that one
+  if (all <= max_shown_lines + 1) return change.lines;  // "and 1 more" would not save a line
   std::vector<std::string> lines;
-  for (std::ptrdiff_t shown = 0; shown < most_lines; shown += lines.back().front() != ' ')
+  for (std::ptrdiff_t shown = 0; shown < max_shown_lines; shown += lines.back().front() != ' ')
     lines.push_back(change.lines[lines.size()]);
-  lines.push_back(fmt::format("and {} more", all - most_lines));
+  lines.push_back(fmt::format("and {} more", all - max_shown_lines));
   return lines;
 }
 
@@ -302,10 +294,10 @@ std::vector<std::string> summary(const std::vector<Step>& steps) {
   auto sentences = service_sentences(steps);
   const auto others = counted_sentences(steps);
   sentences.insert(sentences.end(), others.begin(), others.end());
-  const auto kept = kept_things(steps, sentences.empty());
+  const auto kept = unchanged_counts(steps, sentences.empty());
   if (sentences.empty()) {
-    const auto texts = sentence_of_texts(steps);
-    if (texts.empty()) return {"nothing changes: " + kept};
+    const auto texts = file_changes_sentence(steps);
+    if (texts.empty()) return {"no changes: " + kept};
     sentences.push_back(texts);
   }
   if (!kept.empty()) sentences.push_back("unchanged: " + kept);
@@ -322,7 +314,7 @@ std::vector<std::string> counts_by_host(const std::vector<Step>& steps) {
   for (const auto& [count, names] : hosts) {
     std::vector<std::string> parts;
     for (const auto& [action, number] : count) parts.push_back(fmt::format("{} {}", number, to_text(action)));
-    lines.push_back(fmt::format("{}: {}", hosts_text(names), join(parts, ", ")));
+    lines.push_back(fmt::format("{}: {}", backend::describe_hosts(names), join(parts, ", ")));
   }
   return lines;
 }

@@ -7,41 +7,44 @@
 
 namespace herdc::plan {
 
-/// Steps that people think of as one: a service on several hosts, several apps with the same changes, or many
-/// things that one line of the source changes.
-struct Group {
+/// The kind of the steps that stand for a generated file which belongs to no resource.
+extern const backend::ResourceKind file_kind;
+
+/// Steps that are shown as one entry: a service on several hosts, several apps with the same changes, or many
+/// resources that one source line changes.
+struct StepGroup {
   const Step* first;
-  std::vector<std::string> names;  ///< one, unless they have no machine of their own
+  std::vector<std::string> names;  ///< a single name, unless the resources have no host
   std::vector<std::string> hosts;
-  std::vector<std::string> places = {};  ///< of what is added or removed
-  /// The same settings change on each host, or of each thing; these have other values than the first.
+  std::vector<std::string> locations = {};  ///< the declarations of added or removed resources
+  /// The steps that change the same properties as `first`, but to other values.
   std::vector<const Step*> others = {};
 };
-std::vector<Group> group_steps(const std::vector<Step>& steps);
+// BEGIN transitional names
+using backend::some_of;
+// END transitional names
 
-/// "replace (gated)"
-std::string action_words(const Step& step);
-/// "service zookeeper", "apps shop and blog", "40 apps: account, admin, archive, …"
-std::string what(const Group& group);
-/// All of a few, the first ones of many.
-std::string some_of(const std::vector<std::string>& names);
-/// "ops100, ops110 and ops120"; "200 machines" when there are many.
-std::string hosts_text(const std::vector<std::string>& hosts);
-/// "cluster.herd:20"; "cluster.herd:20 and cluster.herd:30 before" for what is removed.
-std::string places_text(const Group& group);
-/// Whose values are shown when they vary: "the values are those of ops1; each host has its own". Else "".
-std::string about_values(const Group& group);
-/// Of a few hosts what is otherwise there: "on ops2: label canary: false -> true".
-std::vector<std::string> other_values(const Group& group);
-/// "memory: 2g -> 3g"; of a file how many lines differ.
-std::string change_text(const Change& change);
-/// Of a file the lines that differ, as many as one reads, and how many more there are.
-std::vector<std::string> first_lines(const Change& change);
+/// Groups the steps in the order of their first occurrence. The result points into `steps`.
+std::vector<StepGroup> group_steps(const std::vector<Step>& steps);
 
-/// What a reader wants to know first: "2 of 3 ops machines replace zookeeper, one at a time", "1 app is
-/// added".
+/// Returns the action as shown in the first column, such as "replace (gated)".
+std::string action_label(const Step& step);
+/// Returns "service db", "apps shop and blog" or "40 apps: account, admin, archive, …".
+std::string format_resources(const StepGroup& group);
+/// Returns the locations of added or removed resources, and "" for other groups.
+std::string format_locations(const StepGroup& group);
+/// Returns a note on whose values are shown if they vary within the group, and "" otherwise.
+std::string values_note(const StepGroup& group);
+/// Returns the differing values of a group with few hosts: "on ops2: label canary: false -> true".
+std::vector<std::string> per_host_differences(const StepGroup& group);
+/// Returns "memory: 2g -> 3g" or, for a multi-line property, the numbers of added and removed lines.
+std::string format_change(const Change& change);
+/// Returns the first changed lines of a multi-line property, followed by a count of the omitted ones.
+std::vector<std::string> shown_lines(const Change& change);
+
+/// Returns the sentences of the summary: "db will be replaced on 2 of 3 ops machines, one at a time".
 std::vector<std::string> summary(const std::vector<Step>& steps);
-/// "ops100, ops110: 1 replace, 4 keep", a line for each set of machines with the same counts.
+/// Returns a line for each set of hosts with the same counts: "ops1 and ops2: 1 replace, 4 keep".
 std::vector<std::string> counts_by_host(const std::vector<Step>& steps);
 
 }  // namespace herdc::plan

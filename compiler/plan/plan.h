@@ -3,107 +3,93 @@
 #include <map>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "compiler/backend/registry.h"
 #include "compiler/model/removed_field.h"
 #include "compiler/source/origins.h"
 
-/// What a change of the source does to machines. Compares what two compilations would bring about, never
-/// their text.
+/// `herdc plan`: compares the resources that two revisions of a cluster would deploy, and explains each
+/// difference by the source lines that cause it.
 namespace herdc::plan {
 
-/// Most disruptive first: the order in which a plan is read. `refuse`: who runs it does not take the change.
-enum class Action { refuse, remove, replace, drain, restart, reload, update_in_place, add, keep };
-/// The word that the scripts' own --plan has for it.
+using backend::Action;
+using backend::Change;
+using backend::Step;
+
+/// Returns the name of an action, which is the same as in the `--plan` output of the generated scripts.
 std::string_view to_text(Action action);
 
-/// A property that differs.
-struct Change {
-  std::string name;           ///< "memory", "env MESOS_ZK"
-  std::string before, after;  ///< "" for one that was not there, or is gone
-  std::string place;          ///< "cluster.herd:22"; "cluster.herd:22 before" of what is gone
-  std::string because;        ///< when another line was changed: "zookeeper gained ops130, cluster.herd:12"
-  /// Of a file: those that are new (+), gone (-) or moved (~), below what they are in, without the rest.
-  std::vector<std::string> lines;
-  bool refused = false;  ///< because of this one
-};
+/// The suffix of a location that refers to the old sources.
+inline constexpr std::string_view in_earlier_sources = " in old revision";
 
-/// Instead of a value: no script takes it away.
-inline constexpr std::string_view left_behind = "left behind";
-
-/// Behind a place that is none of the sources of now.
-inline constexpr std::string_view in_earlier_sources = " before";
-
-/// What becomes of one resource on one host.
-struct Step {
-  Action action = Action::keep;
-  bool gated = false;
-  std::string kind, name, host;
-  std::string group;    ///< of the host: "ops"
-  std::string because;  ///< why it runs on this host now, or does not any more, while it does on others
-  std::vector<Change> changes;
-  std::string place = {};     ///< of what is added, or was before it is removed: "cluster.herd:20"
-  std::string contents = {};  ///< of what the source declares anew: "image web, 2 instances, 64MiB"
-  std::vector<std::string> by_hand = {};  ///< what no script does: the command, and why
-  std::string former_group = {};          ///< of the host: the same, unless it moved to another one
-};
-
-/// One of the two compilations, of one cluster.
-struct Side {
-  const model::Model& model;
-  const graph::DependencyGraph& graph;
-  const image::Contexts& images;
-  const artifact::Tree& tree;
-  const SourceMap& sources;
-  const Origins& origins;  ///< of its places
-  /// What has a name and is no declaration of the model: "heap" of a `let`, "environment production".
+/// A compiled cluster, with the facts about its sources that are needed to explain changes.
+struct Revision : backend::Revision {
+  const Origins& origins;
+  /// The named items that are not declarations of the model: "heap" for a `let`, "environment production".
   const std::map<std::string, Span>& names;
-  std::vector<Span> removals = {};                    ///< what stands behind each `remove`
-  std::span<const model::RemovedField> removed = {};  ///< of all clusters
-  std::map<std::string, Span> uses = {};  ///< each `use`, by the path in the project that it names
+  std::vector<Span> removals = {};                    ///< the target of each `remove`
+  std::span<const model::RemovedField> removed = {};  ///< of all clusters in the project
+  std::map<std::string, Span> uses = {};              ///< each `use`, keyed by the project path it imports
+
+  /// A `change` block.
   struct Layer {
     Span head;  ///< `change web["shop"]`
     Span body;
   };
   std::vector<Layer> changes = {};
-  /// `NAME from COMPONENT { BODY }`, of a declaration or of another component.
+
+  /// A `NAME from COMPONENT` clause of a declaration or a component.
   struct From {
     Span name, component;
   };
-  std::map<Span, From> froms = {};  ///< by the name of a declaration, and by the body of a component
+  std::map<Span, From> froms = {};  ///< keyed by the name of the declaration or the body of the component
 };
 
-/// One step for each resource of either side, sorted: the most disruptive first.
-std::vector<Step> compare(const Side& before, const Side& after);
+/// Returns a step for each resource of either revision, sorted by action (most disruptive first), kind, name
+/// and host.
+std::vector<Step> compare(const Revision& before, const Revision& after);
 
-/// What would break on the way: numbers that move, an ensemble that loses its majority, data of another name.
-/// `earlier` gets the warnings about what is only in the sources of before.
-void check(const Side& before, const Side& after, const std::vector<Step>& steps, DiagnosticSink& sink,
-           DiagnosticSink& earlier);
-/// The same of a cluster that is gone, and another one that has its machines now.
-void check_successor(const Side& gone, const Side& now, DiagnosticSink& sink);
+/// Runs the general plan checks and those of the backends on the result of `compare`.
+///
+/// Diagnostics go to `sink`, or to `old_sink` if their span is in the old sources.
+void check(const Revision& before, const Revision& after, const std::vector<Step>& steps,
+           DiagnosticSink& sink, DiagnosticSink& old_sink);
 
-/// The steps of one cluster, for people.
-struct Chapter {
+/// Warns if the new cluster `added` uses a host of the cluster `removed`, which usually indicates a rename.
+void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink);
+
+/// The steps for one cluster.
+struct ClusterPlan {
   std::string cluster;
   std::vector<Step> steps;
 };
-/// What `check` found, in words.
+
+/// A diagnostic of `check`, formatted for a report.
 struct Finding {
   std::string code, severity;  ///< "HERD7032", "error"
   std::string place, message;
   std::vector<std::string> help;
 };
+
+/// The complete result of `herdc plan`.
 struct Report {
-  std::vector<Chapter> chapters;
-  std::vector<std::string> notes;  ///< what was compared with what, when that is not plain
+  std::vector<ClusterPlan> chapters;
+  std::vector<std::string> notes;  ///< anything unexpected about which revisions were compared
   std::vector<Finding> findings;
 };
-/// Without notes and findings, which stand beside it on a terminal.
+
+/// Renders the steps for a terminal. Notes and findings are omitted, because the caller prints them.
 std::string text(const Report& report);
-/// For a pull request.
+/// Renders the report as Markdown for a pull request.
 std::string markdown(const Report& report);
+/// Renders the report as JSON. Unchanged resources are only counted.
 std::string json(const Report& report);
+
+// BEGIN transitional names
+using Side = Revision;
+using Chapter = ClusterPlan;
+// END transitional names
 
 }  // namespace herdc::plan

@@ -11,11 +11,11 @@ namespace {
 
 using backend::Property;
 
-/// The properties of one thing in a list, or all that are in none.
+/// The properties of one list element, or all properties that are not in a list.
 using Element = std::vector<const Property*>;
 using List = std::vector<Element>;
 
-/// By what their names begin with: "healthChecks." of "healthChecks.0"; "" for what is in none.
+/// Groups properties by list: "healthChecks." for "healthChecks.0", and "" for those outside any list.
 std::map<std::string, List> lists_of(const std::vector<Property>& properties) {
   std::map<std::string, List> lists;
   for (const auto& property : properties) {
@@ -28,46 +28,47 @@ std::map<std::string, List> lists_of(const std::vector<Property>& properties) {
   return lists;
 }
 
-/// ".path" of "healthChecks.0.path"
-std::string name_inside(const Property& property) {
+/// Returns ".path" for "healthChecks.0.path".
+std::string relative_name(const Property& property) {
   return property.name.substr(property.element.size());
 }
 
-/// The same number for things that are alike, each on a line.
-using Numbers = std::map<std::vector<std::string>, std::size_t>;
-std::string in_numbers(const List& list, Numbers& numbers) {
+/// An id for each distinct element, so that two lists can be compared with a line diff.
+using ElementIds = std::map<std::vector<std::string>, std::size_t>;
+std::string encode_as_lines(const List& list, ElementIds& ids) {
   std::string lines;
   for (const auto& element : list) {
     std::vector<std::string> texts;
-    for (const auto* property : element) texts.insert(texts.end(), {name_inside(*property), property->value});
-    lines += std::to_string(numbers.emplace(std::move(texts), numbers.size()).first->second) + "\n";
+    for (const auto* property : element)
+      texts.insert(texts.end(), {relative_name(*property), property->value});
+    lines += std::to_string(ids.emplace(std::move(texts), ids.size()).first->second) + "\n";
   }
   return lines;
 }
 
-/// Which outlives the pairs.
-std::shared_ptr<const Property> there(const Property* property) {
+/// Returns a non-owning pointer.
+std::shared_ptr<const Property> borrow(const Property* property) {
   return {std::shared_ptr<const Property>(), property};
 }
 
 void pair_elements(const Element& before, const Element& after, PropertyPairs& pairs) {
   std::map<std::string, PropertyPairs::value_type> by_name;
-  for (const auto* property : before) by_name[name_inside(*property)].first = there(property);
-  for (const auto* property : after) by_name[name_inside(*property)].second = there(property);
+  for (const auto* property : before) by_name[relative_name(*property)].first = borrow(property);
+  for (const auto* property : after) by_name[relative_name(*property)].second = borrow(property);
   for (const auto& [name, pair] : by_name) pairs.push_back(pair);
 }
 
-/// "healthChecks.0" with "path /ping, protocol MESOS_HTTP": without what a program takes when told nothing,
-/// unless that is all.
-std::shared_ptr<const Property> in_one(Element element) {
-  const auto is_plain = [](const Property* property) { return property->may_be_unknown; };
-  if (!std::all_of(element.begin(), element.end(), is_plain)) std::erase_if(element, is_plain);
+/// Combines an element into one property, such as "path /ping, timeout 5". Omits default values unless there
+/// are no others.
+std::shared_ptr<const Property> collapse(Element element) {
+  const auto is_default = [](const Property* property) { return property->may_be_unknown; };
+  if (!std::all_of(element.begin(), element.end(), is_default)) std::erase_if(element, is_default);
   auto effect = backend::Effect::none;
   std::vector<std::string> texts;
   std::vector<Span> origins;
   for (const auto* property : element) {
-    const auto name = name_inside(*property);
-    if (name.empty()) return there(property);
+    const auto name = relative_name(*property);
+    if (name.empty()) return borrow(property);
     texts.push_back(is_digit(name.back()) ? property->value : name.substr(1) + " " + property->value);
     origins.push_back(property->origin);
     effect = std::max(effect, property->effect);
@@ -76,8 +77,8 @@ std::shared_ptr<const Property> in_one(Element element) {
       backend::property(element.front()->element, join(texts, ", "), effect, origins));
 }
 
-/// The shortest diff of `-a 1 -b 2` and `-a 2 -b 1` takes `-b` away and puts it back: it is place by place
-/// when that has less to say.
+/// Returns the shortest diff, or a comparison by position if that has fewer rows. For `-a 1 -b 2` and `-a 2
+/// -b 1`, the shortest diff would remove `-b` and add it again.
 std::vector<LineChange> fewest_changes(const std::string& before, const std::string& after) {
   const auto shortest = line_changes(before, after);
   const auto old = split(before, "\n"), now = split(after, "\n");
@@ -90,16 +91,16 @@ std::vector<LineChange> fewest_changes(const std::string& before, const std::str
   return in_place.size() < rows ? in_place : shortest;
 }
 
-/// Those that are not alike, one in the place of the other.
+/// Pairs the elements that differ after both lists are aligned.
 void pair_lists(const List& before, const List& after, PropertyPairs& pairs) {
-  Numbers numbers;
-  const auto old = in_numbers(before, numbers), now = in_numbers(after, numbers);
+  ElementIds ids;
+  const auto old = encode_as_lines(before, ids), now = encode_as_lines(after, ids);
   for (auto [i, old_end, j, end] : fewest_changes(old, now))
     for (; i < old_end || j < end; ++i, ++j)
       if (i >= old_end)
-        pairs.emplace_back(nullptr, in_one(after[j]));
+        pairs.emplace_back(nullptr, collapse(after[j]));
       else if (j >= end)
-        pairs.emplace_back(in_one(before[i]), nullptr);
+        pairs.emplace_back(collapse(before[i]), nullptr);
       else
         pair_elements(before[i], after[j], pairs);
 }

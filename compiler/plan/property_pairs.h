@@ -8,12 +8,14 @@
 
 namespace herdc::plan {
 
-/// What of one resource is compared with what, by name; null for what one side lacks.
+/// The old and new versions of properties. A version is null if that revision lacks the property.
 using PropertyPairs = std::vector<
     std::pair<std::shared_ptr<const backend::Property>, std::shared_ptr<const backend::Property>>>;
 
-/// Properties of the same name. Lists are laid beside each other first: where one thing is taken out, those
-/// behind it are what they were. It is one property then, whatever it consists of.
+/// Pairs the properties of a resource by name, and returns the pairs in natural order.
+///
+/// List elements are aligned first, so that removing one does not change all that follow it. An added or
+/// removed element becomes a single property. The result points into both arguments.
 PropertyPairs pair_properties(const std::vector<backend::Property>& before,
                               const std::vector<backend::Property>& after);
 

@@ -22,7 +22,7 @@ FENCES = {
     "openssl/": ["compiler/base/hash.cpp"],
     "boost/": ["compiler/graph/dependency_graph.cpp"],
     "CLI/": ["compiler/driver/options.cpp", "compiler/driver/command_options.cpp"],
-    "yaml-cpp/": ["compiler/base/data_yaml.cpp"],
+    "yaml-cpp/": ["compiler/base/data_yaml.cpp", "compiler/artifact/document.cpp"],
     "re2/": ["compiler/base/regex.cpp"],
     "utf8proc.h": ["compiler/base/utf8.cpp"],
     "mimalloc": ["compiler/memory.cpp"],

@@ -14,6 +14,11 @@ function(herdc_integration_test name seconds labels)
                ENVIRONMENT "HERDC=$<TARGET_FILE:herdc>")
 endfunction()
 
+add_executable(json_to_yaml json_to_yaml.cpp)
+target_link_libraries(json_to_yaml PRIVATE herdc_artifact herdc_options)
+add_test(NAME integration/yaml_printer COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/yaml_printer.py $<TARGET_FILE:json_to_yaml>)
+set_tests_properties(integration/yaml_printer PROPERTIES SKIP_RETURN_CODE 77 LABELS compiler)
+
 herdc_integration_test(faults 1200 "integration;script")
 herdc_integration_test(boot 1800 "integration;script")
 herdc_integration_test(contexts 1200 "integration;script")

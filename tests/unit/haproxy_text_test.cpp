@@ -1,7 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/backend/haproxy/text.h"
-#include "compiler/backend/haproxy/words.h"
+#include "compiler/backend/haproxy/render.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -28,7 +27,7 @@ TEST_CASE("a time is written in its largest exact unit") {
 
 TEST_CASE("the bound after an election is the slower of getting in and getting out") {
   const auto bound = [](std::int64_t interval, std::int64_t retry, std::int64_t fall, std::int64_t rise) {
-    return election_bound({Duration{interval}, Duration{retry}, fall, rise, {}}).milliseconds;
+    return max_failover_time({Duration{interval}, Duration{retry}, fall, rise, {}}).milliseconds;
   };
   CHECK(bound(10'000, 1000, 1, 1) == 10'000);
   CHECK(bound(10'000, 10'000, 1, 3) == 30'000);
@@ -45,13 +44,13 @@ Proxy proxy_with(Route route) {
 }
 
 std::string text_of(const Proxy& proxy) {
-  return configuration(proxy).finish("", "", false).bytes;
+  return render_config(proxy).finish("", "", false).bytes;
 }
 
 TEST_CASE("guards of a route stand in the order of network, HTTPS, password") {
   Route route;
   route.allowed = {{"10.0.0.0/8", {}}};
-  route.users = Placed{"people", {}};
+  route.users = SpannedString{"people", {}};
   auto proxy = proxy_with(route);
   proxy.tls = Tls{8443, {{"cert", {}}}, true, {}};
   const auto text = text_of(proxy);

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/backend/mesos/agents.h"
-#include "compiler/backend/mesos/grammar.h"
+#include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/backend/mesos/flag_syntax.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::test {
@@ -18,10 +18,10 @@ struct Pool : Farm {
                {{field::slaves::hosts, *model.declarations[machines].find(field::machines::hosts)},
                 {field::slaves::masters, value(masters)}});
   }
-  mesos::Agents agents(Map flags) {
+  mesos::AgentPool agents(Map flags) {
     flags.emplace("work_dir", text("/work"));
     set(pool, field::slaves::flags, map(std::move(flags)));
-    return mesos::decide(model, pool, sink);
+    return mesos::build_pool(model, pool, sink);
   }
   /// What the file of the flag says; "-" when there is none.
   std::string file(const std::string& name, Value flag) {
@@ -67,7 +67,7 @@ TEST_CASE("what differs from host to host is in its row, also where a host has n
       {HostId{0}, map({{"hostname", text("a")}, {"work_dir", text("/w")}, {"strict", value(true)}})},
       {HostId{1}, map({{"hostname", text("b")}, {"work_dir", text("/w")}})}};
   pool.set(pool.pool, field::slaves::flags, model::make_shared_value(std::move(table), Span{}));
-  const auto agents = mesos::decide(pool.model, pool.pool, pool.sink);
+  const auto agents = mesos::build_pool(pool.model, pool.pool, pool.sink);
   REQUIRE(agents.settings.size() == 1);
   CHECK(agents.settings[0].file == "work_dir");
   REQUIRE(agents.hosts.size() == 2);
@@ -121,8 +121,8 @@ TEST_CASE("limits that an agent has, at their ends") {
   Pool pool;
   for (const auto* good : {"0", "1", "0.1"})
     CHECK(pool.codes_of("gc_disk_headroom", value(*Decimal::parse(good))) == fine);
-  for (const auto* bad : {"-0.1", "1.000001"})
-    CHECK(pool.codes_of("gc_disk_headroom", value(*Decimal::parse(bad))) == std::vector<int>{6204});
+  for (const auto* invalid : {"-0.1", "1.000001"})
+    CHECK(pool.codes_of("gc_disk_headroom", value(*Decimal::parse(invalid))) == std::vector<int>{6204});
   CHECK(pool.codes_of("registration_backoff_factor", value(Duration{60'000})) == fine);
   CHECK(pool.codes_of("registration_backoff_factor", text("61secs")) == std::vector<int>{6204});
   CHECK(pool.codes_of("gc_delay", value(Duration{9'100'000'000'000})) == fine);
@@ -161,10 +161,10 @@ TEST_CASE("versions: since when, until when, and under which name") {
 
 TEST_CASE("every value that an agent would not get as it stands is refused") {
   Pool pool;
-  for (const auto* bad :
+  for (const auto* invalid :
        {"file:///etc/shadow", "a\nb", " a", "a ", "x --no-logger y", "a\x1b", "\xe2\x80\xae"}) {
-    CAPTURE(bad);
-    CHECK(pool.codes_of("hadoop_home", text(bad)) == std::vector<int>{6204});
+    CAPTURE(invalid);
+    CHECK(pool.codes_of("hadoop_home", text(invalid)) == std::vector<int>{6204});
   }
   for (const auto* good : {"$(id)", "it's", "a\"b\\c", "", "a=b", "--x", "\xc3\xa9"}) {
     CAPTURE(good);
@@ -178,13 +178,13 @@ TEST_CASE("addresses of masters") {
   for (const auto* good :
        {"zk://a:1/m", "zk://a:2181,10.0.0.1:2182/mesos/one", "file:///etc/mesos/zk.secret"}) {
     CAPTURE(good);
-    CHECK(mesos::zk_problem(good).empty());
+    CHECK(mesos::validate_zk_url(good).empty());
   }
-  for (const auto* bad :
+  for (const auto* invalid :
        {"", "a:1", "zk://a/m", "zk://a:0/m", "zk://a:70000/m", "zk://a:1", "zk://a:1/", "zk://a:1//m",
         "zk://u:p@a:1/m", "zk://a:1,a:1/m", "zk://a:1,/m", "zk://a b:1/m", "file://x"}) {
-    CAPTURE(bad);
-    CHECK_FALSE(mesos::zk_problem(bad).empty());
+    CAPTURE(invalid);
+    CHECK_FALSE(mesos::validate_zk_url(invalid).empty());
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "compiler/backend/docker/plan_support.h"
 #include "compiler/backend/registry.h"
 
 namespace herdc::docker {
@@ -47,6 +48,10 @@ inline constexpr backend::Backend backend = {
     .emit = &emit,
     .check = &check,
     .state = &state,
+    .claims = &backend::claims_all<schema::BlockType::service, schema::BlockType::machines,
+                                   schema::BlockType::image, schema::BlockType::base>,
+    .resource_kinds = resource_kinds,
+    .plan_checks = plan_checks,
 };
 
 }  // namespace herdc::docker

@@ -294,7 +294,7 @@ void add_machines(const backend::Input& input, model::DeclId group, const Machin
         {"machines", machines.name, model.hosts[host].name, model.hosts[host].span, false, properties});
     if (has_order)
       state.back().properties.push_back(
-          {"start order", all.start_orders[host.index], Effect::none, machines.span});
+          {backend::start_order_property, all.start_orders[host.index], Effect::none, machines.span});
   }
 }
 

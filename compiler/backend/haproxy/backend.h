@@ -2,14 +2,21 @@
 
 #include <array>
 
+#include "compiler/backend/haproxy/render.h"
 #include "compiler/backend/registry.h"
 
 namespace herdc::haproxy {
 
-/// One configuration of HAProxy for each proxy.
+/// Generates an HAProxy configuration for each proxy.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
-/// What `emit` would report of sound proxies.
+/// Reports what `emit` would report for the valid proxies of a model that has errors.
 void check(const model::Model& model, DiagnosticSink& sink);
+
+/// Reports each route that moves to another port of the same app when neither version of the app has both
+/// ports. The proxy finds ports by name, so no deployment order keeps such a route available.
+void check_renamed_ports(const backend::PlanContext& context);
+
+inline constexpr std::array<backend::PlanCheck, 1> plan_checks = {&check_renamed_ports};
 
 namespace honoured {
 namespace field = schema::field;
@@ -31,10 +38,13 @@ inline constexpr std::array fields = {
 
 inline constexpr backend::Backend backend = {
     .name = "haproxy",
-    .summary = "configuration of HAProxy",
+    .summary = "HAProxy configurations",
     .honours = honoured::fields,
     .emit = &emit,
     .check = &check,
+    .claims = &backend::claims_all<schema::BlockType::proxy>,
+    .plan_checks = plan_checks,
+    .checksum_line = checksum_prefix,
 };
 
 }  // namespace herdc::haproxy

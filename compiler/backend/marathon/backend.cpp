@@ -4,87 +4,84 @@
 #include <atomic>
 #include <utility>
 
-#include "compiler/backend/marathon/decide.h"
-#include "compiler/backend/marathon/json_text.h"
+#include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/launch_script.h"
-#include "compiler/backend/marathon/marathons.h"
-#include "compiler/backend/marathon/rules.h"
+#include "compiler/backend/marathon/validate.h"
 #include "compiler/base/parallel.h"
 #include "compiler/domain/marathons.h"
+#include "compiler/model/views.h"
 
 namespace herdc::marathon {
 namespace {
 
-namespace field = schema::field;
-
-/// Apps are held against what all slaves have.
-bool are_slaves_sound(const model::Model& model) {
+/// Apps are checked against all agents, so they can be checked only if every pool is valid.
+bool are_agents_valid(const model::Model& model) {
   const auto pools = model.of_kind(schema::BlockType::slaves);
   return std::all_of(pools.begin(), pools.end(), [&](model::DeclId id) { return model[id].valid; });
 }
 
-/// What an app comes to. Its document takes as much memory as all of this, and is gone again.
-struct Decided {
+/// The output for one app. The document itself is dropped, because it needs much more memory than its text.
+struct BuiltApp {
   const model::Declaration& app;
   artifact::Artifact file;
-  Launch::App launch;
-  std::vector<Claim> claims;
+  LaunchPlan::App launch;
+  std::vector<ServicePortClaim> claims;
 };
 
-class Emission {
+class AppEmitter {
  public:
-  Emission(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink)
+  AppEmitter(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink)
       : input_(input),
         model_(input.model),
-        surroundings_(surroundings_of(model_, input.images)),
+        cluster_(cluster_context(model_, input.images)),
         marathons_(domain::marathons_of(model_)),
         tree_(tree),
         sink_(sink),
-        together_(sink) {}
+        cross_check_(sink) {}
 
   void run() {
     const auto& order = input_.graph.launch_order;
     if (order.empty()) return;
-    std::vector<std::optional<Decided>> apps(order.size());
+    std::vector<std::optional<BuiltApp>> apps(order.size());
     std::vector<DiagnosticSink> sinks(order.size());
     parallel_for(order.size(), [&](std::size_t i) {
-      auto& file = apps[i].emplace(decide_one(order[i], sinks[i])).file;
+      auto& file = apps[i].emplace(build_one(order[i], sinks[i])).file;
       if ((json_size_ += file.bytes.size()) > input_.max_size) file = {};
     });
     if (json_size_ > input_.max_size) tree_.size += json_size_;  // counts the discarded files
     for (std::size_t i = 0; i < apps.size(); ++i) {
       for (auto& found : sinks[i].take_since(0)) sink_.add(std::move(found));
-      together_.add(apps[i]->app, apps[i]->claims);
+      cross_check_.add(apps[i]->app, apps[i]->claims);
       launch_.apps.push_back(std::move(apps[i]->launch));
       tree_.add(std::move(apps[i]->file));
     }
-    together_.check_groups();
+    cross_check_.check_groups();
     tree_.add(launch_file());
   }
 
  private:
-  Decided decide_one(model::DeclId id, DiagnosticSink& sink) const {
-    artifact::Lines text({});
-    const auto draft = decide(surroundings_, id, sink);
-    const auto& app = draft.app();
-    json_text(draft.document, text);
-    return {app, std::as_const(text).finish(path_of(app), "app " + app.path, false), launch_of(app, id, sink),
-            claims_of(draft)};
+  BuiltApp build_one(model::DeclId id, DiagnosticSink& sink) const {
+    const auto builder = build_app(cluster_, id, sink);
+    const model::Declaration& app = model_[id];
+    return {app, print_json(builder.document).finish(path_of(app), "app " + app.path, false),
+            launch_of(id, sink), service_port_claims(builder)};
   }
 
-  /// Names of apps are their own, and launch.sh has another ending: no two files meet.
+  /// App names are unique, and launch.sh has another extension, so the paths cannot collide.
   static std::string path_of(const model::Declaration& app) { return "marathon/" + app.name + ".json"; }
 
-  Launch::App launch_of(const model::Declaration& app, model::DeclId id, DiagnosticSink& sink) const {
+  LaunchPlan::App launch_of(model::DeclId id, DiagnosticSink& sink) const {
+    const model::AppView app(model_[id]);
     const auto marathon = marathon_for(model_, marathons_, id, sink);
-    check_order(model_, marathons_, id, sink);
-    Launch::App launch{app.name,
-                       app_id(app),
-                       marathon.valid() ? model_[marathon].name : "-",
-                       {app.span, model::place(app, field::app::group), model::place(app, field::app::on)}};
-    if (marathon.valid())
-      for (const auto what : {field::service::name, field::service::provides})
-        launch.origins.push_back(model::place(model_[marathon], what));
+    check_dependencies(model_, marathons_, id, sink);
+    LaunchPlan::App launch{app->name,
+                           app_id(app),
+                           marathon.valid() ? model_[marathon].name : "-",
+                           {app->span, app.group().span(), app.on().span()}};
+    if (marathon.valid()) {
+      const model::ServiceView service(model_[marathon]);
+      launch.origins.insert(launch.origins.end(), {service.name().span(), service.provides().span()});
+    }
     const auto& waits = input_.graph.places_of_waits(id);
     launch.origins.insert(launch.origins.end(), waits.begin(), waits.end());
     return launch;
@@ -93,36 +90,36 @@ class Emission {
   artifact::Artifact launch_file() {
     const auto& cluster = model_[model_.cluster];
     launch_.cluster = cluster.name;
-    launch_.place = cluster.span;
-    for (const auto id : marathons_) launch_.marathons.push_back(marathon_at(model_, id, sink_));
+    launch_.span = cluster.span;
+    for (const auto id : marathons_) launch_.marathons.push_back(marathon_endpoints(model_, id, sink_));
     return launch_script(launch_).finish("marathon/launch.sh", "cluster " + cluster.name, true);
   }
 
   const backend::Input& input_;
   const model::Model& model_;
-  const Surroundings surroundings_;
+  const ClusterContext cluster_;
   const std::vector<model::DeclId> marathons_;
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
-  Together together_;
-  Launch launch_;
+  CrossAppCheck cross_check_;
+  LaunchPlan launch_;
   mutable std::atomic<std::size_t> json_size_ = 0;  ///< bytes of the app definitions generated so far
 };
 
 }  // namespace
 
 void check(const model::Model& model, DiagnosticSink& sink) {
-  if (!are_slaves_sound(model)) return;
+  if (!are_agents_valid(model)) return;
   const image::Contexts not_built;
-  const auto surroundings = surroundings_of(model, not_built);
-  Together together(sink);
+  const auto cluster = cluster_context(model, not_built);
+  CrossAppCheck cross_check(sink);
   for (const auto id : model::sound_of_kind(model, schema::BlockType::app))
-    together.add(model[id], claims_of(decide(surroundings, id, sink)));
-  together.check_groups();
+    cross_check.add(model[id], service_port_claims(build_app(cluster, id, sink)));
+  cross_check.check_groups();
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
-  Emission(input, tree, sink).run();
+  AppEmitter(input, tree, sink).run();
 }
 
 }  // namespace herdc::marathon

@@ -6,22 +6,35 @@
 
 namespace herdc::marathon {
 
-/// Apps as Marathon reads them, and the script that launches them.
+/// Generates a JSON definition for each app, and the script that launches the apps.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
-/// What `emit` would report of the sound ones, while others are not.
+/// Reports what `emit` would report for the valid apps of a model that has errors.
 void check(const model::Model& model, DiagnosticSink& sink);
 
-/// What the scripts bring about, for `herdc plan`.
+/// Appends a resource for each app, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 
-void launch_timeouts(const model::Model& model, DiagnosticSink& sink);
-void places_of_tasks(const model::Model& model, DiagnosticSink& sink);
-void crowded_slaves(const model::Model& model, DiagnosticSink& sink);
+void check_launch_timeouts(const model::Model& model, DiagnosticSink& sink);
+void check_task_placement(const model::Model& model, DiagnosticSink& sink);
+void check_agent_capacity(const model::Model& model, DiagnosticSink& sink);
+/// The kinds of the resources that `state` produces.
+extern const std::array<backend::ResourceKind, 1> resource_kinds;
+
+/// Reports changes that Marathon refuses for an app with a persistent volume, and the removal of such an app.
+void check_persistent_volumes(const backend::PlanContext& context);
+
+/// Warns if a `$PORTn` variable or a health check without `port` would refer to another port because the
+/// ports were reordered.
+void check_port_indexes(const backend::PlanContext& context);
+
+inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_persistent_volumes,
+                                                                  &check_port_indexes};
+
 inline constexpr std::array model_rules = {
-    domain::Rule{"launch-timeout", launch_timeouts},
-    domain::Rule{"task-placement", places_of_tasks},
-    domain::Rule{"agent-capacity", crowded_slaves},
+    domain::Rule{"launch-timeout", check_launch_timeouts},
+    domain::Rule{"task-placement", check_task_placement},
+    domain::Rule{"agent-capacity", check_agent_capacity},
 };
 
 namespace honoured {
@@ -41,11 +54,14 @@ inline constexpr std::array fields = {
 
 inline constexpr backend::Backend backend = {
     .name = "marathon",
-    .summary = "apps as JSON for Marathon",
+    .summary = "Marathon app definitions and a script that launches them",
     .honours = honoured::fields,
     .emit = &emit,
     .check = &check,
     .state = &state,
+    .claims = &backend::claims_all<schema::BlockType::app>,
+    .resource_kinds = resource_kinds,
+    .plan_checks = plan_checks,
     .rules = model_rules,
 };
 

@@ -1,18 +1,27 @@
-#include "compiler/backend/marathon/launch_script.h"
-
 #include <fmt/format.h>
 #include <herdc/embedded_marathon_scripts.h>
-
 #include <algorithm>
 
+#include "compiler/backend/marathon/launch_script.h"
 #include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_marathon.h"
+#include "compiler/domain/marathons.h"
 #include "compiler/image/contexts.h"
 #include "compiler/image/dockerfile_words.h"
+#include "compiler/model/views.h"
 
 namespace herdc::marathon {
 namespace {
 
-/// A part that does not depend on any model, without the line that tells shellcheck which shell it is for.
+using model::DeclId;
+
+/// Returns the port called `http`, or else the only port.
+model::PortView http_port(model::ServiceView service) {
+  const auto ports = service.ports();
+  return ports.size() == 1 ? (*ports.begin()).second : ports["http"];
+}
+
+/// Appends scripts/NAME.sh without its first line, which is a shellcheck directive.
 void add_part(artifact::Lines& lines, std::string_view name) {
   const auto& files = embedded::marathon_scripts;
   const auto path = std::string(name) + ".sh";
@@ -22,21 +31,21 @@ void add_part(artifact::Lines& lines, std::string_view name) {
   lines.add("").add(text);
 }
 
-void add_head(artifact::Lines& lines, const Launch& launch) {
+void add_head(artifact::Lines& lines, const LaunchPlan& launch) {
   lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
   lines.add(fmt::format("# Launches the apps of cluster {} on Marathon. See --help.", launch.cluster));
-  lines.add("# shellcheck disable=SC2034 # set here, read by what is the same in every such script");
+  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared code below");
   lines.add("set -euo pipefail").add("");
-  lines.add("cluster=" + image::posix_word(launch.cluster), launch.place);
+  lines.add("cluster=" + image::posix_word(launch.cluster), launch.span);
 }
 
-void add_tables(artifact::Lines& lines, const Launch& launch) {
-  lines.add("").add("# Each Marathon and its addresses.").add("marathons=(");
+void add_tables(artifact::Lines& lines, const LaunchPlan& launch) {
+  lines.add("").add("# Marathon services: name and URLs.").add("marathons=(");
   for (const auto& marathon : launch.marathons)
     lines.add("  " + image::posix_word(marathon.name + " " + join(marathon.addresses, " ")),
               marathon.origins);
   lines.add(")").add("");
-  lines.add("# Each app, its id and its Marathon, in the order in which they are launched.").add("apps=(");
+  lines.add("# Apps in launch order: name, ID and Marathon service.").add("apps=(");
   for (const auto& app : launch.apps)
     lines.add("  " + image::posix_word(app.name + " " + app.id + " " + app.marathon), app.origins);
   lines.add(")");
@@ -44,8 +53,55 @@ void add_tables(artifact::Lines& lines, const Launch& launch) {
 
 }  // namespace
 
-artifact::Lines launch_script(const Launch& launch) {
-  artifact::Lines lines(launch.place);
+Marathon marathon_endpoints(const model::Model& model, DeclId id, DiagnosticSink& sink) {
+  const model::ServiceView service(model[id]);
+  Marathon marathon{service->name,
+                    {},
+                    {service->span, service.ports().span(), service.on().span(), service.name().span(),
+                     service.provides().span()}};
+  const auto port = http_port(service);
+  const auto number = port.host_port() ? port.host_port() : port.listen();
+  if (!number) {
+    sink.report(catalog::not_a_marathon, service->span, service->name,
+                "its API port is unknown; name that port `http`");
+    return marathon;
+  }
+  for (const auto host : model.hosts_of(id)) {
+    marathon.addresses.push_back(fmt::format("http://{}:{}", model.hosts[host].address, *number));
+    marathon.origins.push_back(model.hosts[host].span);
+  }
+  return marathon;
+}
+
+DeclId marathon_for(const model::Model& model, const std::vector<DeclId>& all, DeclId app,
+                    DiagnosticSink& sink) {
+  if (const auto on = model::AppView(model[app]).on()) {
+    const auto id = *on;
+    if (!domain::is_marathon(model[id]))
+      sink.report(catalog::not_a_marathon, on.span(), model[id].name,
+                  "it does not set `provides = \"marathon\"`");
+    return id;
+  }
+  if (all.size() < 2) return all.empty() ? DeclId{} : all.front();
+  std::vector<std::string> names;
+  for (const auto id : all) names.push_back("`" + model[id].name + "`");
+  sink.report(catalog::ambiguous_marathon, model[app].span, enumerate(names))
+      .with_hint(fmt::format("select the one that runs this app: `on = {}`", model[all.front()].path));
+  return {};
+}
+
+void check_dependencies(const model::Model& model, const std::vector<DeclId>& all, DeclId app,
+                        DiagnosticSink& sink) {
+  for (const auto value : model::AppView(model[app]).after()) {
+    const auto other = *value;
+    if (domain::marathon_of(model, all, app) != domain::marathon_of(model, all, other))
+      sink.report(catalog::app_of_another_marathon, value.span(), model[app].name, model[other].name)
+          .with_hint("remove the dependency; a Marathon can order only its own apps");
+  }
+}
+
+artifact::Lines launch_script(const LaunchPlan& launch) {
+  artifact::Lines lines(launch.span);
   add_head(lines, launch);
   add_tables(lines, launch);
   for (const auto* part : {"talk", "api", "normal", "launch", "commands", "options"}) add_part(lines, part);

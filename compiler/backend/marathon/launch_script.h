@@ -1,32 +1,48 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "compiler/artifact/lines.h"
+#include "compiler/diagnostics/sink.h"
+#include "compiler/model/model.h"
 
 namespace herdc::marathon {
 
-/// A service that provides Marathon, and where it answers.
+/// A Marathon service and the URLs of its API.
 struct Marathon {
   std::string name;
   std::vector<std::string> addresses;  ///< "http://10.0.0.100:8080"
   std::vector<Span> origins;
 };
 
-/// marathon/launch.sh.
-struct Launch {
+/// The contents of marathon/launch.sh.
+struct LaunchPlan {
   struct App {
-    std::string name;      ///< of its file
-    std::string id;        ///< in Marathon
-    std::string marathon;  ///< "-" when nothing here provides one
+    std::string name;      ///< the base name of its JSON file
+    std::string id;        ///< the app's ID in Marathon
+    std::string marathon;  ///< "-" if the cluster has no Marathon
     std::vector<Span> origins;
   };
   std::string cluster;
-  Span place;
+  Span span;
   std::vector<Marathon> marathons;
-  std::vector<App> apps;  ///< in the order in which they are launched
+  std::vector<App> apps;  ///< in launch order
 };
-artifact::Lines launch_script(const Launch& launch);
+/// Renders marathon/launch.sh.
+artifact::Lines launch_script(const LaunchPlan& launch);
+
+/// Returns the API URLs of a Marathon service. Reports an error if its API port cannot be identified.
+Marathon marathon_endpoints(const model::Model& model, model::DeclId service, DiagnosticSink& sink);
+
+/// Returns the Marathon service that runs `app`, or an invalid id if there is none. `all` is the result of
+/// `marathons_of`. Reports an ambiguous choice, and an `on` that is not a Marathon.
+model::DeclId marathon_for(const model::Model& model, const std::vector<model::DeclId>& all,
+                           model::DeclId app, DiagnosticSink& sink);
+
+/// Reports dependencies of `app` that run on another Marathon.
+void check_dependencies(const model::Model& model, const std::vector<model::DeclId>& all, model::DeclId app,
+                        DiagnosticSink& sink);
 
 }  // namespace herdc::marathon

@@ -2,15 +2,16 @@
 
 #include <fmt/format.h>
 
-#include "compiler/backend/mesos/agents.h"
-#include "compiler/backend/mesos/provision_script.h"
+#include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/model/views.h"
 
 namespace herdc::mesos {
 namespace {
 
-class Emission {
+class PoolEmitter {
  public:
-  Emission(const Agents& agents, const std::string& path, const SourceMap& sources, artifact::Tree& tree)
+  PoolEmitter(const AgentPool& agents, const std::string& path, const SourceMap& sources,
+              artifact::Tree& tree)
       : agents_(agents),
         sources_(sources),
         tree_(tree),
@@ -29,10 +30,10 @@ class Emission {
     tree_.add(lines.finish(path, owner_, executable));
   }
 
-  void add_setting(const std::string& where, const Setting& setting) {
-    artifact::Lines lines(agents_.place);
+  void add_setting(const std::string& subdirectory, const FlagFile& setting) {
+    artifact::Lines lines(agents_.span);
     lines.add(setting.text, setting.origins);
-    put(directory_ + where + setting.file, lines, false);
+    put(directory_ + subdirectory + setting.file, lines, false);
   }
 
   void add_key(const Package& package) {
@@ -40,28 +41,28 @@ class Emission {
     tree_.add(artifact::copy(path, owner_, false, sources_, package.key->source, package.key_span));
   }
 
-  const Agents& agents_;
+  const AgentPool& agents_;
   const SourceMap& sources_;
   artifact::Tree& tree_;
   const std::string directory_;
   const std::string owner_;
 };
 
-/// Its masters' output says where the agents find them.
-bool has_sound_masters(const model::Model& model, model::DeclId pool) {
-  return model[model::reference(model[pool], schema::field::slaves::masters)].valid;
+/// The pool's configuration includes an output of its masters, so it can be checked only if they are valid.
+bool has_valid_masters(const model::Model& model, model::DeclId pool) {
+  return model[*model::SlavesView(model[pool]).masters()].valid;
 }
 
 }  // namespace
 
 void check(const model::Model& model, DiagnosticSink& sink) {
   for (const auto id : model::sound_of_kind(model, schema::BlockType::slaves))
-    if (has_sound_masters(model, id)) decide(model, id, sink);
+    if (has_valid_masters(model, id)) build_pool(model, id, sink);
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   for (const auto id : input.model.of_kind(schema::BlockType::slaves))
-    Emission(decide(input.model, id, sink), input.model[id].path, input.sources, tree).run();
+    PoolEmitter(build_pool(input.model, id, sink), input.model[id].path, input.sources, tree).run();
 }
 
 }  // namespace herdc::mesos

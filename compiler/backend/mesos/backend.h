@@ -6,20 +6,23 @@
 
 namespace herdc::mesos {
 
-/// Configuration directories of Mesos agents, and the script that installs an agent.
+/// Generates the configuration directory and the provisioning script of each pool of agents.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
-/// What `emit` would report of the sound ones, while others are not.
+/// Reports what `emit` would report for the valid pools of a model that has errors.
 void check(const model::Model& model, DiagnosticSink& sink);
 
-/// What the scripts bring about, for `herdc plan`.
+/// Appends a resource for each agent, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 
-void containerizers(const model::Model& model, DiagnosticSink& sink);
-void open_masters(const model::Model& model, DiagnosticSink& sink);
+void check_containerizers(const model::Model& model, DiagnosticSink& sink);
+void check_framework_authentication(const model::Model& model, DiagnosticSink& sink);
+/// The kinds of the resources that `state` produces.
+extern const std::array<backend::ResourceKind, 1> resource_kinds;
+
 inline constexpr std::array model_rules = {
-    domain::Rule{"docker-containerizer", containerizers},
-    domain::Rule{"framework-authentication", open_masters},
+    domain::Rule{"docker-containerizer", check_containerizers},
+    domain::Rule{"framework-authentication", check_framework_authentication},
 };
 
 namespace honoured {
@@ -32,11 +35,13 @@ inline constexpr std::array fields = {
 
 inline constexpr backend::Backend backend = {
     .name = "mesos",
-    .summary = "configuration of Mesos agents",
+    .summary = "Mesos agent configurations and a script that provisions agents",
     .honours = honoured::fields,
     .emit = &emit,
     .check = &check,
     .state = &state,
+    .claims = &backend::claims_all<schema::BlockType::slaves>,
+    .resource_kinds = resource_kinds,
     .rules = model_rules,
 };
 

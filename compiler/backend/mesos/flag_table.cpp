@@ -10,26 +10,26 @@
 namespace herdc::mesos {
 namespace {
 
-constexpr Version oldest{0, 20};  // of the table: what it has since then may be older
+constexpr Version oldest{0, 20};  // the oldest version in the table; its flags may be older
 constexpr Version newest{99, 0};
 
 #define FLAG(name, type, choices, since, until, condition, effect) \
-  Flag{#name, Type::type, choices, since, until, Condition::condition, Effect::effect},
+  Flag{#name, FlagType::type, choices, since, until, Availability::condition, Effect::effect},
 #define V(major, minor) \
   Version {             \
     major, minor        \
   }
-#define RENAMED(old, now)
+#define RENAMED(old, current)
 constexpr auto flags = std::to_array<Flag>({
 #include "compiler/backend/mesos/flags.def"
 });
 
 struct Renamed {
   std::string_view old;
-  std::string_view now;
+  std::string_view current;
 };
 #define FLAG(name, type, choices, since, until, condition, effect)
-#define RENAMED(old, now) Renamed{#old, #now},
+#define RENAMED(old, current) Renamed{#old, #current},
 constexpr auto renamed = std::to_array<Renamed>({
 #include "compiler/backend/mesos/flags.def"
 });
@@ -54,19 +54,19 @@ const Flag* find_flag(std::string_view name) {
 std::string_view renamed_to(std::string_view name) {
   const auto found =
       std::find_if(renamed.begin(), renamed.end(), [&](const Renamed& r) { return r.old == name; });
-  return found == renamed.end() ? "" : found->now;
+  return found == renamed.end() ? "" : found->current;
 }
 
-bool is_in(const Flag& flag, const Target& target) {
-  if (flag.condition == Condition::clusterd) return target.clusterd;
-  // ClusterD goes on from what would have become 1.12.
+bool is_supported(const Flag& flag, const Target& target) {
+  if (flag.condition == Availability::clusterd) return target.clusterd;
+  // ClusterD was forked from the unreleased 1.12.
   const auto version = target.clusterd ? Version{1, 12} : std::max(target.mesos, oldest);
   return flag.since <= version && version <= flag.until;
 }
 
-std::string where_it_is(const Flag& flag) {
-  if (flag.condition == Condition::clusterd) return "ClusterD only";
-  if (flag.since == Version{1, 12}) return "ClusterD, and in no released Mesos";
+std::string describe_availability(const Flag& flag) {
+  if (flag.condition == Availability::clusterd) return "ClusterD only";
+  if (flag.since == Version{1, 12}) return "ClusterD, but in no Mesos release";
   if (flag.until != newest && flag.since <= oldest) return "Mesos up to " + to_text(flag.until);
   if (flag.until != newest) return fmt::format("Mesos {} to {}", to_text(flag.since), to_text(flag.until));
   return fmt::format("Mesos {} and newer", to_text(flag.since));
@@ -74,31 +74,31 @@ std::string where_it_is(const Flag& flag) {
 
 std::string_view build_option(const Flag& flag) {
   switch (flag.condition) {
-    case Condition::ssl:
+    case Availability::ssl:
       return "--enable-ssl";
-    case Condition::port_mapping:
+    case Availability::port_mapping:
       return "--enable-port-mapping-isolator";
-    case Condition::network_ports:
+    case Availability::network_ports:
       return "--enable-network-ports-isolator";
-    case Condition::xfs:
+    case Availability::xfs:
       return "--enable-xfs-disk-isolator";
-    case Condition::seccomp:
+    case Availability::seccomp:
       return "--enable-seccomp-isolator";
-    case Condition::always:
-    case Condition::clusterd:
+    case Availability::always:
+    case Availability::clusterd:
       break;
   }
   return "";
 }
 
-std::vector<std::string> names_in(const Target& target) {
+std::vector<std::string> supported_flag_names(const Target& target) {
   std::vector<std::string> names;
   for (const auto& flag : flags)
-    if (is_in(flag, target)) names.emplace_back(flag.name);
+    if (is_supported(flag, target)) names.emplace_back(flag.name);
   return names;
 }
 
-std::vector<std::string> draining_names() {
+std::vector<std::string> drain_flag_names() {
   std::vector<std::string> names;
   for (const auto& flag : flags)
     if (flag.effect == Effect::drain) names.emplace_back(flag.name);

@@ -5,19 +5,22 @@
 #include <string_view>
 #include <vector>
 
-/// flags.def as data: which flags an agent has, in which version, and what they take.
+/// The table of agent flags in flags.def: their types and the versions that support them.
 namespace herdc::mesos {
 
+/// The major and minor version of Mesos.
 struct Version {
   int major = 0;
   int minor = 0;
   constexpr auto operator<=>(const Version&) const = default;
 };
-std::string to_text(Version version);  ///< "1.11"
-/// The first two numbers of "1.11" or "1.11.0"; the text is one that the language accepts as a version.
+/// Formats a version as "1.11".
+std::string to_text(Version version);
+/// Parses "1.11" or "1.11.0". `text` must be a valid value of the schema type `version`.
 Version parse_version(std::string_view text);
 
-enum class Type {
+/// The syntax of a flag's value.
+enum class FlagType {
   boolean,
   text,
   directory,
@@ -32,7 +35,7 @@ enum class Type {
   number,
   duration,
   bytes,
-  words,  ///< list with commas
+  words,  ///< separated by commas
   colon_list,
   choice,
   role,
@@ -42,37 +45,43 @@ enum class Type {
   resources,
 };
 
-enum class Condition { always, ssl, port_mapping, network_ports, xfs, seccomp, clusterd };
+/// The build option or the fork of Mesos that a flag requires.
+enum class Availability { always, ssl, port_mapping, network_ports, xfs, seccomp, clusterd };
+/// The action that an agent needs after the flag changes. See flags.def.
 enum class Effect { restart, drain };
 
+/// One row of flags.def.
 struct Flag {
   std::string_view name;
-  Type type;
+  FlagType type;
   std::string_view choices;  ///< separated by spaces
   Version since;
   Version until;
-  Condition condition;
+  Availability condition;
   Effect effect;
 };
 
-/// What the generated files are for.
+/// The Mesos distribution that the files are generated for.
 struct Target {
   Version mesos;
   bool clusterd = false;
 };
 
+/// Returns the flag called `name` in any version, or null if there is none.
 const Flag* find_flag(std::string_view name);
-/// What the flag is called today, "" when it has always had its name.
+/// Returns the current name of a renamed flag, or "" if it was not renamed.
 std::string_view renamed_to(std::string_view name);
 
-bool is_in(const Flag& flag, const Target& target);
-/// "Mesos 1.4 or newer", "Mesos up to 0.21", "ClusterD".
-std::string where_it_is(const Flag& flag);
-/// The option that a Mesos has to be built with: "--enable-port-mapping-isolator"; "" when all have the flag.
+/// Returns whether the agent of `target` has the flag.
+bool is_supported(const Flag& flag, const Target& target);
+/// Describes the versions that have the flag: "Mesos 1.4 and newer", "ClusterD only".
+std::string describe_availability(const Flag& flag);
+/// Returns the configure option that the flag requires, such as "--enable-ssl", or "" if there is none.
 std::string_view build_option(const Flag& flag);
 
-std::vector<std::string> names_in(const Target& target);
-/// Names whose change needs a drained agent, sorted.
-std::vector<std::string> draining_names();
+/// Returns the names of all flags that `target` has.
+std::vector<std::string> supported_flag_names(const Target& target);
+/// Returns the sorted names of the flags that can change only on a drained agent.
+std::vector<std::string> drain_flag_names();
 
 }  // namespace herdc::mesos

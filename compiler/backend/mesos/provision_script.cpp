@@ -1,4 +1,4 @@
-#include "compiler/backend/mesos/provision_script.h"
+#include "compiler/backend/mesos/agent_pool.h"
 
 #include <fmt/format.h>
 #include <herdc/embedded_mesos_scripts.h>
@@ -22,7 +22,7 @@ std::string literals(const std::vector<std::string>& words) {
   return join(quoted, " ");
 }
 
-/// The text of scripts/NAME.sh. Its first line tells shellcheck which shell it is for.
+/// Appends scripts/NAME.sh without its first line, which is a shellcheck directive.
 void add_part(artifact::Lines& lines, std::string_view name) {
   const auto& files = embedded::mesos_scripts;
   const auto path = std::string(name) + ".sh";
@@ -32,50 +32,49 @@ void add_part(artifact::Lines& lines, std::string_view name) {
   lines.add("").add(text);
 }
 
-void add_head(artifact::Lines& lines, const Agents& agents) {
+void add_head(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
-  lines.add(fmt::format("# Makes each of the machines {} a Mesos agent of cluster {}. See --help.",
+  lines.add(fmt::format("# Provisions a host of pool {} as a Mesos agent of cluster {}. See --help.",
                         agents.pool, agents.cluster),
-            {agents.place, agents.cluster_place});
-  lines.add("# shellcheck disable=SC2034 # set here, read by what is the same in every script");
-  lines.add("# shellcheck disable=SC2016 # a `$` in quoted text is meant as it stands");
+            {agents.span, agents.cluster_span});
+  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared code below");
+  lines.add("# shellcheck disable=SC2016 # a `$` in single quotes is literal");
   lines.add("set -euo pipefail");
   lines.add("");
-  lines.add("cluster=" + literal(agents.cluster), {agents.place, agents.cluster_place});
+  lines.add("cluster=" + literal(agents.cluster), {agents.span, agents.cluster_span});
   lines.add("pool=" + literal(agents.pool));
-  lines.add("program=" + literal(agents.program) + " # the service, and its directory in /etc",
-            agents.targets_place);
+  lines.add("program=" + literal(agents.program) + " # the name of the service and of its directory in /etc",
+            agents.targets_span);
 }
 
-void add_masters(artifact::Lines& lines, const Agents& agents) {
-  lines.add("").add(
-      "# Machines of the masters. The way to them says which address of this machine is the agent's.");
+void add_masters(artifact::Lines& lines, const AgentPool& agents) {
+  lines.add("").add("# Addresses of the masters. The route to them determines the agent's IP address.");
   lines.add("masters=(");
   for (const auto& master : agents.master_addresses)
     lines.add("  " + literal(master.address), master.origins);
   lines.add(")");
 }
 
-void add_flags(artifact::Lines& lines, const Agents& agents) {
-  lines.add("").add("# Files beside this script that are flags of all agents here.").add("flags=(");
+void add_flags(artifact::Lines& lines, const AgentPool& agents) {
+  lines.add("").add("# Flag files next to this script that apply to all hosts of the pool.").add("flags=(");
   for (const auto& setting : agents.settings) lines.add("  " + literal(setting.file), setting.origins);
   lines.add(")");
-  lines.add("").add("# Flags that a running agent does not take over: its tasks have to be gone.");
-  lines.add("draining=(").add("  " + join(draining_names(), "\n  ")).add(")");
+  lines.add("").add("# Flags that can be changed only after the agent has been drained.");
+  lines.add("draining=(").add("  " + join(drain_flag_names(), "\n  ")).add(")");
 }
 
-void add_package(artifact::Lines& lines, const Agents& agents) {
-  lines.add("").add("# The package of Mesos; without a name, it has to be installed already.");
+void add_package(artifact::Lines& lines, const AgentPool& agents) {
+  lines.add("").add("# The Mesos package. If the name is empty, Mesos must already be installed.");
   const auto package = agents.package.value_or(Package{});
   const auto source = package.repository + " " + package.suite + " " + join(package.components, " ");
   lines.add("package_name=" + literal(package.name), package.span);
   lines.add("package_version=" + literal(package.version), package.span);
   lines.add("package_source=" + literal(agents.package ? source : ""), package.span);
   lines.add("package_key=" + literal(package.key_file),
-            {package.span, package.key_span, agents.targets_place});
+            {package.span, package.key_span, agents.targets_span});
 }
 
-void add_row(artifact::Lines& lines, const AgentHost& host, std::size_t place) {
+void add_row(artifact::Lines& lines, const AgentHost& host, std::size_t position) {
   std::vector<std::string> words;
   auto origins = host.unset;
   origins.insert(origins.begin(), host.span);
@@ -83,14 +82,15 @@ void add_row(artifact::Lines& lines, const AgentHost& host, std::size_t place) {
     words.insert(words.end(), {setting.file, setting.text});
     origins.insert(origins.end(), setting.origins.begin(), setting.origins.end());
   }
-  lines.add(fmt::format("    {}) place={} address={} own=({}) ;;", literal(host.name), place,
+  lines.add(fmt::format("    {}) place={} address={} own=({}) ;;", literal(host.name), position,
                         literal(host.address), literals(words)),
             origins);
 }
 
-void add_table(artifact::Lines& lines, const Agents& agents) {
+void add_table(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("").add(
-      "# Place in the pool, address if one was given, and this host's own flags: name, text, name, text…");
+      "# For each host: its position in the pool, its address (if set) and its own flags as name-value "
+      "pairs.");
   std::vector<Span> origins;
   for (const auto& host : agents.hosts) origins.push_back(host.span);
   lines.add(fmt::format("places={}", agents.hosts.size()), origins);
@@ -101,8 +101,8 @@ void add_table(artifact::Lines& lines, const Agents& agents) {
 
 }  // namespace
 
-artifact::Lines provision_script(const Agents& agents) {
-  artifact::Lines lines(agents.place);
+artifact::Lines provision_script(const AgentPool& agents) {
+  artifact::Lines lines(agents.span);
   add_head(lines, agents);
   add_masters(lines, agents);
   add_flags(lines, agents);

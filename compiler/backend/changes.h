@@ -1,0 +1,119 @@
+#pragma once
+
+#include <fmt/format.h>
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/backend/state.h"
+#include "compiler/diagnostics/sink.h"
+#include "compiler/domain/model_diff.h"
+#include "compiler/graph/dependency_graph.h"
+#include "compiler/image/contexts.h"
+
+/// The interface between `herdc plan` and the backends. The plan compares the resources of state.h and
+/// produces steps; a backend declares its kinds of resources, adds manual steps and checks the result.
+namespace herdc::backend {
+
+/// One cluster as compiled from the old or the new sources. The model is empty if the cluster is not there.
+struct Revision {
+  const model::Model& model;
+  const graph::DependencyGraph& graph;
+  const image::Contexts& images;
+  const artifact::Tree& tree;
+  const SourceMap& sources;
+};
+
+/// The two revisions of a plan.
+struct Transition {
+  const Revision& before;
+  const Revision& after;
+  domain::HostRenames host_renames = domain::renamed_hosts(before.model, after.model);
+  domain::ServiceRenames service_renames{before.model, after.model};
+};
+
+/// The effect of a deployment on a resource, most disruptive first. `refuse`: the platform rejects the
+/// change.
+enum class Action { refuse, remove, replace, drain, restart, reload, update_in_place, add, keep };
+
+/// A property that differs between the revisions.
+struct Change {
+  std::string name;           ///< "memory", "env MESOS_ZK"
+  std::string before, after;  ///< empty in the revision that lacks the property
+  std::string location;       ///< the line that sets the property: "cluster.herd:22"
+  std::string because;        ///< the cause, if it is on another line: "db gained ops3, cluster.herd:12"
+  /// The added (`+`), removed (`-`) and moved (`~`) lines of a multi-line value, under their section
+  /// headings.
+  std::vector<std::string> lines;
+  bool refused = false;  ///< the platform rejects this change
+};
+
+/// The value of `Change::after` for something that is no longer declared but remains on the host.
+inline constexpr std::string_view left_behind = "left behind";
+
+struct ResourceKind;
+
+/// The planned action for one resource.
+struct Step {
+  Action action = Action::keep;
+  bool gated = false;  ///< see `Resource::gated`
+  const ResourceKind* kind = nullptr;
+  std::string name, host;
+  std::vector<Change> changes = {};
+  std::string group = {};        ///< the machine group of the host: "ops"
+  std::string old_group = {};    ///< the same in the old revision
+  std::string because = {};      ///< why the resource is added or removed
+  std::string location = {};     ///< the declaration of an added or removed resource: "cluster.herd:20"
+  std::string description = {};  ///< of a new declaration: "image web, 2 instances, 64MiB"
+  std::vector<std::string> manual_steps = {};  ///< commands that the operator must run, with their reasons
+};
+
+/// A kind of resource that a backend deploys, with everything that the plan needs to know about it.
+struct ResourceKind {
+  std::string_view name;         ///< matches `Resource::kind` and is shown in the plan: "service"
+  std::string_view plural_name;  ///< introduces several names: "services"
+  std::string_view noun;         ///< counts the resources in the summary: "container"
+  int summary_rank = 0;          ///< the summary lists kinds in ascending order of this
+  /// The kinds of declarations that produce these resources. The first is the one that they represent.
+  std::vector<schema::BlockType> declared_by = {};
+  /// The directories of their generated files. A file there belongs to the resource of its `Artifact::owner`.
+  std::vector<std::string_view> directories = {};
+  std::string_view shared_file = {};  ///< a generated file that belongs to all resources of this kind
+  /// The kind that these resources are an aspect of. They share its names, and are not counted as unchanged.
+  const ResourceKind* part_of = nullptr;
+  bool one_per_host = false;    ///< the host alone identifies the resource, whatever its name
+  bool always_counted = false;  ///< the summary counts unchanged resources even if others change
+  /// Adds manual steps to `step` and may change its action. `old` is null if the resource is new.
+  void (*complete_step)(const Transition& transition, const Resource* old, Step& step) = nullptr;
+
+  bool represents(schema::BlockType type) const {
+    return !declared_by.empty() && declared_by.front() == type;
+  }
+};
+
+/// The input and output of a plan check.
+struct PlanContext : Transition {
+  const std::vector<Step>& steps;
+  DiagnosticSink& sink;      ///< for spans in the new revision
+  DiagnosticSink& old_sink;  ///< for spans in the old revision
+};
+
+/// A check that reports changes which would fail or lose data although both revisions are valid.
+using PlanCheck = void (*)(const PlanContext& context);
+
+/// The number of names above which a list in a plan is abbreviated.
+inline constexpr std::size_t max_listed_names = 6;
+
+/// Formats names as "a, b and c", or as "a, b, c, …" if there are more than `max_listed_names`.
+inline std::string some_of(const std::vector<std::string>& names) {
+  if (names.size() <= max_listed_names) return enumerate(names);
+  return fmt::format("{}, …", fmt::join(names.begin(), names.begin() + 3, ", "));
+}
+
+/// Formats hosts as "ops1 and ops2", or as "200 machines" if there are more than `max_listed_names`.
+inline std::string describe_hosts(const std::vector<std::string>& hosts) {
+  return hosts.size() <= max_listed_names ? enumerate(hosts) : fmt::format("{} machines", hosts.size());
+}
+
+}  // namespace herdc::backend

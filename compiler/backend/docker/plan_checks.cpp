@@ -1,0 +1,310 @@
+// The plan checks for data directories and for renamed hosts.
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <set>
+#include <span>
+
+#include "compiler/backend/docker/plan_support.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_plan.h"
+#include "compiler/domain/ensemble.h"
+#include "compiler/model/mounts.h"
+#include "compiler/model/views.h"
+
+namespace herdc::docker {
+namespace {
+
+using backend::describe_hosts;
+using domain::MembershipChange;
+using model::Mounted;
+
+/// The writable mounts of services, keyed by host name.
+using DataMounts = std::map<std::string, std::vector<Mounted>>;
+
+/// Returns whether a mount may hold data. A volume without `host_path` holds only files that can be
+/// regenerated.
+bool holds_data(const model::Model& model, const Mounted& mounted) {
+  return !mounted.read_only && !mounted.path.empty() &&
+         model::VolumeView(model[mounted.volume]).host_path().is_set();
+}
+
+DataMounts data_mounts_by_host(const model::Model& model) {
+  DataMounts written;
+  auto by_host = model::mounted_by_host(model);
+  for (std::uint32_t i = 0; i < by_host.size(); ++i) {
+    auto& mounts = by_host[i];
+    std::erase_if(mounts, [&](const Mounted& mounted) { return !holds_data(model, mounted); });
+    if (!mounts.empty()) written.emplace(model.hosts[model::HostId{i}].name, std::move(mounts));
+  }
+  return written;
+}
+
+/// A writable mount in the new revision, with the old mounts on the same host.
+struct MountOnHost {
+  const backend::Revision& before;
+  const backend::Revision& after;
+  const std::vector<Mounted>& old;
+  const Mounted& now;
+
+  const std::string& service() const { return after.model[now.service].name; }
+  bool is_same_service(const Mounted& other) const { return before.model[other.service].name == service(); }
+};
+
+/// Reports a directory that none of its previous owners mounts any longer. Returns whether it did.
+bool check_owner(const MountOnHost& mount, const std::vector<Mounted>& all, DiagnosticSink& sink) {
+  std::set<std::string> owners;
+  for (const auto& other : mount.old)
+    if (other.path == mount.now.path) owners.insert(mount.before.model[other.service].name);
+  const bool shared = std::any_of(all.begin(), all.end(), [&](const Mounted& other) {
+    return other.path == mount.now.path && owners.contains(mount.after.model[other.service].name);
+  });
+  if (owners.empty() || shared) return false;
+  sink.report(catalog::data_owner_changed, mount.after.model[mount.now.service].span.without_provenance(),
+              mount.service(), mount.now.path, enumerate({owners.begin(), owners.end()}))
+      .with_hint(
+          "keep the old name; to hand the data over, remove the marker file that the script names on each "
+          "host");
+  return true;
+}
+
+std::string empty_directory(const std::string& directory) {
+  return fmt::format("an empty `{}`", directory);
+}
+
+/// Reports a mount point whose host directory changed. Returns whether it did.
+bool check_path(const MountOnHost& mount, DiagnosticSink& sink) {
+  const Mounted* old_mount = nullptr;
+  for (const auto& other : mount.old)
+    if (mount.is_same_service(other) && other.container == mount.now.container) old_mount = &other;
+  if (old_mount == nullptr || old_mount->path == mount.now.path) return false;
+  const model::VolumeView volume(mount.after.model[mount.now.volume]);
+  const auto previous_user = std::find_if(mount.old.begin(), mount.old.end(),
+                                          [&](const Mounted& other) { return other.path == mount.now.path; });
+  sink.report(catalog::data_left_behind, volume.host_path().span().without_provenance(), mount.service(),
+              previous_user == mount.old.end()
+                  ? empty_directory(mount.now.path)
+                  : fmt::format("the data of `{}` in `{}`", mount.before.model[previous_user->service].name,
+                                mount.now.path),
+              fmt::format("in `{}`", old_mount->path))
+      .with_hint(
+          "to keep the data, stop the service on each host and move the directory before you run its script");
+  return true;
+}
+
+/// Returns the services that run on `host`, keyed by name.
+std::map<std::string, model::DeclId> services_on(const model::Model& model, model::HostId host) {
+  std::map<std::string, model::DeclId> services;
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
+    const auto hosts = model.hosts_of(id);
+    if (std::find(hosts.begin(), hosts.end(), host) != hosts.end()) services.emplace(model[id].name, id);
+  }
+  return services;
+}
+
+/// The check for directories that a service no longer mounts, and does not replace, although it stays on the
+/// host.
+class UnmountCheck {
+ public:
+  UnmountCheck(const backend::Revision& before, const backend::Revision& after, DiagnosticSink& sink)
+      : before_(before), after_(after), sink_(sink), now_(model::mounted_by_host(after.model)) {}
+
+  void check(model::HostId host, const std::vector<Mounted>& old) {
+    const auto services = services_on(after_.model, host);
+    for (const auto& old_mount : old) {
+      const auto service = services.find(before_.model[old_mount.service].name);
+      if (service == services.end() || is_mounted(old_mount, service->second, now_[host.index])) continue;
+      if (!reported_.emplace(service->second, old_mount.container).second)
+        continue;  // report once for all hosts
+      sink_
+          .report(catalog::data_left_behind, after_.model[service->second].span.without_provenance(),
+                  service->first, empty_directory(old_mount.container),
+                  fmt::format("in `{}`", old_mount.path))
+          .with_hint(fmt::format("mount it again with `mounts {{ \"{}\" = … }}`, or remove the directory on "
+                                 "each host if it is not needed",
+                                 old_mount.container));
+    }
+  }
+
+ private:
+  static bool is_mounted(const Mounted& old_mount, model::DeclId service, const std::vector<Mounted>& now) {
+    return std::any_of(now.begin(), now.end(), [&](const Mounted& other) {
+      return other.service == service &&
+             (other.container == old_mount.container || other.path == old_mount.path);
+    });
+  }
+
+  const backend::Revision& before_;
+  const backend::Revision& after_;
+  DiagnosticSink& sink_;
+  const std::vector<std::vector<Mounted>> now_;  ///< indexed by host
+  std::set<std::pair<model::DeclId, std::string>> reported_;
+};
+
+/// Returns whether new members receive their data from the kept ones, or else a general plan check reports
+/// that they cannot (HERD7031, HERD7041, HERD7042).
+bool replicates_data(const model::Model& model, model::ServiceView service, const MembershipChange& hosts) {
+  const auto ensemble = domain::ensemble_of(model, service);
+  if (ensemble && (ensemble->quorum_env.empty() || hosts.loses_quorum())) return true;
+  return service.rolling_update() && hosts.kept.size() > hosts.removed.size();
+}
+
+struct DataMountsDiff {
+  const DataMounts &old, &now;
+};
+
+std::span<const Mounted> mounts_on(const DataMounts& written, const std::string& name) {
+  const auto found = written.find(name);
+  return found == written.end() ? std::span<const Mounted>() : found->second;
+}
+
+/// The host paths of one mount point on the old and on the new host.
+struct DirectoryMove {
+  std::string from, to;
+};
+
+struct ServiceNames {
+  const std::string &now, &old_name;
+};
+
+/// Returns the directories to copy when a service moves to another host. Omits those that are already in use
+/// there.
+std::vector<DirectoryMove> moved_directories(const backend::Revision& before, const backend::Revision& after,
+                                             const DataMountsDiff& mounts, const ServiceNames& service,
+                                             const MembershipChange& hosts) {
+  std::map<std::string, std::string> old_paths;  // host paths by mount point
+  std::set<std::string> taken;
+  for (const auto& mounted : mounts_on(mounts.old, hosts.removed.front()))
+    if (before.model[mounted.service].name == service.old_name)
+      old_paths.emplace(mounted.container, mounted.path);
+  for (const auto& mounted : mounts_on(mounts.old, hosts.added.front())) taken.insert(mounted.path);
+  std::vector<DirectoryMove> directories;
+  for (const auto& mounted : mounts_on(mounts.now, hosts.added.front()))
+    if (const auto old = old_paths.find(mounted.container);
+        after.model[mounted.service].name == service.now && old != old_paths.end() &&
+        !taken.contains(mounted.path))
+      directories.push_back({old->second, mounted.path});
+  return directories;
+}
+
+/// Reports services that move to other hosts and leave their data behind.
+void check_host_moves(const backend::PlanContext& context, const DataMountsDiff& mounts) {
+  const auto &before = context.before, &after = context.after;
+  for (const auto service : model::all<model::ServiceView>(after.model)) {
+    if (service.mounts().empty()) continue;
+    const auto& old_name = context.service_renames.old_name(service->name);
+    const auto hosts =
+        domain::membership_change(before.model, after.model, service->name, context.host_renames, old_name);
+    if (hosts.added.empty() || hosts.removed.empty() || replicates_data(after.model, service, hosts))
+      continue;
+    const auto directories = moved_directories(before, after, mounts, {service->name, old_name}, hosts);
+    if (directories.empty()) continue;
+    std::vector<std::string> empty, copies;
+    for (const auto& [from, to] : directories) {
+      empty.push_back(empty_directory(to));
+      copies.push_back(fmt::format("`{}` to `{}`", from, to));
+    }
+    const auto added = describe_hosts(hosts.added), removed = describe_hosts(hosts.removed);
+    context.sink
+        .report(catalog::data_left_behind, service.on().span().without_provenance(), service->name,
+                fmt::format("{} on {}", enumerate(empty), added), "on " + removed)
+        .with_hint(fmt::format(
+            "to keep the data, stop `{}` on {} and copy {} on {} before you run `core/{}.sh` there", old_name,
+            removed, enumerate(copies), added, service->name));
+  }
+}
+
+/// The hosts of one group whose addresses belonged to other names in the old revision.
+struct AddressTakeovers {
+  Span span;
+  std::vector<std::string> names, old_names;
+  std::set<std::string> ensembles = {};  ///< services that can continue with such a host as a new member
+  std::set<std::string> logs = {};       ///< services whose log survives only if the hardware is the same
+};
+
+void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, DiagnosticSink& sink) {
+  const bool is_one = hosts.names.size() == 1;
+  auto& warning = sink.report(
+      catalog::host_renamed, hosts.span.without_provenance(),
+      backend::some_of(hosts.names) + (is_one ? " has the old address" : " have the old addresses"),
+      backend::some_of(hosts.old_names), is_one ? "it as a different host" : "them as different hosts");
+  if (!are_renamed) {
+    warning.with_hint(
+        "keep the address of each name; if the hosts were only readdressed, nothing needs to be done");
+    return;
+  }
+  warning.with_hint(
+      "keep the old name; if it is the same host, remove the marker files that the scripts name, one for "
+      "each service with data");
+  for (const auto& service : hosts.ensembles)
+    warning.with_hint(fmt::format(
+        "on the same host, `{0}` also finds the old member ID on disk: remove its container, directories and "
+        "marker files there, then run `core/{0}.sh --init-volume`; the other members restore the data",
+        service));
+  for (const auto& service : hosts.logs)
+    warning.with_hint(
+        fmt::format("if a different host took over the address, `{}` loses its replicated log because too "
+                    "few replicas remain",
+                    service));
+}
+
+/// Records the ensembles of which the host in `rename` is a member under both of its names.
+void add_affected_ensembles(const backend::Transition& transition, const domain::HostRenames& rename,
+                            AddressTakeovers& hosts) {
+  const auto &before = transition.before.model, &after = transition.after.model;
+  for (const auto service : model::all<model::ServiceView>(after)) {
+    const auto ensemble = domain::ensemble_of(after, service);
+    if (!ensemble) continue;
+    const auto members = domain::membership_change(before, after, service->name);
+    if (members.count_renamed(rename) == 0) continue;
+    // The excluded cases are errors: HERD7041 and HERD7042.
+    if (ensemble->changes_members_live && !members.loses_state(transition.host_renames))
+      hosts.ensembles.insert(service->name);
+    if (!ensemble->quorum_env.empty() && members.loses_quorum() &&
+        !domain::membership_change(before, after, service->name, transition.host_renames).loses_quorum())
+      hosts.logs.insert(service->name);
+  }
+}
+
+}  // namespace
+
+void check_data_changes(const backend::PlanContext& context) {
+  const auto &before = context.before, &after = context.after;
+  auto& sink = context.sink;
+  const auto old = data_mounts_by_host(before.model);
+  std::set<model::DeclId> misplaced;  // report once for all hosts
+  std::set<std::pair<model::DeclId, std::string>> moved;
+  UnmountCheck unmounted(before, after, sink);
+  for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i)
+    if (const auto known = old.find(after.model.hosts[model::HostId{i}].name); known != old.end())
+      unmounted.check(model::HostId{i}, known->second);
+  const auto written = data_mounts_by_host(after.model);
+  check_host_moves(context, {old, written});
+  for (const auto& [host, mounts] : written) {
+    const auto known = old.find(host);
+    if (known == old.end()) continue;
+    for (const auto& now : mounts) {
+      const MountOnHost mount{before, after, known->second, now};
+      if (!misplaced.contains(now.service) && check_owner(mount, mounts, sink)) misplaced.insert(now.service);
+      const std::pair key(now.service, now.container);
+      if (!moved.contains(key) && check_path(mount, sink)) moved.insert(key);
+    }
+  }
+}
+
+void check_host_renames(const backend::PlanContext& context) {
+  const auto old_names = domain::hosts_by_address(context.before.model);
+  std::map<std::pair<model::DeclId, bool>, AddressTakeovers> groups;  // one warning per machine group
+  for (const auto& host : context.after.model.hosts) {
+    const auto old = old_names.find(host.address);
+    if (old == old_names.end() || old->second == host.name) continue;
+    auto& hosts = groups[{host.machines, context.host_renames.contains(old->second)}];
+    if (hosts.names.empty()) hosts.span = host.span;
+    hosts.names.push_back(fmt::format("`{}`", host.name));
+    hosts.old_names.push_back(fmt::format("`{}`", old->second));
+    add_affected_ensembles(context, {{old->second, host.name}}, hosts);
+  }
+  for (const auto& [group, hosts] : groups) report_takeovers(hosts, group.second, context.sink);
+}
+
+}  // namespace herdc::docker

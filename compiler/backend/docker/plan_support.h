@@ -1,0 +1,27 @@
+#pragma once
+
+#include <array>
+
+#include "compiler/backend/changes.h"
+
+/// The Docker backend's contribution to `herdc plan`.
+namespace herdc::docker {
+
+/// The kinds of the resources that `state` produces.
+extern const std::array<backend::ResourceKind, 4> resource_kinds;
+
+/// Warns about services that would start without their data or with the data of another service.
+///
+/// The scripts record the owner of each directory in a marker file, and never move data.
+void check_data_changes(const backend::PlanContext& context);
+
+/// Warns about services whose host port would still be held by a container of the old revision.
+void check_port_handovers(const backend::PlanContext& context);
+
+/// Warns about hosts that take over the address of another name, and so probably also its disks.
+void check_host_renames(const backend::PlanContext& context);
+
+inline constexpr std::array<backend::PlanCheck, 3> plan_checks = {&check_data_changes, &check_port_handovers,
+                                                                  &check_host_renames};
+
+}  // namespace herdc::docker

@@ -1,0 +1,213 @@
+// The plan check for host ports that pass from one service to another.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/backend/docker/plan_support.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_plan.h"
+#include "compiler/model/ports.h"
+#include "compiler/model/views.h"
+
+namespace herdc::docker {
+namespace {
+
+using NameList = std::vector<std::string>;
+
+struct BoundPort {
+  std::string service;
+  model::TakenPort port;
+};
+
+/// Returns the host ports of all services, keyed by host name.
+std::map<std::string, std::vector<BoundPort>> bound_ports_by_host(const model::Model& model) {
+  std::map<std::string, std::vector<BoundPort>> bound;
+  for (const auto id : model.of_kind(schema::BlockType::service))
+    for (const auto& [name, entry] : model::ServiceView(model[id]).ports().items())
+      for (const auto host : model.hosts_of(id))
+        if (auto port = model::taken_port(model, model[id], entry, host))
+          bound[model.hosts[host].name].push_back({model[id].name, std::move(*port)});
+  return bound;
+}
+
+/// A port that `receiver` binds in the new revision and `owner` bound on the same host in the old one.
+struct Handover {
+  std::string receiver, owner;
+  std::string port;  ///< "8001/tcp"
+};
+
+std::vector<Handover> handovers(const std::vector<BoundPort>& old, const std::vector<BoundPort>& now) {
+  std::vector<Handover> all;
+  for (const auto& before : old)
+    for (const auto& after : now)
+      if (before.service != after.service && model::meet(before.port, after.port))
+        all.push_back(
+            {after.service, before.service, fmt::format("{}/{}", after.port.number, after.port.protocol)});
+  return all;
+}
+
+/// Removes and returns the last handover and all others that are transitively connected to it by a service.
+std::vector<Handover> take_connected(std::vector<Handover>& all) {
+  std::vector<Handover> connected = {all.back()};
+  all.pop_back();
+  for (std::size_t i = 0; i < connected.size(); ++i) {
+    const std::set<std::string> names = {connected[i].receiver, connected[i].owner};
+    const auto others = std::stable_partition(all.begin(), all.end(), [&](const Handover& other) {
+      return !names.contains(other.receiver) && !names.contains(other.owner);
+    });
+    connected.insert(connected.end(), others, all.end());
+    all.erase(others, all.end());
+  }
+  return connected;
+}
+
+/// The start order and the hosts of a cluster's services.
+struct ServicePlacement {
+  std::map<std::string, std::size_t> start_positions;  ///< by service name
+  std::map<std::string, std::set<std::string>> by_host;
+
+  explicit ServicePlacement(const backend::Revision& revision) {
+    for (const auto id : revision.graph.start_order) {
+      start_positions.emplace(revision.model[id].name, start_positions.size());
+      for (const auto host : revision.model.hosts_of(id))
+        by_host[revision.model.hosts[host].name].insert(revision.model[id].name);
+    }
+  }
+};
+
+/// Connected handovers on one host.
+///
+/// The scripts run in start order, and each stops only the old container of its own service. A service that
+/// left the host keeps running until the operator removes it.
+class HandoverGroup {
+ public:
+  HandoverGroup(std::vector<Handover> all, const ServicePlacement& services, const std::string& host)
+      : handovers_(std::move(all)),
+        start_positions_(services.start_positions),
+        on_host_(services.by_host.at(host)) {
+    std::sort(handovers_.begin(), handovers_.end(), [&](const Handover& a, const Handover& b) {
+      return start_positions_.at(a.receiver) < start_positions_.at(b.receiver);
+    });
+  }
+
+  /// Returns the first handover that fails if the scripts run in start order, or null if all succeed.
+  const Handover* conflict() const {
+    const auto found = std::find_if(handovers_.begin(), handovers_.end(), [&](const Handover& one) {
+      return !on_host_.contains(one.owner) ||
+             start_positions_.at(one.owner) > start_positions_.at(one.receiver);
+    });
+    return found == handovers_.end() ? nullptr : &*found;
+  }
+
+  /// Returns commands that free each port before it is needed. A cycle is broken by stopping a container.
+  NameList commands() const {
+    NameList commands;
+    std::set<std::string> owners;
+    for (const auto& one : handovers_)
+      if (on_host_.contains(one.owner))
+        owners.insert(one.owner);
+      else if (const auto command = removal_command(one.owner); !contains(commands, command))
+        commands.push_back(command);
+    auto waiting = in_start_order();
+    while (!waiting.empty()) {
+      auto next = std::find_if(waiting.begin(), waiting.end(),
+                               [&](const auto& service) { return blocking_owners(service, owners).empty(); });
+      if (next == waiting.end()) {
+        next = waiting.begin();
+        for (const auto& owner : blocking_owners(*next, owners)) {
+          commands.push_back(fmt::format("`docker stop {}`", owner));
+          owners.erase(owner);
+        }
+      }
+      commands.push_back(fmt::format("`core/{}.sh`", *next));
+      owners.erase(*next);
+      waiting.erase(next);
+    }
+    return commands;
+  }
+
+ private:
+  static bool contains(const NameList& names, const std::string& name) {
+    return std::find(names.begin(), names.end(), name) != names.end();
+  }
+
+  /// A service that only left this host still has a script; a deleted service does not.
+  std::string removal_command(const std::string& service) const {
+    return start_positions_.contains(service) ? fmt::format("`core/{}.sh --leave`", service)
+                                              : fmt::format("`docker stop {0} && docker rm {0}`", service);
+  }
+
+  NameList in_start_order() const {
+    std::set<std::string> services;
+    for (const auto& one : handovers_)
+      for (const auto& name : {one.receiver, one.owner})
+        if (on_host_.contains(name)) services.insert(name);
+    NameList sorted(services.begin(), services.end());
+    std::sort(sorted.begin(), sorted.end(),
+              [&](const auto& a, const auto& b) { return start_positions_.at(a) < start_positions_.at(b); });
+    return sorted;
+  }
+
+  /// Returns the `owners` that still hold a port which `service` needs.
+  std::set<std::string> blocking_owners(const std::string& service,
+                                        const std::set<std::string>& owners) const {
+    std::set<std::string> found;
+    for (const auto& one : handovers_)
+      if (one.receiver == service && owners.contains(one.owner)) found.insert(one.owner);
+    return found;
+  }
+
+  std::vector<Handover> handovers_;  ///< sorted by the start position of the receiver
+  const std::map<std::string, std::size_t>& start_positions_;
+  const std::set<std::string>& on_host_;
+};
+
+/// A failing handover and the hosts on which it occurs.
+struct HandoverConflict {
+  std::string port;
+  std::map<NameList, NameList> hosts;  ///< keyed by the commands that resolve it there
+};
+using HandoverConflicts =
+    std::map<std::pair<std::string, std::string>, HandoverConflict>;  ///< by receiver and owner
+
+HandoverConflicts find_handover_conflicts(const backend::Revision& before, const backend::Revision& after,
+                                          const ServicePlacement& services) {
+  HandoverConflicts conflicts;
+  const auto old = bound_ports_by_host(before.model);
+  for (const auto& [host, now] : bound_ports_by_host(after.model)) {
+    const auto known = old.find(host);
+    if (known == old.end()) continue;
+    for (auto all = handovers(known->second, now); !all.empty();) {
+      const HandoverGroup group(take_connected(all), services, host);
+      const auto* first = group.conflict();
+      if (first == nullptr) continue;
+      auto& conflict =
+          conflicts.try_emplace({first->receiver, first->owner}, HandoverConflict{first->port, {}})
+              .first->second;
+      conflict.hosts[group.commands()].push_back(host);
+    }
+  }
+  return conflicts;
+}
+
+}  // namespace
+
+void check_port_handovers(const backend::PlanContext& context) {
+  const auto &before = context.before, &after = context.after;
+  const ServicePlacement old(before), now(after);
+  for (const auto& [names, conflict] : find_handover_conflicts(before, after, now)) {
+    const auto& [receiver, owner] = names;
+    const auto& service = after.model[after.graph.start_order[now.start_positions.at(receiver)]];
+    const bool is_renamed = !old.start_positions.contains(receiver) && !now.start_positions.contains(owner);
+    auto& found = context.sink.report(catalog::port_still_in_use, service.span.without_provenance(), receiver,
+                                      owner, conflict.port);
+    for (const auto& [commands, hosts] : conflict.hosts)
+      found.with_hint(fmt::format("{}on {}{}: {}", is_renamed ? "keep the old name; or, " : "",
+                                  hosts.size() > 1 ? "each of " : "", backend::describe_hosts(hosts),
+                                  join(commands, ", then ")));
+  }
+}
+
+}  // namespace herdc::docker

@@ -1,0 +1,62 @@
+// Collects the inputs that all apps of a cluster share.
+
+#include <algorithm>
+
+#include "compiler/backend/marathon/app_builder.h"
+#include "compiler/base/spelling.h"
+#include "compiler/base/text.h"
+#include "compiler/domain/agents.h"
+
+namespace herdc::marathon {
+namespace {
+
+/// Returns whether a flag looks like a misspelling of `attributes`, which the Mesos backend reports.
+bool has_misspelt_attributes(model::SlavesView pool) {
+  return std::ranges::any_of(pool.flags().variants(), [](auto flags) {
+    return !flags.contains("attributes") && std::any_of(flags.begin(), flags.end(), [](const auto& flag) {
+      return nearest(flag.first, {"attributes"}).has_value();
+    });
+  });
+}
+
+/// Folds `known` into a running maximum, which becomes unknown as soon as any value is.
+template <class T>
+void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bool first) {
+  if (!known)
+    maximum.reset();
+  else if (first || (maximum && *maximum < *known))
+    maximum = known;
+}
+
+AgentSummary summarize_agents(const model::Model& model) {
+  AgentSummary agents;
+  for (const auto pool : model::all<model::SlavesView>(model)) {
+    if (has_misspelt_attributes(pool)) agents.attributes_known = false;
+    update_maximum(agents.max_cpus, pool.cpus().optional(), !agents.declared);
+    update_maximum(agents.max_memory, domain::offered_memory(pool), !agents.declared);
+    agents.declared = true;
+  }
+  for (const auto& agent : domain::agents_of(model)) {
+    for (const auto& [name, value] : agent.attributes) agents.attributes.insert(name);
+    if (agent.ports)
+      agents.ports.insert(agent.ports->list.begin(), agent.ports->list.end());
+    else
+      agents.ports_known = false;
+  }
+  return agents;
+}
+
+}  // namespace
+
+bool AgentSummary::offers_port(std::int64_t port) const {
+  return !declared || !ports_known || std::ranges::any_of(ports, [&](const auto& range) {
+    return std::cmp_less_equal(range.first, port) && std::cmp_less_equal(port, range.second);
+  });
+}
+
+ClusterContext cluster_context(const model::Model& model, const image::Contexts& images) {
+  const auto version = model::ClusterView(model[model.cluster]).targets().marathon().value_or("1.11");
+  return {model, images, parse_version(version), version, summarize_agents(model)};
+}
+
+}  // namespace herdc::marathon

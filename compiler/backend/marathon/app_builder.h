@@ -1,0 +1,105 @@
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "compiler/artifact/document.h"
+#include "compiler/backend/marathon/api_schema.h"
+#include "compiler/diagnostics/catalog_marathon.h"
+#include "compiler/diagnostics/sink.h"
+#include "compiler/image/contexts.h"
+#include "compiler/model/apps.h"
+#include "compiler/model/model.h"
+#include "compiler/model/views.h"
+
+namespace herdc::marathon {
+
+using artifact::Document;
+
+/// The capabilities of all agents together, against which apps are checked.
+struct AgentSummary {
+  bool declared = false;             ///< the cluster declares agents; otherwise nothing can be checked
+  std::set<std::string> attributes;  ///< the attribute names that any agent has
+  bool attributes_known = true;      ///< false if a flag looks like a misspelling of `attributes`
+  bool ports_known = true;           ///< false if herdc cannot determine the ports of some agent
+  std::set<std::pair<std::uint64_t, std::uint64_t>> ports;  ///< the ranges that any agent offers
+  std::optional<Decimal> max_cpus;         ///< of the largest agent; absent if a pool has no `cpus`
+  std::optional<model::Bytes> max_memory;  ///< the same for the memory that is offered to tasks
+
+  /// Returns whether an agent offers `port`, or true if that is unknown.
+  bool offers_port(std::int64_t port) const;
+};
+
+/// The inputs that all apps of a cluster share.
+struct ClusterContext {
+  const model::Model& model;
+  const image::Contexts& images;
+  Version version;           ///< the target version of Marathon
+  std::string version_text;  ///< as written in `targets`
+  AgentSummary agents;
+};
+
+using model::app_id;
+
+/// The network mode of an app. `container` is a named network, which only `marathon { … }` can select.
+enum class Network { bridge, host, container };
+
+/// A named port of an app. Its index in `AppBuilder::ports` is the number in $PORT0, $PORT1 and so on.
+struct Port {
+  std::string name;
+  std::optional<std::int64_t> listen, host_port, service;
+  std::string protocol;
+  model::PortView source;
+  Span span;
+};
+
+/// The state while the definition of one app is built.
+class AppBuilder {
+ public:
+  AppBuilder(const ClusterContext& cluster, model::DeclId id, DiagnosticSink& sink);
+
+  const ClusterContext& cluster() const { return cluster_; }
+  const model::Model& model() const { return cluster_.model; }
+  model::AppView app() const { return app_; }
+  Version version() const { return cluster_.version; }
+
+  DiagnosticSink& sink() const { return sink_; }
+
+  Document document;        ///< the app definition
+  std::vector<Port> ports;  ///< in source order
+  Network network = Network::host;
+
+ private:
+  const ClusterContext& cluster_;
+  const model::AppView app_;
+  DiagnosticSink& sink_;
+};
+
+/// Returns whether the app mounts a volume with a `size`, which Mesos creates on the agent of each task.
+bool has_persistent_volume(const model::Model& model, model::AppView app);
+
+/// Returns whether the Docker containerizer runs the app: it has an image, and `marathon { … }` does not
+/// select the container type MESOS.
+bool runs_in_docker(const AppBuilder& builder);
+
+// The steps of `build_app` that have their own files. Each adds to `builder.document` and reports errors.
+void build_ports(AppBuilder& builder);
+void build_health_check(AppBuilder& builder);
+void merge_raw_fields(AppBuilder& builder);
+
+/// Collects the target version and the capabilities of the agents.
+ClusterContext cluster_context(const model::Model& model, const image::Contexts& images);
+
+/// Builds the definition of an app for Marathon's API, with all significant defaults written out.
+///
+/// Reports everything that Marathon would reject or misinterpret. The document is incomplete after an error.
+AppBuilder build_app(const ClusterContext& cluster, model::DeclId app, DiagnosticSink& sink);
+
+/// Returns the variables, such as "PORT0" and "PORT", through which the app reads port `number` by its index.
+std::set<std::string> positional_variables(const AppBuilder& builder, std::size_t number);
+
+}  // namespace herdc::marathon

@@ -1,0 +1,391 @@
+// Translates the network and the ports of an app, and checks its uses of Marathon's port variables.
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <set>
+
+#include "compiler/backend/marathon/app_builder.h"
+#include "compiler/base/text.h"
+
+namespace herdc::marathon {
+namespace {
+
+/// A use of a variable that starts with PORT.
+struct PortReference {
+  std::string variable;  ///< "PORT0"
+  Span span;
+  bool has_default = false;  ///< "${PORT0:-80}"
+};
+
+bool is_name_character(char c) {
+  return is_letter(c) || is_digit(c) || c == '_';
+}
+
+/// Appends the variables in `text` that follow `$` or `${` and start with PORT.
+void add_references(const std::string& text, Span span, std::vector<PortReference>& references) {
+  for (auto at = text.find("PORT"); at != std::string::npos; at = text.find("PORT", at + 1)) {
+    const bool is_reference = at > 0 && (text[at - 1] == '$' || (at > 1 && text.substr(at - 2, 2) == "${"));
+    if (!is_reference) continue;
+    auto end = at;
+    while (end < text.size() && is_name_character(text[end])) ++end;
+    const bool has_default = text[at - 1] == '{' && end < text.size() && text[end] != '}';
+    references.push_back({text.substr(at, end - at), span, has_default});
+  }
+}
+
+bool is_positional_variable(const std::string& variable, std::size_t number) {
+  return variable == "PORT" + std::to_string(number) || (variable == "PORT" && number == 0);
+}
+
+/// Marathon only converts the name to uppercase, so a shell cannot read the variable of a port with a dash.
+/// Source: Marathon 1.11, `EnvironmentHelper.portsEnv`.
+bool is_variable_for(const std::string& variable, std::size_t number, const std::string& name) {
+  return is_positional_variable(variable, number) || variable == "PORT_" + to_upper(name);
+}
+
+/// Returns the variables that the app's image declares in `reads`.
+std::vector<std::string> image_reads(const AppBuilder& builder) {
+  return model::as<model::ImageView>(builder.model(), builder.app().image()).reads().to_vector();
+}
+
+/// Returns whether the app's environment, its command or its image defines the variable.
+bool is_set_elsewhere(const AppBuilder& builder, const std::string& variable) {
+  const auto app = builder.app();
+  return app.env().contains(variable) || model::raw_variables(app).contains(variable) ||
+         (app.cmd() && app.cmd()->find(variable + "=") != std::string::npos) ||
+         model::as<model::ImageView>(builder.model(), app.image()).env().contains(variable);
+}
+
+bool is_defined_by_marathon(const AppBuilder& builder, const std::string& variable) {
+  if (variable == "PORTS") return !builder.ports.empty();
+  for (std::size_t i = 0; i < builder.ports.size(); ++i)
+    if (is_variable_for(variable, i, builder.ports[i].name)) return true;
+  return false;
+}
+
+/// Returns "admin" for "PORT_ADMIN", or "" if the variable does not correspond to a valid port name.
+std::string port_name_in(const std::string& variable) {
+  if (!variable.starts_with("PORT_")) return "";
+  const auto name = to_lower(replace_all(variable.substr(5), "_", "-"));
+  return !name.empty() && is_lower(name.front()) && (is_lower(name.back()) || is_digit(name.back())) ? name
+                                                                                                     : "";
+}
+
+/// Returns whether the name has the form of one of Marathon's port variables.
+bool is_port_variable(const std::string& variable) {
+  const auto number = variable.substr(4);
+  return variable == "PORTS" || number.empty() || !port_name_in(variable).empty() ||
+         (number.size() < 6 && std::all_of(number.begin(), number.end(), is_digit));
+}
+
+std::string describe_ports(const AppBuilder& builder) {
+  std::vector<std::string> words;
+  for (std::size_t i = 0; i < builder.ports.size(); ++i)
+    words.push_back(fmt::format("`{}` ($PORT{})", builder.ports[i].name, i));
+  return enumerate(words, "and");
+}
+
+std::string hint_for_missing_port(const AppBuilder& builder, const std::string& name) {
+  const auto port = std::ranges::find(builder.ports, name, &Port::name);
+  if (port != builder.ports.end())
+    return fmt::format("Marathon names the variable `PORT_{}`, which a shell cannot read: use `$PORT{}`",
+                       to_upper(name), port - builder.ports.begin());
+  if (name.find('-') != std::string::npos)
+    return fmt::format("add `ports {{ {} = {{}} }}` as the last port, and read it as `$PORT{}`", name,
+                       builder.ports.size());
+  const bool first = builder.ports.empty();
+  return fmt::format("declare {}: `ports {{ {} = {{}} }}`", first ? "a port" : "another port",
+                     !name.empty() ? name
+                     : first       ? "http"
+                                   : "…");
+}
+
+void report_undefined_variable(const AppBuilder& builder, const PortReference& reference) {
+  const auto name = port_name_in(reference.variable);
+  const auto count = builder.ports.size();
+  builder.sink()
+      .report(catalog::undefined_port_variable, reference.span, "$" + reference.variable, builder.app()->name,
+              count == 0 ? "no port"
+                         : fmt::format("the port{} {}", count == 1 ? "" : "s", describe_ports(builder)))
+      .with_hint(hint_for_missing_port(builder, name))
+      .with_fix(count == 0 && name.empty()
+                    ? diagnostics::insertion_fix(builder.app()->span, "ports { http = {} }")
+                    : diagnostics::Fix{});
+}
+
+/// Returns the port variables in the app's command, arguments and environment.
+std::vector<PortReference> port_references(const AppBuilder& builder) {
+  std::vector<PortReference> references;
+  const auto app = builder.app();
+  const auto add = [&](const model::Value& value) {
+    add_references(model::word(builder.model(), value), value.span, references);
+  };
+  if (app.cmd()) add_references(*app.cmd(), app.cmd().span(), references);
+  for (const auto argument : app.args()) add(*argument);
+  for (const auto& [name, value] : app.env()) add(*value);
+  for (const auto& [name, value] : model::raw_variables(app))
+    if (model::AnyView(value).as_string()) add(value);
+  return references;
+}
+
+/// Returns `port_references` and the port variables in the health check command.
+std::vector<PortReference> all_port_references(const AppBuilder& builder) {
+  auto references = port_references(builder);
+  if (const auto command = builder.app().health().command())
+    add_references(*command, command.span(), references);
+  return references;
+}
+
+/// Reports port variables that Marathon will not define because the app has no such port.
+void check_port_references(const AppBuilder& builder) {
+  if (model::raw_field(builder.app(), {"container", "port_mappings"}) != nullptr ||
+      model::raw_field(builder.app(), {"container", "docker", "port_mappings"}) != nullptr)
+    return;  // raw mappings are not in `builder.ports`
+  std::set<std::string> seen;
+  for (const auto& reference : all_port_references(builder))
+    if (!reference.has_default && is_port_variable(reference.variable) &&
+        !is_defined_by_marathon(builder, reference.variable) &&
+        !is_set_elsewhere(builder, reference.variable) && seen.insert(reference.variable).second)
+      report_undefined_variable(builder, reference);
+}
+
+/// Returns the variable through which the app or its image reads port `number`, or "" if there is none.
+std::string variable_of_port(const AppBuilder& builder, std::size_t number) {
+  const auto& name = builder.ports[number].name;
+  for (const auto& reference : port_references(builder))
+    if (is_variable_for(reference.variable, number, name)) return "$" + reference.variable;
+  for (const auto& variable : image_reads(builder))
+    if (is_variable_for(variable, number, name)) return "$" + variable;
+  return "";
+}
+
+std::string service_port_hint(std::int64_t number) {
+  return fmt::format("if load balancers should use {0}, write `{{ service = {0} }}`", number);
+}
+
+void put_labels(Document& entry, const Port& port, const AppBuilder& builder) {
+  const auto source = port.source.labels();
+  if (!source) return;
+  auto& labels = entry.put("labels", Document::object(source.span()));
+  for (const auto& [name, value] : source)
+    labels.put(name, Document::string(model::word(builder.model(), *value), value.span()));
+}
+
+void put_port_details(Document& entry, const Port& port, const AppBuilder& builder) {
+  if (builder.version() >= port_names_since) entry.put("name", Document::string(port.name, port.span));
+  entry.put("protocol", Document::string(port.protocol, port.span));
+  put_labels(entry, port, builder);
+}
+
+/// Returns the span of the field that determines the network mode.
+Span network_span(const AppBuilder& builder) {
+  return builder.app().network() ? builder.app().network().span() : builder.app().image().span();
+}
+
+// Bridge and container networks: port mappings.
+
+diagnostics::Fix host_port_removal(const Port& port) {
+  const auto field = port.source.host_port();
+  return field ? diagnostics::removal_fix(field.span(), "remove `host_port`") : diagnostics::Fix{};
+}
+
+void check_offered(const AppBuilder& builder, const Port& port, std::int64_t number) {
+  if (builder.cluster().agents.offers_port(number)) return;
+  builder.sink()
+      .report(catalog::port_not_offered, port.span, number)
+      .with_label(fmt::format("port `{}` of `{}`", port.name, builder.app()->name))
+      .with_hint(service_port_hint(number))
+      .with_fix(port.listen
+                    ? host_port_removal(port)
+                    : diagnostics::replacement_fix(port.span, fmt::format("{{ service = {} }}", number)))
+      .with_hint("otherwise make the agents offer it: `flags { resources = \"ports:[…]\" }`");
+}
+
+Document mapping(const AppBuilder& builder, const Port& port) {
+  auto entry = Document::object(port.span);
+  entry.put("containerPort", Document::integer(port.listen.value_or(0), port.span));
+  if (builder.network == Network::bridge || port.host_port)
+    entry.put("hostPort", Document::integer(port.host_port.value_or(0), port.span));
+  if (port.service) entry.put("servicePort", Document::integer(*port.service, port.source.service().span()));
+  put_port_details(entry, port, builder);
+  if (port.host_port) check_offered(builder, port, *port.host_port);
+  return entry;
+}
+
+/// Returns whether the app lists its ports in `ip_address.discovery`. Marathon then rejects any other list of
+/// ports, even an empty one.
+bool has_discovery_ports(model::AppView app) {
+  return app.marathon()["ip_address"].as_map().contains("discovery");
+}
+
+/// A command with its own network runs in a Mesos container without an image.
+void put_mesos_container(AppBuilder& builder, Span span) {
+  auto type = Document::string("MESOS", span);
+  type.is_default = true;
+  builder.document.object_at("container", span).put("type", std::move(type));
+  if (builder.version() < networks_since)
+    builder.sink().report(catalog::other_marathon_version, span, "container.portMappings", "since 1.5",
+                          builder.cluster().version_text);
+}
+
+void put_mappings(AppBuilder& builder) {
+  const auto span = builder.app().ports().span();
+  if (builder.ports.empty() && (has_discovery_ports(builder.app()) || !builder.app().image())) return;
+  if (!builder.app().image()) put_mesos_container(builder, span);
+  auto list = Document::array(span);
+  list.is_default = builder.ports.empty();
+  list.extra_origins = {network_span(builder)};
+  for (const auto& port : builder.ports) list.add(mapping(builder, port));
+  auto& container = builder.document.object_at("container", span);
+  auto& holder = builder.version() >= networks_since ? container : container.object_at("docker", span);
+  holder.put("portMappings", std::move(list));
+}
+
+// Host network: port definitions.
+
+/// Returns the host port if it is fixed. A port definition has a single number, which is the host port if
+/// `requirePorts` is set and otherwise the service port.
+std::optional<std::int64_t> fixed_number(const Port& port) {
+  return port.listen ? port.listen : port.host_port;
+}
+
+void report_host_port(const AppBuilder& builder, const Port& port, std::string_view why,
+                      std::string_view hint) {
+  builder.sink()
+      .report(catalog::port_of_host_network, port.span, why)
+      .with_label(fmt::format("port `{}` of `{}`", port.name, builder.app()->name))
+      .with_hint(std::string(hint));
+}
+
+void check_fixed(const AppBuilder& builder, std::size_t number) {
+  const auto& port = builder.ports[number];
+  const auto fixed = *fixed_number(port);
+  const auto variable = variable_of_port(builder, number);
+  if (port.host_port && port.listen && port.host_port != port.listen)
+    report_host_port(builder, port, "`listen` and `host_port` must be equal", "remove one of them");
+  else if (port.service && port.service != fixed)
+    report_host_port(builder, port, "the host port and the service port must be equal",
+                     "remove `listen` and `host_port`, and listen on the port that Marathon assigns");
+  else if (!port.host_port && !variable.empty())
+    builder.sink()
+        .report(catalog::ignores_assigned_port, port.span, fixed, builder.app()->name)
+        .with_label(fmt::format("the app reads the port from `{}`", variable))
+        .with_hint(service_port_hint(fixed))
+        .with_fix(diagnostics::replacement_fix(port.span, fmt::format("{{ service = {} }}", fixed)))
+        .with_hint(fmt::format("to make Marathon assign {0}, write `{{ host_port = {0} }}`", fixed));
+}
+
+/// `requirePorts` applies to all ports of an app.
+void check_mixed_ports(const AppBuilder& builder) {
+  const auto& ports = builder.ports;
+  const auto is_fixed = [](const Port& port) { return fixed_number(port).has_value(); };
+  const auto fixed = std::find_if(ports.begin(), ports.end(), is_fixed);
+  for (const auto& port : ports)
+    if (fixed != ports.end() && !is_fixed(port) && port.service)
+      report_host_port(
+          builder, port,
+          fmt::format("`{}` is a fixed port, so Marathon would require this number on the agent too",
+                      fixed->name),
+          "remove `service`, or remove the number of the other port");
+}
+
+Document definition(const AppBuilder& builder, const Port& port) {
+  auto entry = Document::object(port.span);
+  const auto number = fixed_number(port).value_or(port.service.value_or(0));
+  entry.put("port", Document::integer(number, port.span));
+  put_port_details(entry, port, builder);
+  return entry;
+}
+
+/// Returns the `ports` array of Marathon before 1.1, which holds only numbers.
+Document plain_numbers(const AppBuilder& builder) {
+  auto list = Document::array(builder.app().ports().span());
+  for (const auto& port : builder.ports) {
+    if (port.protocol != "tcp")
+      report_host_port(builder, port, "Marathon before 1.1 supports only TCP", "remove `protocol`");
+    if (port.source.labels())
+      report_host_port(builder, port, "Marathon before 1.1 does not support port labels", "remove `labels`");
+    list.add(Document::integer(fixed_number(port).value_or(port.service.value_or(0)), port.span));
+  }
+  return list;
+}
+
+void put_definitions(AppBuilder& builder) {
+  const auto span = builder.app().ports().span();
+  auto list = builder.version() >= port_names_since ? Document::array(span) : plain_numbers(builder);
+  if (builder.version() >= port_names_since)
+    for (const auto& port : builder.ports) list.add(definition(builder, port));
+  list.is_default = builder.ports.empty();
+  list.extra_origins = {network_span(builder)};
+  builder.document.put(builder.version() >= port_names_since ? "portDefinitions" : "ports", std::move(list));
+  const auto fixed = std::find_if(builder.ports.begin(), builder.ports.end(),
+                                  [](const Port& port) { return fixed_number(port).has_value(); });
+  if (fixed != builder.ports.end())
+    builder.document.put("requirePorts", Document::boolean(true, fixed->span)).extra_origins = {
+        network_span(builder)};
+}
+
+void check_definitions(const AppBuilder& builder) {
+  if (!builder.app().image() && !builder.app().cmd())
+    return;  // adding the missing image may change the network
+  for (std::size_t i = 0; i < builder.ports.size(); ++i)
+    if (fixed_number(builder.ports[i])) check_fixed(builder, i);
+  check_mixed_ports(builder);
+}
+
+// All networks.
+
+void put_network(AppBuilder& builder) {
+  const auto span = network_span(builder);
+  const bool bridge = builder.network == Network::bridge;
+  if (builder.network == Network::container) return;  // set in `marathon { … }`
+  if (builder.version() >= networks_since) {
+    auto network = Document::object(span);
+    network.put("mode", Document::string(bridge ? "container/bridge" : "host", span));
+    auto& list = builder.document.put("networks", Document::array(span));
+    list.add(std::move(network));
+    list.is_default = !builder.app().network();
+  } else if (builder.app().image()) {
+    auto& docker = builder.document.object_at("container", span).object_at("docker", span);
+    auto word = Document::string(bridge ? "BRIDGE" : "HOST", span);
+    word.is_default = !builder.app().network();
+    docker.put("network", std::move(word));
+  }
+}
+
+void check_no_addresses(const AppBuilder& builder) {
+  for (const auto& [name, port] : builder.app().ports())
+    if (const auto address = port.address())
+      builder.sink()
+          .report(catalog::app_port_with_address, address.span())
+          .with_hint("remove `address`")
+          .with_fix(diagnostics::removal_fix(address.span()));
+}
+
+}  // namespace
+
+std::set<std::string> positional_variables(const AppBuilder& builder, std::size_t number) {
+  std::set<std::string> variables;
+  for (const auto& reference : all_port_references(builder)) variables.insert(reference.variable);
+  if (std::ranges::any_of(builder.ports,
+                          [](const Port& port) { return !port.listen; }))  // a port is assigned dynamically
+    for (const auto& variable : image_reads(builder)) variables.insert(variable);
+  std::erase_if(variables, [&](const auto& variable) {
+    return !is_positional_variable(variable, number) || is_set_elsewhere(builder, variable);
+  });
+  return variables;
+}
+
+void build_ports(AppBuilder& builder) {
+  check_no_addresses(builder);
+  check_port_references(builder);
+  put_network(builder);
+  if (builder.network == Network::host) {
+    check_definitions(builder);
+    put_definitions(builder);
+  } else {
+    put_mappings(builder);
+  }
+}
+
+}  // namespace herdc::marathon

@@ -1,0 +1,314 @@
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/backend/mesos/flag_formatter.h"
+#include "compiler/backend/mesos/flag_syntax.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog.h"
+#include "compiler/model/made_for_hosts.h"
+#include "compiler/model/refusals.h"
+#include "compiler/model/views.h"
+
+namespace herdc::mesos {
+namespace {
+
+using model::AnyView;
+using model::HostId;
+using model::List;
+using model::Map;
+using model::Value;
+
+/// Returns whether the value or any part of it differs between hosts.
+bool varies(const Value& value) {
+  const AnyView view(value);
+  return view.varies() || std::ranges::any_of(view.as_list().items(), varies) ||
+         std::ranges::any_of(view.as_map().items(), [](const auto& entry) { return varies(entry.second); });
+}
+
+/// Returns a copy of `value` in which every per-host part is replaced by its value on `host`.
+Value value_on_host(const Value& value, HostId host) {
+  const AnyView view(value);
+  if (view.varies()) {
+    auto own = value_on_host(model::for_host(value, host), host);
+    if (!own.span.known()) own.span = value.span;
+    return own;
+  }
+  if (const auto list = view.as_list()) {
+    List items;
+    for (const auto& item : list.items()) items.push_back(value_on_host(item, host));
+    return model::make_shared_value(std::move(items), value.span);
+  }
+  if (const auto map = view.as_map()) {
+    Map members;
+    for (const auto& [key, item] : map.items()) members.emplace(key, value_on_host(item, host));
+    return model::make_shared_value(std::move(members), value.span);
+  }
+  return value;
+}
+
+/// Returns the common value if all hosts agree, and otherwise a per-host value.
+Value merge_hosts(const model::PerHost& table) {
+  const auto& first = table.values.front().second;
+  const bool all = std::all_of(table.values.begin(), table.values.end(),
+                               [&](const auto& own) { return model::same(own.second, first); });
+  return all ? first : model::make_shared_value(table, first.span);
+}
+
+/// Returns the flags by name. A flag that only some hosts set is `none` on the others.
+Map flags_of(model::SlavesView pool) {
+  if (!pool.flags().varies()) return pool.flags().uniform().items();
+  Map flags;
+  for (const auto own : pool.flags().variants()) flags.insert(own.items().begin(), own.items().end());
+  for (auto& [name, flag] : flags) {
+    model::PerHost row;
+    for (const auto host : pool.hosts()) {
+      const auto& own = pool.flags().at(*host).items();
+      row.values.emplace_back(*host, own.contains(name) ? own.at(name) : Value());
+    }
+    const auto key = flag.key;
+    flag = merge_hosts(row);
+    flag.key = key;
+  }
+  return flags;
+}
+
+// The wrapper turns a file `?NAME` into `--NAME`, and `?no-NAME` into `--no-NAME`.
+FlagFile setting(const Flag& flag, const std::string& text, Span span) {
+  if (flag.type != FlagType::boolean) return {std::string(flag.name), text, {span}};
+  return {fmt::format("?{}{}", text == "true" ? "" : "no-", flag.name), "", {span}};
+}
+
+// The wrapper knows only `?no-logger`, and logs to syslog if that file is absent.
+bool has_file(const Flag& flag, const std::string& text) {
+  return flag.name != "logger" || text == "false";
+}
+
+bool is_armored(const model::InputFile& key) {
+  return key.bytes.starts_with("-----BEGIN ");
+}
+
+bool ends_with_apt_operator(std::string_view text) {
+  return text.ends_with('-') || text.ends_with('+');
+}
+
+// Source: Debian Policy 5.6.12. apt would read anything else as a pattern or a suite, and a trailing `-` or
+// `+` as a command.
+bool is_package_version(std::string_view text) {
+  const auto parts = split(text, ":");
+  const std::string_view rest = parts.back();
+  const bool epoch = parts.size() == 1 || (parts.size() == 2 && is_count(parts.front()));
+  return epoch && !rest.empty() && is_digit(rest.front()) && !ends_with_apt_operator(rest) &&
+         std::all_of(rest.begin(), rest.end(), [](char c) {
+           return is_letter(c) || is_digit(c) || std::string_view(".+-~").find(c) != std::string_view::npos;
+         });
+}
+
+// provision.sh looks the name up in the output of `apt-mark showhold`, which lists bare names.
+std::string validate_package_name(std::string_view name) {
+  if (name.find('=') != std::string_view::npos) return "set the version in the field `version`";
+  if (name.find(':') != std::string_view::npos) return "the host's architecture is always used";
+  return ends_with_apt_operator(name) ? "apt-get treats a trailing `+` or `-` as a command" : "";
+}
+
+// A suite that ends in a slash is a directory and has no components; any other needs one. Source:
+// sources.list(5).
+std::string expected_components(const Package& package) {
+  const bool directory = package.suite.ends_with('/');
+  if (directory == package.components.empty()) return "";
+  return directory ? fmt::format("empty for the suite `{}`, which is a directory", package.suite)
+                   : fmt::format("non-empty for the suite `{}`, which does not end in `/`", package.suite);
+}
+
+std::string validate_key(const model::InputFile& key) {
+  if (key.bytes.find("PRIVATE KEY BLOCK") != std::string::npos) return "it contains a private key";
+  if (is_armored(key))
+    return key.bytes.starts_with("-----BEGIN PGP PUBLIC KEY BLOCK-----")
+               ? ""
+               : "it contains another kind of armored data";
+  // The tag of a public-key packet in the old and the new format. Source: RFC 4880.
+  const auto first = key.bytes.empty() ? 0U : static_cast<unsigned char>(key.bytes.front());
+  return (first & 0xFCU) == 0x98U || first == 0xC6U ? "" : "it does not start with a public-key packet";
+}
+
+class PoolBuilder {
+ public:
+  PoolBuilder(const model::Model& model, model::DeclId pool, DiagnosticSink& sink)
+      : model_(model), pool_(model[pool]), hosts_(model.hosts_of(pool)), sink_(sink) {
+    const auto& cluster = model[model.cluster];
+    result_.cluster = cluster.name;
+    result_.cluster_span = cluster.span;
+    result_.pool = pool_->name;
+    result_.span = pool_->span;
+    const auto own = model::made_for_hosts(pool_);
+    for (const auto host : hosts_)
+      result_.hosts.push_back(
+          {model.hosts[host].name, model.hosts[host].address, model.hosts[host].span, {}, own});
+    read_target(model::ClusterView(cluster).targets());
+  }
+
+  AgentPool run() {
+    find_masters();
+    read_package();
+    for (const auto& [name, value] : flags_of(pool_)) read_flag(name, value);
+    check_flag_values(set_flags_, sink_);
+    add_default_work_dir();
+    enable_docker();
+    return std::move(result_);
+  }
+
+ private:
+  void read_target(model::TargetsView targets) {
+    target_ = {parse_version(targets.mesos().value_or("1.11")), targets.layout() == "clusterd"};
+    result_.targets_span = targets.span();
+    result_.program = target_.clusterd ? "mesos-agent" : "mesos-slave";
+  }
+
+  bool reads_invalid(model::DeclId id) const {
+    return std::any_of(model_.edges.begin(), model_.edges.end(),
+                       [&](const model::Edge& edge) { return edge.from == id && !model_[edge.to].valid; });
+  }
+
+  void find_masters() {
+    const auto id = *pool_.masters();
+    const auto& service = model_[id];
+    const auto span = pool_.masters().span();
+    for (const auto host : model_.hosts_of(id))
+      result_.master_addresses.push_back(
+          {model_.hosts[host].address,
+           {model_.hosts[host].span, span, model::ServiceView(service).on().span()}});
+    const auto found = service.outputs.find("zk");
+    const auto text = AnyView(found == service.outputs.end() ? nullptr : &found->second).as_string();
+    if (!text) {
+      sink_.report(catalog::masters_without_zk, span, service.path)
+          .with_note(service.span, "this service has no `output zk`")
+          .with_hint("add `output zk = \"zk://\\(zookeeper.connect)/mesos\"` to it");
+      return;
+    }
+    if (reads_invalid(id)) return;  // the URL may be incomplete because of that error
+    if (const auto problem = validate_zk_url(*text); !problem.empty())
+      sink_.report(catalog::bad_masters_address, span, service.path, problem)
+          .with_note(found->second.span, "the output is defined here")
+          .with_hint("use a URL such as zk://ops100:2181,ops110:2181,ops120:2181/mesos");
+    result_.masters = {"zk", *text, {span, found->second.span}};
+  }
+
+  void read_package() {
+    const auto source = pool_.package();
+    if (!source) return;
+    Package package{.repository = *source.repository(),
+                    .suite = *source.suite(),
+                    .components = source.components().to_vector(),
+                    .name = *source.name(),
+                    .version = *source.version(),
+                    .key_file = {},
+                    .key = &model_.files[source.key()->files.front()],
+                    .span = source.span(),
+                    .key_span = source.key().span()};
+    // apt determines the format of a key from the file extension.
+    package.key_file =
+        fmt::format("etc/apt/keyrings/herd-{}.{}", result_.program, is_armored(*package.key) ? "asc" : "gpg");
+    if (const auto problem = validate_key(*package.key); !problem.empty())
+      sink_.report(catalog::not_a_public_key, source.key().span(), package.key->path, problem)
+          .with_hint("export the key with `gpg --armor --export KEY`");
+    if (!is_package_version(package.version))
+      sink_.report(catalog::bad_package_version, source.version().span(), package.version)
+          .with_hint("use one exact version as shown by `apt-cache policy`: \"1.11.0-2.0.1\"");
+    check_package(package, source);
+    result_.package = std::move(package);
+  }
+
+  void check_package(const Package& package, model::AgentPackageView source) {
+    if (const auto problem = validate_package_name(package.name); !problem.empty())
+      sink_.report(catalog::bad_text, source.name().span(), package.name, "a package name", problem);
+    const auto expected = expected_components(package);
+    if (expected.empty()) return;
+    // Non-empty components may be the default, so point at the suite in that case.
+    const auto span = package.components.empty() ? source.components().span() : source.suite().span();
+    const auto found = package.components.empty() ? "empty" : join(package.components, " ");
+    auto& problem = sink_.report(catalog::out_of_range, span, "components", expected, found);
+    if (!package.components.empty()) problem.with_hint("write `components = []`");
+  }
+
+  void read_flag(const std::string& name, const Value& value) {
+    const auto span = span_of(value);
+    const auto* flag = resolve_flag(name, target_, value.key.known() ? value.key : span, sink_);
+    if (flag == nullptr) return;
+    SetFlag set{flag, span, {}};
+    const auto before = sink_.errors();
+    if (varies(value))
+      read_per_host(*flag, value, set);
+    else if (!value.is_none())
+      add(result_.settings, *flag, value, set);
+    if (!set.texts.empty() || sink_.errors() > before) set_flags_.push_back(std::move(set));
+  }
+
+  Span span_of(const Value& value) const {
+    if (value.span.known()) return value.span;
+    if (const auto table = AnyView(value).as<model::PerHost>())
+      for (const auto& [host, own] : table->values)
+        if (own.span.known()) return own.span;
+    return pool_.flags().span();
+  }
+
+  void read_per_host(const Flag& flag, const Value& value, SetFlag& set) {
+    for (std::size_t i = 0; i < hosts_.size(); ++i)
+      if (const auto own = value_on_host(value, hosts_[i]); !own.is_none())
+        add(result_.hosts[i].own, flag, own, set);
+      else
+        result_.hosts[i].unset.push_back(value.span);
+  }
+
+  void add(std::vector<FlagFile>& settings, const Flag& flag, const Value& value, SetFlag& set) {
+    const auto word = format_flag(FlagFormatter(model_, flag, set.span, sink_), AnyView(value));
+    if (!word) return;
+    if (has_file(flag, *word)) settings.push_back(setting(flag, *word, set.span));
+    set.texts.push_back(*word);
+  }
+
+  /// The package sets `work_dir` in a file that provision.sh removes, like every file that is not generated.
+  void add_default_work_dir() {
+    if (target_.mesos < Version{1, 0} && !target_.clusterd) return;
+    add_default({"work_dir", "/var/lib/mesos", {pool_->span, result_.targets_span}});
+  }
+
+  /// Apps with an image need the Docker containerizer, which is disabled by default.
+  void enable_docker() {
+    for (const auto app : model::all<model::AppView>(model_))
+      if (app.image())
+        return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span()}});
+  }
+
+  /// Adds a flag on each host that does not set it.
+  void add_default(const FlagFile& setting) {
+    const auto lack = [&](const std::vector<FlagFile>& settings) {
+      return std::none_of(settings.begin(), settings.end(),
+                          [&](const auto& existing) { return existing.file == setting.file; });
+    };
+    auto& hosts = result_.hosts;
+    if (!lack(result_.settings)) return;
+    if (std::all_of(hosts.begin(), hosts.end(), [&](const auto& host) { return lack(host.own); }))
+      return result_.settings.push_back(setting);
+    for (auto& host : hosts)
+      if (lack(host.own)) host.own.push_back(setting);
+  }
+
+  const model::Model& model_;
+  const model::SlavesView pool_;
+  const std::vector<HostId> hosts_;
+  DiagnosticSink& sink_;
+  Target target_;
+  AgentPool result_;
+  std::vector<SetFlag> set_flags_;
+};
+
+}  // namespace
+
+AgentPool build_pool(const model::Model& model, model::DeclId pool, DiagnosticSink& sink) {
+  const auto mark = sink.mark();
+  auto agents = PoolBuilder(model, pool, sink).run();
+  model::attach_owner(model[pool], mark, sink);
+  return agents;
+}
+
+}  // namespace herdc::mesos

@@ -1,0 +1,83 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "compiler/artifact/lines.h"
+#include "compiler/backend/mesos/flag_table.h"
+#include "compiler/diagnostics/catalog_mesos.h"
+#include "compiler/diagnostics/sink.h"
+#include "compiler/model/model.h"
+
+namespace herdc::mesos {
+
+/// A file in the directory that mesos-init-wrapper reads. Its name is that of the flag.
+struct FlagFile {
+  std::string file;  ///< "gc_delay", "?strict", "?no-strict"
+  std::string text;  ///< one line; empty for a bool flag
+  std::vector<Span> origins;
+};
+
+/// One host of a pool.
+struct AgentHost {
+  std::string name;
+  std::string address;  ///< empty if the pool has no `address`
+  Span span;
+  std::vector<FlagFile> own;     ///< the flags that differ between hosts
+  std::vector<Span> unset = {};  ///< the per-host flags that this host does not set
+};
+
+/// The apt package that provides the agent.
+struct Package {
+  std::string repository;
+  std::string suite;
+  std::vector<std::string> components;
+  std::string name;
+  std::string version;
+  std::string key_file;  ///< relative to the pool's generated directory
+  const model::InputFile* key = nullptr;
+  Span span;
+  Span key_span = {};
+};
+
+/// The address of a master, from which provision.sh determines the agent's own address.
+struct MasterAddress {
+  std::string address;
+  std::vector<Span> origins;
+};
+
+/// The complete configuration of the agents of one `slaves` declaration.
+struct AgentPool {
+  std::string cluster;
+  Span cluster_span;
+  std::string pool;
+  Span span;
+  Span targets_span;    ///< the cluster's `targets`
+  std::string program;  ///< "mesos-slave" or "mesos-agent": the service and its directory in /etc
+  FlagFile masters;     ///< etc/mesos/zk
+  std::vector<MasterAddress> master_addresses;
+  std::vector<FlagFile> settings;
+  std::vector<AgentHost> hosts;
+  std::optional<Package> package;
+};
+
+/// Builds the configuration of a pool, and reports invalid flags, packages and masters.
+AgentPool build_pool(const model::Model& model, model::DeclId pool, DiagnosticSink& sink);
+
+/// A flag that the pool sets, with its formatted values.
+struct SetFlag {
+  const Flag* flag;
+  Span span;
+  std::vector<std::string> texts;  ///< one per host, or one for all hosts
+};
+/// Reports flags that exclude each other, and values outside the limits that flags.def does not express.
+void check_flag_values(const std::vector<SetFlag>& flags, DiagnosticSink& sink);
+/// Returns the flag called `name`. Reports an error and returns null if it is unknown, reserved or not in
+/// `target`.
+const Flag* resolve_flag(const std::string& name, const Target& target, Span span, DiagnosticSink& sink);
+
+/// Renders slaves/POOL/provision.sh.
+artifact::Lines provision_script(const AgentPool& agents);
+
+}  // namespace herdc::mesos

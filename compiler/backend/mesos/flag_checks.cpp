@@ -1,0 +1,176 @@
+// Checks the names of flags and the constraints between them.
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <array>
+
+#include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/backend/mesos/flag_syntax.h"
+#include "compiler/base/spelling.h"
+#include "compiler/diagnostics/replacing.h"
+#include "compiler/model/host_paths.h"
+
+namespace herdc::mesos {
+namespace {
+
+/// A flag that users cannot set, because the agent already receives it and rejects a duplicate, or because it
+/// makes the agent exit.
+struct ReservedFlag {
+  std::string_view name;
+  std::string_view why;
+  std::string_view hint;
+};
+constexpr auto reserved_flags = std::to_array<ReservedFlag>({
+    {"master", "the packages pass it from /etc/mesos/zk", "set `masters` to a service that has `output zk`"},
+    {"master_detector", "it conflicts with `master`, which the packages pass", "set `masters` instead"},
+    {"ip", "provision.sh sets it to the address from which the host reaches the masters",
+     "remove the flag; use `advertise_ip` to advertise another address"},
+    {"ip_discovery_command", "it conflicts with `ip`, which provision.sh sets", "remove the flag"},
+    {"log_dir", "the packages pass it from LOGS in /etc/default/mesos",
+     "remove the flag, and change LOGS in that file"},
+    {"help", "the agent prints its flags and exits", "remove the flag"},
+    {"version", "the agent prints its version and exits", "remove the flag"},
+});
+
+using FlagPair = std::pair<std::string_view, std::string_view>;
+constexpr auto exclusive = std::to_array<FlagPair>({
+    {"modules", "modules_dir"},
+    {"ip6", "ip6_discovery_command"},
+    {"agent_subsystems", "slave_subsystems"},
+    {"effective_capabilities", "allowed_capabilities"},
+    {"jwt_secret_key", "executor_secret_key"},
+});
+
+const SetFlag* find(const std::vector<SetFlag>& flags, std::string_view name) {
+  const auto found =
+      std::find_if(flags.begin(), flags.end(), [&](const auto& f) { return f.flag->name == name; });
+  return found == flags.end() ? nullptr : &*found;
+}
+
+void check_pair(const std::vector<SetFlag>& flags, const FlagPair& pair, DiagnosticSink& sink) {
+  const auto* first = find(flags, pair.first);
+  const auto* second = find(flags, pair.second);
+  if (first != nullptr && second != nullptr)
+    sink.report(catalog::conflicting_flags, second->span, pair.first, pair.second)
+        .with_note(first->span, "the other flag is set here")
+        .with_hint("remove one of them")
+        .with_fix(diagnostics::removal_fix(second->span));
+}
+
+/// The allowed range of a flag; in milliseconds for a duration.
+struct Limit {
+  std::string_view flag;
+  double minimum;
+  double maximum;
+  std::string_view problem;
+};
+constexpr auto limits = std::to_array<Limit>({
+    {"executor_reregistration_timeout", 0, 15'000, "it must be at most 15secs"},
+    {"gc_disk_headroom", 0, 1, "it must be between 0 and 1"},
+    {"registration_backoff_factor", 0, 60'000, "it must be at most 1mins"},
+});
+
+void check_limit(const std::vector<SetFlag>& flags, const Limit& limit, DiagnosticSink& sink) {
+  const auto* set = find(flags, limit.flag);
+  if (set == nullptr) return;
+  const bool outside = std::any_of(set->texts.begin(), set->texts.end(), [&](const auto& text) {
+    const auto amount = set->flag->type == FlagType::duration ? milliseconds(text) : std::stod(text);
+    return amount < limit.minimum || amount > limit.maximum;
+  });
+  if (outside) sink.report(catalog::bad_flag_value, set->span, limit.flag, limit.problem);
+}
+
+// The path must fit into `sockaddr_un::sun_path`.
+void check_socket(const std::vector<SetFlag>& flags, DiagnosticSink& sink) {
+  const auto* set = find(flags, "domain_socket_location");
+  if (set == nullptr) return;
+  const bool longer =
+      std::any_of(set->texts.begin(), set->texts.end(), [](const auto& text) { return text.size() >= 108; });
+  if (longer)
+    sink.report(catalog::bad_flag_value, set->span, set->flag->name, "it must be at most 107 bytes long");
+}
+
+/// A flag that names a directory in which the agent, running as root, creates and deletes files.
+/// Source: Mesos 1.11, `src/slave/flags.cpp`.
+struct OwnedDirectory {
+  std::string_view flag;
+  bool is_runtime_state = false;  ///< the default is below /var/run
+};
+constexpr auto owned_directories = std::to_array<OwnedDirectory>({
+    {"appc_store_dir"},
+    {"docker_store_dir"},
+    {"docker_volume_checkpoint_dir", true},
+    {"fetcher_cache_dir"},
+    {"runtime_dir", true},
+    {"work_dir"},
+});
+
+void check_owned_directory(const std::vector<SetFlag>& flags, const OwnedDirectory& owned,
+                           DiagnosticSink& sink) {
+  const auto* set = find(flags, owned.flag);
+  if (set == nullptr) return;
+  const auto path = std::ranges::find_if(set->texts, [&](const std::string& text) {
+    if (owned.is_runtime_state && model::is_private_runtime_directory(text)) return false;
+    return model::is_system_path(text) || model::is_shared_directory(text);
+  });
+  if (path == set->texts.end()) return;
+  sink.report(catalog::dangerous_path, set->span, *path)
+      .with_hint(fmt::format(
+          "the agent creates and deletes files in `{}` as root; use a dedicated directory, such as {}",
+          owned.flag, owned.is_runtime_state ? "/var/run/mesos" : "one below /var/lib or /srv"));
+}
+
+Suggestion hint_for_unknown(const std::string& name, const Target& target) {
+  if (name.starts_with("no_") && find_flag(name.substr(3)) != nullptr)
+    return fmt::format("write `{} = false`", name.substr(3));
+  return did_you_mean(name, supported_flag_names(target));
+}
+
+std::string target_name(const Target& target) {
+  return target.clusterd ? "ClusterD" : "Mesos " + to_text(target.mesos);
+}
+
+void warn_about_flag(const Flag& flag, const Target& target, Span span, DiagnosticSink& sink) {
+  if (const auto option = build_option(flag); !option.empty())
+    sink.report(catalog::flag_needs_build_option, span, flag.name, option)
+        .with_hint("an agent that lacks the flag does not start; check `mesos-slave --help` on a host")
+        .with_fix(diagnostics::removal_fix(span));
+  const auto* current = find_flag(renamed_to(flag.name));
+  if (current != nullptr && is_supported(*current, target))
+    sink.report(catalog::old_flag_name, span, flag.name, current->name, to_text(current->since))
+        .with_hint(diagnostics::replacing(fmt::format("write `{}`", current->name), std::string(flag.name),
+                                          std::string(current->name)));
+}
+
+}  // namespace
+
+const Flag* resolve_flag(const std::string& name, const Target& target, Span span, DiagnosticSink& sink) {
+  const auto entry = std::find_if(reserved_flags.begin(), reserved_flags.end(),
+                                  [&](const ReservedFlag& r) { return r.name == name; });
+  if (entry != reserved_flags.end()) {
+    sink.report(catalog::reserved_flag, span, name, entry->why)
+        .with_hint(std::string(entry->hint))
+        .with_fix(diagnostics::removal_fix(span));
+    return nullptr;
+  }
+  const auto* flag = find_flag(name);
+  if (flag == nullptr)
+    sink.report(catalog::unknown_flag, span, name, target_name(target))
+        .with_hint(hint_for_unknown(name, target));
+  else if (!is_supported(*flag, target))
+    sink.report(catalog::flag_of_other_version, span, name, target_name(target), describe_availability(*flag))
+        .with_hint("remove the flag, or set the Mesos version with `targets { mesos = \"…\" }` in `cluster`")
+        .with_fix(diagnostics::removal_fix(span));
+  else
+    return warn_about_flag(*flag, target, span, sink), flag;
+  return nullptr;
+}
+
+void check_flag_values(const std::vector<SetFlag>& flags, DiagnosticSink& sink) {
+  for (const auto& pair : exclusive) check_pair(flags, pair, sink);
+  for (const auto& limit : limits) check_limit(flags, limit, sink);
+  check_socket(flags, sink);
+  for (const auto& owned : owned_directories) check_owned_directory(flags, owned, sink);
+}
+
+}  // namespace herdc::mesos

@@ -1,0 +1,130 @@
+// The Mesos backend's contribution to `herdc plan`: the properties of agents and manual steps.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/backend/mesos/backend.h"
+#include "compiler/base/text.h"
+#include "compiler/model/views.h"
+
+namespace herdc::mesos {
+namespace {
+
+using backend::Property;
+
+/// Returns the flag of a file: "strict" for both `?strict` and `?no-strict`.
+std::string flag_of(const FlagFile& setting) {
+  if (!setting.file.starts_with('?')) return setting.file;
+  return setting.file.substr(setting.file.starts_with("?no-") ? 4 : 1);
+}
+
+backend::Effect effect_of(const std::string& flag) {
+  const auto* row = find_flag(flag);
+  return row != nullptr && row->effect == Effect::drain ? backend::Effect::drain : backend::Effect::restart;
+}
+
+void add_flag_properties(const std::vector<FlagFile>& settings, std::vector<Property>& properties) {
+  for (const auto& setting : settings) {
+    const auto flag = flag_of(setting);
+    const auto text =
+        setting.file.starts_with('?') ? (setting.file.starts_with("?no-") ? "no" : "yes") : setting.text;
+    properties.push_back(backend::property(flag, text, effect_of(flag), setting.origins));
+  }
+}
+
+/// Adds the apt source and its key, which provision.sh updates without restarting the agent.
+void add_source(const Package& package, const std::string& directory, const artifact::Tree& tree,
+                std::vector<Property>& properties) {
+  properties.push_back(
+      {"package source",
+       fmt::format("{} {} {}", package.repository, package.suite, join(package.components, " ")),
+       backend::Effect::update_in_place, package.span});
+  if (const auto key = tree.artifacts.find(directory + package.key_file); key != tree.artifacts.end())
+    properties.push_back({"/" + package.key_file, "", backend::Effect::update_in_place, package.span,
+                          backend::lines_of(key->second), false, false, backend::origins_of(key->second)});
+}
+
+std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& host,
+                                    const std::string& directory, const artifact::Tree& tree) {
+  std::vector<Property> properties;
+  properties.push_back({"program", agents.program, backend::Effect::restart, agents.targets_span});
+  properties.push_back(
+      backend::property("zk", agents.masters.text, backend::Effect::restart, agents.masters.origins));
+  if (agents.package) {
+    properties.push_back({"package", agents.package->name + " " + agents.package->version,
+                          backend::Effect::restart, agents.package->span});
+    add_source(*agents.package, directory, tree, properties);
+  }
+  add_flag_properties(agents.settings, properties);
+  add_flag_properties(host.own, properties);
+  return properties;
+}
+
+/// Returns the `ip` flag. provision.sh determines it on the host, and stops unless it matches the declared
+/// address.
+Property ip_of(const AgentHost& host, model::SlavesView pool) {
+  auto ip = backend::property("ip", host.address, effect_of("ip"),
+                              {pool.address() ? pool.address().span() : host.span, host.span});
+  ip.may_be_unknown = true;
+  return ip;
+}
+
+/// Returns whether `host` was renamed and is still an agent. provision.sh then takes over the running agent.
+bool is_renamed_agent(const backend::Transition& transition, const std::string& host) {
+  const auto& after = transition.after.model;
+  const auto renamed = transition.host_renames.find(host);
+  return renamed != transition.host_renames.end() &&
+         std::any_of(after.hosts.begin(), after.hosts.end(), [&](const model::Host& other) {
+           return other.name == renamed->second && after[other.machines].kind == schema::BlockType::slaves;
+         });
+}
+
+/// provision.sh never stops an agent on a host that left the pool, or one that runs under another service
+/// name.
+void complete_agent_step(const backend::Transition& transition, const backend::Resource* old,
+                         backend::Step& step) {
+  if (old == nullptr || is_renamed_agent(transition, step.host)) return;
+  const auto program = std::ranges::find(old->properties, "program", &Property::name);
+  if (program == old->properties.end()) return;
+  if (step.action == backend::Action::remove)
+    step.manual_steps.push_back(
+        fmt::format("systemctl disable --now {} on each host after draining it: no script stops an agent",
+                    program->value));
+  else if (std::ranges::count(step.changes, "program", &backend::Change::name) > 0)
+    step.manual_steps.push_back(fmt::format(
+        "systemctl disable --now {0} on each host before provision.sh, which does nothing while {0} runs",
+        program->value));
+}
+
+}  // namespace
+
+const std::array<backend::ResourceKind, 1> resource_kinds = {{
+    {.name = "slaves",
+     .plural_name = "slaves",
+     .noun = "agent",
+     .summary_rank = 20,
+     .declared_by = {schema::BlockType::slaves},
+     .directories = {"slaves/"},
+     .one_per_host = true,
+     .always_counted = true,
+     .complete_step = &complete_agent_step},
+}};
+
+void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
+  DiagnosticSink ignored;  // `emit` has already reported these
+  for (const auto id : input.model.of_kind(schema::BlockType::slaves)) {
+    const auto agents = build_pool(input.model, id, ignored);
+    const auto directory = "slaves/" + agents.pool + "/";
+    const bool changed = compared.differs_below(directory);
+    for (const auto& host : agents.hosts) {
+      auto& agent =
+          state.emplace_back(backend::Resource{"slaves", agents.pool, host.name, host.span, false, {}});
+      if (!changed) continue;
+      agent.properties = properties_of(agents, host, directory, compared.tree);
+      agent.properties.push_back(ip_of(host, model::SlavesView(input.model[id])));
+    }
+  }
+}
+
+}  // namespace herdc::mesos
