@@ -48,7 +48,7 @@ class Contexts(Case):
         os.mkfifo(self.directory / "app/pipe")
         (self.directory / "app/link").symlink_to("/etc/shadow")
         self.assert_code(self.herdc("build", "--check"), 0)
-        self.assertTrue(self.herdc("plan").out.startswith("nothing changes"))
+        self.assertTrue(self.herdc("plan").out.startswith("no changes"))
 
     def test_ignored_files_are_never_opened(self):
         if not shutil.which("strace"):

@@ -97,7 +97,7 @@ class From(Plan):
         self.git("branch", "old")
         self.assert_code(self.herdc("plan", "--from=old"), 2)
         for name in "./old", "refs/heads/old":
-            self.assertIn("nothing changes", self.herdc("plan", "--from", name).out)
+            self.assertIn("no changes", self.herdc("plan", "--from", name).out)
 
 
 class Empty(Plan):
@@ -105,7 +105,7 @@ class Empty(Plan):
         result = self.herdc("plan", "--exit-code", *words)
         self.assert_code(result, 0)
         self.assertEqual(result.out.count("\n"), 1, str(result))
-        self.assertTrue(result.out.startswith("nothing changes: "), str(result))
+        self.assertTrue(result.out.startswith("no changes: "), str(result))
 
     def test_nothing_was_changed(self):
         self.assert_empty()
@@ -121,7 +121,7 @@ service web {{ image = std.debian.base, on = {hosts}, memory = 64MiB, cpus = 0.1
         self.assertEqual({step["action"] for step in self.steps()}, {"keep"})
         self.assertIn("""
 keep (script)    machines ops on ops1, ops2 and ops3
-    core/ops-up.sh: 2 more, 2 less  (cluster.herd:""", self.herdc("plan").out)
+    core/ops-up.sh: 2 added, 2 removed  (cluster.herd:""", self.herdc("plan").out)
 
     def test_comments_order_and_spelling(self):
         text = "# another comment\n" + "\n".join(reversed(self.source().split("\nlet ")[0].splitlines()))
@@ -140,7 +140,7 @@ class Changes(Plan):
         memory = next(c for c in steps[0]["changes"] if c["name"] == "memory")
         self.assertEqual((memory["before"], memory["after"], memory["place"]), ("1g", "1536m", "cluster.herd:6"))
         text = self.herdc("plan").out
-        self.assertIn("3 of 3 ops machines replace zookeeper, one at a time", text)
+        self.assertIn("zookeeper will be replaced on 3 of 3 ops machines, one at a time", text)
 
     def test_the_reason_behind_an_unchanged_line(self):
         self.edit(("heap = 512MiB", "heap = 768MiB"))
@@ -175,16 +175,16 @@ class Changes(Plan):
             f"service {name} {{ image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1 }}\n" for name in names))
         summary = self.herdc("plan").out.split("\n\n")[0]
         self.assertEqual(summary, """\
-3 of 3 ops machines replace zookeeper, one at a time
+zookeeper will be replaced on 3 of 3 ops machines, one at a time
 3 of 3 ops machines add a-service-with-a-much-longer-name-1,
     a-service-with-a-much-longer-name-2 and a-service-with-a-much-longer-name-3
-1 image is added""")
+1 image will be added""")
         self.assertTrue(self.herdc("plan", "--format=markdown").out.startswith(
-            "**demo**:\n\n- 3 of 3 ops machines replace zookeeper, one at a time\n- 3 of 3 ops machines add a-"))
+            "**demo**:\n\n- zookeeper will be replaced on 3 of 3 ops machines, one at a time\n- 3 of 3 ops machines add a-"))
 
     def test_fewer_hosts_are_counted_among_those_before(self):
         self.edit(("ops[1..3]", "ops[1..2]"))
-        self.assertIn("1 of 3 ops machines removes master and zookeeper", self.herdc("plan").out)
+        self.assertIn("master and zookeeper will be removed on 1 of 3 ops machines", self.herdc("plan").out)
 
     def test_only_the_program_for_members(self):
         self.edit(("cpus   = 1\n  mounts", "cpus   = 1\n  remove rolling_update.members\n  mounts"))
@@ -201,12 +201,12 @@ class Changes(Plan):
         result = self.herdc("plan", "--exit-code")
         self.assert_code(result, 1)
         self.assertTrue(result.out.startswith("only RUNBOOK.md changes; unchanged: 6 containers, "), str(result))
-        self.assertIn("keep (text)      file RUNBOOK.md\n    RUNBOOK.md: 3 more, 3 less  (cluster.herd:2)\n", result.out)
+        self.assertIn("keep (file)      file RUNBOOK.md\n    RUNBOOK.md: 3 added, 3 removed  (cluster.herd:2)\n", result.out)
 
     def test_markdown_has_the_lines(self):
         self.edit(('"/data" = data, ', '"/data" = log, '))
         text = self.herdc("plan", "--format=markdown").out
-        self.assertIn("<br>`- 'type=bind,source=/srv/data,target=/data'  (cluster.herd:8 before)`"
+        self.assertIn("<br>`- 'type=bind,source=/srv/data,target=/data'  (cluster.herd:8 in old revision)`"
                       "<br>`+ 'type=bind,source=/srv/log,target=/data'  (cluster.herd:8)`", text)
 
     def test_exit_code_and_markdown(self):
@@ -249,11 +249,11 @@ class Changes(Plan):
         self.write("cluster.herd", text[:text.index("service master")])
         line = f"cluster.herd:{text[:text.index('service master')].count(chr(10)) + 1}"
         self.assertEqual({(s["action"], s["name"], s["place"]) for s in self.steps() if s["kind"] == "service"},
-                         {("remove", "master", f"{line} before")})
-        self.assertIn(f"remove           service master on ops1, ops2 and ops3  ({line} before)\n", self.herdc("plan").out)
+                         {("remove", "master", f"{line} in old revision")})
+        self.assertIn(f"remove           service master on ops1, ops2 and ops3  ({line} in old revision)\n", self.herdc("plan").out)
         markdown = self.herdc("plan", "--format=markdown").out
-        self.assertIn(f"| **remove** | `service master` | ops1, ops2 and ops3 | {line} before |", markdown)
-        self.assertIn(f"| **remove** | `image mesos` |  | {line} before |", markdown)
+        self.assertIn(f"| **remove** | `service master` | ops1, ops2 and ops3 | {line} in old revision |", markdown)
+        self.assertIn(f"| **remove** | `image mesos` |  | {line} in old revision |", markdown)
 
 
 class Scripts(Plan):
@@ -285,7 +285,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.edit((old, new))
         result = self.herdc("plan", "--exit-code", "--format=json")
         self.assert_code(result, 1)
-        self.assertNotIn("nothing changes", self.herdc("plan").out)
+        self.assertNotIn("no changes", self.herdc("plan").out)
         self.write("cluster.herd", self.source())
         return [(step["action"], step["name"], change["name"]) for step in json.loads(result.out)["clusters"][0]["steps"]
                 for change in step["changes"]]
@@ -312,9 +312,9 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
 
     def test_why_services_start_in_another_order(self):
         line = f"cluster.herd:{self.line_of('service late')}"
-        for edit, because in (((", after = [web]", ""), f"late does not start after web any more, {line} before"),
-                              (("service late", "service last"), f"last runs here now, {line}; "
-                                                                 f"late does not run here any more, {line} before"),
+        for edit, because in (((", after = [web]", ""), f"late no longer starts after web, {line} in old revision"),
+                              (("service late", "service last"), f"last now runs on this host, {line}; "
+                                                                 f"late no longer runs on this host, {line} in old revision"),
                               (("ready  = 5s", "after  = [master]"), f"web starts after master, cluster.herd:{self.line_of('ready  = 5s')}")):
             self.edit(edit)
             found = {change.get("because") for step in self.steps() for change in step["changes"]
@@ -329,7 +329,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         orders = {step["host"]: change["because"] for step in self.steps() for change in step["changes"]
                   if change["name"] == "start order"}
         self.assertEqual(sorted(orders), ["ops1", "ops2"])
-        self.assertIn("extra runs here now", orders["ops1"])
+        self.assertIn("extra now runs on this host", orders["ops1"])
 
     def test_without_text(self):
         """Nothing that is not run is a difference; a variable is, whatever it holds."""
@@ -406,7 +406,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         self.assertIn("HEAD has no machine of `staging`, so all of it is new", staging.err)
         self.assertIn("add              service zookeeper on s-ops1, s-ops2 and s-ops3", staging.out)
         self.assertNotIn("remove", staging.out)
-        self.assertIn("nothing changes", self.herdc("plan", "--env=production").out)
+        self.assertIn("no changes", self.herdc("plan", "--env=production").out)
 
     def test_one_environment_more(self):
         self.write("cluster.herd", self.source() + "environment production {}\n")
@@ -429,7 +429,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         result = self.herdc("plan", "--env=production")
         self.assert_code(result, 0)
         self.assertIn("environment `production` was `live` in HEAD: they have the same machines", result.err)
-        self.assertTrue(result.out.startswith("nothing changes: "), str(result))
+        self.assertTrue(result.out.startswith("no changes: "), str(result))
 
 
 class Refused(Plan):

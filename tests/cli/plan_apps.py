@@ -75,7 +75,7 @@ class Apps(Plan):
     def test_another_order(self):
         """Apps are launched in the order of their names, whatever the source calls them."""
         self.edit(("app cron {", 'app zoo { name = "cron",'))
-        self.assertIn("nothing changes", self.herdc("plan").out)
+        self.assertIn("no changes", self.herdc("plan").out)
 
     def test_one_line_that_many_come_from(self):
         """Each has a value of its own; a reader sees one row, and a program all of them."""
@@ -86,8 +86,8 @@ class Apps(Plan):
         self.assertEqual(len(self.apps()), 9)
         text = self.herdc("plan").out
         self.assertRegex(text, r"\n\nreplace          9 apps: job1, job2, job3, …\n    labels.n: 1 -> no1  \(cluster.herd:\d+\)\n"
-                               r"    \(the values are those of job1; each app has its own\)\n\n")
-        self.assertIn("<br>the values are those of job1; each app has its own |", self.herdc("plan", "--format=markdown").out)
+                               r"    \(values shown for job1; they differ per app\)\n\n")
+        self.assertIn("<br>values shown for job1; they differ per app |", self.herdc("plan", "--format=markdown").out)
 
     def test_a_row_of_data(self):
         """The line that declares the app is as it was."""
@@ -100,7 +100,7 @@ class Apps(Plan):
             self.write("rows.yml", rows.replace("blog:", name + ":"))
             self.assertEqual(
                 [(step["action"], step["name"], step.get("because")) for step in self.steps() if step["action"] != "keep"],
-                [("remove", "site-blog", "a line is gone, rows.yml:2 before"), ("add", "site-" + name, "rows.yml:2 changed")])
+                [("remove", "site-blog", "a line was removed, rows.yml:2 in old revision"), ("add", "site-" + name, "rows.yml:2 changed")])
 
     def test_what_is_new(self):
         """In few words, since no difference says what it is."""
@@ -119,7 +119,7 @@ service front { image = news-image, on = ops, cpus = 1, memory = 64MiB, health {
 app tick { on = marathon, cmd = "sleep 1", cpus = 1, memory = 32MiB }
 """)
         said = {
-            "news": "image news-image, 3 instances, 0.5 cpus, 64MiB, port http 8080, health check MESOS_HTTP /ping",
+            "news": "image news-image, 3 instances, 0.5 cpus, 64MiB, port http 8080, health check /ping",
             "tick": "no image, 1 instance, 1 cpu, 32MiB, no health check",
             "news-image": "built on std.debian.image, 1 step",
             "front": "image news-image, 1 cpu, 64MiB, health check curl localhost"}
@@ -185,14 +185,14 @@ app maps {
         line = self.source()[:self.source().index("app maps")].count("\n") + 1
         self.edit(("app maps {", "app geodata {"))
         found = self.herdc("plan").err
-        self.assertIn(f"cluster.herd:{line}:5: warning[HERD7037]: Marathon ends the app `maps`", found)
+        self.assertIn(f"cluster.herd:{line}:5: warning[HERD7037]: removing app `maps` loses the data", found)
         self.assertIn("app maps {\n", found)
         finding, = json.loads(self.herdc("plan", "--format=json").out)["findings"]
-        self.assertEqual(finding["place"], f"cluster.herd:{line} before")
+        self.assertEqual(finding["place"], f"cluster.herd:{line} in old revision")
 
     def test_a_cluster_of_another_name(self):
         self.edit(("cluster demo", "cluster live"))
-        self.assertIn("warning[HERD7037]: Marathon ends the app `maps`", self.herdc("plan").err)
+        self.assertIn("warning[HERD7037]: removing app `maps` loses the data", self.herdc("plan").err)
 
     def test_what_it_takes(self):
         self.edit(('"infinity"', '"10"'))

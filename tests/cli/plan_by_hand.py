@@ -38,10 +38,10 @@ class ByHand(Shop):
         """Those that run listen at the old one until they are replaced, and each is to be asked before."""
         self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { host_port = 2182 } }\n"))
         todo, = self.by_hand("zookeeper")
-        self.assertTrue(todo.startswith("core/zookeeper.sh --ungated on one host after the other"), todo)
+        self.assertTrue(todo.startswith("core/zookeeper.sh --force on one host at a time"), todo)
         self.assertIn("port 2182", todo)
-        self.assertIn("\n    by hand: core/zookeeper.sh --ungated", self.herdc("plan").out)
-        self.assertIn("<br>**by hand**: `core/zookeeper.sh --ungated", self.herdc("plan", "--format=markdown").out)
+        self.assertIn("\n    manual step: core/zookeeper.sh --force", self.herdc("plan").out)
+        self.assertIn("<br>**manual step**: `core/zookeeper.sh --force", self.herdc("plan", "--format=markdown").out)
 
     def test_ports_that_lie_beside_the_data(self):
         for port in "client", "peer", "election":
@@ -75,21 +75,21 @@ class Members(Plan):
     def test_one_more(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[1..4]"), [
             "core/zookeeper.sh on ops4",
-            "then core/zookeeper.sh on ops1, ops2 and ops3, one after the other",
+            "then core/zookeeper.sh on ops1, ops2 and ops3, one at a time",
             "then core/zookeeper-members.sh on ops1, ops2 or ops3"])
 
     def test_one_less(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[1..2]"), [
             "core/zookeeper-members.sh on ops1 or ops2",
-            "then core/zookeeper.sh --leave on ops3, unless gone for good",
-            "then core/zookeeper.sh on ops1 and ops2, one after the other"])
+            "then core/zookeeper.sh --leave on ops3, unless permanently down",
+            "then core/zookeeper.sh on ops1 and ops2, one at a time"])
 
     def test_one_in_the_place_of_another(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[2..4]"), [
             "core/zookeeper.sh on ops4",
             "then core/zookeeper-members.sh on ops2 or ops3",
-            "then core/zookeeper.sh --leave on ops1, unless gone for good",
-            "then core/zookeeper.sh on ops2 and ops3, one after the other"])
+            "then core/zookeeper.sh --leave on ops1, unless permanently down",
+            "then core/zookeeper.sh on ops2 and ops3, one at a time"])
 
     def test_all_others(self):
         """Nobody has what the ensemble knows, whatever the order."""
@@ -97,17 +97,17 @@ class Members(Plan):
         result = self.herdc("plan")
         self.assert_code(result, 1)
         self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041", "HERD7042"])  # the masters', too
-        self.assertIn("no member of `zookeeper` stays, so it would begin empty", result.err)
-        self.assertIn("add ops4, ops5 and ops6 with one change, and take ops1, ops2 and ops3 out with the next", result.err)
-        self.assertIn("; 1 ensemble is replaced\n", result.out)
-        self.assertNotIn("by hand: core/zookeeper", result.out)
+        self.assertIn("`zookeeper` would start empty because no member is kept", result.err)
+        self.assertIn("add ops4, ops5 and ops6 in one deployment and remove ops1, ops2 and ops3 in the next", result.err)
+        self.assertIn("; 1 ensemble will be replaced\n", result.out)
+        self.assertNotIn("manual step: core/zookeeper", result.out)
 
     def test_fewer_than_half_stay(self):
         """Those that come learn everything from the one that stays, while the others still run."""
         self.assertEqual(self.todo("ops[1..3]", "ops[3..5]"), [
             "core/zookeeper.sh on ops4 and ops5",
             "then core/zookeeper-members.sh on ops3",
-            "then core/zookeeper.sh --leave on ops1 and ops2, unless gone for good",
+            "then core/zookeeper.sh --leave on ops1 and ops2, unless permanently down",
             "then core/zookeeper.sh on ops3"])
 
     def test_another_name(self):
@@ -116,7 +116,7 @@ class Members(Plan):
         result = self.herdc("plan")
         self.assertIn("error[HERD7041]: no member of `zookeeper` stays", result.err)
         self.assertNotIn("by hand", result.out)
-        self.assertIn("keep the names of most members", " ".join(result.err.split()))
+        self.assertIn("keep the names of a quorum", " ".join(result.err.split()))
 
     def test_another_name_for_most(self):
         """The old members cannot run beside the new ones, and one alone decides nothing."""
@@ -126,7 +126,7 @@ class Members(Plan):
         self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041"])
         words = " ".join(result.err.split())
         self.assertIn("no majority of `zookeeper` stays", words)
-        self.assertIn("or change one name, run the scripts as the plan says, then the next", words)
+        self.assertIn("or rename one host per deployment", words)
         self.assertIn("`master` loses its replicated log", words)
         self.assertNotIn("--init-volume", words)
         self.assertNotIn("by hand", result.out)
@@ -138,7 +138,7 @@ class Members(Plan):
         self.edit(('"ops[1..5]"', '["ops[1..3]", "core[4..5]"]'))
         result = self.herdc("plan")
         self.assert_code(result, 0)
-        self.assertIn("by hand: core/zookeeper.sh on core4 and core5\n", result.out)
+        self.assertIn("manual step: core/zookeeper.sh on core4 and core5\n", result.out)
 
     def test_a_new_machine_at_the_old_address(self):
         """It is a new member, as at any address, and the old one cannot be asked to leave."""
@@ -147,7 +147,7 @@ class Members(Plan):
         self.assertEqual(step["by_hand"], [
             "core/zookeeper.sh on core3",
             "then core/zookeeper-members.sh on ops1 or ops2",
-            "then core/zookeeper.sh on ops1 and ops2, one after the other"])
+            "then core/zookeeper.sh on ops1 and ops2, one at a time"])
         self.assertIn("`core/zookeeper.sh --init-volume`", " ".join(self.herdc("plan").err.split()))
 
     def test_other_machines_in_another_order(self):
@@ -166,24 +166,24 @@ class Quorum(Plan):
         self.assertEqual(len(found), 1)
         return list(found.pop())
 
-    WAITS = "; while one restarts, the others may be too few for a majority, and wait for it"
+    WAITS = "; the ensemble may have no quorum while a member restarts"
 
     def test_more(self):
         self.assertEqual(self.todo("ops[1..5]"), [
-            "core/master.sh on ops1, ops2 and ops3, one after the other" + self.WAITS,
+            "core/master.sh on ops1, ops2 and ops3, one at a time" + self.WAITS,
             "then core/master.sh on ops4 and ops5"])
 
     def test_less(self):
         self.assertEqual(self.todo("ops[1..2]"), [
-            "core/master.sh --leave on ops3; if gone for good, --break-lock on another",
-            "then core/master.sh on ops1 and ops2, one after the other" + self.WAITS])
+            "core/master.sh --leave on ops3; if permanently down, --break-lock on another member",
+            "then core/master.sh on ops1 and ops2, one at a time" + self.WAITS])
 
     def test_one_in_the_place_of_another(self):
         """Two of three run at any time, since the new one comes before the others are replaced."""
         self.assertEqual(self.todo("ops[2..4]"), [
-            "core/master.sh --leave on ops1; if gone for good, --break-lock on another",
+            "core/master.sh --leave on ops1; if permanently down, --break-lock on another member",
             "then core/master.sh on ops4",
-            "then core/master.sh on ops2 and ops3, one after the other"])
+            "then core/master.sh on ops2 and ops3, one at a time"])
 
     def test_a_third(self):
         """Two are a majority of two and of three."""
@@ -192,7 +192,7 @@ class Quorum(Plan):
         self.edit(("ops[1..2]", "ops[1..3]"))
         self.assertEqual(self.todo("ops[1..3]"), [
             "core/master.sh on ops3",
-            "then core/master.sh on ops1 and ops2, one after the other"])
+            "then core/master.sh on ops1 and ops2, one at a time"])
 
     def test_from_five_to_three(self):
         """Three are told that three are needed, until the first two of them are replaced."""
@@ -200,8 +200,8 @@ class Quorum(Plan):
         self.commit()
         self.edit(("ops[1..5]", "ops[1..3]"))
         self.assertEqual(self.todo("ops[1..3]"), [
-            "core/master.sh --leave on ops4 and ops5; if gone for good, --break-lock on another",
-            "then core/master.sh on ops1, ops2 and ops3, one after the other" + self.WAITS])
+            "core/master.sh --leave on ops4 and ops5; if permanently down, --break-lock on another member",
+            "then core/master.sh on ops1, ops2 and ops3, one at a time" + self.WAITS])
 
     def test_one_of_five_in_the_place_of_another(self):
         """Three run at any time."""
@@ -209,9 +209,9 @@ class Quorum(Plan):
         self.commit()
         self.edit(("ops[1..5]", "ops[1..3]"))
         self.assertEqual(self.todo("ops[2..6]"), [
-            "core/master.sh --leave on ops1; if gone for good, --break-lock on another",
+            "core/master.sh --leave on ops1; if permanently down, --break-lock on another member",
             "then core/master.sh on ops6",
-            "then core/master.sh on ops2, ops3, ops4 and ops5, one after the other"])
+            "then core/master.sh on ops2, ops3, ops4 and ops5, one at a time"])
 
     def assert_lost(self, before, after, said, help):
         """The error, and nothing else that would have to be undone."""
@@ -225,18 +225,18 @@ class Quorum(Plan):
         words = " ".join(result.err.split())
         self.assertIn(f"`master` would lose its replicated log: {said}", words)
         self.assertIn(help, words)
-        self.assertNotIn("by hand: core/master.sh", result.out)
+        self.assertNotIn("manual step: core/master.sh", result.out)
         self.assertNotIn("HERD7036", result.err)
 
     def test_all_others(self):
         self.assert_lost('"ops[1..3]"', '"ops[4..6]"', "none of its 3 members would have it, and 2 are needed",
-                         "add one host or take one out with each change")
+                         "add or remove one host per deployment")
 
     def test_fewer_than_half_stay(self):
         self.assert_lost('"ops[1..3]"', '"ops[3..5]"', "1 of its 3 members would have it", "add one host")
 
     def test_a_master_alone(self):
-        self.assert_lost('"ops1"', '"ops[1..3]"', "1 of its 3 members would have it", "remove `replicated_log` from its work directory")
+        self.assert_lost('"ops1"', '"ops[1..3]"', "1 of its 3 members would have it", "stop the member, delete its replicated log")
 
     def test_a_master_alone_that_moves(self):
         """Its data can be taken along."""
@@ -270,12 +270,12 @@ class Renamed(Plan):
     def test_an_ensemble(self):
         codes, words = self.found(*self.KEEPER, ('"ops[1..3]"', '"ops[4..6]"'))
         self.assertEqual(codes, ["HERD7041"])
-        self.assertIn("`keeper` takes the place of `zookeeper`: keep that name while it moves", words)
+        self.assertIn("`keeper` replaces `zookeeper`: keep the old name while you change its hosts", words)
 
     def test_masters(self):
         codes, words = self.found(("service master", "service lords"), ('on        = "ops[1..3]"', 'on        = "ops[4..6]"'))
         self.assertEqual(codes, ["HERD7042"])
-        self.assertIn("`lords` takes the place of `master`", words)
+        self.assertIn("`lords` replaces `master`", words)
 
     def test_both(self):
         codes, _ = self.found(*self.KEEPER, ("service master", "service lords"), ('"ops[1..3]"', '"ops[4..6]"'), ('"ops[1..3]"', '"ops[4..6]"'))
@@ -291,7 +291,7 @@ class Renamed(Plan):
         self.write("cluster.herd", self.source() + self.TWIN.format("other"))
         codes, words = self.found(*self.KEEPER, ('"ops[1..3]"', '"ops[4..6]"'), ('"ops[4..6]", memory', '"ops[1..3]", memory'))
         self.assertIn("HERD7041", codes)
-        self.assertIn("`keeper` takes the place of `zookeeper`", words)
+        self.assertIn("`keeper` replaces `zookeeper`", words)
 
     def test_one_that_nobody_needed(self):
         """Its readers went to an ensemble that was there."""
@@ -319,8 +319,8 @@ class Left(Shop):
     def test_a_proxy_of_another_name(self):
         """The old one runs until somebody removes it, and has the port."""
         found = self.find("HERD7038", ("proxy edge", "proxy front"))
-        self.assertIn("`front` cannot start where `edge` still has port 80/tcp", found)
-        self.assertIn("keep the name; or, on each of ops1, ops2 and ops3: `docker stop edge && docker rm edge`, then `core/front.sh`",
+        self.assertIn("`front` cannot start while `edge` still uses port 80/tcp", found)
+        self.assertIn("keep the old name; or, on each of ops1, ops2 and ops3: `docker stop edge && docker rm edge`, then `core/front.sh`",
                       " ".join(found.split()))
 
     def test_another_port(self):
@@ -329,19 +329,19 @@ class Left(Shop):
 
     def test_machines_of_another_name(self):
         found = self.find("HERD7039", ("ops[1..3]", "core[1..3]"), exit_code=1)  # their ensemble is lost
-        self.assertIn("`core1`, `core2` and `core3` have the addresses that `ops1`, `ops2` and `ops3` had", found)
+        self.assertIn("`core1`, `core2` and `core3` have the old addresses of `ops1`, `ops2` and `ops3`", found)
 
     def test_one_machine_of_another_name(self):
         found = self.find("HERD7039", ('"ops[1..3]"', '["ops1", "ops2", "core3"]'))
-        self.assertIn("`core3` has the address that `ops3` had, and the scripts take it for another machine", found)
+        self.assertIn("`core3` has the old address of `ops3`, and the scripts will treat it as a different host", found)
 
     def test_rows_of_a_machine_of_another_name(self):
         """Beside one that is new altogether."""
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3", "ops4"]'))
         self.assertEqual({(step["action"], step["host"]): step["because"].partition("; ")[2] for step in self.steps()
                           if step["kind"] == "machines" and step["action"] in ("add", "remove")},
-                         {("remove", "ops3"): "its address has another name now",
-                          ("add", "core3"): "its address had another name", ("add", "ops4"): ""})
+                         {("remove", "ops3"): "its address now belongs to another host name",
+                          ("add", "core3"): "its address belonged to another host name", ("add", "ops4"): ""})
 
     def test_a_number_outside_of_an_ensemble(self):
         """Nobody there would give back the data."""
@@ -350,18 +350,18 @@ class Left(Shop):
         self.commit()
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3"]'), ('on = "ops3"', 'on = "core3"'))
         found = self.herdc("plan").err
-        self.assertIn("`zookeeper` also finds the number", found)
-        self.assertNotIn("`broker` also finds the number", found)
+        self.assertIn("`zookeeper` also finds the old member ID", found)
+        self.assertNotIn("`broker` also finds the old member ID", found)
 
     def test_addresses_that_trade_places(self):
         """All names are as they were, and the data and numbers of each are on another machine."""
         found = self.find("HERD7039", ("host.number)", "if host.number == 3 then 3 else 3 - host.number)"))
-        self.assertIn("`ops1` and `ops2` have the addresses that `ops2` and `ops1` had", found)
+        self.assertIn("`ops1` and `ops2` have the old addresses of `ops2` and `ops1`", found)
         self.assertIn("keep the address of each name", found)
 
     def test_names_that_move_on(self):
         found = self.find("HERD7039", ("ops[1..3]", "ops[2..4]"), ("host.number)", "host.number - 1)"))
-        self.assertIn("`ops2`, `ops3` and `ops4` have the addresses that `ops1`, `ops2` and `ops3` had", found)
+        self.assertIn("`ops2`, `ops3` and `ops4` have the old addresses of `ops1`, `ops2` and `ops3`", found)
 
     def test_new_addresses(self):
         self.edit(("10.0.0.", "10.0.7."))
@@ -389,7 +389,7 @@ class Ports(Plan):
 
     def test_one_that_gives_its_port_up_later(self):
         found, = self.found((81, 82), (82, 83))
-        self.assertIn("`aa` cannot start where `bb` still has port 82/tcp", found)
+        self.assertIn("`aa` cannot start while `bb` still uses port 82/tcp", found)
         self.assertIn("on each of ops1, ops2 and ops3: `core/bb.sh`, then `core/aa.sh`", found)
 
     def test_one_that_gives_its_port_up_before(self):
@@ -433,7 +433,7 @@ service web {
         self.edit(("http = 8080", "http = 9000"))
         found = self.herdc("plan").err
         self.assertEqual(found.count("HERD7040"), 2, found)  # with the line that says where to read more
-        self.assertIn("`web` does not listen at port 8080 any more", found)
+        self.assertIn("`web` no longer listens on port 8080", found)
 
     def test_both_were_changed(self):
         self.edit(("http = 8080", "http = 9000"), ("localhost:8080", "localhost:9000"))

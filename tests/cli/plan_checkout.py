@@ -23,7 +23,7 @@ class Checkout(Plan):
 
     def assert_nothing(self):
         result = self.herdc("plan")
-        self.assertTrue(result.out.startswith("nothing changes"), str(result))
+        self.assertTrue(result.out.startswith("no changes"), str(result))
         self.assertEqual(result.err, "")
 
     def lines(self):

@@ -29,23 +29,23 @@ class Examples(Case):
 
     def test_removals_that_are_new(self):
         plan = self.plan("environments", ("  racks   = 3\n", "  racks   = 3\n  remove watch\n"), env="production")
-        self.assertIn("because remove watch is new, cluster.herd:", plan.out)
+        self.assertIn("because remove watch was added, cluster.herd:", plan.out)
         source = self.directory / "before/cluster.herd"
         source.write_text(source.read_text().replace("  remove watch\n", ""))  # that of staging is new, too
         plan = self.herdc("plan", "--from=./before", "--env=production", "now/cluster.herd")
-        self.assertIn("because remove watch is new, in 2 places", plan.out)
+        self.assertIn("because remove watch was added, in 2 places", plan.out)
 
     def test_removals_that_are_gone(self):
         for target in "watch", "env.ZK_AUTOPURGE_INTERVAL":
             plan = self.plan("environments", (f"remove {target}\n", "\n"), env="staging")
-            self.assertIn(f"because remove {target} is gone", plan.out)
+            self.assertIn(f"because remove {target} was deleted", plan.out)
 
     def test_what_another_cluster_has_is_not_new(self):
         head = next(line for line in (ROOT / "examples/two-datacentres/cluster.herd").read_text().splitlines()
                     if line.startswith("cluster west"))
         plan = self.plan("two-datacentres", (head, head + "\n  change zookeeper { ports { client = 2182 } }"))
         self.assertIn("because west.zookeeper.ports changed", plan.out)
-        self.assertNotIn("zookeeper is new", plan.out)
+        self.assertNotIn("zookeeper was added", plan.out)
 
     def test_the_same_machines_in_other_words_are_no_cause(self):
         plan = self.plan("factual", ("client = 2181", "client = 2182"),
@@ -60,8 +60,8 @@ class Examples(Case):
 
     def test_a_change_with_another_target(self):
         plan = self.plan("apps", ('change site["shop"] { instances = 2,', 'change site["cart"] { instances = 2,'), env="staging")
-        self.assertIn('because change site["cart"] is new, cluster.herd:', plan.out)
-        self.assertIn('because change site["shop"] is gone, cluster.herd:', plan.out)
+        self.assertIn('because change site["cart"] was added, cluster.herd:', plan.out)
+        self.assertIn('because change site["shop"] was deleted, cluster.herd:', plan.out)
 
     def test_hosts_that_are_spelt_otherwise_are_no_reason(self):
         self.plan("two-datacentres", ("change chronos { instances = 1 }", "change marathon { cpus = 3 }"))
@@ -73,7 +73,7 @@ class Examples(Case):
 
     def test_a_default_that_is_written_out(self):
         plan = self.plan("factual", ("service zookeeper {", "service zookeeper {\n  read_only = false"))
-        self.assertTrue(plan.out.startswith("nothing changes"), str(plan))
+        self.assertTrue(plan.out.startswith("no changes"), str(plan))
 
     def test_arguments_that_trade_places(self):
         service = 'service zookeeper {{\n  args = ["-a", "{}", "-b", "{}"]'
@@ -89,10 +89,10 @@ class Examples(Case):
         self.assertEqual(plan.out.count(f"because {reason}\n"), plan.out.count(" -> "), str(plan))
 
     def test_another_component(self):
-        self.assert_each_because(('"cron" from singleton', '"cron" from common'), "task is made from common now, cluster.herd:97")
+        self.assert_each_because(('"cron" from singleton', '"cron" from common'), "task now derives from common, cluster.herd:97")
 
     def test_a_layer_that_hides_another_one(self):
-        self.assert_each_because(("  constraints = []\n", ""), "a line is gone, cluster.herd:58 before")
+        self.assert_each_because(("  constraints = []\n", ""), "a line was removed, cluster.herd:58 in old revision")
         self.assert_each_because(("from worker {", "from worker {\n  constraints = []"), "cluster.herd:88 changed")
         self.assert_each_because(("env   = { PG_", "env { PG_"), "cluster.herd:72 changed")
 

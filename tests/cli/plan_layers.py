@@ -48,12 +48,12 @@ class Layers(Plan):
             edit = "# changes", f"change {owner} {{ remove {what} }}"
             self.assertRegex(self.plan(edit), f"because .*{self.line('# changes')}")
             self.commit()
-            self.assertRegex(self.plan(edit[::-1]), f"because .*{self.line('# changes')} before")
+            self.assertRegex(self.plan(edit[::-1]), f"because .*{self.line('# changes')} in old revision")
             self.commit()
 
     def test_a_remove_over_two_lines_is_told_in_one(self):
         plan = self.plan(("# changes", 'change edge { remove route[\n"b.example.com"] }'))
-        self.assertRegex(plan, r"because remove route.*b\.example\.com.* is new")
+        self.assertRegex(plan, r"because remove route.*b\.example\.com.* was added")
 
     def test_a_default_blames_the_remove(self):
         self.edit(("# changes", "change edge { remove memory }"))
@@ -61,7 +61,7 @@ class Layers(Plan):
         self.assertIn("--memory=256m", self.herdc("blame", "--impact", self.line("# changes")).out)
 
     def test_a_field_that_is_deleted(self):
-        self.assertIn(f"because edge.tls changed, {self.line('redirect')} before", self.plan(("redirect     = false", "")))
+        self.assertIn(f"because edge.tls changed, {self.line('redirect')} in old revision", self.plan(("redirect     = false", "")))
 
     def test_what_is_left_behind(self):
         self.assertIn("because with_directory changed", self.plan(("with_directory = true", "with_directory = false")))
@@ -72,9 +72,9 @@ class Layers(Plan):
     def test_a_use(self):
         self.write("more.herd", "service more { image = std.debian.base, on = ops, memory = 64MiB, cpus = 1 }\n")
         edit = "let heap", 'use "more.herd"\nlet heap'
-        self.assertIn('because use "more.herd" is new, cluster.herd:3', self.plan(edit))
+        self.assertIn('because use "more.herd" was added, cluster.herd:3', self.plan(edit))
         self.commit()
-        self.assertIn('because use "more.herd" is gone, cluster.herd:3 before', self.plan(edit[::-1]))
+        self.assertIn('because use "more.herd" was deleted, cluster.herd:3 before', self.plan(edit[::-1]))
 
     def test_the_address_of_a_slave_is_a_flag_that_nobody_writes(self):
         self.assertRegex(self.plan(("10.0.1.", "10.0.2.")), r"restart +slaves cattle on cow1 and cow2\s+ip: 10.0.1.1 -> 10.0.2.1")

@@ -38,7 +38,7 @@ class Names(Plan):
         """Its script would refuse the data, as volumes.sh says."""
         self.edit(("service shop", "service store"))
         result = self.plan()
-        self.assertIn("warning[HERD7034]: `store` will not start: its script finds in `/srv/data` the data of shop", result.err)
+        self.assertIn("warning[HERD7034]: `store` will not start: `/srv/data` contains the data of shop", result.err)
         self.assertEqual(result.err.count("[HERD7034]"), 1, "once for all hosts")
 
     def test_what_shares_or_only_reads_the_data(self):
@@ -50,13 +50,13 @@ class Names(Plan):
     def test_a_volume_elsewhere(self):
         self.edit(("/srv/data", "/srv/shop"))
         result = self.plan()
-        self.assertIn("warning[HERD7036]: `shop` begins with an empty `/srv/shop`, and its data stays in `/srv/data`", result.err)
+        self.assertIn("warning[HERD7036]: `shop` will start with an empty `/srv/shop`, and its data remains in `/srv/data`", result.err)
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_volume_that_is_not_mounted_any_more(self):
         self.edit(('  mounts { "/data" = data }\n', ""))
         result = self.plan()
-        self.assertIn("warning[HERD7036]: `shop` begins with an empty `/data`, and its data stays in `/srv/data`", result.err)
+        self.assertIn("warning[HERD7036]: `shop` will start with an empty `/data`, and its data remains in `/srv/data`", result.err)
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_service_that_goes_to_another_machine(self):
@@ -65,8 +65,8 @@ class Names(Plan):
         self.commit()
         self.edit(('"web1"', '"web2"'))
         result = self.plan()
-        self.assertIn("warning[HERD7036]: `shop` begins with an empty `/srv/data` on web2, and its data stays on web1", result.err)
-        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before `core/shop.sh` runs there", result.err)
+        self.assertIn("warning[HERD7036]: `shop` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
+        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before you run `core/shop.sh` there", result.err)
         self.edit(('"web2"', '["web1", "web2"]'))
         self.assertNotIn("HERD7036", self.plan().err, "one more, which the source asks for")
         self.edit(('["web1", "web2"]', '"web2"'), ("= data", "= { volume = data, read_only = true }"))
@@ -83,8 +83,8 @@ class Names(Plan):
         self.commit()
         self.edit(('"web1"', '"web2"'), ("service shop", "service store"))
         result = self.plan()
-        self.assertIn("warning[HERD7036]: `store` begins with an empty `/srv/data` on web2, and its data stays on web1", result.err)
-        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before `core/store.sh` runs there", result.err)
+        self.assertIn("warning[HERD7036]: `store` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
+        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before you run `core/store.sh` there", result.err)
 
     def test_a_proxy_that_goes_to_another_machine(self):
         """What it keeps in its directory, it learns again."""
@@ -121,7 +121,7 @@ class Names(Plan):
     def test_a_cluster(self):
         self.edit(("cluster demo", "cluster live"))
         result = self.plan()
-        self.assertIn("warning[HERD7035]: the machines of `live` run the cluster `demo`", result.err)
+        self.assertIn("warning[HERD7035]: the hosts of `live` run cluster `demo`", result.err)
         self.edit(("10.0.0.", "10.0.7."))
         self.assertNotIn("HERD7035", self.plan().err)
 
@@ -134,8 +134,8 @@ class Names(Plan):
         """What starts the services at boot is not disabled on a machine that went to another group."""
         self.edit(("machines web", "machines shops"), ("on     = web", "on     = shops"))
         text = self.herdc("plan").out
-        self.assertIn("machines/web/herd-demo-web.service: set -> left behind  (cluster.herd:2 before)\n"
-                      "    by hand: systemctl disable herd-demo-web on each: it runs at every boot until then\n", text)
+        self.assertIn("machines/web/herd-demo-web.service: set -> left behind  (cluster.herd:2 in old revision)\n"
+                      "    manual step: systemctl disable herd-demo-web on each host: it otherwise runs at every boot\n", text)
 
     def test_the_unit_of_machines_without_services(self):
         """It is not removed: the row says so, and how to do it."""
@@ -145,16 +145,16 @@ class Names(Plan):
         self.write("cluster.herd", source + SPARE.partition("service")[0])
         line = len(source.splitlines()) + 1
         self.assertIn(f"leave behind     machines spare on far1\n"
-                      f"    machines/spare/herd-demo-spare.service: set -> left behind  (cluster.herd:{line} before)\n", self.herdc("plan").out)
+                      f"    machines/spare/herd-demo-spare.service: set -> left behind  (cluster.herd:{line} in old revision)\n", self.herdc("plan").out)
 
     def test_a_machine_that_moves_is_counted_where_it_was(self):
         self.edit(("web[1..4]", "web[1..3]"),
                   ("volume data", 'machines spare { hosts = "web[4..5]", address = "10.0.0.\\(host.number)" }\nvolume data'))
-        self.assertTrue(self.plan().out.startswith("1 of 4 web machines removes shop; "))
+        self.assertTrue(self.plan().out.startswith("shop will be removed on 1 of 4 web machines; "))
 
     def test_one_service_for_several_reasons(self):
         self.edit(('"info"', '"debug"'), ('== 1 then "first"', '<= 2 then "main"'))
-        self.assertTrue(self.plan().out.startswith("4 of 4 web machines replace shop\n\n"))
+        self.assertTrue(self.plan().out.startswith("shop will be replaced on 4 of 4 web machines\n\n"))
 
 
 class Moved(Plan):
@@ -171,9 +171,9 @@ class Moved(Plan):
 
     def test_a_directory_of_another_name(self):
         result = self.herdc("plan", "ops/cluster.herd")
-        self.assertTrue(result.out.startswith("nothing changes"), str(result))
+        self.assertTrue(result.out.startswith("no changes"), str(result))
         self.assertIn("note: cluster.herd was infra/cluster.herd in HEAD", result.err)
-        self.assertTrue(self.herdc("plan", "--from=HEAD~", "ops/cluster.herd").out.startswith("nothing changes"))
+        self.assertTrue(self.herdc("plan", "--from=HEAD~", "ops/cluster.herd").out.startswith("no changes"))
 
     def test_notes_are_in_the_output(self):
         self.git("rm", "--quiet", "--cached", "-r", "ops")  # git does not know the new name

@@ -102,7 +102,7 @@ class Reasons(Plan):
         self.edit(('"10.0.9.8:80", "10.0.9.9:80"', '"10.0.9.9:80", "10.0.9.8:80"'))
         text, line = self.herdc("plan", "--env=production").out, self.line("old.example.com")
         self.assertIn(f"reload           service edge on ops1, ops2 and ops3\n"
-                      f"    haproxy/edge.cfg: in another order  ({line})\n"
+                      f"    haproxy/edge.cfg: reordered  ({line})\n"
                       f"        backend old.example.com\n"
                       f"      ~   server 10.0.9.8:80 10.0.9.8:80 check  ({line})\n\n", text)
 
@@ -115,13 +115,13 @@ class Reasons(Plan):
         self.edit((allowed, ""), ('"10.0.9.8:80"]', '"10.0.9.8:80"]' + allowed))
         old, web = self.line("old.example.com"), self.line("web.example.com")
         self.assertIn(f"""\
-    haproxy/edge.cfg: 2 more, 2 less  ({old})
+    haproxy/edge.cfg: 2 added, 2 removed  ({old})
         backend old.example.com
       +   acl allowed src 10.0.0.0/8  ({old})
       +   http-request deny deny_status 403 unless allowed  ({old})
         backend web.example.com
-      -   acl allowed src 10.0.0.0/8  ({web} before)
-      -   http-request deny deny_status 403 unless allowed  ({web} before)
+      -   acl allowed src 10.0.0.0/8  ({web} in old revision)
+      -   http-request deny deny_status 403 unless allowed  ({web} in old revision)
 """, self.herdc("plan", "--env=production").out)
 
     def test_a_route_of_another_name(self):
@@ -129,7 +129,7 @@ class Reasons(Plan):
         self.edit(("web.example.com", "www.example.com"))
         line = self.line("www.example.com")
         self.assertIn(f"""\
-      - backend web.example.com  ({line} before)
+      - backend web.example.com  ({line} in old revision)
       + backend www.example.com  ({line}, only renamed)
 
 """, self.herdc("plan", "--env=production").out)
@@ -160,7 +160,7 @@ class Reasons(Plan):
         text = text[:begin] + text[text.index("}\n}\n", begin) + 4:]
         self.write("cluster.herd", text.replace('  route "web.example.com" { to = web.ports.http }\n', "").replace(
             "change web", "change zookeeper"))
-        self.assertIn(f"web is gone, {before} before", self.because("haproxy/edge.cfg", "edge")[1])
+        self.assertIn(f"web was removed, {before} in old revision", self.because("haproxy/edge.cfg", "edge")[1])
 
     def test_of_two_changes_the_one_that_is_read(self):
         self.edit(("8080", "8081"), ("cpus   = 0.5", "cpus   = 0.7"))
@@ -170,7 +170,7 @@ class Reasons(Plan):
     def test_what_is_gone_says_all(self):
         place = self.line("NAME")
         self.edit(("  env { NAME = host.name }\n", ""), ("cpus   = 0.5", "cpus   = 0.7"))
-        self.assertEqual(self.because("env NAME", "web"), (f"{place} before", ""))
+        self.assertEqual(self.because("env NAME", "web"), (f"{place} in old revision", ""))
 
     def test_after_fmt(self):
         """A line whose blanks alone are others is as it was."""
@@ -204,7 +204,7 @@ class Reasons(Plan):
         self.write("sites.yml", "shop: 10.0.9.1:80\nblog: 10.0.9.3:80\n")
         self.assertEqual(self.because("haproxy/edge.cfg", "edge")[1], "sites.yml:2 changed")
         self.write("sites.yml", "shop: 10.0.9.1:80\n")
-        self.assertEqual(self.because("haproxy/edge.cfg", "edge")[1], "a line is gone, sites.yml:2 before")
+        self.assertEqual(self.because("haproxy/edge.cfg", "edge")[1], "a line was removed, sites.yml:2 in old revision")
 
     def test_the_lock(self):
         text = (self.directory / "herd.lock").read_text()
@@ -374,7 +374,7 @@ class Behind(Plan):
                      if change["name"] == "mount")
         self.assertEqual(mount["place"], self.line("config {"))
         self.assertEqual([line.rpartition("  (")[2] for line in mount["lines"]],
-                         [f"{self.line('config {')} before)", f"{self.line('config {')})"])
+                         [f"{self.line('config {')} in old revision)", f"{self.line('config {')})"])
 
     def test_a_block_of_several_lines(self):
         """Is one reason."""
@@ -385,18 +385,18 @@ class Behind(Plan):
         mount = next(change for step in self.steps() for change in step["changes"] if change["name"] == "mount")
         line = int(self.line("config {").partition(":")[2])
         self.assertEqual((mount["place"], mount["because"]),
-                         (f"cluster.herd:{line} before", f"web.config changed, cluster.herd:{line + 1} before"))
+                         (f"cluster.herd:{line} in old revision", f"web.config changed, cluster.herd:{line + 1} in old revision"))
 
     def test_a_volume_that_is_gone(self):
         """Nobody changed a path of it, and the lines are those of before."""
         self.edit(('volume files { host_path = "/srv/files" }\n', ""), ("  mounts { \"/files\" = files }\n", ""))
         volume, mounts = self.line("volume files"), self.line("= files")
         changes = {change["name"]: change for step in self.steps() for change in step["changes"]}
-        self.assertEqual(changes["directory /srv/files"]["place"], f"{volume} before")
-        self.assertEqual(changes["mount"]["place"], f"{mounts} before")
-        self.assertEqual(changes["mount"]["because"], f"files is gone, {volume} before")
-        self.assertIn(f"directory /srv/files: set -> left behind  ({volume} before)", self.herdc("plan").out)
-        self.assertIn(f"`directory /srv/files: set -> left behind` {volume} before, because `web.mounts changed, {mounts} before`<br>",
+        self.assertEqual(changes["directory /srv/files"]["place"], f"{volume} in old revision")
+        self.assertEqual(changes["mount"]["place"], f"{mounts} in old revision")
+        self.assertEqual(changes["mount"]["because"], f"files was removed, {volume} in old revision")
+        self.assertIn(f"directory /srv/files: set -> left behind  ({volume} in old revision)", self.herdc("plan").out)
+        self.assertIn(f"`directory /srv/files: set -> left behind` {volume} in old revision, because `web.mounts changed, {mounts} in old revision`<br>",
                       self.herdc("plan", "--format=markdown").out)
 
     def test_lines_that_say_nothing(self):
@@ -420,7 +420,7 @@ class Behind(Plan):
         self.edit(('["web.conf", "log.conf"]', '["web.conf"]'))
         found = {change["because"] for step in self.steps() for change in step["changes"]
                  if change["name"] == "core/web/log.conf"}
-        self.assertEqual(found, {f"web.config changed, {self.line('config {')} before"})
+        self.assertEqual(found, {f"web.config changed, {self.line('config {')} in old revision"})
 
     def test_one_route_of_several(self):
         """The place of a file is that of its line that differs, in the sources of now."""
@@ -430,7 +430,7 @@ class Behind(Plan):
         self.edit(("10.0.8.2:80", "10.0.8.2:81"), ("volume files", "# another line\nvolume files"))
         text = (self.directory / "cluster.herd").read_text()
         line = text[:text.index("r2.example")].count("\n") + 1
-        self.assertIn(f"    haproxy/edge.cfg: 1 more, 1 less  (cluster.herd:{line})\n", self.herdc("plan").out)
+        self.assertIn(f"    haproxy/edge.cfg: 1 added, 1 removed  (cluster.herd:{line})\n", self.herdc("plan").out)
 
 
 IMAGES = """\
@@ -477,7 +477,7 @@ class Images(Plan):
 
     def test_a_line_that_is_gone(self):
         self.write("web/Dockerfile", 'FROM std.debian.base\nCMD ["sleep", "infinity"]\n')
-        self.assert_because("a line is gone, web/Dockerfile:2 before")
+        self.assert_because("a line was removed, web/Dockerfile:2 in old revision")
 
     def test_a_let(self):
         self.edit(("plain", "strong"))
@@ -495,7 +495,7 @@ class Images(Plan):
     def test_a_last_line_without_an_end(self):
         self.write("web/web.conf", "workers = 1\nlisten = 80")
         change, = next(step for step in self.steps() if step["name"] == "web" and step["kind"] == "image")["changes"]
-        self.assertEqual((change["before"], change["after"]), ("a line end at its end", ""))
+        self.assertEqual((change["before"], change["after"]), ("trailing newline", ""))
 
     def test_a_mode(self):
         """No line was changed."""
@@ -517,7 +517,7 @@ service web from usual {
 
     def test_one_that_is_made_from_another(self):
         self.edit(("from small", "from large"))
-        self.assertEqual(self.herdc("plan").out.count("because usual is made from large now, cluster.herd:20"), 2)
+        self.assertEqual(self.herdc("plan").out.count("because usual now derives from large, cluster.herd:20"), 2)
 
     def test_another_name_is_no_reason(self):
         self.edit(("small", "little"), ("small", "little"), ("from usual {", "from usual {\n  env = {}"))

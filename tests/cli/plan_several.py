@@ -35,7 +35,7 @@ class Several(Plan):
         return CLUSTER + MORE
 
     def assert_same(self, *edits):
-        self.assertRegex(self.plan(*edits), r"\Anothing changes: .*\n\Z")
+        self.assertRegex(self.plan(*edits), r"\Ano changes: .*\n\Z")
 
     def test_a_service_that_keeps_its_name_starts_when_it_did(self):
         self.assert_same(("service api {", 'service web { name = "api"'))
@@ -52,7 +52,7 @@ class Several(Plan):
     def test_another_path_is_no_reason_for_what_comes_with_it(self):
         plan = self.plan(*ZK, ("ops[1..3]", "ops[1..4]"))
         self.assertRegex(plan, r"env MESOS_ZK: .*\n +because ops gained ops4, cluster.herd:2\n")
-        self.assertNotIn("zk is new", plan)
+        self.assertNotIn("zk was added", plan)
 
     def test_a_field_of_what_has_another_path(self):
         plan = self.plan(("service api {", 'service web { name = "api"'), ("128MiB", "256MiB"))
@@ -80,7 +80,7 @@ class Several(Plan):
         plan = self.plan(("service marathon from std.marathon.server {", 'service aa from std.marathon.server { name = "marathon",'),
                          ("service second from std.marathon.server {", 'service bb from std.marathon.server { name = "second",'),
                          ("on = marathon", "on = bb"), ("on = marathon", "on = aa"))
-        self.assertIn("1 app is removed; 1 app is added", plan)
+        self.assertIn("1 app will be removed; 1 app will be added", plan)
         self.assertIn("on: marathon -> second", plan)
 
     def test_a_dockerfile_means_a_path_before_a_name(self):
@@ -117,7 +117,7 @@ class Several(Plan):
         self.commit()
         self.write("api.conf", "a 2;\n# b 2;\n")
         plan = self.plan()
-        self.assertIn("2 more, 2 less", plan)
+        self.assertIn("2 added, 2 removed", plan)
         self.assertIn("+ # b 2;  (api.conf:2)", plan)
         self.assertNotIn("because", plan)
 
@@ -134,7 +134,7 @@ class Several(Plan):
         self.assertEqual([line for line in shown if line[1:].strip().startswith(("# ", "(")) or not line[1:].strip()], [])
 
     def test_instances_are_set_only_when_asked_for(self):
-        self.assertIn("by hand: marathon/launch.sh --instances=set APP…, naming only these", self.plan(("instances = 2", "instances = 3")))
+        self.assertIn("manual step: marathon/launch.sh --instances=set APP…, listing only these apps", self.plan(("instances = 2", "instances = 3")))
         self.commit()
         self.assertNotIn("by hand", self.plan(("sleep 1", "sleep 2")))
 

@@ -4,7 +4,7 @@ source "$scenarios/proxy.sh"
 guard "masters that are not leading are checked every second" haproxy/edge.cfg 's/ fastinter 1s downinter 1s fall 1 rise 1/ fall 1 rise 3/'
 
 start_proxy mesos.test.example.com
-bound=$(sed -n 's/.* new one at most \([0-9]*\)s after .*/\1/p' "$tree/haproxy/edge.cfg")
+bound=$(sed -n 's/.* leader within \([0-9]*\)s plus .*/\1/p' "$tree/haproxy/edge.cfg")
 connecting=5 # seconds until a health check of an unreachable host times out
 
 # elect LABEL OCTET SECONDS: elects the master with this last octet. It must receive all requests within SECONDS.
