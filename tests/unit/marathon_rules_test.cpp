@@ -94,7 +94,7 @@ AgentSummary with_flag(const std::string& name, model::Value value) {
   farm.add(schema::BlockType::slaves, "cattle", {FileId{0}, 40, 41},
            {{schema::field::slaves::hosts, test::list({test::value(model::HostId{0})})},
             {schema::field::slaves::flags, test::map(flags)}});
-  return slaves_of(farm.model);
+  return summarize_agents(farm.model);
 }
 
 TEST_CASE("slaves offer ports 31000 to 32000 unless their resources say otherwise") {

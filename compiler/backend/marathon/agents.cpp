@@ -28,6 +28,8 @@ void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bo
     maximum = known;
 }
 
+}  // namespace
+
 AgentSummary summarize_agents(const model::Model& model) {
   AgentSummary agents;
   for (const auto pool : model::all<model::SlavesView>(model)) {
@@ -45,8 +47,6 @@ AgentSummary summarize_agents(const model::Model& model) {
   }
   return agents;
 }
-
-}  // namespace
 
 bool AgentSummary::offers_port(std::int64_t port) const {
   return !declared || !ports_known || std::ranges::any_of(ports, [&](const auto& range) {

@@ -34,6 +34,9 @@ struct AgentSummary {
   bool offers_port(std::int64_t port) const;
 };
 
+/// Summarizes the agents of all `slaves` declarations.
+AgentSummary summarize_agents(const model::Model& model);
+
 /// The inputs that all apps of a cluster share.
 struct ClusterContext {
   const model::Model& model;
