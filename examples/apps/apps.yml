@@ -1,4 +1,4 @@
-# Sixty rows; the shapes stand in cluster.herd. shape: web, worker or cron.
+# The apps. `shape` selects a component in cluster.herd: web, worker or cron.
 shop: { shape: web, team: retail, repository: https://git.example.com/retail/shop, critical: true }
 blog: { shape: web, team: press, repository: https://git.example.com/press/blog }
 cart: { shape: web, team: retail, repository: https://git.example.com/retail/cart, critical: true }

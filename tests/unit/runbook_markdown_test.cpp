@@ -5,7 +5,7 @@
 namespace herdc::runbook {
 namespace {
 
-TEST_CASE("code is code whatever it holds") {
+TEST_CASE("code spans escape backticks and bars") {
   CHECK(code("/srv/data") == "`/srv/data`");
   CHECK(code("/srv/*a*_b_") == "`/srv/*a*_b_`");
   CHECK(code("/srv/a`b") == "`` /srv/a`b ``");

@@ -4,13 +4,13 @@
 
 namespace herdc::runbook {
 
-/// RUNBOOK.md: what runs where, where its data lies, and what to do on a bad day, with this cluster's own
-/// names.
+/// Adds RUNBOOK.md to `tree`: the cluster's hosts, start order and data directories, and recovery procedures
+/// that use its own service names. Reports no diagnostics.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 inline constexpr backend::Backend backend = {
     .name = "runbook",
-    .summary = "a page for whoever is called at night",
+    .summary = "a runbook for on-call operators",
     .honours = {},
     .emit = &emit,
 };

@@ -6,13 +6,13 @@
 
 namespace herdc::runbook {
 
-/// `text` as it stands, in the form of code: no character of it is markup, also in a row of a table.
+/// Formats `text` as a Markdown code span that is safe in a table cell.
 std::string code(std::string_view text);
 
-/// | a | b |, of cells that are markdown already.
+/// Formats a table row, `| a | b |`, from cells that are already Markdown.
 std::string row(const std::vector<std::string>& cells);
 
-/// The line below the heads of `columns` columns.
+/// Formats the delimiter row that follows a table header with `columns` columns.
 std::string rule(std::size_t columns);
 
 }  // namespace herdc::runbook
