@@ -1,6 +1,5 @@
-# A backend is one folder and one line here, and one line in registry.cpp. Scripts that it emits as they stand are in
-# its folder scripts/, and in the binary as herdc::embedded::NAME_scripts; tables that it reads are in data/, and in the
-# binary as herdc::embedded::NAME_data.
+# Defines the library of a backend. A new backend also needs a line below and a line in registry.cpp.
+# Files in its scripts/ and data/ folders are embedded as herdc::embedded::NAME_scripts and NAME_data.
 function(herdc_backend name)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
   add_library(herdc_backend_${name} STATIC)

@@ -106,7 +106,7 @@ using PlanCheck = void (*)(const PlanContext& context);
 inline constexpr std::size_t max_listed_names = 6;
 
 /// Formats names as "a, b and c", or as "a, b, c, …" if there are more than `max_listed_names`.
-inline std::string some_of(const std::vector<std::string>& names) {
+inline std::string abbreviated_list(const std::vector<std::string>& names) {
   if (names.size() <= max_listed_names) return enumerate(names);
   return fmt::format("{}, …", fmt::join(names.begin(), names.begin() + 3, ", "));
 }

@@ -2,6 +2,7 @@
 // starts or stops overriding or removing them.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 
@@ -69,7 +70,7 @@ struct DeclarationVersion {
     return found;
   }
 
-  std::vector<Span> places_of(const std::vector<schema::FieldId>& fields) const {
+  std::vector<Span> field_spans(const std::vector<schema::FieldId>& fields) const {
     std::vector<Span> spans;
     for (const auto field : fields)
       if (const auto* value = declaration.find(field)) spans.push_back(value->span);
@@ -118,14 +119,14 @@ std::vector<Explainer::Reason> Explainer::explain_by_layers(const Step& step, co
   if (before == nullptr || after == nullptr) return {};
   const DeclarationVersion old{before_, *before}, now{after_, *after};
   const auto fields = (&at.revision == &after_ ? now : old).fields_at(at.span);
-  const auto old_places = old.places_of(fields), spans = now.places_of(fields);
+  const auto old_spans = old.field_spans(fields), spans = now.field_spans(fields);
   std::vector<Reason> found;
-  if (old.has_own_component(old_places, now) || now.has_own_component(spans, old)) {
+  if (old.has_own_component(old_spans, now) || now.has_own_component(spans, old)) {
     for (const auto& from : now.changed_froms(added_)) found.push_back(describe(after_, from));
     if (found.empty())
       for (const auto& from : old.changed_froms(removed_)) found.push_back(describe(before_, from));
   }
-  if (found.empty()) found = changed_inputs(old_places, spans);
+  if (found.empty()) found = changed_inputs(old_spans, spans);
   if (!found.empty()) return found;
   const auto line = added_.first_changed_line(spans);  // for example, `env = { … }` became `env { … }`
   if (!line.known()) return {};
@@ -134,11 +135,11 @@ std::vector<Explainer::Reason> Explainer::explain_by_layers(const Step& step, co
 
 Explainer::Reason Explainer::describe(const Revision& revision, const Revision::From& from) const {
   const auto name = revision.sources.text(from.name), component = revision.sources.text(from.component);
-  const auto span = format_location(revision, from.component);
-  return {span,
+  const auto where = format_location(revision, from.component);
+  return {where,
           &revision == &after_ ? fmt::format("{} now derives from {}", name, component)
                                : fmt::format("{} no longer derives from {}", name, component),
-          span};
+          where};
 }
 
 Explainer::Removals Explainer::removals(const Revision& revision, const Revision& other,
@@ -152,11 +153,11 @@ Explainer::Removals Explainer::removals(const Revision& revision, const Revision
         !of_other.contains(removed.declaration))
       continue;
     const auto& declaration = other.model[of_other.at(removed.declaration)];
-    const auto span = format_location(revision, removed.span);
-    const auto what = fmt::format("remove {} was {}", printable(revision.sources.text(removed.span)),
-                                  &revision == &after_ ? "added" : "deleted");
+    const auto where = format_location(revision, removed.span);
+    const auto summary = fmt::format("remove {} was {}", printable(revision.sources.text(removed.span)),
+                                     &revision == &after_ ? "added" : "deleted");
     if (const auto* value = removed_value(removed, declaration))
-      found[declaration.name].push_back({value, {span, what, span}});
+      found[declaration.name].push_back({value, {where, summary, where}});
   }
   return found;
 }
@@ -221,8 +222,9 @@ std::vector<Explainer::Reason> Explainer::removals_and_changed_inputs(const std:
   auto found = explain_by_removed_field(name, old, false);
   std::ranges::move(explain_by_removed_field(name, now, true), std::back_inserter(found));
   auto changed = changed_inputs(found.empty() ? old : std::vector<Span>(), now);
-  std::erase_if(changed,
-                [&](const Reason& one) { return std::ranges::count(found, one.place, &Reason::place) > 0; });
+  std::erase_if(changed, [&](const Reason& one) {
+    return std::ranges::count(found, one.location, &Reason::location) > 0;
+  });
   std::ranges::move(changed, std::back_inserter(found));
   return found;
 }

@@ -1,4 +1,7 @@
+#include "compiler/plan/explainer.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <limits>
@@ -9,7 +12,6 @@
 #include "compiler/base/utf8.h"
 #include "compiler/domain/model_diff.h"
 #include "compiler/model/views.h"
-#include "compiler/plan/explainer.h"
 
 namespace herdc::plan {
 namespace {
@@ -80,23 +82,23 @@ std::set<std::string, NaturalLess> hosts_of(const model::Model& model, model::De
   return names;
 }
 
-template <class ServiceNames>
-std::vector<std::string> without(const ServiceNames& names, const ServiceNames& others) {
-  std::vector<std::string> left;
+template <class Set>
+std::vector<std::string> set_difference(const Set& names, const Set& others) {
+  std::vector<std::string> result;
   for (const auto& name : names)
-    if (!others.contains(name)) left.push_back(name);
-  return left;
+    if (!others.contains(name)) result.push_back(name);
+  return result;
 }
 
 using ServiceNames = std::vector<std::string>;
 
 /// Returns the span of each start dependency, keyed by (dependent, dependency).
 std::map<std::pair<std::string, std::string>, Span> start_dependencies(const model::Model& model) {
-  std::map<std::pair<std::string, std::string>, Span> needs;
+  std::map<std::pair<std::string, std::string>, Span> dependencies;
   for (const auto& edge : model.edges)
     if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::BlockType::service)
-      needs.emplace(std::pair(model[edge.from].name, model[edge.to].name), edge.span);
-  return needs;
+      dependencies.emplace(std::pair(model[edge.from].name, model[edge.to].name), edge.span);
+  return dependencies;
 }
 
 /// Returns whether both names are in the list and `one` is not after `other`.
@@ -108,21 +110,22 @@ bool is_before(const ServiceNames& names, const std::string& one, const std::str
 /// A service or dependency that only one revision has.
 struct OrderChange {
   std::string text;
-  Span place;
+  Span span;
 };
 
 /// Finds the services that are only in `order`, and the new dependencies that contradict the `other` order.
 std::vector<OrderChange> order_changes(const model::Model& model, const ServiceNames& order,
                                        const model::Model& other_model, const ServiceNames& other,
-                                       std::string_view service_text, std::string_view needs) {
+                                       std::string_view service_text, std::string_view dependency_format) {
   std::vector<OrderChange> found;
   for (const auto id : model.of_kind(schema::BlockType::service))
     if (const auto& name = model[id].name; is_before(order, name, name) && !is_before(other, name, name))
       found.push_back({fmt::format("{} {}", name, service_text), model[id].span});
   const auto known = start_dependencies(other_model);
-  for (const auto& [need, span] : start_dependencies(model))
-    if (!known.contains(need) && is_before(other, need.first, need.second))
-      found.push_back({fmt::format(fmt::runtime(needs), need.first, need.second), span});
+  for (const auto& [dependency, span] : start_dependencies(model))
+    if (!known.contains(dependency) && is_before(other, dependency.first, dependency.second))
+      found.push_back(
+          {fmt::format(fmt::runtime(dependency_format), dependency.first, dependency.second), span});
   return found;
 }
 
@@ -216,32 +219,33 @@ std::string Explainer::explain(const Step& step, const backend::Property* before
     if (const auto spans = origins_of_line(after_, after, line.after); line.is_in(true) && !spans.empty())
       shown.insert(format_location(after_, spans.front()));
   std::erase_if(found, [&](const Reason& reason) {
-    return reason.place == location(before, after, lines) ||
-           (reason.what.empty() && shown.contains(reason.place));
+    return reason.location == location(before, after, lines) ||
+           (reason.summary.empty() && shown.contains(reason.location));
   });
   return format_reasons(found);
 }
 
 std::string Explainer::explain_other_inputs(const std::vector<Span>& old, const std::vector<Span>& now,
-                                            Span own) const {
-  const auto place = format_location(after_, own);
+                                            Span own_span) const {
+  const auto where = format_location(after_, own_span);
   std::set<std::string> read_before;
   for (const auto cause : removed_.find_changed(old))
-    read_before.insert(removed_.in_other_names(reason_of(before_, cause).what));
+    read_before.insert(removed_.in_other_names(reason_of(before_, cause).summary));
   auto found = changed_inputs({}, now);
   std::erase_if(found, [&](const Reason& one) {
-    return one.place == place || one.is_cosmetic || one.what.empty() || !read_before.contains(one.what);
+    return one.location == where || one.is_cosmetic || one.summary.empty() ||
+           !read_before.contains(one.summary);
   });
-  if (!found.empty() && !added_.differs_only_by_renames(own))
-    found.push_back({place, "", place + " changed"});
+  if (!found.empty() && !added_.differs_only_by_renames(own_span))
+    found.push_back({where, "", where + " changed"});
   return format_reasons(found);
 }
 
 std::string Explainer::declaration_location(const backend::Resource& resource, bool is_new) const {
   const auto& revision = is_new ? after_ : before_;
-  const auto place = resource.place.without_provenance();
-  const bool in_project = !place.known() || !revision.sources[place.file].path.starts_with(standard_prefix);
-  return revision.sources.place(in_project ? place : image_user_span(revision.model, resource.name));
+  const auto span = resource.place.without_provenance();
+  const bool in_project = !span.known() || !revision.sources[span.file].path.starts_with(standard_prefix);
+  return revision.sources.place(in_project ? span : image_user_span(revision.model, resource.name));
 }
 
 /// The number of characters at which a changed line is truncated.
@@ -281,8 +285,8 @@ std::string Explainer::explain_presence(const backend::Resource& resource, bool 
   if (auto removal = explain_by_remove(declaration->path, is_new); !removal.empty()) return removal;
   // First try the inputs of the name, such as the collection of a `for`, then those of an enclosing `if`.
   const auto name = model::Workload(*declaration).name().span();
-  for (const auto place : {name, declaration->span})
-    if (const auto found = is_new ? changed_inputs({}, {place}) : changed_inputs({place}, {}); !found.empty())
+  for (const auto span : {name, declaration->span})
+    if (const auto found = is_new ? changed_inputs({}, {span}) : changed_inputs({span}, {}); !found.empty())
       return format_reasons(found);
   return "";
 }
@@ -292,8 +296,8 @@ std::vector<Explainer::Reason> Explainer::explain_by_host(const std::string& hos
   if (machine == after_.model.hosts.end() || has_same_hosts(after_.model[machine->machines].path)) return {};
   for (const auto& fields : {address_fields, host_list_fields}) {
     auto now = host_field_spans(after_, host, fields);
-    for (auto& place : now)
-      if (added_.is_new(place)) place = place.without_provenance();  // its inputs would add nothing
+    for (auto& span : now)
+      if (added_.is_new(span)) span = span.without_provenance();  // its inputs would add nothing
     if (auto found = changed_inputs(host_field_spans(before_, host, fields), now); !found.empty())
       return found;
   }
@@ -310,22 +314,22 @@ bool Explainer::is_service_rename(const std::string& old, const std::string& now
 std::vector<Explainer::Reason> Explainer::changed_inputs(const std::vector<Span>& old,
                                                          const std::vector<Span>& now) const {
   const auto changed = added_.find_changed(now);
-  const bool exists_in_other = !changed.empty();
-  const auto& revision = exists_in_other ? after_ : before_;
+  const bool is_added = !changed.empty();
+  const auto& revision = is_added ? after_ : before_;
   std::vector<Reason> reasons;
-  for (const auto cause : exists_in_other ? changed : removed_.find_changed(old))
+  for (const auto cause : is_added ? changed : removed_.find_changed(old))
     reasons.push_back(reason_of(revision, cause));
-  const auto is_respelt = [](const Reason& reason) { return reason.is_cosmetic; };
-  if (!std::all_of(reasons.begin(), reasons.end(), is_respelt)) std::erase_if(reasons, is_respelt);
+  const auto is_cosmetic = [](const Reason& reason) { return reason.is_cosmetic; };
+  if (!std::all_of(reasons.begin(), reasons.end(), is_cosmetic)) std::erase_if(reasons, is_cosmetic);
   return reasons;
 }
 
 const Explainer::Reason& Explainer::reason_of(const Revision& revision, Span cause) const {
-  const bool exists_in_other = &revision == &after_;
-  const auto [known, is_first] = cache_.emplace(std::pair(exists_in_other, cause), Reason{});
+  const bool is_added = &revision == &after_;
+  const auto [known, is_first] = cache_.emplace(std::pair(is_added, cause), Reason{});
   if (is_first) {
     known->second = describe(revision, cause);
-    known->second.is_cosmetic |= (exists_in_other ? added_ : removed_).differs_only_by_renames(cause);
+    known->second.is_cosmetic |= (is_added ? added_ : removed_).differs_only_by_renames(cause);
   }
   return known->second;
 }
@@ -344,9 +348,9 @@ std::string Explainer::format_reasons(const std::vector<Reason>& reasons) {
   constexpr std::size_t max_reasons = 3;
   std::set<std::string> seen;
   std::vector<std::string> texts;
-  for (const auto& [place, what, text, is_cosmetic] : reasons)
-    if (seen.insert(what.empty() ? text : what).second)
-      texts.push_back(what.empty() ? text : fmt::format("{}, {}", what, text));
+  for (const auto& [where, summary, text, is_cosmetic] : reasons)
+    if (seen.insert(summary.empty() ? text : summary).second)
+      texts.push_back(summary.empty() ? text : fmt::format("{}, {}", summary, text));
   const auto more = texts.size() > max_reasons ? texts.size() - max_reasons : 0;
   texts.resize(texts.size() - more);
   return join(texts, "; ") +
@@ -371,11 +375,11 @@ Explainer::Reason Explainer::describe(const Revision& revision, Span cause) cons
     smallest = size;
     return true;
   };
-  for (const auto& [other, place] : revision.names) consider(other, place);
+  for (const auto& [other, span] : revision.names) consider(other, span);
   const auto if_unmatched = [&](const model::Declaration& declaration) {
-    const bool exists_in_other = declaration.kind == schema::BlockType::cluster || !declaration.in_use ||
-                                 both_versions(declaration.path);
-    return exists_in_other ? nullptr : &declaration;
+    const bool is_matched = declaration.kind == schema::BlockType::cluster || !declaration.in_use ||
+                            both_versions(declaration.path);
+    return is_matched ? nullptr : &declaration;
   };
   for (const auto id : indexes_.try_emplace(&revision, revision).first->second.around(cause)) {
     const auto& declaration = revision.model[id];
@@ -396,20 +400,20 @@ Explainer::Reason Explainer::describe(const Revision& revision, Span cause) cons
       }
     }
   }
-  const auto place = format_location(revision, cause);
+  const auto where = format_location(revision, cause);
   if (name.empty()) return describe_line(revision, cause);
   if (unmatched != nullptr)
-    return {place, unmatched->path + (is_old ? " was removed" : " was added"),
+    return {where, unmatched->path + (is_old ? " was removed" : " was added"),
             format_location(revision, unmatched->span)};
-  return {place, hosts.empty() ? name + " changed" : hosts, place, is_cosmetic};
+  return {where, hosts.empty() ? name + " changed" : hosts, where, is_cosmetic};
 }
 
 /// Describes an edit outside any named item, such as a row of a data file.
 Explainer::Reason Explainer::describe_line(const Revision& revision, Span cause) const {
   const auto now = &revision == &after_ ? cause : removed_.counterpart(cause);
-  const auto place = format_location(revision, cause);
-  return {place, "",
-          now.known() ? format_location(after_, now) + " changed" : "a line was removed, " + place};
+  const auto where = format_location(revision, cause);
+  return {where, "",
+          now.known() ? format_location(after_, now) + " changed" : "a line was removed, " + where};
 }
 
 std::optional<std::pair<model::DeclId, model::DeclId>> Explainer::both_versions(
@@ -443,9 +447,9 @@ std::string Explainer::describe_host_change(const std::string& path) const {
   if (!ids) return "";
   const auto old = hosts_of(before_.model, ids->first), now = hosts_of(after_.model, ids->second);
   std::vector<std::string> parts;
-  if (const auto gained = without(now, old); !gained.empty())
+  if (const auto gained = set_difference(now, old); !gained.empty())
     parts.push_back("gained " + describe_host_range(gained));
-  if (const auto lost = without(old, now); !lost.empty())
+  if (const auto lost = set_difference(old, now); !lost.empty())
     parts.push_back("lost " + describe_host_range(lost));
   return parts.empty() ? "" : fmt::format("{} {}", path, enumerate(parts));
 }
@@ -454,9 +458,9 @@ std::string Explainer::explain_start_order(const std::string& before, const std:
   const auto old = split(before, ", "), now = split(after, ", ");
   std::vector<Reason> reasons;
   const auto add = [&](const Revision& revision, const SourceDiff& causes, const OrderChange& found) {
-    const auto changed = causes.find_changed({&found.place, 1});
-    const auto place = format_location(revision, changed.empty() ? found.place : changed.front());
-    reasons.push_back({place, found.text, place});
+    const auto changed = causes.find_changed({&found.span, 1});
+    const auto where = format_location(revision, changed.empty() ? found.span : changed.front());
+    reasons.push_back({where, found.text, where});
   };
   for (const auto& found :
        order_changes(after_.model, now, before_.model, old, "now runs on this host", "{} starts after {}"))

@@ -42,9 +42,9 @@ class Explainer {
  private:
   /// An edit to the sources.
   struct Reason {
-    std::string place;         ///< the edited line: "cluster.herd:12"
-    std::string what;          ///< a summary that several lines may share, or "": "web.config changed"
-    std::string text;          ///< shown after `what`, usually the location
+    std::string location;      ///< the edited line: "cluster.herd:12"
+    std::string summary;       ///< a summary that several lines may share, or "": "web.config changed"
+    std::string text;          ///< shown after `summary`, usually the location
     bool is_cosmetic = false;  ///< the edit denotes the same hosts or declarations in another way
   };
 
@@ -96,7 +96,7 @@ class Explainer {
   std::vector<Reason> removals_and_changed_inputs(const std::string& name, const std::vector<Span>& old,
                                                   const std::vector<Span>& now) const;
   /// Describes the added or removed `use` that imports the file of a known span, or returns "".
-  std::string explain_by_use(Span place, bool is_new) const;
+  std::string explain_by_use(Span span, bool is_new) const;
   Reason describe_line(const Revision& revision, Span cause) const;
   /// Returns the old and the new id of the declaration that has `path` in either revision.
   std::optional<std::pair<model::DeclId, model::DeclId>> both_versions(const std::string& path) const;

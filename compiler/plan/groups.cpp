@@ -127,7 +127,7 @@ std::vector<std::string> service_sentences(const std::vector<Step>& steps) {
     const auto all = machines_in(entry.group, entry.action, steps);
     const bool one_at_a_time = entry.gated && entry.hosts.size() > 1 &&
                                (entry.action == Action::replace || entry.action == Action::restart);
-    texts.push_back(fmt::format("{} {} on {} of {} {} {}{}", backend::some_of(entry.names),
+    texts.push_back(fmt::format("{} {} on {} of {} {} {}{}", backend::abbreviated_list(entry.names),
                                 future_passive(entry.action), entry.hosts.size(), all, entry.group,
                                 all == 1 ? "machine" : "machines", one_at_a_time ? ", one at a time" : ""));
   }
@@ -182,7 +182,7 @@ std::string file_changes_sentence(const std::vector<Step>& steps) {
   }
   if (files.empty() && names.empty()) return "";
   const bool is_one = files.size() == 1 && names.empty();
-  if (!names.empty()) files.push_back("the scripts of " + backend::some_of(names));
+  if (!names.empty()) files.push_back("the scripts of " + backend::abbreviated_list(names));
   return fmt::format("only {} {}", enumerate(files), is_one ? "changes" : "change");
 }
 
@@ -241,7 +241,7 @@ std::string action_label(const Step& step) {
 std::string format_resources(const StepGroup& group) {
   const auto& kind = *group.first->kind;
   const auto count = group.names.size();
-  const auto names = backend::some_of(group.names);
+  const auto names = backend::abbreviated_list(group.names);
   if (count == 1 || kind.plural_name == kind.name) return fmt::format("{} {}", kind.name, names);
   if (count <= max_listed_names) return fmt::format("{} {}", kind.plural_name, names);
   return fmt::format("{} {}: {}", count, kind.plural_name, names);
@@ -250,7 +250,7 @@ std::string format_resources(const StepGroup& group) {
 std::string format_locations(const StepGroup& group) {
   if (group.locations.empty()) return "";
   const bool is_removed = group.first->action == Action::remove;
-  return backend::some_of(group.locations) + std::string(is_removed ? in_earlier_sources : "");
+  return backend::abbreviated_list(group.locations) + std::string(is_removed ? in_earlier_sources : "");
 }
 
 std::string values_note(const StepGroup& group) {

@@ -21,7 +21,7 @@ struct StepGroup {
   std::vector<const Step*> others = {};
 };
 // BEGIN transitional names
-using backend::some_of;
+inline constexpr auto some_of = &backend::abbreviated_list;
 // END transitional names
 
 /// Groups the steps in the order of their first occurrence. The result points into `steps`.

@@ -1,6 +1,7 @@
 // The text, Markdown and JSON formats of a plan.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 
 #include "compiler/base/json.h"

@@ -1,11 +1,13 @@
+#include "compiler/plan/source_diff.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 
 #include "compiler/base/text.h"
 #include "compiler/model/views.h"
 #include "compiler/plan/changed_lines.h"
-#include "compiler/plan/source_diff.h"
 
 namespace herdc::plan {
 namespace {

@@ -1,7 +1,8 @@
+#include "compiler/plan/source_outline.h"
+
 #include <algorithm>
 
 #include "compiler/base/text.h"
-#include "compiler/plan/source_outline.h"
 
 namespace herdc::plan {
 namespace {

@@ -434,7 +434,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
 
 class Refused(Plan):
     def source(self):
-        return CLUSTER.replace("from std.zookeeper.server {", "{\n  image = tool\n  env { ID = host.ordinal }").split(
+        return CLUSTER.replace("from std.zookeeper.server {", "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n  env { ID = host.ordinal }").split(
             "service master")[0] + "image tool { base = std.debian.base }\n"
 
     def find(self, code, *pairs):

@@ -301,7 +301,7 @@ class Renamed(Plan):
         self.assertEqual(codes, [])
 
     def test_members_that_read_their_list_when_they_start(self):
-        self.write("cluster.herd", self.source().replace("from std.zookeeper.server {", "{\n  image = tool\n  env { ID = host.ordinal }").split(
+        self.write("cluster.herd", self.source().replace("from std.zookeeper.server {", "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n  env { ID = host.ordinal }").split(
             "service master")[0] + "image tool { base = std.debian.base }\n")
         self.commit()
         codes, _ = self.found(("service zookeeper", "service keeper"), ('"ops[1..3]"', '"ops[4..6]"'))

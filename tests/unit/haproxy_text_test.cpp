@@ -7,7 +7,7 @@ namespace {
 
 using model::Duration;
 
-TEST_CASE("a word of the configuration is quoted when it has to be") {
+TEST_CASE("a word of the configuration is quoted when necessary") {
   CHECK(ConfigWord::literal("/master/state").text() == "/master/state");
   CHECK(ConfigWord::literal("127.0.0.1:80").text() == "127.0.0.1:80");
   CHECK(ConfigWord::literal("").text() == "''");
@@ -25,7 +25,7 @@ TEST_CASE("a time is written in its largest exact unit") {
   CHECK(config_time(Duration{86'400'000}) == "1d");
 }
 
-TEST_CASE("the bound after an election is the slower of getting in and getting out") {
+TEST_CASE("the failover time is the longer of the rise and fall times") {
   const auto bound = [](std::int64_t interval, std::int64_t retry, std::int64_t fall, std::int64_t rise) {
     return max_failover_time({Duration{interval}, Duration{retry}, fall, rise, {}}).milliseconds;
   };
@@ -47,7 +47,7 @@ std::string text_of(const Proxy& proxy) {
   return render_config(proxy).finish("", "", false).bytes;
 }
 
-TEST_CASE("guards of a route stand in the order of network, HTTPS, password") {
+TEST_CASE("a route checks the network, then HTTPS, then the password") {
   Route route;
   route.allowed = {{"10.0.0.0/8", {}}};
   route.users = SpannedString{"people", {}};
@@ -74,7 +74,7 @@ TEST_CASE("the description changes with any other line, and only then") {
   CHECK(description(proxy) != before);
 }
 
-TEST_CASE("every file ends in a line feed, without which HAProxy takes none") {
+TEST_CASE("every file ends in a newline, which HAProxy requires") {
   CHECK(text_of(proxy_with({})).ends_with("\n"));
 }
 

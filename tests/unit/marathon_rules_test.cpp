@@ -15,32 +15,31 @@ std::string written(const Document& document) {
   return print_json(document).finish("x", "x", false).bytes;
 }
 
-TEST_CASE("a version without a third number is the last of its line") {
+TEST_CASE("a version without a patch number is the latest release of that line") {
   CHECK(parse_version("1.10") > parse_version("1.10.17"));
   CHECK(parse_version("1.10.2") < parse_version("1.10.17"));
   CHECK(parse_version("0.8") < parse_version("0.13.0"));
   CHECK(parse_version("1.4") < parse_version("1.5.0"));
 }
 
-TEST_CASE("names of fields go from one spelling to the other and back") {
+TEST_CASE("field names round-trip between snake case and camel case") {
   for (const auto& [name, field] : app_schema().members) CHECK(camel_case(snake_case(name)) == name);
   CHECK(camel_case("task_kill_grace_period_seconds") == "taskKillGracePeriodSeconds");
   CHECK(camel_case("ignore_http1xx") == "ignoreHttp1xx");
 }
 
-TEST_CASE(
-    "each field of Marathon's that an app does not have by its name is one that messages send elsewhere") {
+TEST_CASE("each API field that the app calls differently has a hint") {
   for (const auto& [name, field] : app_schema().members) {
     INFO(name);
     const auto instead = schema::instead_of(schema::BlockType::app, name);
     CHECK(instead.has_value() != schema::find_field(schema::BlockType::app, snake_case(name)).has_value());
-    if (!instead || name == "healthChecks") continue;  // `health` is one check of them
+    if (!instead || name == "healthChecks") continue;  // `health` sets only one of the checks
     CHECK(*instead == typed_field_for(name).value_or("marathon { " + snake_case(name) + " = … }"));
   }
   CHECK_FALSE(schema::instead_of(schema::BlockType::service, "gpus"));
 }
 
-TEST_CASE("the table is a tree of what Marathon's API takes") {
+TEST_CASE("the API schema is loaded as a tree") {
   const auto& app = app_schema();
   const auto& docker = app.members.at("container").members.at("docker");
   CHECK(docker.members.at("image").required);
@@ -51,7 +50,7 @@ TEST_CASE("the table is a tree of what Marathon's API takes") {
   CHECK(app.members.at("tty").since == "1.5.0");
 }
 
-TEST_CASE("a document is laid out with sorted keys, one value a line") {
+TEST_CASE("JSON has sorted keys and one value per line") {
   auto document = Document::object({});
   document.put("b", Document::string("a\"\\\n\x7f\u2028é", {}));
   document.put("a", Document::array({}));
@@ -60,7 +59,7 @@ TEST_CASE("a document is laid out with sorted keys, one value a line") {
         "{\n  \"a\": [],\n  \"b\": \"a\\\"\\\\\\n\\u007f\\u2028é\",\n  \"c\": {\n    \"d\": 0.25\n  }\n}\n");
 }
 
-TEST_CASE("a repetition inside a repetition can take for ever") {
+TEST_CASE("nested repetitions are detected") {
   for (const auto* text : {"(a+)+", "((a|b)*c)*", "(a{2,}){3,}", "((x*))+", "(?:a*)*"}) {
     INFO(text);
     CHECK(has_nested_repetition(text));
@@ -71,7 +70,7 @@ TEST_CASE("a repetition inside a repetition can take for ever") {
   }
 }
 
-TEST_CASE("an expression whose brackets and repetitions are whole is one of Java's") {
+TEST_CASE("unbalanced brackets and dangling quantifiers are rejected") {
   for (const auto* text :
        {"",           "a",       "[a-c]+", "[]a]", "[^]a]",    "[a[bc]]", "(a|b)*",      "(?:a)?",
         "(?<rack>a)", "a{2,3}?", "a*+",    "\\[",  "\\Q[(\\E", "\\Q[(",   "\\p{Alpha}+", "\\x{1F}",
@@ -86,7 +85,7 @@ TEST_CASE("an expression whose brackets and repetitions are whole is one of Java
   }
 }
 
-/// What a pool of slaves with this flag offers.
+/// Summarizes a pool of agents that sets one flag.
 AgentSummary with_flag(const std::string& name, model::Value value) {
   Farm farm;
   model::Map flags;
@@ -97,19 +96,19 @@ AgentSummary with_flag(const std::string& name, model::Value value) {
   return summarize_agents(farm.model);
 }
 
-TEST_CASE("slaves offer ports 31000 to 32000 unless their resources say otherwise") {
+TEST_CASE("agents offer ports 31000 to 32000 by default") {
   CHECK(with_flag("work_dir", test::text("/x")).offers_port(31500));
   CHECK_FALSE(with_flag("work_dir", test::text("/x")).offers_port(4400));
   CHECK_FALSE(with_flag("resources", test::text("cpus:8")).offers_port(4400));
   CHECK(with_flag("resources", test::text("cpus(*):8;ports(*):[31000-32000, 4400-4400]")).offers_port(4400));
   CHECK_FALSE(with_flag("resources", test::text("ports:[4400-4400]")).offers_port(31000));
-  // What is not understood is not held against an app.
+  // If the ports are unknown, any port is assumed to be offered.
   CHECK(with_flag("resources", test::text("file:///etc/resources")).offers_port(4400));
   CHECK(with_flag("resources", test::text("[{\"name\": \"ports\"}]")).offers_port(4400));
   CHECK(AgentSummary{}.offers_port(1));
 }
 
-TEST_CASE("attributes are read from the flag's text and from a map") {
+TEST_CASE("attributes are read from a string and from a map") {
   CHECK(with_flag("attributes", test::text("rack:r1;level:10")).attributes ==
         std::set<std::string>{"level", "rack"});
   model::Map map;

@@ -23,13 +23,13 @@ struct Pool : Farm {
     set(pool, field::slaves::flags, map(std::move(flags)));
     return mesos::build_pool(model, pool, sink);
   }
-  /// What the file of the flag says; "-" when there is none.
+  /// Returns the contents of the flag's file, or "-" if there is none.
   std::string file(const std::string& name, Value flag) {
     for (const auto& setting : agents({{name, std::move(flag)}}).settings)
       if (setting.file == name) return setting.text;
     return "-";
   }
-  /// The codes that a value gets.
+  /// Returns the diagnostic codes for a value.
   std::vector<int> codes_of(const std::string& name, Value flag) {
     sink = DiagnosticSink();
     agents({{name, std::move(flag)}});
@@ -39,7 +39,7 @@ struct Pool : Farm {
 
 const std::vector<int> fine;
 
-TEST_CASE("durations and sizes are in the largest unit that holds them exactly") {
+TEST_CASE("durations and sizes use the largest exact unit") {
   Pool pool;
   CHECK(pool.file("gc_delay", value(Duration{300'000})) == "5mins");
   CHECK(pool.file("gc_delay", value(Duration{90'000})) == "90secs");
@@ -51,7 +51,7 @@ TEST_CASE("durations and sizes are in the largest unit that holds them exactly")
   CHECK(pool.codes().empty());
 }
 
-TEST_CASE("true and false are names of files") {
+TEST_CASE("bool flags are encoded in the file name") {
   Pool pool;
   CHECK(pool.file("?strict", text("x")) == "-");
   const auto agents = pool.agents({{"strict", value(false)}, {"cgroups_enable_cfs", value(true)}});
@@ -60,7 +60,7 @@ TEST_CASE("true and false are names of files") {
   CHECK(files == std::vector<std::string>{"?cgroups_enable_cfs=", "?no-strict=", "work_dir=/work"});
 }
 
-TEST_CASE("what differs from host to host is in its row, also where a host has none") {
+TEST_CASE("per-host flags are recorded per host, including unset ones") {
   Pool pool;
   model::PerHost table;
   table.values = {
@@ -77,7 +77,7 @@ TEST_CASE("what differs from host to host is in its row, also where a host has n
   CHECK(pool.codes().empty());
 }
 
-TEST_CASE("resources in their grammar") {
+TEST_CASE("resources are formatted in Mesos syntax") {
   Pool pool;
   const auto ports = list({list({value(std::int64_t{1}), value(std::int64_t{5})}),
                            list({value(std::int64_t{7}), value(std::int64_t{9})})});
@@ -98,7 +98,7 @@ TEST_CASE("resources in their grammar") {
   }
 }
 
-TEST_CASE("a resource holds the same in all roles") {
+TEST_CASE("a resource must have the same type in all roles") {
   Pool pool;
   const auto one = value(std::int64_t{1});
   CHECK(pool.codes_of("resources", map({{"g", one}, {"g(web)", texts({"a", "b"})}})) ==
@@ -117,7 +117,7 @@ TEST_CASE("a resource holds the same in all roles") {
   CHECK(pool.codes_of("resources", in_json("RANGES")) == std::vector<int>{6204});
 }
 
-TEST_CASE("limits that an agent has, at their ends") {
+TEST_CASE("flag limits are checked at their boundaries") {
   Pool pool;
   for (const auto* good : {"0", "1", "0.1"})
     CHECK(pool.codes_of("gc_disk_headroom", value(*Decimal::parse(good))) == fine);
@@ -140,7 +140,7 @@ TEST_CASE("names and values of variables") {
   CHECK(with("A", std::string(1, '\0')) == std::vector<int>{6204});
 }
 
-TEST_CASE("versions: since when, until when, and under which name") {
+TEST_CASE("flags are checked against the target version") {
   Pool pool;
   const auto with = [&](const std::string& version, const std::string& layout) {
     pool.set(pool.model.cluster, field::cluster::targets,
@@ -159,7 +159,7 @@ TEST_CASE("versions: since when, until when, and under which name") {
   CHECK(pool.codes_of("cleanup_log_files", value(std::int64_t{1})) == fine);
 }
 
-TEST_CASE("every value that an agent would not get as it stands is refused") {
+TEST_CASE("values that would not reach the agent unchanged are rejected") {
   Pool pool;
   for (const auto* invalid :
        {"file:///etc/shadow", "a\nb", " a", "a ", "x --no-logger y", "a\x1b", "\xe2\x80\xae"}) {
@@ -174,7 +174,7 @@ TEST_CASE("every value that an agent would not get as it stands is refused") {
   CHECK(pool.codes_of("hadoop_home", text(std::string(131'060, 'a'))) == std::vector<int>{6204});
 }
 
-TEST_CASE("addresses of masters") {
+TEST_CASE("master URLs are validated") {
   for (const auto* good :
        {"zk://a:1/m", "zk://a:2181,10.0.0.1:2182/mesos/one", "file:///etc/mesos/zk.secret"}) {
     CAPTURE(good);
@@ -188,7 +188,7 @@ TEST_CASE("addresses of masters") {
   }
 }
 
-TEST_CASE("what Mesos takes for a number") {
+TEST_CASE("numbers are recognized as Mesos does") {
   for (const auto* number :
        {"1", "-1.5", "1e5", "1E-5", "0x1F", "inf", "NaN", "+2", ".5", "5.", "-.5", ".5e1", "nan(1)"}) {
     CAPTURE(number);

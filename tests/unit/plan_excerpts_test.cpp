@@ -15,7 +15,7 @@ TEST_CASE("short values are shown whole") {
   CHECK(shown("echo a\n", "echo b\n\x1b") == "echo a\\n -> echo b\\n\\u{1b}");
 }
 
-TEST_CASE("what is the same in two long values looks the same") {
+TEST_CASE("two long values are cut at the same point") {
   const std::string digest = "zookeeper:e6b0ee0183977ac50317cdc42a874832";
   CHECK(shown("registry.prod.example.com:5000/a/" + digest, "other.prod.example.com:5000/a/" + digest) ==
         "registry.prod.example.co… -> other.prod.example.co…");
@@ -30,7 +30,7 @@ TEST_CASE("a long difference is cut at a word") {
   CHECK(shown("none of them", first + " " + second + " " + second) == "none of them -> " + first + "…");
 }
 
-TEST_CASE("no character is cut in two") {
+TEST_CASE("a multi-byte character is never split") {
   std::string eight;
   for (int i = 0; i < 8; ++i) eight += "é";
   const auto same = eight + eight + eight;

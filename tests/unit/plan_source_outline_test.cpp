@@ -4,7 +4,7 @@
 
 using herdc::plan::SourceOutline;
 
-TEST_CASE("a line is looked for in its own block") {
+TEST_CASE("a line is looked up in its own block") {
   herdc::SourceMap sources;
   sources.add("a.herd",
               "app a from x {\n# remark\n  cpus = 1\n}\napp b {\n  cpus = 2\n}\napp b {\n  cpus = 3\n}\n");

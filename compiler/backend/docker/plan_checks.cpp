@@ -1,6 +1,7 @@
 // The plan checks for data directories and for renamed hosts.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <span>
@@ -30,14 +31,14 @@ bool holds_data(const model::Model& model, const Mounted& mounted) {
 }
 
 DataMounts data_mounts_by_host(const model::Model& model) {
-  DataMounts written;
+  DataMounts new_mounts;
   auto by_host = model::mounted_by_host(model);
   for (std::uint32_t i = 0; i < by_host.size(); ++i) {
     auto& mounts = by_host[i];
     std::erase_if(mounts, [&](const Mounted& mounted) { return !holds_data(model, mounted); });
-    if (!mounts.empty()) written.emplace(model.hosts[model::HostId{i}].name, std::move(mounts));
+    if (!mounts.empty()) new_mounts.emplace(model.hosts[model::HostId{i}].name, std::move(mounts));
   }
-  return written;
+  return new_mounts;
 }
 
 /// A writable mount in the new revision, with the old mounts on the same host.
@@ -153,9 +154,9 @@ struct DataMountsDiff {
   const DataMounts &old, &now;
 };
 
-std::span<const Mounted> mounts_on(const DataMounts& written, const std::string& name) {
-  const auto found = written.find(name);
-  return found == written.end() ? std::span<const Mounted>() : found->second;
+std::span<const Mounted> mounts_on(const DataMounts& new_mounts, const std::string& name) {
+  const auto found = new_mounts.find(name);
+  return found == new_mounts.end() ? std::span<const Mounted>() : found->second;
 }
 
 /// The host paths of one mount point on the old and on the new host.
@@ -163,14 +164,14 @@ struct DirectoryMove {
   std::string from, to;
 };
 
-struct ServiceNames {
+struct ServiceRename {
   const std::string &now, &old_name;
 };
 
 /// Returns the directories to copy when a service moves to another host. Omits those that are already in use
 /// there.
 std::vector<DirectoryMove> moved_directories(const backend::Revision& before, const backend::Revision& after,
-                                             const DataMountsDiff& mounts, const ServiceNames& service,
+                                             const DataMountsDiff& mounts, const ServiceRename& service,
                                              const MembershipChange& hosts) {
   std::map<std::string, std::string> old_paths;  // host paths by mount point
   std::set<std::string> taken;
@@ -226,8 +227,9 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
   const bool is_one = hosts.names.size() == 1;
   auto& warning = sink.report(
       catalog::host_renamed, hosts.span.without_provenance(),
-      backend::some_of(hosts.names) + (is_one ? " has the old address" : " have the old addresses"),
-      backend::some_of(hosts.old_names), is_one ? "it as a different host" : "them as different hosts");
+      backend::abbreviated_list(hosts.names) + (is_one ? " has the old address" : " have the old addresses"),
+      backend::abbreviated_list(hosts.old_names),
+      is_one ? "it as a different host" : "them as different hosts");
   if (!are_renamed) {
     warning.with_hint(
         "keep the address of each name; if the hosts were only readdressed, nothing needs to be done");
@@ -278,9 +280,9 @@ void check_data_changes(const backend::PlanContext& context) {
   for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i)
     if (const auto known = old.find(after.model.hosts[model::HostId{i}].name); known != old.end())
       unmounted.check(model::HostId{i}, known->second);
-  const auto written = data_mounts_by_host(after.model);
-  check_host_moves(context, {old, written});
-  for (const auto& [host, mounts] : written) {
+  const auto new_mounts = data_mounts_by_host(after.model);
+  check_host_moves(context, {old, new_mounts});
+  for (const auto& [host, mounts] : new_mounts) {
     const auto known = old.find(host);
     if (known == old.end()) continue;
     for (const auto& now : mounts) {

@@ -1,8 +1,9 @@
 #include "compiler/backend/haproxy/backend.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
-#include <fmt/format.h>
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
 #include "compiler/diagnostics/catalog_plan.h"

@@ -1,7 +1,9 @@
+#include "compiler/backend/haproxy/proxy.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 
-#include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/route_builder.h"
 #include "compiler/base/text.h"
 

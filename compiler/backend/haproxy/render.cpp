@@ -1,9 +1,11 @@
+#include "compiler/backend/haproxy/render.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <set>
 
-#include "compiler/backend/haproxy/render.h"
 #include "compiler/base/assert.h"
 #include "compiler/base/hash.h"
 #include "compiler/base/text.h"

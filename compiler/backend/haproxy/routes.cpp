@@ -1,6 +1,7 @@
 // Builds the routes of a proxy: access control, health checks and servers.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <limits>

@@ -1,11 +1,13 @@
+#include "compiler/backend/marathon/api_schema.h"
+
 #include <herdc/embedded_marathon_data.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstdlib>
 #include <limits>
 
-#include "compiler/backend/marathon/api_schema.h"
 #include "compiler/base/text.h"
 
 namespace herdc::marathon {

@@ -1,10 +1,12 @@
+#include "compiler/backend/marathon/app_builder.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <map>
 
-#include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/base/text.h"
 #include "compiler/image/data_owner.h"

@@ -15,9 +15,17 @@ void check(const model::Model& model, DiagnosticSink& sink);
 /// Appends a resource for each app, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 
+/// Warns if Marathon's launch timeout is shorter than the time that agents allow for pulling an image.
+/// Marathon would then kill and relaunch such a task indefinitely.
 void check_launch_timeouts(const model::Model& model, DiagnosticSink& sink);
+
+/// Warns if the agents have no room for the tasks of an app or for its upgrade. Marathon reports no error in
+/// that case, and the deployment never finishes.
 void check_task_placement(const model::Model& model, DiagnosticSink& sink);
+
+/// Warns if all apps together request more CPUs or memory than all agents offer.
 void check_agent_capacity(const model::Model& model, DiagnosticSink& sink);
+
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 

@@ -1,6 +1,7 @@
 // Translates the `health` of an app into a Marathon health check.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 

@@ -1,8 +1,10 @@
+#include "compiler/backend/marathon/launch_script.h"
+
 #include <fmt/format.h>
 #include <herdc/embedded_marathon_scripts.h>
+
 #include <algorithm>
 
-#include "compiler/backend/marathon/launch_script.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/domain/marathons.h"

@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 #include <herdc/embedded_marathon_scripts.h>
+
 #include <algorithm>
 #include <array>
-
 #include <set>
+
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/marathon/launch_script.h"

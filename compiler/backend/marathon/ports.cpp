@@ -1,6 +1,7 @@
 // Translates the network and the ports of an app, and checks its uses of Marathon's port variables.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 

@@ -1,6 +1,7 @@
 // Converts `marathon { … }`, the API fields that have no app field, and merges it into the app definition.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 

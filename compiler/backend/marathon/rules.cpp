@@ -1,6 +1,7 @@
 // The rules that check whether Marathon can place and start the tasks of all apps.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <functional>
 #include <map>

@@ -3,7 +3,6 @@
 #include <map>
 #include <vector>
 
-#include <map>
 #include "compiler/backend/marathon/app_builder.h"
 
 namespace herdc::marathon {

@@ -1,6 +1,7 @@
 // Marathon's validation of upgrades, health checks, roles and limits, and the conflicts between apps.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <map>
@@ -136,16 +137,16 @@ void check_readiness(const AppBuilder& builder, const Document& document) {
 /// An app with a persistent volume must accept unreserved resources, because Marathon reserves them itself.
 void check_role(const AppBuilder& builder, const Document& document, const Document& role) {
   const auto& name = *role.as_string();
-  const auto* own_value = document.find("role");
+  const auto* app_role = document.find("role");
   if (name == "*") return;
   if (persistent_volume(document) != nullptr)
     report_rejection(
         builder, role.span,
         "`accepted_resource_roles` must be [\"*\"] or unset for an app with a persistent volume");
-  else if (own_value != nullptr && *own_value->as_string() != name)
+  else if (app_role != nullptr && *app_role->as_string() != name)
     report_rejection(builder, role.span,
                      fmt::format("the app's `role` is `{}`, so it can accept only that role and \"*\"",
-                                 printable(*own_value->as_string())));
+                                 printable(*app_role->as_string())));
 }
 
 void check_roles(const AppBuilder& builder, const Document& document) {
@@ -300,14 +301,14 @@ std::vector<ServicePortClaim> service_port_claims(const AppBuilder& app) {
 /// that only keeps them on different agents.
 void CrossAppCheck::add(const model::Declaration& app, const std::vector<ServicePortClaim>& claims) {
   apps_.push_back(&app);
-  for (const auto& own_value : claims) {
-    const auto [earlier, is_new] = claims_.emplace(own_value.port, own_value);
-    if (!is_new && !(own_value.fixed && earlier->second.fixed))
-      sink_.report(catalog::service_port_taken, own_value.span, own_value.port)
-          .with_label("requested " + describe_claim(own_value))
+  for (const auto& claim : claims) {
+    const auto [earlier, is_new] = claims_.emplace(claim.port, claim);
+    if (!is_new && !(claim.fixed && earlier->second.fixed))
+      sink_.report(catalog::service_port_taken, claim.span, claim.port)
+          .with_label("requested " + describe_claim(claim))
           .with_note(earlier->second.span, "first requested " + describe_claim(earlier->second))
           .with_hint("change one of the numbers, or remove it so that Marathon assigns one")
-          .with_fix(diagnostics::removal_fix(own_value.span));
+          .with_fix(diagnostics::removal_fix(claim.span));
   }
 }
 

@@ -1,6 +1,7 @@
 // Validates placement constraints and their regular expressions, which Marathon reads with java.util.regex.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 

@@ -2,6 +2,7 @@
 // a task isolated from its agent.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 

@@ -1,6 +1,7 @@
 // Validates an app definition against the schema of Marathon's API.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 
 #include "compiler/artifact/document.h"

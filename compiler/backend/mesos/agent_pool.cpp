@@ -1,7 +1,9 @@
+#include "compiler/backend/mesos/agent_pool.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 
-#include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
 #include "compiler/base/text.h"

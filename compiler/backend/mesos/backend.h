@@ -15,8 +15,13 @@ void check(const model::Model& model, DiagnosticSink& sink);
 /// Appends a resource for each agent, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 
+/// Warns if an app has an image but every agent disables the Docker containerizer, so that none can run it.
 void check_containerizers(const model::Model& model, DiagnosticSink& sink);
+
+/// Warns if a master does not authenticate frameworks. Anyone who can reach its port can then run commands on
+/// every agent.
 void check_framework_authentication(const model::Model& model, DiagnosticSink& sink);
+
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 

@@ -1,6 +1,7 @@
 // Checks the names of flags and the constraints between them.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 

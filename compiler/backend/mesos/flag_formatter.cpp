@@ -1,8 +1,10 @@
+#include "compiler/backend/mesos/flag_formatter.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"

@@ -1,10 +1,12 @@
+#include "compiler/backend/mesos/flag_syntax.h"
+
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <limits>
 
-#include "compiler/backend/mesos/flag_syntax.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
 

@@ -2,6 +2,7 @@
 // Source of the rules: Mesos 1.11, `src/slave/flags.cpp` and `src/slave/main.cpp`.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 

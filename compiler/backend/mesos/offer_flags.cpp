@@ -2,6 +2,7 @@
 // (`name(role):value;…` or JSON). Source: Mesos 1.11, `src/common/attributes.cpp` and `resources.cpp`.
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <map>

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/base/text.h"

@@ -1,11 +1,10 @@
-#include "compiler/backend/mesos/agent_pool.h"
-
 #include <fmt/format.h>
 #include <herdc/embedded_mesos_scripts.h>
 
 #include <algorithm>
 
 #include "compiler/artifact/shell_words.h"
+#include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/base/text.h"
 #include "compiler/image/contexts.h"
 
