@@ -1,363 +1,461 @@
+#include "compiler/eval/access.h"
+
 #include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
 
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
-#include "compiler/diagnostics/replacing.h"
-#include "compiler/eval/evaluator.h"
+#include "compiler/eval/assignments.h"
+#include "compiler/eval/describe.h"
+#include "compiler/eval/expressions.h"
+#include "compiler/eval/fields.h"
+#include "compiler/eval/hosts.h"
+#include "compiler/eval/names.h"
+#include "compiler/eval/per_host.h"
+#include "compiler/types/declared_names.h"
 #include "compiler/types/renamed.h"
+#include "compiler/types/text_types.h"
 
 namespace herdc::sema {
 namespace {
 
-const ast::Name* name_of(const ast::Step& step) {
-  return std::get_if<ast::Name>(&step.value);
+// Maps, lists and records
+
+EvalResult map_element(Evaluator& ev, const model::Map& map, const std::string& key, Span span,
+                       const Frame& frame) {
+  if (const auto found = map.find(key); found != map.end()) return found->second;
+  if (const auto* collection = ev.instances().find_collection_without(map, key)) {
+    ev.report(frame, catalog::removed_block, span,
+              fmt::format("{}[\"{}\"]", collection->decl->name.text, key))
+        .with_note(collection->removed_elements.at(key), "removed here");
+    return std::nullopt;
+  }
+  const auto suggestion = did_you_mean(key, key_list(map));
+  const auto similar_key = suggestion.right.empty() ? Span{} : map.at(suggestion.right).key;
+  const bool in_data = ev.files().is_data(similar_key);  // The typo may be in the data file, so offer no fix.
+  auto& diagnostic = ev.report(frame, catalog::no_such_element, span, "this map", fmt::format("`{}`", key));
+  if (in_data) diagnostic.with_note(similar_key, "a similar key is defined here");
+  diagnostic.with_hint(in_data ? Suggestion(suggestion.text) : suggestion)
+      .with_hint("use `get(map, key, default)` if the key is optional");
+  return std::nullopt;
 }
 
-bool is_ref(const ast::Expr& expr, std::string_view name) {
-  const auto* ref = std::get_if<ast::NameRef>(&expr.node);
-  return ref != nullptr && ref->name == name;
+EvalResult subscript(Evaluator& ev, const Value& value, const Value& key, Span span, const Frame& frame) {
+  if (const auto* map = value.get<model::Map>())
+    if (const auto string = string_form(ev, key)) return map_element(ev, *map, *string, span, frame);
+  const auto* list = value.get<model::List>();
+  const auto* index = list == nullptr ? nullptr : key.get<std::int64_t>();
+  if (index != nullptr && *index >= 0 && *index < std::ssize(*list))
+    return (*list)[static_cast<std::size_t>(*index)];
+  const auto element = index != nullptr ? fmt::format("[{}]", *index) : describe(ev, key);
+  auto& diagnostic = ev.report(frame, catalog::no_such_element, span, describe(ev, value), element);
+  if (list != nullptr) diagnostic.with_hint("list indexes start at 0");
+  if (value.get<DeclId>() != nullptr && key.get<model::List>() != nullptr)
+    diagnostic.with_hint("a host pattern is a string: \"ops[1..3]\"");
+  if (index != nullptr && !list->empty())
+    diagnostic.with_fix(
+        {"use the last element", false, {{span, fmt::format("[{}]", list->size() - 1), element}}});
+  return std::nullopt;
 }
 
-bool is_call(const ast::Expr& expr, std::string_view function) {
-  const auto* call = std::get_if<ast::Call>(&expr.node);
-  return call != nullptr && call->function.text == function;
+/// Returns "host:port" for each host of the service that owns `port`.
+EvalResult port_endpoints(Evaluator& ev, const model::Record& port, Span span) {
+  const auto* number = port.find(schema::field::port::host_port);
+  if (number == nullptr || !port.owner.valid()) return std::nullopt;
+  model::List list;
+  for (const auto id : read_hosts(ev, port.owner)) {
+    const auto& host = ev.hosts()[id];
+    list.push_back(Value{fmt::format("{}:{}", host.name, *number->get<std::int64_t>()),
+                         ev.provenance().derive(number->span, {host.span})});
+  }
+  if (list.empty()) return std::nullopt;  // A service without hosts is reported at its `on` field.
+  return model::make_shared_value(std::move(list), span);
 }
 
-/// Public names of a library.
-std::vector<std::string> offered(const Module& home) {
+EvalResult record_attribute(Evaluator& ev, const model::Record& record, const std::string& name, Span span,
+                            const Frame& frame) {
+  const bool is_port = record.shape == schema::BlockType::port;
+  if (is_port && name == "endpoints") return port_endpoints(ev, record, span);
+  if (const auto field = schema::find_field(record.shape, name)) {
+    const auto* value = record.find(*field);
+    if (value == nullptr) return Value{{}, span};
+    if (value->get<model::PerHost>() == nullptr) return *value;
+    ev.report(frame, catalog::varying_read, span, name, "another declaration");
+    return std::nullopt;
+  }
+  if (report_renamed_field(record.shape, name, span, ev.sink())) return std::nullopt;
+  auto names = schema::field_names(record.shape);
+  if (is_port) names.emplace_back("endpoints");
+  return report_unknown_member(ev, fmt::format("a {}", schema::info(record.shape).name), name, names, span,
+                               frame);
+}
+
+// Instances
+
+/// Returns whether the current context may read `name` of `id`, and reports an error otherwise. A header
+/// decides which instances exist, so it must not depend on their fields.
+bool check_header_read(Evaluator& ev, DeclId id, std::string_view name, Span span, const Frame& frame) {
+  if (!ev.context().in_header) return true;
+  const auto& instance = ev.instance(id);
+  if (name == "hosts" && schema::defines_hosts(instance.kind())) return true;
+  const bool is_field = name == "name" || name == "hosts" || schema::find_field(instance.kind(), name);
+  if (!is_field && (instance.members.contains(name) || id == frame.instance)) return true;
+  ev.report(frame, catalog::header_reads, span, fmt::format("`{}.{}`", instance.path, name))
+      .with_hint(
+          "a header decides which declarations exist, so it can use only params, lets, loop variables, the "
+          "hosts of machines and the existence of declarations");
+  return false;
+}
+
+/// Wraps the path that ends at `span` in `at(…, "host")`.
+diagnostics::Fix at_host_fix(const SourceMap& sources, Span span, const std::string& host) {
+  const auto before = std::string_view(sources[span.file].text).substr(0, span.begin);
+  const Span path{span.file, static_cast<std::uint32_t>(before.find_last_of(" \t\n([{,") + 1), span.end};
+  return diagnostics::replacement_fix(path, fmt::format("at({}, \"{}\")", sources.text(path), host));
+}
+
+/// Reads a port on each host of the current host domain. A port whose address varies is still one port, which
+/// a route can refer to. Returns an empty result for any other value.
+EvalResult read_varying_port(Evaluator& ev, const Evaluator::Compute& read) {
+  return on_each_host(ev, hosts_of(ev, ev.context().host_domain), [&]() -> EvalResult {
+    auto value = read();
+    const auto* record = value ? value->get<model::Record>() : nullptr;
+    return record != nullptr && record->shape == schema::BlockType::port ? value : std::nullopt;
+  });
+}
+
+/// Calls `read` to get the member `name` of another instance, in the host domain of that instance.
+EvalResult read_other_instance(Evaluator& ev, DeclId id, const std::string& name, Span span,
+                               const Frame& frame, const Evaluator::Compute& read) {
+  if (name.starts_with('_')) {
+    ev.report(frame, catalog::private_name, span, name, ev.instance(id).title());
+    return std::nullopt;
+  }
+  ev.record_read(id, span);
+  const DeclId domain = ev.instances().host_domain_of(id);
+  const bool same_hosts = domain == ev.context().host_domain;
+  Dependencies dependencies;
+  EvalResult value;
+  {
+    const ScopedContext scope(ev);
+    auto& context = ev.context();
+    context.dependencies = &dependencies;
+    context.unordered = false;
+    if (!same_hosts) {
+      context.host_domain = domain;
+      context.host = std::exchange(context.at_host, {});
+    }
+    value = read();
+    if (dependencies.varies && !same_hosts) value = read_varying_port(ev, read);
+  }
+  ev.inherit_start_order(dependencies.reads);
+  if (dependencies.varies && same_hosts) ev.record_varying();
+  if (!dependencies.varies || same_hosts || value) return value;
+  const auto hosts = hosts_of(ev, domain);
+  if (hosts.empty()) return std::nullopt;  // reported at its `on` field
+  const auto path = fmt::format("{}.{}", ev.instance(id).path, name);
+  ev.report(frame, catalog::varying_read, span, path, "another declaration")
+      .with_hint(fmt::format("use `at({}, \"HOST\")` to read the value on one host", path))
+      .with_fix(at_host_fix(ev.sources(), span, ev.hosts()[hosts.front()].name));
+  return std::nullopt;
+}
+
+/// Returns the output of `decl` that is called `name`, or null. With `include_lets` it also finds a `let`.
+const ast::Binding* find_binding(const BlockDecl& decl, const std::string& name, bool include_lets) {
+  for (const auto& item : decl.body->items)
+    if (const auto* binding = std::get_if<ast::Binding>(&item.node);
+        binding != nullptr && binding->name.text == name && (binding->output || include_lets))
+      return binding;
+  return nullptr;
+}
+
+EvalResult report_unknown_attribute(Evaluator& ev, DeclId id, const std::string& name, Span span,
+                                    const Frame& frame) {
+  const auto& instance = ev.instance(id);
+  if (instance.is_broken() || ev.symbols().program->broken) return std::nullopt;  // It may have been dropped.
+  const auto object = fmt::format("the {}", instance.title());
+  auto candidates = schema::field_names(instance.kind());
+  for (auto& computed : computed_attributes(instance.kind())) candidates.push_back(std::move(computed));
+  for (const auto& layer : instance.layers) {
+    if (const auto entry = layer.decl->names.find(name);
+        entry != layer.decl->names.end() && entry->second.let != nullptr) {
+      ev.report(frame, catalog::unknown_member, span, object, name)
+          .with_hint(
+              fmt::format("a `let` is private to its block; use `output {} = …` to export the value", name));
+      return std::nullopt;
+    }
+    for (const auto& item : layer.decl->body->items)
+      if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
+        candidates.push_back(binding->name.text);
+    for (const auto& [param, entry] : layer.decl->names)
+      if (entry.kind == NameEntry::Kind::param) candidates.push_back(param);
+  }
+  if (report_renamed_field(instance.kind(), name, span, ev.sink())) return std::nullopt;
+  for (const auto& [owned, member] : instance.members) candidates.push_back(owned);
+  return report_unknown_member(ev, object, name, candidates, span, frame);
+}
+
+/// Reads a field, output, param or owned declaration of `id`. From inside the instance, lets are visible too.
+EvalResult read_attribute(Evaluator& ev, DeclId id, const std::string& name, Span span, const Frame& frame) {
+  const auto& instance = ev.instance(id);
+  const bool inside = id == frame.instance;
+  if (name == "name")
+    return Value{emitted_name(ev, id), ev.provenance().derive(span, {declaration_span(ev, id)})};
+  if (const auto field = schema::find_field(instance.kind(), name)) {
+    auto value = evaluate_field(ev, id, *field, span);
+    const bool missing =
+        value && value->is_none() && (schema::info(*field).is(schema::required) || instance.is_broken());
+    return missing ? std::nullopt : value;  // reported by lowering or by the parser
+  }
+  if (name == "hosts" && schema::hosts_field(instance.kind())) {
+    model::List list;
+    for (const auto host : read_hosts(ev, id)) list.push_back(Value{host, span});
+    return model::make_shared_value(std::move(list), span);
+  }
+  for (const auto& layer : instance.layers | std::views::reverse) {
+    const auto scope = body_frame(*layer.decl, id);
+    if (const auto* binding = find_binding(*layer.decl, name, inside)) {
+      auto value = evaluate_binding(ev, *binding, scope, span);
+      // An output that varies is reported at its definition, not at each reader.
+      if (!inside && ev.context().dependencies != nullptr) ev.context().dependencies->varies = false;
+      return value;
+    }
+    const auto entry = layer.decl->names.find(name);
+    if (entry != layer.decl->names.end() && entry->second.kind == NameEntry::Kind::param)
+      return evaluate_param(ev, *entry->second.param, scope, span);
+  }
+  if (auto* member = ev.instances().find_member(id, *instance.decl->home, name))
+    return evaluate_member(ev, *member, span, frame);
+  return report_unknown_attribute(ev, id, name, span, frame);
+}
+
+EvalResult instance_attribute(Evaluator& ev, DeclId id, const std::string& name, Span span,
+                              const Frame& frame) {
+  if (!check_header_read(ev, id, name, span, frame)) return std::nullopt;
+  const auto read = [&] { return read_attribute(ev, id, name, span, frame); };
+  return id == frame.instance ? read() : read_other_instance(ev, id, name, span, frame, read);
+}
+
+void report_missing_entry(Evaluator& ev, DeclId id, const schema::Field& field, const model::Map& keys,
+                          const std::string& key, Span span, const Frame& frame) {
+  const auto& instance = ev.instance(id);
+  const auto is_invalid = [&](const auto& entry) {
+    return !text_type_problem(field.type.key, entry.first).empty();
+  };
+  // An invalid key, such as the port name `HTTP`, has been reported and may be the intended one.
+  if (instance.is_broken() || (is_text_type(field.type.key) && std::ranges::any_of(keys, is_invalid))) return;
+  for (const auto& assignment : assignments_to(ev, id, field.name))
+    if (assignment.removes(key)) {
+      ev.report(frame, catalog::removed_block, span,
+                fmt::format("{}.{}[\"{}\"]", instance.path, field.name, key))
+          .with_note(assignment.span(), "removed here");
+      return;
+    }
+  ev.report(frame, catalog::no_such_element, span,
+            fmt::format("`{}` of the {}", field.name, instance.title()), fmt::format("`{}`", key))
+      .with_hint(keys.empty() ? "" : suggest(key, key_list(keys), "the keys are"));
+}
+
+/// Reads one entry of a map field without evaluating the others, so that entries can refer to each other.
+EvalResult read_entry(Evaluator& ev, DeclId id, const schema::Field& field, const std::string& key, Span span,
+                      const Frame& frame) {
+  const auto assignments = assignments_to(ev, id, field.name);
+  const auto listed = evaluate_entry_keys(ev, id, field, assignments, span);
+  if (!listed) return std::nullopt;
+  const auto* keys = listed->get<model::Map>();
+  if (keys == nullptr) {
+    const auto whole = evaluate_field(ev, id, field.id);
+    const auto* map = whole ? whole->get<model::Map>() : nullptr;
+    return map != nullptr ? map_element(ev, *map, key, span, frame) : std::nullopt;
+  }
+  if (keys->contains(key)) return evaluate_entry(ev, id, field, assignments, key, span);
+  report_missing_entry(ev, id, field, *keys, key, span, frame);
+  return std::nullopt;
+}
+
+EvalResult instance_entry(Evaluator& ev, DeclId id, const schema::Field& field, const std::string& key,
+                          Span span, const Frame& frame) {
+  if (!check_header_read(ev, id, field.name, span, frame)) return std::nullopt;
+  const auto read = [&] { return read_entry(ev, id, field, key, span, frame); };
+  if (id == frame.instance) return read();
+  return read_other_instance(ev, id, fmt::format("{}[\"{}\"]", field.name, key), span, frame, read);
+}
+
+/// Moves the unknown-member errors since `mark` from library code to `argument`, the instance that the user
+/// passed to the library.
+void move_errors_to_argument(Evaluator& ev, const Value& argument, std::size_t mark) {
+  for (auto& diagnostic : ev.sink().take_since(mark)) {
+    if (diagnostic.code.number == catalog::unknown_member.code.number && argument.span.known() &&
+        argument.span.file != diagnostic.span.file) {
+      diagnostic.notes = {{diagnostic.span, "the library reads it here"}};
+      diagnostic.span = argument.span;
+      diagnostic.hints.clear();
+    }
+    ev.sink().add(std::move(diagnostic));
+  }
+}
+
+// Libraries
+
+std::vector<std::string> public_names(const Module& library) {
   std::vector<std::string> names;
-  for (const auto& [name, entry] : home.names)
+  for (const auto& [name, entry] : library.names)
     if (!name.starts_with('_') && entry.home == nullptr) names.push_back(name);
   return names;
 }
 
-/// What a name is an alias of.
-const Module* package_of(const ast::Expr& object, const Frame& frame) {
-  const auto* ref = std::get_if<ast::NameRef>(&object.node);
-  if (ref == nullptr || frame.home == nullptr) return nullptr;
-  const auto found = frame.home->names.find(ref->name);
-  return found == frame.home->names.end() ? nullptr : found->second.home;
+EvalResult library_member(Evaluator& ev, const Module& library, const std::string& title,
+                          const ast::Name& name, const Frame& frame) {
+  const auto entry = library.names.find(name.text);
+  if (entry == library.names.end() || name.text.starts_with('_') || entry->second.home != nullptr)
+    return report_unknown_member(ev, title, name.text, public_names(library), name.span, frame);
+  return evaluate_symbol(ev, entry->second, name.text, {&library}, name.span, frame);
 }
 
-/// The digits that a host's name ends in.
-std::string_view trailing_digits(std::string_view name) {
-  const auto last = name.find_last_not_of("0123456789");
-  return last == std::string_view::npos ? name : name.substr(last + 1);
+const ast::Name* step_name(const ast::Step& step) {
+  return std::get_if<ast::Name>(&step.value);
 }
 
-std::string_view without_leading_zeros(std::string_view digits) {
-  const auto first = digits.find_first_not_of('0');
-  return first == std::string_view::npos ? "0" : digits.substr(first);
+/// Evaluates `std.MODULE.NAME`.
+EvalResult standard_library_member(Evaluator& ev, const ast::Access& access, const Frame& frame) {
+  const auto* module_name = step_name(access.steps.front());
+  if (module_name == nullptr)
+    return report_unknown_member(ev, "the standard library", "[…]", {}, access.steps.front().span, frame);
+  const auto& modules = ev.symbols().standard;
+  const auto library = modules.find(module_name->text);
+  if (library == modules.end())
+    return report_unknown_member(ev, "the standard library", module_name->text, key_list(modules),
+                                 module_name->span, frame);
+  const auto title = fmt::format("`std.{}`", module_name->text);
+  if (const auto* name = access.steps.size() > 1 ? step_name(access.steps[1]) : nullptr)
+    return library_member(ev, *library->second, title, *name, frame);
+  ev.report(frame, catalog::not_a_value, module_name->span, fmt::format("{} by itself", title))
+      .with_hint(fmt::format("its members are {}", enumerate(public_names(*library->second))));
+  return std::nullopt;
 }
 
-/// A text that `for x in …` put there.
-bool is_loop_variable(const Value& value, const Frame& frame) {
-  const auto* text = value.get<std::string>();
-  for (const auto* local = frame.locals; local != nullptr && text != nullptr; local = local->outer)
-    if (const auto* other = local->value->get<std::string>(); other != nullptr && *other == *text)
+/// Returns the package that `name` is an alias of, or null.
+const Module* aliased_package(const std::string& name, const Frame& frame) {
+  if (frame.module == nullptr) return nullptr;
+  const auto found = frame.module->names.find(name);
+  return found == frame.module->names.end() ? nullptr : found->second.home;
+}
+
+// Access chains
+
+/// Evaluates the start of `access`. `std`, `environment`, packages and `host.ordinal` are not ordinary
+/// values, so their first steps are consumed here, and `next` is set to the first remaining step.
+EvalResult access_root(Evaluator& ev, const ast::Access& access, std::size_t& next, const Frame& frame) {
+  const auto* root = std::get_if<ast::NameRef>(&access.object->node);
+  if (root == nullptr) return evaluate(ev, *access.object, frame);
+  const auto* first = step_name(access.steps.front());
+  if (root->name == "std") {
+    next = std::min<std::size_t>(2, access.steps.size());
+    return standard_library_member(ev, access, frame);
+  }
+  if (const auto* package = aliased_package(root->name, frame)) {
+    next = 1;
+    const auto title = fmt::format("the package `{}`", root->name);
+    if (first != nullptr) return library_member(ev, *package, title, *first, frame);
+    return report_unknown_member(ev, title, "[…]", {}, access.steps.front().span, frame);
+  }
+  if (first != nullptr && root->name == "host" && first->text == "ordinal") {
+    next = 1;
+    return host_ordinal(ev, access.steps.front().span, frame);
+  }
+  if (first != nullptr && root->name == "environment") {
+    next = 1;
+    if (first->text != "name")
+      return report_unknown_member(ev, "`environment`", first->text, {"name"}, first->span, frame);
+    return Value{ev.symbols().environment_name(),
+                 ev.provenance().derive(first->span, {ev.symbols().environment_place()})};
+  }
+  return evaluate(ev, *access.object, frame);
+}
+
+/// Returns whether `value` is a string that one of the enclosing loop variables holds.
+bool is_loop_key(const Value& value, const Frame& frame) {
+  const auto* string = value.get<std::string>();
+  for (const auto* local = frame.locals; local != nullptr && string != nullptr; local = local->outer)
+    if (const auto* other = local->value->get<std::string>(); other != nullptr && *other == *string)
       return true;
   return false;
 }
 
-/// host:port for each host of the service, in its order.
-EvalResult endpoints(Evaluator& evaluator, const model::Record& port, Span place) {
-  model::List list;
-  const auto* number = port.find(schema::field::port::machine);
-  if (number == nullptr || !port.owner.valid()) return std::nullopt;
-  for (const auto host : evaluator.hosts_of(port.owner, true))
-    list.push_back(Value{fmt::format("{}:{}", evaluator.hosts()[host].name, *number->get<std::int64_t>()),
-                         evaluator.readings().derive(number->span, {evaluator.hosts()[host].span})});
-  if (list.empty()) return std::nullopt;  // a service without hosts is reported where it says them
-  return model::make_shared_value(std::move(list), place);
+EvalResult value_attribute(Evaluator& ev, const Value& value, const std::string& name, Span span,
+                           const Frame& frame) {
+  if (const auto* id = value.get<DeclId>()) {
+    const auto mark = ev.sink().mark();
+    auto result = instance_attribute(ev, *id, name, span, frame);
+    if (!result && frame.module != nullptr && frame.module->is_library())
+      move_errors_to_argument(ev, value, mark);
+    return result;
+  }
+  if (const auto* host = value.get<HostId>()) return host_attribute(ev, *host, name, span, frame);
+  if (const auto* map = value.get<model::Map>()) return map_element(ev, *map, name, span, frame);
+  if (const auto* record = value.get<model::Record>())
+    return record_attribute(ev, *record, name, span, frame);
+  auto& diagnostic = ev.report(frame, catalog::unknown_member, span, describe(ev, value), name);
+  if (name == "length" || name == "size" || name == "count")
+    diagnostic.with_hint("use `count(x)` to get the length");
+  else if (is_loop_key(value, frame))
+    diagnostic.with_hint(
+        "a loop over a map yields its keys; use `for key, value in …` to get the values too");
+  return std::nullopt;
 }
 
-/// A library that reads what a declaration does not have was given the wrong one: the mistake is there.
-void blame_giver(Evaluator& evaluator, const Value& given, std::size_t mark) {
-  for (auto& diagnostic : evaluator.sink().take_since(mark)) {
-    if (diagnostic.code.number == catalog::unknown_member.code.number && given.span.known() &&
-        given.span.file != diagnostic.span.file && !evaluator.readings().on()) {
-      diagnostic.notes = {{diagnostic.span, "this reads it"}};
-      diagnostic.span = given.span;
-      diagnostic.hints.clear();
-    }
-    evaluator.sink().add(std::move(diagnostic));
-  }
+EvalResult apply_step(Evaluator& ev, const Value& value, const ast::Step& step, const Frame& frame) {
+  if (const auto* name = step_name(step)) return value_attribute(ev, value, name->text, name->span, frame);
+  const auto key = evaluate(ev, *std::get<ast::Box<ast::Expr>>(step.value), frame);
+  return key ? subscript(ev, value, *key, step.span, frame) : std::nullopt;
+}
+
+/// Applies the step that follows a map field, as in `x.env["A"]` or `x.ports.client`.
+EvalResult apply_entry_step(Evaluator& ev, DeclId id, const schema::Field& field, const ast::Step& step,
+                            const Frame& frame) {
+  if (const auto* name = step_name(step)) return instance_entry(ev, id, field, name->text, name->span, frame);
+  const auto key = evaluate(ev, *std::get<ast::Box<ast::Expr>>(step.value), frame);
+  if (!key) return std::nullopt;
+  if (const auto string = string_form(ev, *key))
+    return instance_entry(ev, id, field, *string, step.span, frame);
+  ev.report(frame, catalog::no_such_element, step.span, "a map", describe(ev, *key));
+  return std::nullopt;
 }
 
 }  // namespace
 
-EvalResult Evaluator::access(const ast::Access& access, const Frame& frame) {
+EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame& frame) {
+  const ScopedContext scope(ev);
+  // In `unordered(x).y`, the read of `y` is unordered too.
+  if (const auto* call = std::get_if<ast::Call>(&access.object->node))
+    ev.context().unordered |= call->function.text == "unordered";
+  const auto& steps = access.steps;
   std::size_t next = 0;
-  const bool ordered = !context_.unordered;
-  context_.unordered =
-      !ordered || is_call(*access.object, "unordered");  // what is read of it is not waited for either
-  const auto before = readings_.mark();
-  auto value = first_object(access, next, frame);
-  if (value && next < access.steps.size() && is_container(*value))
-    readings_.forget(before);  // what is taken out of it knows where it comes from
-  while (value && next < access.steps.size()) {
+  const auto mark = ev.provenance().mark();
+  auto value = access_root(ev, access, next, frame);
+  // An element has its own provenance, and does not derive from the rest of its container.
+  if (value && next < steps.size() && is_container(*value)) ev.provenance().discard(mark);
+  while (value && next < steps.size()) {
     const auto* id = value->get<DeclId>();
-    const auto* field =
-        id != nullptr && next + 1 < access.steps.size() ? name_of(access.steps[next]) : nullptr;
-    const auto row =
-        field != nullptr ? schema::find_field(entity(*id).blueprint->kind, field->text) : std::nullopt;
-    if (row && schema::info(*row).type.form == schema::Type::Form::map) {
-      value = step_into_entry(*id, schema::info(*row), access.steps[next + 1], frame);
+    const auto* name = id != nullptr && next + 1 < steps.size() ? step_name(steps[next]) : nullptr;
+    const auto field =
+        name != nullptr ? schema::find_field(ev.instance(*id).kind(), name->text) : std::nullopt;
+    if (field && schema::info(*field).type.form == schema::Type::Form::map) {
+      value = apply_entry_step(ev, *id, schema::info(*field), steps[next + 1], frame);
       next += 2;
     } else {
-      value = step(*value, access.steps[next++], frame);
+      value = apply_step(ev, *value, steps[next++], frame);
     }
   }
-  context_.unordered = !ordered;
   return value;
 }
 
-/// The roots that are no values of their own take their first steps here.
-EvalResult Evaluator::first_object(const ast::Access& access, std::size_t& next, const Frame& frame) {
-  const auto* first = name_of(access.steps.front());
-  if (is_ref(*access.object, "std")) {
-    next = std::min<std::size_t>(2, access.steps.size());
-    return standard_name(access, frame);
-  }
-  if (const auto* package = package_of(*access.object, frame)) {
-    next = 1;
-    const auto title = fmt::format("the package `{}`", std::get<ast::NameRef>(access.object->node).name);
-    if (first != nullptr) return library_name(*package, title, *first, frame);
-    return unknown_attribute(title, "[…]", {}, access.steps.front().span, frame);
-  }
-  if (first != nullptr && is_ref(*access.object, "host") && first->text == "ordinal") {
-    next = 1;
-    return ordinal(access.steps.front().span, frame);
-  }
-  if (first != nullptr && is_ref(*access.object, "environment")) {
-    next = 1;
-    if (first->text == "name")
-      return Value{outline_.environment_name(),
-                   readings_.derive(first->span, {outline_.environment_place()})};
-    return unknown_attribute("`environment`", first->text, {"name"}, first->span, frame);
-  }
-  return evaluate(*access.object, frame);
-}
-
-EvalResult Evaluator::standard_name(const ast::Access& access, const Frame& frame) {
-  const auto* module = name_of(access.steps.front());
-  const auto* name = access.steps.size() > 1 ? name_of(access.steps[1]) : nullptr;
-  if (module == nullptr)
-    return unknown_attribute("the standard library", "[…]", {}, access.steps.front().span, frame);
-  const auto home = outline_.standard.find(module->text);
-  if (home == outline_.standard.end()) {
-    std::vector<std::string> modules;
-    for (const auto& [known, unused] : outline_.standard) modules.push_back(known);
-    return unknown_attribute("the standard library", module->text, modules, module->span, frame);
-  }
-  const auto title = "`std." + module->text + '`';
-  if (name != nullptr) return library_name(*home->second, title, *name, frame);
-  report(frame, catalog::not_a_value, module->span, fmt::format("{} alone", title))
-      .with_hint(fmt::format("it has {}", enumerate(offered(*home->second))));
-  return std::nullopt;
-}
-
-/// What a module or a package offers under a name.
-EvalResult Evaluator::library_name(const Module& home, const std::string& title, const ast::Name& name,
-                                   const Frame& frame) {
-  const auto entry = home.names.find(name.text);
-  if (entry == home.names.end() || name.text.starts_with('_') || entry->second.home != nullptr)
-    return unknown_attribute(title, name.text, offered(home), name.span, frame);
-  return named(entry->second, name.text, {}, home, nullptr, name.span, frame);
-}
-
-EvalResult Evaluator::step(const Value& value, const ast::Step& step, const Frame& frame) {
-  if (const auto* name = name_of(step)) return attribute(value, name->text, name->span, frame);
-  const auto key = evaluate(*std::get<ast::Box<ast::Expr>>(step.value), frame);
-  return key ? index(value, *key, step.span, frame) : std::nullopt;
-}
-
-/// `x.env["A"]`, `x.ports.client`: one entry, so that the others may read it.
-EvalResult Evaluator::step_into_entry(DeclId id, const schema::Field& row, const ast::Step& step,
-                                      const Frame& frame) {
-  if (const auto* name = name_of(step)) return entity_entry(id, row, name->text, name->span, frame);
-  const auto key = evaluate(*std::get<ast::Box<ast::Expr>>(step.value), frame);
-  const auto text = key ? text_form(*key) : std::nullopt;
-  if (key && !text) report(frame, catalog::no_such_element, step.span, "a map", describe(*key));
-  return text ? entity_entry(id, row, *text, step.span, frame) : std::nullopt;
-}
-
-EvalResult Evaluator::attribute(const Value& value, const std::string& name, Span place, const Frame& frame) {
-  if (const auto* id = value.get<DeclId>()) {
-    const auto mark = sink_.mark();
-    auto found = entity_attribute(*id, name, place, frame);
-    if (!found && frame.home != nullptr && frame.home->is_library()) blame_giver(*this, value, mark);
-    return found;
-  }
-  if (const auto* host = value.get<HostId>()) return host_attribute(*host, name, place, frame);
-  if (const auto* map = value.get<model::Map>()) return map_element(*map, name, place, frame);
-  if (const auto* record = value.get<model::Record>()) return record_attribute(*record, name, place, frame);
-  auto& diagnostic = report(frame, catalog::unknown_member, place, describe(value), name);
-  if (name == "length" || name == "size" || name == "count")
-    diagnostic.with_hint("`count(x)` is how many there are");
-  else if (is_loop_variable(value, frame))
-    diagnostic.with_hint("a loop over a map goes over its keys; `for key, value in …` has the values, too");
-  return std::nullopt;
-}
-
-EvalResult Evaluator::index(const Value& value, const Value& key, Span place, const Frame& frame) {
-  if (const auto* map = value.get<model::Map>()) {
-    const auto text = text_form(key);
-    if (text) return map_element(*map, *text, place, frame);
-  }
-  const auto* list = value.get<model::List>();
-  const auto* number = key.get<std::int64_t>();
-  if (list != nullptr && number != nullptr && *number >= 0 &&
-      *number < static_cast<std::int64_t>(list->size()))
-    return (*list)[static_cast<std::size_t>(*number)];
-  report(frame, catalog::no_such_element, place, describe(value),
-         list != nullptr && number != nullptr ? fmt::format("[{}]", *number) : describe(key))
-      .with_hint(list != nullptr ? "the first element of a list is [0]" : "")
-      .with_hint(value.get<DeclId>() != nullptr && key.get<model::List>() != nullptr
-                     ? "hosts are named by text: \"ops[1..3]\""
-                     : "")
-      .with_fix(list == nullptr || number == nullptr || list->empty()
-                    ? diagnostics::Fix{}
-                    : diagnostics::Fix{
-                          "take the last one",
-                          false,
-                          {{place, fmt::format("[{}]", list->size() - 1), fmt::format("[{}]", *number)}}});
-  return std::nullopt;
-}
-
-EvalResult Evaluator::map_element(const model::Map& map, const std::string& key, Span place,
-                                  const Frame& frame) {
-  if (const auto found = map.find(key); found != map.end()) return found->second;
-  if (const auto* collection = removed_from(map, key)) {
-    report(frame, catalog::removed_block, place,
-           fmt::format("{}[\"{}\"]", collection->blueprint->name.text, key))
-        .with_note(collection->removed_elements.at(key), "it is removed here");
-    return std::nullopt;
-  }
-  std::vector<std::string> keys;
-  for (const auto& [known, value] : map) keys.push_back(known);
-  auto near = did_you_mean(key, keys);
-  const auto key_place = near.right.empty() ? Span{} : map.at(near.right).key;
-  const bool data = files_.is_data(key_place);  // which of the two is misspelt, nobody knows
-  auto& diagnostic = report(frame, catalog::no_such_element, place, "this map", fmt::format("`{}`", key));
-  if (data) diagnostic.with_note(key_place, "it has this one");
-  diagnostic.with_hint(data ? Suggestion(near.text) : near)
-      .with_hint("`get(map, key, default)` takes another value when it is missing");
-  return std::nullopt;
-}
-
-EvalResult Evaluator::host_attribute(HostId id, const std::string& name, Span place, const Frame& frame) {
-  const auto& host = hosts_[id];
-  readings_.read(host.span);
-  if (name == "name") return Value{host.name, place};
-  if (name == "rack") return Value{host.rack, place};
-  if (name == "address") return host_address(id);
-  if (name == "mac") return host.mac.empty() ? machine_field(id, "mac") : Value{host.mac, place};
-  if (name == "number") {
-    record_read({}, place);
-    const auto digits = without_leading_zeros(trailing_digits(host.name));
-    if (const auto number = trailing_digits(host.name).empty() ? std::nullopt : parse_integer(digits))
-      return Value{*number, place};
-  }
-  if (name == "ordinal") {
-    report(frame, catalog::unknown_member, place, describe(Value{id, place}), name)
-        .with_hint("the ordinal belongs to a service's own `host`: `host.ordinal`");
-    return std::nullopt;
-  }
-  return unknown_attribute(describe(Value{id, place}), name,
-                           {"name", "address", "rack", "number", "mac", "ordinal"}, place, frame);
-}
-
-EvalResult Evaluator::host_address(HostId id) {
-  if (!hosts_[id].address.empty()) return Value{hosts_[id].address, hosts_[id].span};
-  auto address = machine_field(id, "address");
-  const bool needed = entity(hosts_[id].machines).blueprint->kind == schema::BlockType::machines;
-  return needed && address && address->is_none() ? EvalResult{}
-                                                 : address;  // it is reported that they lack one
-}
-
-/// A field of the machines that a host belongs to, as it is for that host.
-EvalResult Evaluator::machine_field(HostId id, std::string_view name) {
-  const Context outer = context_;
-  Thunk watch;
-  context_.slot = &watch;
-  context_.host_domain = hosts_[id].machines;
-  context_.host = id;
-  const auto kind = entity(hosts_[id].machines).blueprint->kind;
-  auto value = field(hosts_[id].machines, *schema::find_field(kind, name));
-  context_ = outer;
-  pass_on_order(watch.reads);
-  return value;
-}
-
-EvalResult Evaluator::record_attribute(const model::Record& record, const std::string& name, Span place,
-                                       const Frame& frame) {
-  if (record.shape == schema::BlockType::port && name == "endpoints") return endpoints(*this, record, place);
-  if (const auto id = schema::find_field(record.shape, name)) {
-    const auto* value = record.find(*id);
-    if (value != nullptr && value->get<model::PerHost>() != nullptr) {
-      report(frame, catalog::varies_outside, place, name, "another declaration");
-      return std::nullopt;
-    }
-    return value != nullptr ? *value : Value{{}, place};
-  }
-  if (report_renamed_field(record.shape, name, place, sink_)) return std::nullopt;
-  auto names = schema::field_names(record.shape);
-  if (record.shape == schema::BlockType::port) names.emplace_back("endpoints");
-  return unknown_attribute(fmt::format("a {}", schema::info(record.shape).name), name, names, place, frame);
-}
-
-/// By place in `on` when the host first appears, then as herd.lock remembers it.
-EvalResult Evaluator::ordinal(Span place, const Frame& frame) {
-  const DeclId service = context_.host_domain;
-  if (!service.valid() || entity(service).blueprint->kind != schema::BlockType::service) {
-    report(frame, catalog::no_host_here, place)
-        .with_hint("`host.ordinal` exists in the fields of a `service` only");
-    return std::nullopt;
-  }
-  const auto host = bound_host(place, frame);
-  if (!host) return std::nullopt;
-  auto known = ordinals_.find(service);
-  if (known == ordinals_.end()) {
-    std::vector<std::string> names;
-    for (const auto id : hosts_of(service)) names.push_back(hosts_[id].name);
-    known = ordinals_.emplace(service, assign_ordinals(recorded_ordinals(service), names)).first;
-  }
-  const auto found = known->second.find(hosts_[*host->get<HostId>()].name);
-  if (readings_.on()) hosts_of(service), read_recorded_ordinals(service);  // a new one gets what they leave
-  return found == known->second.end() ? std::nullopt : EvalResult(Value{found->second, place});
-}
-
-model::Ordinals Evaluator::recorded_ordinals(DeclId service) {
-  const auto around = cluster_around(service);
-  if (!around.valid()) return {};
-  const auto cluster = emitted_name(around), name = emitted_name(service);
-  const auto tree = tree_name(cluster, outline_.environment_name());
-  if (const auto* rows = lock_.find(tree, name)) return *rows;
-  if (lock_.ordinals.empty()) return {};
-  std::set<std::string> hosts;
-  for (const auto host : hosts_of(service)) hosts.insert(hosts_[host].name);
-  Present present{trees_of(*this), {}};
-  for (std::uint32_t i = 0; i < entities_.size(); ++i)
-    if (entities_[i].blueprint->kind == schema::BlockType::service && !is_trial(DeclId{i}))
-      present.services.insert(emitted_name(DeclId{i}));
-  return earlier_ordinals(lock_, tree, name, hosts, present);
-}
-
-void Evaluator::read_recorded_ordinals(DeclId service) {
-  const auto lock = sources_.find("herd.lock");
-  const auto around = cluster_around(service);
-  if (!lock || !around.valid()) return;
-  if (!ordinal_places_) ordinal_places_ = ordinal_places(sources_[*lock].text, *lock);
-  const auto cluster = emitted_name(around), name = emitted_name(service);
-  const auto tree = tree_name(cluster, outline_.environment_name());
-  for (const auto& [row, place] : *ordinal_places_)
-    if (row[1] == name && (row[0] == tree || row[0] == cluster)) readings_.read(place);
-}
-
-EvalResult Evaluator::unknown_attribute(std::string_view of, const std::string& name,
-                                        std::vector<std::string> names, Span place, const Frame& frame) {
-  report(frame, catalog::unknown_member, place, of, name).with_hint(suggest(name, names, "it has"));
+EvalResult report_unknown_member(Evaluator& ev, std::string_view object, const std::string& name,
+                                 const std::vector<std::string>& candidates, Span span, const Frame& frame) {
+  ev.report(frame, catalog::unknown_member, span, object, name)
+      .with_hint(suggest(name, candidates, "its members are"));
   return std::nullopt;
 }
 

@@ -4,48 +4,35 @@
 
 namespace herdc::sema {
 
-bool Budget::spend_step(Span place, std::size_t count) {
+bool Budget::spend_step(Span span, std::size_t count) {
   if (exhausted_) return false;
-  spent_.steps += count;
-  if (spent_.steps > limits_.steps) exceed(place, fmt::format("{} steps", limits_.steps), "steps");
-  if (depth_ > limits_.depth)
-    exceed(place, fmt::format("{} expressions inside each other", limits_.depth), "depth");
+  steps_ += count;
+  if (steps_ > limits_.steps) exceed(span, fmt::format("{} steps", limits_.steps), "steps");
+  if (depth_ > limits_.depth) exceed(span, fmt::format("{} nested expressions", limits_.depth), "depth");
   return !exhausted_;
 }
 
-bool Budget::spend_edges(std::size_t count, Span place) {
-  spent_.edges += count;
-  if (!exhausted_ && spent_.edges > limits_.edges) {
-    sink_.report(catalog::too_many_edges, place, limits_.edges)
-        .with_hint("`--limit edges=N` allows more, if that is meant");
+bool Budget::spend_bytes(std::size_t bytes, Span span) {
+  bytes_ += bytes;
+  if (!exhausted_ && bytes_ > limits_.bytes)
+    exceed(span, fmt::format("{} bytes of values", limits_.bytes), "bytes");
+  return !exhausted_;
+}
+
+bool Budget::spend_edges(std::size_t count, Span span) {
+  edges_ += count;
+  if (!exhausted_ && edges_ > limits_.edges) {
+    sink_.report(catalog::too_many_edges, span, limits_.edges)
+        .with_hint("if this is intended, raise the limit with `--limit edges=N`");
     exhausted_ = true;
   }
   return !exhausted_;
 }
 
-bool Budget::spend_bytes(std::size_t bytes, Span place) {
-  spent_.bytes += bytes;
-  if (!exhausted_ && spent_.bytes > limits_.bytes)
-    exceed(place, fmt::format("{} bytes of values", limits_.bytes), "bytes");
-  return !exhausted_;
-}
-
-/// Both may have spent something on the same values: near a limit, that would be told as too much.
-bool Budget::has_left(const Spent& more) const {
-  return !exhausted_ && 2 * (spent_.steps + more.steps) <= limits_.steps &&
-         2 * (spent_.bytes + more.bytes) <= limits_.bytes && spent_.edges + more.edges <= limits_.edges;
-}
-
-void Budget::add(const Spent& more) {
-  spent_.steps += more.steps;
-  spent_.bytes += more.bytes;
-  spent_.edges += more.edges;
-}
-
-void Budget::exceed(Span place, std::string_view what, std::string_view limit) {
+void Budget::exceed(Span span, std::string_view amount, std::string_view limit) {
   if (!exhausted_)
-    sink_.report(catalog::over_budget, place, what)
-        .with_hint(fmt::format("`--limit {}=N` allows more, if that is meant", limit));
+    sink_.report(catalog::limit_exceeded, span, amount)
+        .with_hint(fmt::format("if this is intended, raise the limit with `--limit {}=N`", limit));
   exhausted_ = true;
 }
 

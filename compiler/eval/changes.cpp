@@ -1,236 +1,189 @@
+#include "compiler/eval/changes.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/replacing.h"
-#include "compiler/eval/loops.h"
+#include "compiler/eval/describe.h"
+#include "compiler/eval/expressions.h"
+#include "compiler/eval/merge.h"
+#include "compiler/eval/names.h"
 
-/// Layers above a block's own body: what instances around it change, and what the environment changes.
 namespace herdc::sema {
 namespace {
 
-/// The body in which a change begins: one layer writes a field once, however deep its changes are nested.
-const BlockDecl* root_of(const BlockDecl& change) {
-  const auto* at = change.parent;
-  while (at->role == BlockDecl::Role::change) at = at->parent;
-  return at;
+/// Returns the body that contains `change`, skipping enclosing changes. All changes in it form one layer.
+const BlockDecl* containing_body(const BlockDecl& change) {
+  const auto* body = change.parent;
+  while (body->role == BlockDecl::Role::change) body = body->parent;
+  return body;
 }
 
-using Places = std::vector<std::pair<std::string, Span>>;
-
-/// `memory`, `env.LOG_LEVEL`: what a body writes, with the places.
-void collect_written(const ast::Body& body, const std::string& prefix, Places& places) {
+/// Collects the first span of each constant path that `body` sets, such as `memory` or `env.LOG_LEVEL`.
+void collect_set_paths(const ast::Body& body, const std::string& prefix, std::map<std::string, Span>& paths) {
   for (const auto& item : body.items) {
     if (const auto* field = std::get_if<ast::Field>(&item.node)) {
-      const auto* name = std::get_if<ast::Name>(&field->key.value);
-      const auto* text = name != nullptr ? nullptr : std::get<ast::Text>(field->key.value).constant();
-      if (name != nullptr || text != nullptr)
-        places.emplace_back(prefix + (name != nullptr ? name->text : *text), field->key.span);
+      if (const auto* key = constant_key(field->key)) paths.emplace(prefix + *key, field->key.span);
     } else if (const auto* block = std::get_if<ast::Block>(&item.node); block != nullptr && !block->label) {
-      collect_written(block->body, fmt::format("{}{}.", prefix, block->kind.text), places);
+      collect_set_paths(block->body, fmt::format("{}{}.", prefix, block->kind.text), paths);
     }
   }
 }
 
-/// Several changes of one layer are about the same block.
-void refuse_written_twice(const std::vector<const BlockDecl*>& changes, DiagnosticSink& sink) {
+/// Reports paths that several of `changes` set. Duplicates within one change are reported by name resolution.
+void check_conflicting_changes(const std::vector<const BlockDecl*>& changes, DiagnosticSink& sink) {
   if (changes.size() < 2) return;
-  std::map<std::string, Span> written;
+  std::map<std::string, Span> all;
   for (const auto* change : changes) {
-    std::map<std::string, Span> here;  // twice in one body: reported by resolve
-    Places places;
-    collect_written(*change->body, "", places);
-    for (const auto& [name, span] : places) here.emplace(name, span);
-    for (const auto& [name, span] : here) {
-      const auto [known, fresh] = written.emplace(name, span);
-      if (!fresh)
-        sink.report(catalog::field_written_twice, span, name)
-            .with_note(known->second, "the same layer writes it here first");
-    }
+    std::map<std::string, Span> paths;
+    collect_set_paths(*change->body, "", paths);
+    for (const auto& [path, span] : paths)
+      if (const auto [first, is_new] = all.emplace(path, span); !is_new)
+        sink.report(catalog::field_written_twice, span, path)
+            .with_note(first->second, "first set here, in the same layer");
   }
 }
 
-}  // namespace
-
-/// Inner instances first, then the environment: `change every KIND`, then `change X`.
-void Evaluator::add_changes(DeclId id) {
-  const auto& blueprint = *entity(id).blueprint;
-  const auto key = entity(id).key;
-  const auto owner = entity(id).owner;
-  const bool library = blueprint.home->is_library() && !owner.valid();
-  std::vector<Layer> instances, every, named;
-  const auto add = [&](const BlockDecl& body, DeclId at, bool environment) {
-    const Frame frame{body.home, &body, at, nullptr};
-    for (const auto* change : body.changes)
-      if (change->is_for_every() ? change->kind == blueprint.kind && !library
-                                 : is_target(change->target, blueprint, key, owner, at, frame))
-        (change->is_for_every() ? every
-         : environment          ? named
-                                : instances)
-            .push_back({change, at, environment});
-  };
-  for (DeclId at = owner; at.valid(); at = entity(at).owner)
-    for (const auto& layer : entity(at).layers) add(*layer.blueprint, at, layer.environment);
-  if (outline_.environment != nullptr) add(*outline_.environment, {}, true);
-  auto& layers = entities_[id.index].layers;
-  for (const auto* group : {&instances, &every, &named}) {
-    std::map<const BlockDecl*, std::vector<const BlockDecl*>> by_root;
-    for (const auto& layer : *group) by_root[root_of(*layer.blueprint)].push_back(layer.blueprint);
-    for (const auto& [root, changes] : by_root) refuse_written_twice(changes, sink_);
-    layers.insert(layers.end(), group->begin(), group->end());
-  }
-}
-
-namespace {
-
-/// Of `web["shop"]` and `web[7]` that can be told without evaluating anything.
-bool is_plainly_another(const ast::Expr& key, std::string_view element) {
-  if (const auto* text = std::get_if<ast::Text>(&key.node))
-    return text->constant() != nullptr && *text->constant() != element;
+/// Returns whether `key` is a literal other than `element`. Without this test, a collection and one `change`
+/// for each of its elements would take a quadratic number of steps.
+bool is_other_literal(const ast::Expr& key, std::string_view element) {
+  if (const auto* string = std::get_if<ast::Text>(&key.node))
+    return string->constant() != nullptr && *string->constant() != element;
   const auto* number = std::get_if<ast::Number>(&key.node);
-  const bool plain = number != nullptr && number->unit.empty() && !number->digits.starts_with('0') &&
-                     number->digits.find_first_not_of("0123456789") == std::string::npos;
-  return plain && number->digits != element;
+  return number != nullptr && number->unit.empty() && !number->digits.starts_with('0') &&
+         std::ranges::all_of(number->digits, is_digit) && number->digits != element;
 }
 
-}  // namespace
+std::optional<std::string> evaluate_target_key(Evaluator& ev, const ast::Expr& key, const Frame& frame) {
+  const ScopedContext context(ev, {.in_header = true});
+  const auto value = evaluate(ev, key, frame);
+  return value ? element_key(ev, *value, key.span, frame) : std::nullopt;
+}
 
-/// Whether the block `blueprint`, with that key and owner, is what a path means that begins in `at`.
-bool Evaluator::is_target(const Target& target, const BlockDecl& blueprint, std::string_view key,
-                          DeclId owner, DeclId at, const Frame& frame) {
-  if (target.blueprint != &blueprint) return false;
-  std::string name = blueprint.name.text, element(key);
+/// Returns whether `target`, written in `frame`, refers to the instance of `decl` with `key` in `owner`.
+bool matches_target(Evaluator& ev, const Target& target, const Frame& frame, const BlockDecl& decl,
+                    std::string_view key, DeclId owner) {
+  if (target.blueprint != &decl) return false;
+  std::string_view name = decl.name.text;
   for (auto step = target.path.rbegin(); step != target.path.rend(); ++step) {
     if (step->name != name) return false;
-    if (step->key != nullptr && is_plainly_another(*step->key, element)) return false;
-    if (step->key != nullptr && target_key(*step, frame) != element) return false;
-    if (step + 1 == target.path.rend()) return owner == at;
+    if (step->key != nullptr &&
+        (is_other_literal(*step->key, key) || evaluate_target_key(ev, *step->key, frame) != key))
+      return false;
+    if (step + 1 == target.path.rend()) return owner == frame.instance;
     if (!owner.valid()) return false;
-    name = entity(owner).blueprint->name.text;
-    element = entity(owner).key;
-    owner = entity(owner).owner;
+    const auto& outer = ev.instance(owner);
+    name = outer.decl->name.text;
+    key = outer.key;
+    owner = outer.owner;
   }
   return false;
 }
 
-std::optional<std::string> Evaluator::target_key(const Target::Step& step, const Frame& frame) {
-  const Context outer = context_;
-  context_ = {};
-  context_.header = true;
-  const auto key = evaluate(*step.key, frame);
-  context_ = outer;
-  return key ? element_key(*this, *key, step.key->span, frame) : std::nullopt;
-}
-
-const Removal* Evaluator::removal_of(const BlockDecl& blueprint, std::string_view key, DeclId owner) {
-  const auto find = [&](const BlockDecl& body, DeclId at) -> const Removal* {
-    const Frame frame{body.home, &body, at, nullptr};
-    for (const auto& removal : body.removals) {
-      const bool whole =
-          key.empty() || removal.target.path.empty() || removal.target.path.back().key != nullptr;
-      if (whole && is_target(removal.target, blueprint, key, owner, at, frame)) return &removal;
-    }
-    return nullptr;
-  };
-  for (DeclId at = owner; at.valid(); at = entity(at).owner)
-    for (const auto& layer : entity(at).layers)
-      if (const auto* removal = find(*layer.blueprint, at)) return removal;
-  return outline_.environment != nullptr ? find(*outline_.environment, {}) : nullptr;
-}
-
-/// Once everything is there: what is changed or removed must be.
-void Evaluator::check_targets() {
-  if (outline_.environment != nullptr) check_targets(*outline_.environment, {});
-  for (std::uint32_t i = 0; i < entities_.size(); ++i) {
-    const auto& layers = entities_[i].layers;
-    for (std::size_t layer = 0; layer < layers.size(); ++layer) {
-      check_targets(*layers[layer].blueprint, DeclId{i});
-      for (const auto& removal : layers[layer].blueprint->removals)
-        if (!removal.target.field.empty()) check_removed_field(DeclId{i}, layer, removal);
-    }
-  }
-}
-
-void Evaluator::check_targets(const BlockDecl& body, DeclId at) {
-  const Frame frame{body.home, &body, at, nullptr};
-  for (const auto* change : body.changes) check_target(change->target, at, "change", frame);
-  for (const auto& removal : body.removals) check_target(removal.target, at, "remove", frame);
-}
-
-/// Each element that a path names exists, or has been removed on purpose.
-void Evaluator::check_target(const Target& target, DeclId at, std::string_view verb, const Frame& frame) {
+/// Checks that each element on the path of `target` exists or has been removed. `verb` is "change" or
+/// "remove".
+void check_target(Evaluator& ev, const Target& target, std::string_view verb, const Frame& frame) {
+  DeclId owner = frame.instance;
   for (const auto& step : target.path) {
-    auto* member = find_member(at, *outline_.project, step.name);
+    auto* member = ev.instances().find_member(owner, *ev.symbols().project, step.name);
     if (member == nullptr || member->removed.known() || member->broken) return;
     if (!member->collection && !member->single.valid()) {
-      member_value(*member, step.span, frame);  // says why
+      evaluate_member(ev, *member, step.span, frame);  // reports why it is absent
       return;
     }
-    at = member->single;
+    owner = member->single;
     if (!member->collection) continue;
-    if (step.key == nullptr) return;  // all of its elements
-    const auto key = target_key(step, frame);
+    if (step.key == nullptr) return;  // all elements
+    const auto key = evaluate_target_key(ev, *step.key, frame);
     if (!key || member->removed_elements.contains(*key)) return;
     const auto element = member->elements.find(*key);
     if (element == member->elements.end()) {
-      std::vector<std::string> keys;
-      for (const auto& [known, id] : member->elements) keys.push_back(known);
-      report(frame, catalog::no_such_target, step.key->span, fmt::format("{}[\"{}\"]", step.name, *key), verb)
-          .with_hint(suggest(*key, keys, "its elements are"));
+      ev.report(frame, catalog::no_such_target, step.key->span, fmt::format("{}[\"{}\"]", step.name, *key),
+                verb)
+          .with_hint(suggest(*key, key_list(member->elements), "its elements are"));
       return;
     }
-    at = element->second;
+    owner = element->second;
   }
 }
 
-/// A removal that removes nothing is a mistake: something has another name, or has gone already.
-void Evaluator::check_removed_field(DeclId id, std::size_t layer, const Removal& removal) {
-  if (entity(id).is_broken()) return;
+void check_removed_field(Evaluator& ev, DeclId id, std::size_t layer, const Removal& removal) {
+  const auto& instance = ev.instance(id);
   const auto& target = removal.target;
-  const auto& body = *entity(id).layers[layer].blueprint;
-  const auto writes = writes_.of(id, target.field, layer);
-  const auto field = schema::find_field(entity(id).blueprint->kind, target.field);
-  std::vector<std::string> keys;
+  const auto lower = assignments_to(ev, id, target.field, layer);
+  std::vector<std::string> candidates;
   if (target.entry.empty()) {
-    if (std::any_of(writes.begin(), writes.end(), [](const Write& w) { return w.frame.home != nullptr; }))
-      return;
+    if (!std::ranges::all_of(lower, &Assignment::is_schema_default)) return;
   } else {
+    const auto field = schema::find_field(instance.kind(), target.field);
     if (!field || schema::info(*field).type.form != schema::Type::Form::map) return;
-    context_ = {};
-    const auto there = holding(writes);
-    if (!there) return;
-    const auto known = known_keys(*there);
-    context_ = {};
-    if (!known || known->contains(target.entry)) return;
-    for (const auto& [key, unused] : *known) keys.push_back(key);
+    const auto enabled = enabled_assignments(ev, lower);
+    const auto keys = enabled ? assigned_keys(ev, *enabled) : std::nullopt;
+    if (!keys || keys->contains(target.entry)) return;
+    candidates = key_list(*keys);
   }
-  const auto title = target.entry.empty() ? target.field : fmt::format("{}.{}", target.field, target.entry);
-  report({body.home, &body, id, nullptr}, catalog::nothing_to_remove, removal.span, title)
-      .with_hint(!keys.empty() ? suggest(target.entry, keys, "its entries are") : "")
+  const auto path = target.entry.empty() ? target.field : fmt::format("{}.{}", target.field, target.entry);
+  ev.report(body_frame(*instance.layers[layer].decl, id), catalog::nothing_to_remove, removal.span, path)
+      .with_hint(candidates.empty() ? "" : suggest(target.entry, candidates, "its entries are"))
       .with_fix(diagnostics::removal_fix(removal.span));
 }
 
-/// The collection that has these elements, and lost the one under `key`.
-const Member* Evaluator::removed_from(const model::Map& elements, const std::string& key) const {
-  const auto same = [](const auto& element, const auto& entry) {
-    const auto* id = entry.second.template get<DeclId>();
-    return id != nullptr && *id == element.second;
+}  // namespace
+
+void add_change_layers(Evaluator& ev, DeclId id) {
+  auto& instance = ev.instances()[id];
+  const auto& decl = *instance.decl;
+  const bool library = decl.home->is_library() && !instance.owner.valid();
+  std::vector<Layer> from_owners, for_every, by_name;
+  const auto collect = [&](const BlockDecl& body, DeclId scope, bool environment) {
+    for (const auto* change : body.changes) {
+      const Layer layer{change, scope, environment};
+      if (change->is_for_every()) {
+        if (change->kind == decl.kind && !library) for_every.push_back(layer);
+      } else if (matches_target(ev, change->target, body_frame(body, scope), decl, instance.key,
+                                instance.owner)) {
+        (environment ? by_name : from_owners).push_back(layer);
+      }
+    }
   };
-  const auto find = [&](const std::map<std::string, Member>& members) -> const Member* {
-    for (const auto& [name, member] : members)
-      if (member.removed_elements.contains(key) &&
-          std::equal(member.elements.begin(), member.elements.end(), elements.begin(), elements.end(), same))
-        return &member;
+  for (DeclId owner = instance.owner; owner.valid(); owner = ev.instance(owner).owner)
+    for (const auto& layer : ev.instance(owner).layers) collect(*layer.decl, owner, layer.environment);
+  if (const auto* environment = ev.symbols().environment) collect(*environment, {}, true);
+  for (const auto* group : {&from_owners, &for_every, &by_name}) {
+    std::map<const BlockDecl*, std::vector<const BlockDecl*>> by_body;
+    for (const auto& layer : *group) by_body[containing_body(*layer.decl)].push_back(layer.decl);
+    for (const auto& [body, changes] : by_body) check_conflicting_changes(changes, ev.sink());
+    instance.layers.insert(instance.layers.end(), group->begin(), group->end());
+  }
+}
+
+const Removal* find_removal(Evaluator& ev, const BlockDecl& decl, std::string_view key, DeclId owner) {
+  const auto find_in = [&](const BlockDecl& body, DeclId scope) -> const Removal* {
+    for (const auto& removal : body.removals) {
+      const auto& path = removal.target.path;
+      const bool applies = key.empty() || path.empty() || path.back().key != nullptr;
+      if (applies && matches_target(ev, removal.target, body_frame(body, scope), decl, key, owner))
+        return &removal;
+    }
     return nullptr;
   };
-  for (const auto& [home, members] : top_)
-    if (const auto* found = find(members)) return found;
-  for (const auto& declaration : entities_)
-    if (const auto* found = find(declaration.members)) return found;
-  return nullptr;
+  for (DeclId scope = owner; scope.valid(); scope = ev.instance(scope).owner)
+    for (const auto& layer : ev.instance(scope).layers)
+      if (const auto* removal = find_in(*layer.decl, scope)) return removal;
+  return ev.symbols().environment != nullptr ? find_in(*ev.symbols().environment, {}) : nullptr;
+}
+
+void check_targets(Evaluator& ev, const BlockDecl& body, DeclId scope) {
+  for (const auto* change : body.changes) check_target(ev, change->target, "change", body_frame(body, scope));
+  for (const auto& removal : body.removals)
+    check_target(ev, removal.target, "remove", body_frame(body, scope));
+}
+
+void check_removed_fields(Evaluator& ev, DeclId id, std::size_t layer) {
+  for (const auto& removal : ev.instance(id).layers[layer].decl->removals)
+    if (!removal.target.field.empty() && !ev.instance(id).is_broken())
+      check_removed_field(ev, id, layer, removal);
 }
 
 }  // namespace herdc::sema

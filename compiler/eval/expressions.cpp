@@ -1,273 +1,315 @@
+#include "compiler/eval/expressions.h"
+
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <utility>
-
-#include "compiler/eval/builtins/operations.h"
+#include "compiler/eval/access.h"
+#include "compiler/eval/builtins/functions.h"
 #include "compiler/eval/builtins/operators.h"
-#include "compiler/eval/loops.h"
+#include "compiler/eval/describe.h"
+#include "compiler/eval/names.h"
 #include "compiler/types/quantity.h"
 
 namespace herdc::sema {
-
-using ast::Operator;
-
 namespace {
 
-/// What a literal that does not fit would have to keep to.
-std::string_view limit_of(const ast::Number& number) {
+/// Explains why a number literal cannot be represented.
+std::string_view literal_range_hint(const ast::Number& number) {
   const bool fraction = number.digits.find('.') != std::string::npos;
   if (number.unit.empty())
-    return fraction ? "a number has at most six fractional digits, and goes up to 9223372036854.775807"
-                    : "an integer goes up to 9223372036854775807";
+    return fraction ? "a number has at most six decimal places, and its maximum is 9223372036854.775807"
+                    : "the largest integer is 9223372036854775807";
   const bool bytes = number.unit.ends_with('B');
   if (fraction)
     return bytes ? "it must be a whole number of bytes" : "it must be a whole number of milliseconds";
-  return bytes ? "sizes go up to 9223372036854775807B" : "durations go up to 9223372036854775807ms";
+  return bytes ? "the largest size is 9223372036854775807B" : "the longest duration is 9223372036854775807ms";
 }
+
+/// A visitor that evaluates the expression node at `span`.
+struct ExprVisitor {
+  Evaluator& ev;
+  Span span;
+  const Frame& frame;
+
+  EvalResult operator()(const ast::None&) const { return Value{{}, span}; }
+  EvalResult operator()(const ast::Bool& node) const { return Value{node.value, span}; }
+  EvalResult operator()(const ast::NameRef& node) const {
+    return count_copy(look_up(ev, node.name, span, frame));
+  }
+  EvalResult operator()(const ast::Access& node) const {
+    return count_copy(evaluate_access(ev, node, frame));
+  }
+  EvalResult operator()(const ast::Call& node) const { return evaluate_call(ev, node, span, frame); }
+
+  EvalResult operator()(const ast::Number& node) const {
+    if (auto data = parse_quantity(node.digits, node.unit)) return Value{std::move(*data), span};
+    ev.report(frame, catalog::inexact, span, fmt::format("`{}{}`", node.digits, node.unit))
+        .with_hint(std::string(literal_range_hint(node)));
+    return std::nullopt;
+  }
+
+  EvalResult operator()(const ast::Text& node) const {
+    std::string result;
+    bool failed = false;
+    for (const auto& part : node.parts) {
+      if (!part.expr)
+        result += part.literal;
+      else if (const auto piece = evaluate_to_string(ev, **part.expr, frame))
+        result += *piece;
+      else
+        failed = true;
+    }
+    if (failed || !ev.budget().spend_bytes(result.size(), span)) return std::nullopt;
+    return Value{std::move(result), span};
+  }
+
+  EvalResult operator()(const ast::List& node) const {
+    model::List items;
+    for (const auto& item : node.items)
+      if (auto value = evaluate(ev, item, frame)) items.push_back(std::move(*value));
+    return items.size() == node.items.size() ? make_container(std::move(items)) : std::nullopt;
+  }
+
+  EvalResult operator()(const ast::Map& node) const {
+    model::Map entries;
+    for (const auto& entry : node.entries) {
+      ev.provenance().begin();
+      const auto key = evaluate_key(ev, entry.key, frame);
+      const auto key_span = ev.provenance().end(entry.key.span);
+      auto value = evaluate(ev, entry.value, frame);
+      if (!key || !value) continue;
+      value->key = key_span;
+      value->position = static_cast<std::uint32_t>(entries.size());
+      if (!entries.emplace(*key, std::move(*value)).second)
+        ev.report(frame, catalog::duplicate_key, entry.key.span, *key);
+    }
+    return entries.size() == node.entries.size() ? make_container(std::move(entries)) : std::nullopt;
+  }
+
+  EvalResult operator()(const ast::Comprehension& node) const {
+    const auto source = evaluate(ev, node.header->source, frame);
+    const auto iterations = source ? iterate(ev, *node.header, *source, frame) : std::nullopt;
+    if (!iterations) return std::nullopt;
+    const ScopedContext scope(ev);
+    ev.context().trace = nullptr;  // The body has a different value in each iteration.
+    model::List list;
+    model::Map map;
+    for (const auto& [first, second] : *iterations) {
+      const LoopScope body(*node.header, first, second, frame);
+      // A map that is derived from a map keeps its written order, although the loop visits the keys sorted.
+      const auto position =
+          source->get<model::Map>() != nullptr ? second.position : static_cast<std::uint32_t>(map.size());
+      ev.provenance().begin();
+      const bool ok = add_element(node, body.frame(), position, list, map);
+      ev.provenance().end(span);
+      if (!ok) return std::nullopt;
+    }
+    return node.key ? make_container(std::move(map)) : make_container(std::move(list));
+  }
+
+  EvalResult operator()(const ast::If& node) const {
+    const auto holds = evaluate_condition(ev, *node.condition, "`if`", frame);
+    return holds ? evaluate(ev, *holds ? *node.then : *node.otherwise, frame) : std::nullopt;
+  }
+
+  EvalResult operator()(const ast::Not& node) const {
+    const auto holds = evaluate_condition(ev, *node.operand, "`not`", frame);
+    return holds ? EvalResult(Value{!*holds, span}) : std::nullopt;
+  }
+
+  EvalResult operator()(const ast::Negate& node) const {
+    // The digits of the smallest integer do not fit without their sign.
+    if (const auto* literal = std::get_if<ast::Number>(&node.operand->node);
+        literal != nullptr && literal->unit.empty())
+      if (const auto negative = parse_integer("-" + literal->digits)) return Value{*negative, span};
+    const auto value = evaluate(ev, *node.operand, frame);
+    if (!value) return std::nullopt;
+    if (value->get<std::int64_t>() != nullptr || value->get<Decimal>() != nullptr)
+      return evaluate_binary(ev, ast::Operator::subtract, Value{std::int64_t{0}, span}, *value, span, frame);
+    ev.report(frame, catalog::wrong_operands, span, "-", describe(ev, *value))
+        .with_hint("only numbers can be negated");
+    return std::nullopt;
+  }
+
+  EvalResult operator()(const ast::Chain& chain) const {
+    const auto op = chain.links.front().op;
+    if (op == ast::Operator::and_ || op == ast::Operator::or_) return short_circuit(chain, op);
+    auto value = evaluate(ev, *chain.first, frame);
+    for (const auto& link : chain.links) {
+      const auto operand = evaluate(ev, link.operand, frame);
+      if (value && operand && link.op == ast::Operator::equal) record_comparison(*value, link.operand);
+      value = value && operand ? evaluate_binary(ev, link.op, *value, *operand, span, frame) : std::nullopt;
+    }
+    ev.provenance().derive_new_elements(value, span);
+    return value;
+  }
+
+  /// The keys are emitted names, or paths if several clusters could emit the same name. The services that are
+  /// generated for proxies are left out.
+  EvalResult operator()(const ast::EveryKind& every) const {
+    const auto kind = schema::find_kind(every.kind.text);
+    const auto* finished = ev.features().model;
+    if (!kind || frame.decl == nullptr || !sees_everything(*frame.decl) || finished == nullptr)
+      return std::nullopt;
+    const bool by_path = ev.instances().clusters().size() > 1;
+    model::Map found;
+    for (const auto id : finished->of_kind(*kind))
+      if (!finished->proxies.contains(id))
+        found[by_path ? ev.instance(id).path : (*finished)[id].name] = Value{id, span};
+    return make_container(std::move(found));
+  }
+
+ private:
+  template <class Container>
+  EvalResult make_container(Container container) const {
+    if (!ev.budget().spend_bytes(container.size() * value_cost, span)) return std::nullopt;
+    return model::make_shared_value(std::move(container), span);
+  }
+
+  /// Counts a string against the byte limit, because reading it makes a copy. Containers are shared.
+  EvalResult count_copy(EvalResult value) const {
+    const auto* string = value ? value->get<std::string>() : nullptr;
+    if (string != nullptr && !ev.budget().spend_bytes(string->size(), span)) return std::nullopt;
+    return value;
+  }
+
+  /// Evaluates one iteration of a comprehension into `list` or `map`. Returns false after an error.
+  bool add_element(const ast::Comprehension& node, const Frame& body, std::uint32_t position,
+                   model::List& list, model::Map& map) const {
+    if (node.condition) {
+      const auto selected = evaluate_condition(ev, **node.condition, "the `if` of a comprehension", body);
+      if (!selected || !*selected) return selected.has_value();
+    }
+    auto value = evaluate(ev, *node.value, body);
+    if (!value) return false;
+    ev.provenance().apply_conditions(*value);
+    if (!node.key) {
+      list.push_back(std::move(*value));
+      return true;
+    }
+    const auto key = evaluate_to_string(ev, **node.key, body);
+    if (!key) return false;
+    value->key = ev.provenance().derive((*node.key)->span, {value->span});
+    value->position = position;
+    if (map.emplace(*key, std::move(*value)).second) return true;
+    ev.report(body, catalog::duplicate_key, (*node.key)->span, *key);
+    return false;
+  }
+
+  /// Evaluates `and` or `or` from left to right and stops early, so that `exists(x) and x.y` is safe.
+  EvalResult short_circuit(const ast::Chain& chain, ast::Operator op) const {
+    const auto construct = fmt::format("`{}`", spelling(op));
+    auto result = evaluate_condition(ev, *chain.first, construct, frame);
+    for (const auto& link : chain.links) {
+      if (!result || *result == (op == ast::Operator::or_)) break;
+      result = evaluate_condition(ev, link.operand, construct, frame);
+    }
+    return result ? EvalResult(Value{*result, span}) : std::nullopt;
+  }
+
+  /// Records `left == "literal"` for `report_misspelled_comparisons`, if `left` comes from a data file.
+  void record_comparison(const Value& left, const ast::Expr& right) const {
+    const auto* string = left.get<std::string>();
+    const auto* literal = std::get_if<ast::Text>(&right.node);
+    if (string != nullptr && literal != nullptr && literal->constant() != nullptr &&
+        ev.files().is_data(left.span))
+      ev.features().compared_strings[&right].insert(*string);
+  }
+};
 
 }  // namespace
 
-EvalResult Evaluator::evaluate(const ast::Expr& expr, const Frame& frame) {
-  const Budget::Deeper deeper(budget_);
-  if (!budget_.spend_step(expr.span)) return std::nullopt;
-  auto* trace = context_.trace;
-  readings_.begin();
-  auto value = std::visit([&](const auto& node) { return visit(node, expr.span, frame); }, expr.node);
-  readings_.end(value, expr.span);
-  if (trace != nullptr) trace->add(expr, value);
+EvalResult evaluate(Evaluator& ev, const ast::Expr& expr, const Frame& frame) {
+  const Budget::Nesting nesting(ev.budget());
+  if (!ev.budget().spend_step(expr.span)) return std::nullopt;
+  ev.provenance().begin();
+  auto value = std::visit(ExprVisitor{ev, expr.span, frame}, expr.node);
+  ev.provenance().end(value, expr.span);
+  if (auto* trace = ev.context().trace) {
+    if (value)
+      trace->values.emplace_back(&expr, *value);
+    else if (trace->failed == nullptr && !std::holds_alternative<ast::NameRef>(expr.node))
+      trace->failed = &expr;
+  }
   return value;
 }
 
-EvalResult Evaluator::visit(const ast::Number& number, Span span, const Frame& frame) {
-  if (auto data = parse_quantity(number.digits, number.unit)) return Value{std::move(*data), span};
-  report(frame, catalog::inexact, span, fmt::format("`{}{}`", number.digits, number.unit))
-      .with_hint(std::string(limit_of(number)));
+std::optional<bool> evaluate_condition(Evaluator& ev, const ast::Expr& expr, std::string_view construct,
+                                       const Frame& frame) {
+  const auto value = evaluate(ev, expr, frame);
+  if (!value || ev.budget().is_exhausted()) return std::nullopt;
+  ev.provenance().add_condition(*value);
+  if (const auto* holds = value->get<bool>()) return *holds;
+  ev.report(frame, catalog::not_a_condition, expr.span, construct, describe(ev, *value));
   return std::nullopt;
 }
 
-EvalResult Evaluator::text(const ast::Text& node, Span span, const Frame& frame) {
-  std::string result;
-  bool failed = false;
-  for (const auto& part : node.parts) {
-    if (!part.expr) {
-      result += part.literal;
-      continue;
-    }
-    const auto piece = interpolated(**part.expr, frame);
-    failed |= !piece;
-    if (piece) result += *piece;
-  }
-  if (failed || !budget_.spend_bytes(result.size(), span)) return std::nullopt;
-  return Value{std::move(result), span};
+std::optional<bool> is_block_enabled(Evaluator& ev, const ast::Block& block, const Frame& frame) {
+  if (!block.condition) return true;
+  return evaluate_condition(ev, *block.condition, "the `if` of a block", frame);
 }
 
-std::optional<std::string> Evaluator::interpolated(const ast::Expr& expr, const Frame& frame) {
-  const auto value = evaluate(expr, frame);
+std::optional<std::string> evaluate_to_string(Evaluator& ev, const ast::Expr& expr, const Frame& frame) {
+  const auto value = evaluate(ev, expr, frame);
   if (!value) return std::nullopt;
-  auto form = text_form(*value);
-  if (!form) no_text_form(*value, expr.span, frame);
-  return form;
+  auto string = string_form(ev, *value);
+  if (!string) report_no_string_form(ev, *value, expr.span, frame);
+  return string;
 }
 
-void Evaluator::no_text_form(const Value& value, Span place, const Frame& frame) {
-  auto& diagnostic = report(frame, catalog::no_text_form, place, describe(value));
-  if (value.get<model::Bytes>() != nullptr)
-    diagnostic.with_hint("`mib(x)` is its number of MiB")
-        .with_fix({"its number of MiB", false, {{place, fmt::format("mib({})", sources_.text(place))}}});
-  if (value.get<model::Duration>() != nullptr)
-    diagnostic.with_hint("`seconds(x)` is its number of seconds")
-        .with_fix(
-            {"its number of seconds", false, {{place, fmt::format("seconds({})", sources_.text(place))}}});
-  if (value.get<model::List>() != nullptr)
-    diagnostic.with_hint("`join(list, \",\")` makes one text of a list");
-  const auto* id = value.get<DeclId>();
-  if (id == nullptr) return;
-  const bool secret = entity(*id).blueprint->kind == schema::BlockType::secret;
-  diagnostic.with_hint(
-      secret ? fmt::format("a secret never becomes text; `secrets = [{}]` in a service puts the file "
-                           "at /run/secrets/{}, and the process reads it there",
-                           entity(*id).path, emitted_name(*id))
-             : "read one of its values, such as `.name`");
+std::optional<std::string> evaluate_key(Evaluator& ev, const ast::Key& key, const Frame& frame) {
+  if (const auto* name = std::get_if<ast::Name>(&key.value)) return name->text;
+  const auto value = ExprVisitor{ev, key.span, frame}(std::get<ast::Text>(key.value));
+  return value ? std::optional(*value->get<std::string>()) : std::nullopt;
 }
 
-EvalResult Evaluator::visit(const ast::List& node, Span span, const Frame& frame) {
-  model::List items;
-  bool failed = false;
-  for (const auto& item : node.items) {
-    auto value = evaluate(item, frame);
-    failed |= !value;
-    if (value) items.push_back(std::move(*value));
+std::optional<std::vector<Iteration>> iterate(Evaluator& ev, const ast::ForClause& loop, const Value& source,
+                                              const Frame& frame) {
+  std::vector<Iteration> iterations;
+  if (const auto* list = source.get<model::List>(); list != nullptr && !loop.second) {
+    for (const auto& item : *list) iterations.emplace_back(item, Value{});
+    return iterations;
   }
-  if (failed || !budget_.spend_bytes(items.size() * value_cost, span)) return std::nullopt;
-  return model::make_shared_value(std::move(items), span);
-}
-
-EvalResult Evaluator::visit(const ast::Map& node, Span span, const Frame& frame) {
-  model::Map entries;
-  bool failed = false;
-  for (const auto& entry : node.entries) {
-    readings_.begin();
-    const auto key = key_text(entry.key, frame);
-    const auto key_place = readings_.end(entry.key.span);
-    auto value = evaluate(entry.value, frame);
-    failed |= !key || !value;
-    if (!key || !value) continue;
-    value->key = key_place;
-    value->position = static_cast<std::uint32_t>(entries.size());
-    if (!entries.emplace(*key, std::move(*value)).second) {
-      report(frame, catalog::duplicate_key, entry.key.span, *key);
-      failed = true;
-    }
+  if (const auto* map = source.get<model::Map>()) {
+    for (const auto& [key, value] : *map)
+      iterations.emplace_back(Value{key, ev.provenance().derive(loop.source.span, {value.key_place()})},
+                              value);
+    return iterations;
   }
-  if (failed || !budget_.spend_bytes(entries.size() * value_cost, span)) return std::nullopt;
-  return model::make_shared_value(std::move(entries), span);
-}
-
-EvalResult Evaluator::visit(const ast::Comprehension& node, Span span, const Frame& frame) {
-  const auto& header = *node.header;
-  const auto source = evaluate(header.source, frame);
-  if (!source) return std::nullopt;
-  const auto items = iterate(*this, *source, header.second.has_value(), header.source.span, frame);
-  if (!items) return std::nullopt;
-  model::List list;
-  model::Map map;
-  const bool from_map = source->get<model::Map>() != nullptr;
-  Trace* trace = std::exchange(context_.trace, nullptr);  // its parts have a value for each element
-  for (const auto& [first, second] : *items) {
-    const Local outer{header.first.text, &first, frame.locals};
-    const Local inner{header.second ? header.second->text : std::string_view{}, &second, &outer};
-    const Frame inside{frame.home, frame.blueprint, frame.entity, header.second ? &inner : &outer};
-    readings_.begin();
-    // A map that is derived from a map keeps its written order, although the loop visits the keys sorted.
-    const auto position = from_map ? second.position : static_cast<std::uint32_t>(map.size());
-    const bool fine = comprehend(node, inside, position, list, map);
-    readings_.end(span);
-    if (!fine) return std::nullopt;
-  }
-  context_.trace = trace;
-  if (!budget_.spend_bytes((list.size() + map.size()) * value_cost, span)) return std::nullopt;
-  return node.key ? model::make_shared_value(std::move(map), span)
-                  : model::make_shared_value(std::move(list), span);
-}
-
-/// One round; false when something in it failed.
-bool Evaluator::comprehend(const ast::Comprehension& node, const Frame& inside, std::uint32_t position,
-                           model::List& list, model::Map& map) {
-  if (node.condition) {
-    const auto wanted = condition(**node.condition, "the `if` of a comprehension", inside);
-    if (!wanted) return false;
-    if (!*wanted) return true;
-  }
-  auto value = evaluate(*node.value, inside);
-  if (!value) return false;
-  readings_.settle(*value);
-  if (!node.key) return list.push_back(std::move(*value)), true;
-  const auto key = interpolated(**node.key, inside);
-  if (!key) return false;
-  value->key = readings_.derive((*node.key)->span, {value->span});
-  value->position = position;
-  if (map.emplace(*key, std::move(*value)).second) return true;
-  report(inside, catalog::duplicate_key, (*node.key)->span, *key);
-  return false;
-}
-
-std::optional<bool> Evaluator::condition(const ast::Expr& expr, std::string_view what, const Frame& frame) {
-  const auto value = evaluate(expr, frame);
-  if (!value || budget_.is_exhausted()) return std::nullopt;
-  readings_.decide(*value);
-  if (const auto* truth = value->get<bool>()) return *truth;
-  report(frame, catalog::not_a_condition, expr.span, what, describe(*value));
+  ev.report(frame, catalog::wrong_type, loop.source.span, "for",
+            loop.second ? "a map when it has two variables" : "a list, a range or a map",
+            describe(ev, source));
   return std::nullopt;
 }
 
-EvalResult Evaluator::visit(const ast::If& node, Span, const Frame& frame) {
-  const auto chosen = condition(*node.condition, "`if`", frame);
-  if (!chosen) return std::nullopt;
-  return evaluate(*chosen ? *node.then : *node.otherwise, frame);
-}
+LoopScope::LoopScope(const ast::ForClause& loop, const Value& first, const Value& second, const Frame& outer)
+    : first_{loop.first.text, &first, outer.locals},
+      second_{loop.second ? loop.second->text : std::string_view{}, &second, &first_},
+      frame_{outer.module, outer.decl, outer.instance, loop.second ? &second_ : &first_} {}
 
-EvalResult Evaluator::visit(const ast::Not& node, Span span, const Frame& frame) {
-  const auto truth = condition(*node.operand, "`not`", frame);
-  return truth ? EvalResult(Value{!*truth, span}) : std::nullopt;
-}
-
-EvalResult Evaluator::visit(const ast::Negate& node, Span span, const Frame& frame) {
-  const auto* literal = std::get_if<ast::Number>(&node.operand->node);
-  if (literal != nullptr && literal->unit.empty())
-    if (const auto least = parse_integer("-" + literal->digits)) return Value{*least, span};
-  const auto value = evaluate(*node.operand, frame);
-  if (!value) return std::nullopt;
-  const Value zero{std::int64_t{0}, span};
-  if (value->get<std::int64_t>() != nullptr || value->get<Decimal>() != nullptr)
-    return combine(*this, Operator::subtract, zero, *value, span, frame);
-  report(frame, catalog::wrong_operands, span, "-", "nothing before it", describe(*value))
-      .with_hint("only a number may have a sign");
-  return std::nullopt;
-}
-
-EvalResult Evaluator::visit(const ast::Chain& chain, Span span, const Frame& frame) {
-  const auto op = chain.links.front().op;
-  if (op == Operator::and_ || op == Operator::or_) return logic(chain, span, frame);
-  auto value = evaluate(*chain.first, frame);
-  for (const auto& link : chain.links) {
-    const auto operand = evaluate(link.operand, frame);
-    if (!value || !operand) {
-      value = std::nullopt;
-      continue;
-    }
-    const auto* found = link.op == Operator::equal ? value->get<std::string>() : nullptr;
-    if (found != nullptr && files_.is_data(value->span)) compared_.see(link.operand, *found);
-    value = combine(*this, link.op, *value, *operand, span, frame);
-  }
-  readings_.own_parts(value, span);
-  return value;
-}
-
-/// Left to right, and no further than needed: `exists(x) and x.y` is safe.
-EvalResult Evaluator::logic(const ast::Chain& chain, Span span, const Frame& frame) {
-  const bool stop = chain.links.front().op == Operator::or_;
-  const auto word = fmt::format("`{}`", spelling(chain.links.front().op));
-  auto truth = condition(*chain.first, word, frame);
-  for (const auto& link : chain.links) {
-    if (!truth) return std::nullopt;
-    if (*truth == stop) break;
-    truth = condition(link.operand, word, frame);
-  }
-  return truth ? EvalResult(Value{*truth, span}) : std::nullopt;
-}
-
-/// By emitted name, or by path where several clusters may emit one name. What runs a proxy is a service of
-/// ours, not of the source.
-EvalResult Evaluator::visit(const ast::EveryKind& every, Span span, const Frame& frame) {
-  const auto kind = schema::find_kind(every.kind.text);
-  const bool allowed = frame.blueprint != nullptr && sees_everything(*frame.blueprint);
-  if (!kind || !allowed || finished_ == nullptr) return std::nullopt;
-  model::Map found;
-  for (const auto id : finished_->of_kind(*kind))
-    if (!finished_->proxies.contains(id))
-      found[clusters_.size() > 1 ? entity(id).path : (*finished_)[id].name] = Value{id, span};
-  if (!budget_.spend_bytes(found.size() * value_cost, span)) return std::nullopt;
-  return model::make_shared_value(std::move(found), span);
-}
-
-EvalResult Evaluator::visit(const ast::Call& call, Span span, const Frame& frame) {
-  const auto* function = find_function(call.function.text);
-  if (function == nullptr || call.arguments.size() < function->fewest ||
-      call.arguments.size() > function->most)
+std::optional<std::string> element_key(Evaluator& ev, const Value& key, Span span, const Frame& frame) {
+  const auto* string = key.get<std::string>();
+  if (string != nullptr && string->empty()) {
+    ev.report(frame, catalog::bad_name, span, "", "an element", "it is empty");
     return std::nullopt;
-  const auto* builtin = find_builtin(function->name);
-  if (builtin->special != nullptr) return builtin->special(*this, frame, call, span);
-  Arguments arguments;
-  for (const auto& argument : call.arguments) {
-    auto value = evaluate(argument, frame);
-    if (value && !is_container(*value)) readings_.decide(*value);
-    if (value) arguments.push_back(std::move(*value));
   }
-  if (arguments.size() != call.arguments.size()) return std::nullopt;
-  auto value = sema::apply(*builtin, *this, frame, call, span, arguments);
-  readings_.own_parts(value, span);
-  return value;
+  if (string != nullptr || key.get<std::int64_t>() != nullptr || key.get<HostId>() != nullptr)
+    return string_form(ev, key);
+  ev.report(frame, catalog::wrong_type, span, "for", "strings, integers or hosts as element names",
+            describe(ev, key));
+  return std::nullopt;
+}
+
+void report_misspelled_comparisons(Evaluator& ev) {
+  for (const auto& [expr, strings] : ev.features().compared_strings) {
+    const auto& literal = *std::get<ast::Text>(expr->node).constant();
+    if (strings.contains(literal)) continue;
+    const auto suggestion = did_you_mean(literal, {strings.begin(), strings.end()});
+    if (suggestion.sure)
+      ev.sink()
+          .report(catalog::never_equal, expr->span, "the value from the data file",
+                  fmt::format("\"{}\"", literal))
+          .with_hint(suggestion);
+  }
 }
 
 }  // namespace herdc::sema

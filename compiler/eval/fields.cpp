@@ -1,242 +1,353 @@
-#include "compiler/eval/convert/conversion.h"
-#include "compiler/eval/convert/host_names.h"
-#include "compiler/eval/plain_keys.h"
-#include "compiler/eval/record_fields.h"
-#include "compiler/eval/writes.h"
-#include "compiler/resolve/unordered_references.h"
+#include "compiler/eval/fields.h"
+
+#include <algorithm>
+
+#include "compiler/eval/conversion.h"
+#include "compiler/eval/expressions.h"
+#include "compiler/eval/hosts.h"
+#include "compiler/eval/merge.h"
+#include "compiler/eval/per_host.h"
 
 namespace herdc::sema {
-
-using Form = schema::Type::Form;
-
 namespace {
 
-/// `remove`, of a map or record that is known as a whole only.
-EvalResult without_entry(Evaluator& evaluator, const Value& current, const Write& write) {
-  if (const auto* map = current.get<model::Map>()) {
-    model::Map rest = *map;
-    if (rest.erase(write.key) == 0)
-      evaluator.report(write.frame, catalog::nothing_to_remove, write.removed, write.key);
-    return model::make_shared_value(std::move(rest), current.span);
+/// The dependencies and provenance of the layers that have been applied so far. They are dropped if the next
+/// layer replaces the value.
+class LowerLayers {
+ public:
+  /// `first_input` is the provenance mark from before the lowest layer.
+  LowerLayers(Evaluator& ev, std::size_t first_input)
+      : ev_(ev),
+        dependencies_(ev.context().dependencies),
+        read_count_(dependencies_ == nullptr ? 0 : std::ssize(dependencies_->reads)),
+        first_input_(first_input),
+        end_input_(ev.provenance().mark()) {}
+
+  void drop_reads() const {
+    if (read_count_ > 0)
+      dependencies_->reads.erase(dependencies_->reads.begin(), dependencies_->reads.begin() + read_count_);
   }
-  const auto* record = current.get<model::Record>();
-  if (record == nullptr) return current;
-  auto rest = *record;
-  const auto field = schema::find_field(rest.shape, write.key);
-  std::erase_if(rest.fields, [&](const auto& entry) { return field && entry.first == *field; });
-  return evaluator.complete_record(std::move(rest), current.span);
-}
-
-/// Each machine is made once.
-bool makes_hosts(const schema::Field& row) {
-  return row.id == schema::field::machines::hosts || row.id == schema::field::slaves::hosts;
-}
-
-}  // namespace
-
-EvalResult Evaluator::field(DeclId id, schema::FieldId field_id, Span place) {
-  const auto here = place.known() ? place : entity(id).blueprint->name.span;
-  const auto& row = schema::info(field_id);
-  if (writes_.is_unwritten(id, row)) return Value{};
-  const auto written = writes_.of(id, row.name);
-  const auto compute = [&] { return compute_field(id, row, written); };
-  const SlotName name{entity(id).path, row.name};
-  if (written.size() == 1 && is_constant(written.front()) && !makes_hosts(row))
-    return constant(id, {&row, "", {}}, name, here, std::cref(compute));
-  return slot(id, {&row, "", {}}, name, here, std::cref(compute));
-}
-
-EvalResult Evaluator::compute_field(DeclId id, const schema::Field& row, const std::vector<Write>& written) {
-  context_.resolve_hosts = true;
-  if (schema::hosts_field(entity(id).blueprint->kind) == row.id)
-    context_.host_domain = {};  // `host` is one of them
-  if (row.type.form == Form::map)
-    if (const auto keys = plain_keys(written))
-      return compute_entries(id, row, written, *keys, place_of(written.back()));
-  if (std::all_of(written.begin(), written.end(), [](const Write& write) { return write.expr != nullptr; }))
-    return stack_writes(id, row, written, written);  // only blocks have conditions and keys
-  const auto there = holding(written);
-  return there && refuse_repeated(*there) ? stack_writes(id, row, written, *there) : std::nullopt;
-}
-
-/// `writes` are those of the `written` ones whose conditions hold.
-EvalResult Evaluator::stack_writes(DeclId id, const schema::Field& row, const std::vector<Write>& written,
-                                   const std::vector<Write>& writes) {
-  if (makes_hosts(row) && is_trial(id)) return std::nullopt;  // its machines do not exist
-  if (makes_hosts(row) && !writes.empty()) {
-    if (writes.back().expr == nullptr) return std::nullopt;  // `hosts { }`, reported by resolve
-    const auto value = evaluate(*writes.back().expr, writes.back().frame);
-    return value ? define_hosts(*this, id, *value, writes.back().expr->span, writes.back().frame)
-                 : std::nullopt;
+  void drop() const {
+    drop_reads();
+    ev_.provenance().discard(first_input_, end_input_);
   }
-  if (writes.empty()) return Value{};
-  if (row.type.form == Form::map) {
-    const auto keys = keys_of_entries(id, row, place_of(writes.back()));
-    if (!keys) return std::nullopt;
-    if (const auto* names = keys->get<model::Map>())
-      return compute_entries(id, row, written, *names, place_of(writes.back()));
+
+ private:
+  Evaluator& ev_;
+  Dependencies* dependencies_;
+  std::ptrdiff_t read_count_;
+  std::size_t first_input_;
+  std::size_t end_input_;
+};
+
+// Map entries
+
+/// Returns the key of an item that is always present and has a constant key; otherwise null.
+const std::string* static_key(const ast::Item& item) {
+  if (const auto* field = std::get_if<ast::Field>(&item.node)) return constant_key(field->key);
+  const auto* block = std::get_if<ast::Block>(&item.node);
+  return block != nullptr && !block->condition ? &block->kind.text : nullptr;
+}
+
+const std::string* static_key(const ast::MapEntry& entry) {
+  return constant_key(entry.key);
+}
+
+/// Finds the item with `key` without evaluating any key. Returns null if there is no such item, and nullopt
+/// if some keys are not static.
+template <class Item>
+std::optional<const Item*> find_by_static_key(Evaluator& ev, const std::vector<Item>& items,
+                                              const std::string& key) {
+  const auto [cached, is_new] = ev.features().key_indexes.try_emplace(&items);
+  auto& index = cached->second;
+  if (is_new && std::ranges::all_of(items, [](const Item& item) { return static_key(item) != nullptr; })) {
+    index.emplace();
+    for (std::size_t i = 0; i < items.size(); ++i) index->emplace(*static_key(items[i]), i);
   }
+  if (!index) return std::nullopt;
+  const auto found = index->find(key);
+  return found == index->end() ? nullptr : &items[found->second];
+}
+
+template <class Item>
+std::optional<model::Map> static_keys(const std::vector<Item>& items) {
+  constexpr std::size_t max_items = 8;  // The result is not memoized.
+  if (items.size() > max_items) return std::nullopt;
+  model::Map keys;
+  std::uint32_t next = 0;
+  for (const auto& item : items) {
+    const auto* key = static_key(item);
+    if (key == nullptr || keys.contains(*key)) return std::nullopt;
+    model::set_entry(keys, *key, {}, next);
+  }
+  return keys;
+}
+
+/// Returns the keys of a map that is one short sub-block or literal with distinct static keys. Such keys
+/// depend on nothing, so they need no thunk and add no provenance.
+std::optional<model::Map> static_keys(const Assignments& assignments) {
+  if (assignments.size() != 1) return std::nullopt;
+  const auto& only = assignments.front();
+  if (const auto* literal = only.map_literal()) return static_keys(literal->entries);
+  if (only.kind != Assignment::Kind::merge || only.block->condition) return std::nullopt;
+  return static_keys(only.block->body.items);
+}
+
+/// Evaluates the entry `key` of a map literal. Returns `none` if the literal has no such key.
+EvalResult literal_entry(Evaluator& ev, const schema::Type& map_type, const ast::Map& literal,
+                         const std::string& key, const Frame& frame) {
+  auto found = find_by_static_key(ev, literal.entries, key);
+  if (!found) {
+    const auto match = std::ranges::find_if(literal.entries, [&](const ast::MapEntry& entry) {
+      return evaluate_key(ev, entry.key, frame) == key;
+    });
+    found = match == literal.entries.end() ? nullptr : &*match;
+  }
+  const auto* entry = *found;
+  if (entry == nullptr) return Value{};
+  if (!check_key(ev, key, map_type.key, entry->key.span, frame)) return std::nullopt;
+  auto value =
+      apply_assignment(ev, map_type.element.front(), key, {}, {Assignment::Kind::set, frame, &entry->value});
+  if (value) value->key = entry->key.span;
+  return value;
+}
+
+/// Applies the part of `assignment` that concerns `key` to `current`, the value of that entry.
+EvalResult apply_to_entry(Evaluator& ev, const schema::Type& map_type, Value current,
+                          const Assignment& assignment, const std::string& key) {
+  const auto& frame = assignment.frame;
+  if (assignment.is_none_literal()) return current;
+  if (assignment.kind == Assignment::Kind::entries)
+    return apply_entry_block(ev, map_type, std::move(current), assignment, key);
+  if (const auto* literal = assignment.map_literal())
+    return literal_entry(ev, map_type, *literal, key, frame);
+  HERDC_ASSERT(assignment.kind == Assignment::Kind::merge, "only sub-blocks and literals have known keys");
+  const auto& body = assignment.block->body;
+  if (const auto item = find_by_static_key(ev, body.items, key))
+    return *item == nullptr ? current : merge_entry(ev, map_type, key, std::move(current), **item, frame);
+  const auto items = enabled_items(ev, body, frame);
+  if (!items) return std::nullopt;
+  EvalResult result = std::move(current);
+  for (const auto* item : *items)
+    if (result && item_key(ev, *item, frame) == key)
+      result = merge_entry(ev, map_type, key, *result, *item, frame);
+  return result;
+}
+
+/// Returns whether `assignment` is an entry block whose constant label is not `key`.
+bool is_other_entry(const Assignment& assignment, const std::string& key) {
+  if (assignment.kind != Assignment::Kind::entries || assignment.block->for_clause ||
+      !assignment.block->label)
+    return false;
+  const auto* label = constant_key(*assignment.block->label);
+  return label != nullptr && *label != key;
+}
+
+EvalResult compute_entry(Evaluator& ev, const schema::Type& map_type, const Assignments& all,
+                         const std::string& key) {
+  Assignments relevant;  // A proxy can have thousands of routes.
+  std::ranges::remove_copy_if(all, std::back_inserter(relevant),
+                              [&](const auto& one) { return is_other_entry(one, key); });
+  const auto assignments = enabled_assignments(ev, relevant);
+  if (!assignments) return std::nullopt;
+  using Form = schema::Type::Form;
+  const auto form = map_type.element.front().form;
+  const bool replaces = form != Form::record && form != Form::map && form != Form::list;
   Value current;
-  const auto conditions = readings_.mark();
-  for (const auto& write : writes) {
-    const auto below = context_.slot->reads.size();
-    const auto read_below = readings_.mark();
-    if (write.kind == Write::Kind::remove) {
-      auto rest = without_entry(*this, current, write);
-      if (!rest) return std::nullopt;
-      current = std::move(*rest);
+  const auto first_input = ev.provenance().mark();
+  for (const auto& assignment : *assignments) {
+    const LowerLayers lower(ev, first_input);
+    if (assignment.kind == Assignment::Kind::remove) {
+      if (!assignment.removes(key)) continue;
+      current = {};
+      lower.drop_reads();
       continue;
     }
-    const bool replaces = write.kind == Write::Kind::set;
-    auto next = apply(row.type, row.name, replaces ? Value{} : current, write);
+    auto next = apply_to_entry(ev, map_type, replaces ? Value{} : current, assignment, key);
     if (!next) return std::nullopt;
-    if (replaces && next->is_none()) continue;
-    if (replaces) forget_reads(below);
-    if (replaces) readings_.forget(conditions, read_below);
+    if (replaces && next->is_none() && assignment.map_literal() == nullptr) continue;
+    if (replaces) lower.drop();
     current = std::move(*next);
   }
   return current;
 }
 
-/// What a layer below has read is not needed when another value stands there now.
-void Evaluator::forget_reads(std::size_t count) {
-  auto& reads = context_.slot->reads;
-  reads.erase(reads.begin(), reads.begin() + static_cast<std::ptrdiff_t>(count));
+/// Builds a map field, located at `span`, from its entries.
+EvalResult collect_entries(Evaluator& ev, DeclId id, const schema::Field& field,
+                           const Assignments& assignments, const model::Map& keys, Span span) {
+  model::Map entries;
+  bool failed = false;
+  for (const auto& [key, placeholder] : keys) {
+    auto value = evaluate_entry(ev, id, field, assignments, key, ev.instance(id).decl->name.span);
+    failed |= !value;
+    if (!value || value->is_none()) continue;
+    value->position = placeholder.position;
+    entries.emplace(key, std::move(*value));
+  }
+  return failed ? EvalResult{} : model::make_shared_value(std::move(entries), span);
 }
 
-namespace {
-
-/// `+=`: puts a list behind what the layers below say.
-EvalResult append(Evaluator& evaluator, const schema::Type& type, std::string_view what, Value current,
-                  const Value& value, const Write& write) {
-  if (type.form != Form::list) {
-    const auto place = write.expr->span;
-    const auto sign =
-        static_cast<std::uint32_t>(evaluator.sources()[place.file].text.rfind("+=", place.begin));
-    evaluator.report(write.frame, catalog::append_to_other, place, what, type.to_text())
-        .with_fix(diagnostics::replacement_fix({place.file, sign, sign + 2}, "="));
-    return std::nullopt;
+/// Evaluates a map field that varies by host, repeating only the entries that vary. Returns an empty result
+/// after an error and if the keys vary; the caller then evaluates the whole map for each host.
+EvalResult entries_on_all_hosts(Evaluator& ev, DeclId id, const schema::Field& field) {
+  const auto assignments = assignments_to(ev, id, field.name);
+  const auto span = ev.instance(id).decl->name.span;
+  const auto listed = evaluate_entry_keys(ev, id, field, assignments, span);
+  const auto* keys = listed ? listed->get<model::Map>() : nullptr;
+  if (keys == nullptr) return std::nullopt;
+  const auto hosts = hosts_of(ev, ev.context().host_domain);
+  model::Map entries;
+  for (const auto& entry : *keys) {
+    Dependencies dependencies;
+    const ScopedContext context(ev, root_context(ev, id, dependencies));
+    Span written_key;
+    const auto present_entry = [&]() -> EvalResult {
+      auto value = evaluate_entry(ev, id, field, assignments, entry.first, span);
+      if (!value || value->is_none()) return std::nullopt;
+      if (ev.context().host == hosts.front()) written_key = value->key;
+      return value;
+    };
+    auto value = evaluate_entry(ev, id, field, assignments, entry.first, span);
+    if (dependencies.varies) {
+      value = on_each_host(ev, hosts, present_entry);
+      if (value) value->key = written_key;
+    }
+    if (!value) return std::nullopt;
+    if (!value->is_none()) entries[entry.first] = std::move(*value);
   }
-  const auto added = Conversion(evaluator, what, write.expr->span, write.frame).convert(value, type);
-  if (!added) return std::nullopt;
-  model::List all;
-  if (const auto* below = current.get<model::List>()) all = *below;
-  const auto& more = *added->get<model::List>();
-  all.insert(all.end(), more.begin(), more.end());
-  return model::make_shared_value(std::move(all), write.expr->span);
+  ev.provenance().begin();
+  for (const auto& [key, value] : entries) ev.provenance().read(value.span);
+  return model::make_shared_value(std::move(entries), ev.provenance().end(assignments.back().span()));
+}
+
+// Whole fields
+
+/// Applies `remove FIELD.KEY` to a map or record that was evaluated as a whole.
+EvalResult remove_entry(Evaluator& ev, const Value& current, const Assignment& removal) {
+  const auto& key = removal.removal->target.entry;
+  if (const auto* map = current.get<model::Map>()) {
+    model::Map rest = *map;
+    if (rest.erase(key) == 0) ev.report(removal.frame, catalog::nothing_to_remove, removal.span(), key);
+    return model::make_shared_value(std::move(rest), current.span);
+  }
+  const auto* record = current.get<model::Record>();
+  if (record == nullptr) return current;
+  auto rest = *record;
+  const auto field = schema::find_field(rest.shape, key);
+  std::erase_if(rest.fields, [&](const auto& entry) { return entry.first == field; });
+  return add_record_defaults(ev, std::move(rest), current.span);
+}
+
+EvalResult apply_in_order(Evaluator& ev, const schema::Field& field, const Assignments& assignments) {
+  Value current;
+  const auto first_input = ev.provenance().mark();
+  for (const auto& assignment : assignments) {
+    const LowerLayers lower(ev, first_input);
+    const bool replaces = assignment.kind == Assignment::Kind::set;
+    auto next = assignment.kind == Assignment::Kind::remove
+                    ? remove_entry(ev, current, assignment)
+                    : apply_assignment(ev, field.type, field.name, replaces ? Value{} : current, assignment);
+    if (!next) return std::nullopt;
+    if (replaces && next->is_none()) continue;
+    if (replaces) lower.drop();
+    current = std::move(*next);
+  }
+  return current;
+}
+
+/// Evaluates the `hosts` field of `machines` or `slaves`. Only the highest layer counts, because evaluating a
+/// layer defines its hosts.
+EvalResult compute_defined_hosts(Evaluator& ev, DeclId id, const Assignments& assignments) {
+  if (ev.instances().is_trial(id)) return std::nullopt;  // A trial must not define hosts.
+  if (assignments.empty()) return Value{};
+  const auto& highest = assignments.back();
+  if (highest.expr == nullptr) return std::nullopt;  // `hosts { }` is reported by name resolution.
+  const auto value = evaluate(ev, *highest.expr, highest.frame);
+  return value ? define_hosts(ev, id, *value, highest.span(), highest.frame) : std::nullopt;
+}
+
+bool is_host_definition(const Instance& instance, schema::FieldId field) {
+  return schema::defines_hosts(instance.kind()) && schema::hosts_field(instance.kind()) == field;
+}
+
+EvalResult compute_field(Evaluator& ev, DeclId id, const schema::Field& field, const Assignments& all) {
+  const auto& instance = ev.instance(id);
+  ev.context().resolve_hosts = true;
+  if (schema::hosts_field(instance.kind()) == field.id) ev.context().host_domain = {};  // It defines `host`.
+  const bool is_map = field.type.form == schema::Type::Form::map;
+  if (const auto keys = is_map ? static_keys(all) : std::nullopt)
+    return collect_entries(ev, id, field, all, *keys, all.back().span());
+  const auto assignments = enabled_assignments(ev, all);
+  if (!assignments || !check_unique_keys(ev, *assignments)) return std::nullopt;
+  if (is_host_definition(instance, field.id)) return compute_defined_hosts(ev, id, *assignments);
+  if (is_map && !assignments->empty()) {
+    const auto span = assignments->back().span();
+    const auto listed = evaluate_entry_keys(ev, id, field, all, span);
+    if (!listed) return std::nullopt;
+    if (const auto* keys = listed->get<model::Map>()) return collect_entries(ev, id, field, all, *keys, span);
+  }
+  return apply_in_order(ev, field, *assignments);
 }
 
 }  // namespace
 
-EvalResult Evaluator::apply(const schema::Type& type, std::string_view what, Value current,
-                            const Write& write) {
-  if (write.kind == Write::Kind::merge) return merge_body(type, what, std::move(current), write);
-  if (holds_unordered(*write.expr, type)) return std::nullopt;
-  const auto value = evaluate(*write.expr, write.frame);
-  if (!value) return std::nullopt;
-  if (value->is_none()) return current;
-  if (write.kind == Write::Kind::set)
-    return Conversion(*this, what, write.expr->span, write.frame).convert(*value, type);
-  return append(*this, type, what, std::move(current), *value, write);
+EvalResult evaluate_field(Evaluator& ev, DeclId id, schema::FieldId field_id, Span span) {
+  const auto& instance = ev.instance(id);
+  const auto& field = schema::info(field_id);
+  const auto assignments = assignments_to(ev, id, field.name);
+  if (assignments.empty() && !is_host_definition(instance, field_id)) return Value{};
+  const auto compute = [&] { return compute_field(ev, id, field, assignments); };
+  return ev.force(id, {field_id}, {instance.path, field.name}, span.known() ? span : instance.decl->name.span,
+                  std::cref(compute));
 }
 
-EvalResult Evaluator::merge_body(const schema::Type& type, std::string_view what, Value current,
-                                 const Write& write) {
-  if (type.form == Form::record) return merge_record(type, what, std::move(current), write);
-  const bool open = type.form == Form::scalar && type.scalar == schema::Scalar::any;
-  if (type.form != Form::map && !open)
-    return std::nullopt;  // a block where a value belongs: reported by resolve
-  model::Map entries;
-  if (const auto* below = current.get<model::Map>()) entries = *below;
-  auto position = model::next_position(entries);
-  const auto items = items_of(*write.body, write.frame);
-  bool failed = !items;
-  for (const auto* item : items.value_or(Items{})) {
-    const auto key = item_key(*item, write.frame);
-    const auto below = key && entries.contains(*key) ? entries.at(*key) : Value{};
-    auto next = key ? merge_item(type, *key, below, *item, write.frame) : std::nullopt;
-    failed |= !next;
-    if (next) model::set_entry(entries, *key, std::move(*next), position);
-  }
-  std::erase_if(entries, [](const auto& e) { return e.second.is_none(); });
-  if (failed) return std::nullopt;
-  return model::make_shared_value(std::move(entries), write.body->span);
+EvalResult evaluate_field_on_all_hosts(Evaluator& ev, DeclId id, schema::FieldId field) {
+  Dependencies dependencies;
+  const ScopedContext context(ev, root_context(ev, id, dependencies));
+  auto shared = evaluate_field(ev, id, field);
+  if (!dependencies.varies) return shared;
+  if (schema::info(field).type.form == schema::Type::Form::map)
+    if (auto entries = entries_on_all_hosts(ev, id, schema::info(field))) return entries;
+  return on_each_host(ev, hosts_of(ev, ev.context().host_domain),
+                      [&] { return evaluate_field(ev, id, field); });
 }
 
-EvalResult Evaluator::merge_record(const schema::Type& type, std::string_view what, Value current,
-                                   const Write& write) {
-  model::Record record{type.shapes.front(), {}, write.frame.entity, std::string(what)};
-  if (const auto* below = current.get<model::Record>()) record = *below;
-  const auto items = items_of(*write.body, write.frame);
-  bool failed = !items;
-  for (const auto* item : items.value_or(Items{})) {
-    const auto key = item_key(*item, write.frame);
-    const auto id = key ? schema::find_field(record.shape, *key) : std::nullopt;
-    if (!id) continue;  // reported by resolve
-    const auto* below = record.find(*id);
-    auto next =
-        apply_item(schema::info(*id).type, *key, below != nullptr ? *below : Value{}, *item, write.frame);
-    failed |= !next;
-    if (next && !next->is_none()) set_field(record, *id, std::move(*next));
-  }
-  if (failed) return std::nullopt;
-  return complete_record(std::move(record), write.body->span);
+// The keys are a thunk of their own, so a key or condition that reads an entry of the same map is a cycle.
+EvalResult evaluate_entry_keys(Evaluator& ev, DeclId id, const schema::Field& field,
+                               const Assignments& assignments, Span span) {
+  if (auto keys = static_keys(assignments)) return model::make_shared_value(std::move(*keys), span);
+  return ev.force(id, {&field}, {ev.instance(id).path, field.name}, span, [&]() -> EvalResult {
+    const auto enabled = enabled_assignments(ev, assignments);
+    if (!enabled) return std::nullopt;
+    const auto mark = ev.sink().mark();
+    if (auto keys = assigned_keys(ev, *enabled)) return model::make_shared_value(std::move(*keys), span);
+    return ev.sink().mark() == mark ? EvalResult(Value{}) : std::nullopt;
+  });
 }
 
-EvalResult Evaluator::merge_item(const schema::Type& type, const std::string& key, Value current,
-                                 const ast::Item& item, const Frame& frame) {
-  if (type.form == Form::map && !key_fits(*this, key, type.key, key_span(item), frame)) return std::nullopt;
-  // What is inside `any` is `any` again.
-  const auto& element = type.form == Form::map ? type.element.front() : type;
-  return under_key(key_span(item), apply_item(element, key, std::move(current), item, frame));
+EvalResult evaluate_entry(Evaluator& ev, DeclId id, const schema::Field& field,
+                          const Assignments& assignments, const std::string& key, Span span) {
+  const auto compute = [&] { return compute_entry(ev, field.type, assignments, key); };
+  if (key.empty())
+    return compute();  // An empty key is invalid, and its thunk would be that of the whole field.
+  return ev.force(id, {field.id, key}, {ev.instance(id).path, field.name, key}, span, std::cref(compute));
 }
 
-EvalResult Evaluator::apply_item(const schema::Type& type, const std::string& key, Value current,
-                                 const ast::Item& item, const Frame& frame) {
-  if (const auto* field = std::get_if<ast::Field>(&item.node))
-    return apply(
-        type, key, std::move(current),
-        {field->append ? Write::Kind::append : Write::Kind::set, &field->value, nullptr, frame, nullptr});
-  return apply(type, key, std::move(current),
-               {Write::Kind::merge, nullptr, &std::get<ast::Block>(item.node).body, frame, nullptr});
+std::string emitted_name(Evaluator& ev, DeclId id) {
+  const auto field = schema::find_field(ev.instance(id).kind(), "name");
+  const auto value = field ? evaluate_field(ev, id, *field) : std::nullopt;
+  const auto* name = value ? value->get<std::string>() : nullptr;
+  return name != nullptr ? *name : ev.instance(id).default_name;
 }
 
-/// Adds the defaults of the fields that nobody wrote; a service's port is the machine's port too.
-EvalResult Evaluator::complete_record(model::Record record, Span place) {
-  const auto* listen = record.find(schema::field::port::listen);
-  const bool assigned =
-      record.owner.valid() && entity(record.owner).blueprint->kind == schema::BlockType::app;
-  if (listen != nullptr && !assigned && record.find(schema::field::port::machine) == nullptr)
-    set_field(record, schema::field::port::machine, *listen);
-  for (const auto id : schema::info(record.shape).fields) {
-    if (record.find(id) != nullptr || schema::info(id).fallback.empty()) continue;
-    auto value = slot({}, {&schema::info(id), "", {}}, {.name = schema::info(id).name}, place, [&] {
-      return apply(schema::info(id).type, schema::info(id).name, {}, writes_.default_of(schema::info(id)));
-    });
-    if (!value) return std::nullopt;
-    set_field(record, id, std::move(*value));
-  }
-  return model::make_shared_value(std::move(record), place);
-}
-
-EvalResult Evaluator::field_on_all_hosts(DeclId id, schema::FieldId field_id) {
-  context_ = {};
-  context_.host_domain = host_domain_of(id);
-  Thunk watch;
-  const Leave leave{context_};
-  context_.slot = &watch;
-  auto constant = field(id, field_id);
-  if (!watch.varies) return constant;
-  if (auto entries = entries_on_all_hosts(id, schema::info(field_id))) return entries;
-  context_.slot = &watch;
-  std::vector<std::pair<HostId, Value>> values;
-  for (const auto host : hosts_of(context_.host_domain)) {
-    context_.host = host;
-    auto value = field(id, field_id);
-    if (!value) return std::nullopt;
-    values.emplace_back(host, std::move(*value));
-  }
-  return values.empty() ? EvalResult{} : zip(values, known_places());
+Span declaration_span(Evaluator& ev, DeclId id) {
+  const auto& instance = ev.instance(id);
+  if (!ev.provenance().enabled()) return instance.decl->name.span;
+  ev.provenance().begin();
+  ev.provenance().read(instance.origin);
+  if (instance.owner.valid()) declaration_span(ev, instance.owner);
+  emitted_name(ev, id);
+  return ev.provenance().end(instance.decl->name.span);
 }
 
 }  // namespace herdc::sema

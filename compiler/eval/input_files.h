@@ -9,51 +9,51 @@
 #include "compiler/base/result.h"
 #include "compiler/base/spelling.h"
 #include "compiler/eval/budget.h"
-#include "compiler/eval/builtins/functions.h"
 #include "compiler/eval/context_files.h"
-#include "compiler/eval/emitted.h"
+#include "compiler/eval/thunk.h"
 #include "compiler/model/model.h"
 #include "compiler/resolve/outline.h"
 
 namespace herdc::sema {
 
-/// The files that sources name, each read once. In goes a path as it is written at `place`, relative to that
-/// source, and the home of the source, which says what it may name. Out comes what is there, or the reason
-/// why it cannot be had.
+enum class DataFormat : std::uint8_t { yaml, json };
+
+/// The files that the sources refer to: build contexts, copied files and data files. Each is read once.
+///
+/// A `path` argument is relative to the source file that contains `span`. It must stay inside the project or,
+/// if `module` is a package, inside that package. A failure holds the reason for use in a message.
 class InputFiles {
  public:
   InputFiles(const FileSystem& project, const FileSystem& standard, SourceMap& sources, Budget& budget,
              DiagnosticSink& sink)
       : project_(project), standard_(standard), sources_(sources), budget_(budget), sink_(sink) {}
 
-  /// What others have read has the same ids here, and is not read again.
-  void know(const InputFiles& others);
-  /// Reads a file, or the files of a directory that `list_context` selects.
-  Result<model::Files> find(const std::string& path, Span place, const Module* home);
-  /// Reads a Dockerfile and its build context, as selected by `list_context`.
-  Result<model::Files> find_context(const std::string& path, Span place, const Module* home);
-  /// What may have been meant by a path that names nothing.
-  Suggestion near(const std::string& path, Span place, const Module* home) const;
-  /// What a data file holds. Its mistakes are reported once: then there is no value.
-  Result<EvalResult> data(const std::string& path, DataFormat format, Span place, const Module* home);
+  /// Reads a file, or those files of a directory that its `.dockerignore` does not exclude.
+  Result<model::Files> read_path(const std::string& path, Span span, const Module* module);
+  /// Reads a Dockerfile and its build context, which is the Dockerfile's directory.
+  Result<model::Files> read_context(const std::string& path, Span span, const Module* module);
+  /// Reads and parses a data file. Errors in the file are reported once and give an empty value.
+  Result<EvalResult> read_data(const std::string& path, DataFormat format, Span span, const Module* module);
+  /// Suggests an existing file for a path that does not exist.
+  Suggestion suggest_path(const std::string& path, Span span, const Module* module) const;
 
-  /// Whether that is in a data file, where a reader mends it.
-  bool is_data(Span place) const;
+  /// Returns whether `span` is in a data file.
+  bool is_data(Span span) const { return span.known() && data_sources_.contains(span.file); }
   const IdVector<model::InputFileId, model::InputFile>& all() const { return all_; }
 
  private:
-  /// A path as it is written, found in the project or in the standard library.
-  struct Named {
+  struct Location {
     const FileSystem& files;
-    bool standard;
-    std::optional<std::string> path;  ///< nothing when it leaves them
+    bool standard;                    ///< whether `files` is the standard library
+    std::optional<std::string> path;  ///< empty if it is outside `files`
   };
-  Named named(const std::string& path, Span place, const Module* home) const;
-  Result<model::InputFileId> find_one(const std::string& path, Span place, const Module* home);
-  Result<model::Files> read_all(const Named& named, const Result<ContextListing>& listing);
+
+  Location locate(const std::string& path, Span span, const Module* module) const;
+  Result<model::InputFileId> read_single(const std::string& path, Span span, const Module* module);
+  Result<model::Files> read_all(const Location& location, const Result<ContextListing>& listing);
+  Result<model::InputFileId> read(const Location& location, const std::string& path);
   model::InputFileId add(const std::string& name, std::string bytes, bool executable);
-  Result<model::InputFileId> read(const Named& named, const std::string& path);
-  EvalResult read_data(const model::InputFile& file, DataFormat format);
+  EvalResult parse_data(const model::InputFile& file, DataFormat format);
 
   const FileSystem& project_;
   const FileSystem& standard_;

@@ -1,102 +1,112 @@
 #include "compiler/eval/per_host.h"
 
 #include <algorithm>
+#include <ranges>
 
-#include "compiler/eval/readings.h"
+#include "compiler/eval/fields.h"
 
 namespace herdc::sema {
-
-using model::HostId;
-using model::Value;
-using Values = std::vector<std::pair<HostId, Value>>;
-
 namespace {
 
-/// Whether all values are of one container type and size, so that only their elements need to differ.
-template <class T>
-bool alike(const std::vector<std::pair<HostId, Value>>& values) {
+using HostValues = std::vector<std::pair<HostId, Value>>;
+
+/// Returns whether each value is a `T` that `matches` the first one.
+template <class T, class Matches>
+bool all_match(const HostValues& values, const Matches& matches) {
   const auto* first = values.front().second.get<T>();
-  return first != nullptr && std::all_of(values.begin(), values.end(), [&](const auto& v) {
-           const auto* other = v.second.template get<T>();
-           return other != nullptr && other->size() == first->size();
+  return first != nullptr && std::ranges::all_of(values, [&](const auto& entry) {
+           const auto* other = entry.second.template get<T>();
+           return other != nullptr && matches(*first, *other);
          });
 }
 
-/// `part(value)` of each, zipped.
-template <class Part>
-Value zip_parts(const Values& values, const Known& known, Part part) {
-  std::vector<std::pair<HostId, Value>> parts;
-  for (const auto& [host, value] : values) parts.emplace_back(host, part(value));
-  return zip(parts, known);
+bool have_same_size(const model::List& a, const model::List& b) {
+  return a.size() == b.size();
 }
 
-Value zip_lists(const Values& values, const Known& known) {
-  model::List result;
-  for (std::size_t i = 0; i < values.front().second.get<model::List>()->size(); ++i)
-    result.push_back(zip_parts(values, known, [&](const Value& v) { return (*v.get<model::List>())[i]; }));
-  return model::make_shared_value(std::move(result), values.front().second.span);
+bool have_same_keys(const model::Map& a, const model::Map& b) {
+  return std::ranges::equal(std::views::keys(a), std::views::keys(b));
 }
 
-bool same_keys(const std::vector<std::pair<HostId, Value>>& values) {
-  const auto& first = *values.front().second.get<model::Map>();
-  return std::all_of(values.begin(), values.end(), [&](const auto& v) {
-    return std::equal(first.begin(), first.end(), v.second.template get<model::Map>()->begin(),
-                      [](const auto& a, const auto& b) { return a.first == b.first; });
-  });
+bool have_same_fields(const model::Record& a, const model::Record& b) {
+  return a.shape == b.shape && std::ranges::equal(std::views::keys(a.fields), std::views::keys(b.fields));
 }
 
-Value zip_maps(const Values& values, const Known& known) {
-  model::Map result;
-  for (const auto& [key, value] : *values.front().second.get<model::Map>()) {
-    auto& zipped = result[key] =
-        zip_parts(values, known, [&](const Value& v) { return v.get<model::Map>()->at(key); });
-    zipped.key = value.key;
+/// A function object that combines the values of several hosts.
+struct HostCombiner {
+  const ProvenanceRecorder& provenance;
+  Span hosts;  ///< the field that lists the hosts; a value that all of them share derives from it
+
+  Value operator()(const HostValues& values) const {
+    auto result = combine(values);
+    if (!provenance.enabled()) return result;
+    std::vector<Span> inputs;
+    for (const auto& [host, value] : values) inputs.push_back(value.span);
+    if (result.get<model::PerHost>() == nullptr && !is_container(result)) inputs.push_back(hosts);
+    result.span = provenance.derive(result.span, inputs);
+    return result;
   }
-  return model::make_shared_value(std::move(result), values.front().second.span);
-}
 
-bool have_same_fields(const std::vector<std::pair<HostId, Value>>& values) {
-  const auto* first = values.front().second.get<model::Record>();
-  return first != nullptr && std::all_of(values.begin(), values.end(), [&](const auto& v) {
-           const auto* other = v.second.template get<model::Record>();
-           return other != nullptr && other->shape == first->shape &&
-                  std::equal(first->fields.begin(), first->fields.end(), other->fields.begin(),
-                             other->fields.end(),
-                             [](const auto& a, const auto& b) { return a.first == b.first; });
-         });
-}
+  /// Combines one element of each container.
+  template <class Container, class Select>
+  Value combine_element(const HostValues& values, const Select& select) const {
+    HostValues elements;
+    for (const auto& [host, value] : values)
+      elements.emplace_back(host, select(*value.template get<Container>()));
+    return (*this)(elements);
+  }
 
-Value zip_records(const Values& values, const Known& known) {
-  model::Record result = *values.front().second.get<model::Record>();
-  for (std::size_t i = 0; i < result.fields.size(); ++i)
-    result.fields[i].second =
-        zip_parts(values, known, [&](const Value& v) { return v.get<model::Record>()->fields[i].second; });
-  return model::make_shared_value(std::move(result), values.front().second.span);
-}
-
-Value zip_values(const Values& values, const Known& known) {
-  const auto& first = values.front().second;
-  const bool parts_know = known.origins != nullptr && is_container(first);  // which hosts they come from
-  if (!parts_know &&
-      std::all_of(values.begin(), values.end(), [&](const auto& v) { return model::same(v.second, first); }))
-    return first;
-  if (alike<model::List>(values)) return zip_lists(values, known);
-  if (alike<model::Map>(values) && same_keys(values)) return zip_maps(values, known);
-  if (have_same_fields(values)) return zip_records(values, known);
-  return model::make_shared_value(model::PerHost{values}, first.span);
-}
+  Value combine(const HostValues& values) const {
+    const auto& first = values.front().second;
+    // With provenance, equal containers are combined too, so that each element derives from all hosts.
+    if (!(provenance.enabled() && is_container(first)) &&
+        std::ranges::all_of(values, [&](const auto& entry) { return model::same(entry.second, first); }))
+      return first;
+    if (all_match<model::List>(values, have_same_size)) {
+      model::List list;
+      for (std::size_t i = 0; i < first.get<model::List>()->size(); ++i)
+        list.push_back(combine_element<model::List>(values, [&](const model::List& one) { return one[i]; }));
+      return model::make_shared_value(std::move(list), first.span);
+    }
+    if (all_match<model::Map>(values, have_same_keys)) {
+      model::Map map;
+      for (const auto& entry : *first.get<model::Map>()) {
+        auto& combined = map[entry.first];
+        combined =
+            combine_element<model::Map>(values, [&](const model::Map& one) { return one.at(entry.first); });
+        combined.key = entry.second.key;
+      }
+      return model::make_shared_value(std::move(map), first.span);
+    }
+    if (all_match<model::Record>(values, have_same_fields)) {
+      model::Record record = *first.get<model::Record>();
+      for (std::size_t i = 0; i < record.fields.size(); ++i)
+        record.fields[i].second = combine_element<model::Record>(
+            values, [&](const model::Record& one) { return one.fields[i].second; });
+      return model::make_shared_value(std::move(record), first.span);
+    }
+    return model::make_shared_value(model::PerHost{values}, first.span);
+  }
+};
 
 }  // namespace
 
-Value zip(const Values& values, const Known& known) {
-  auto result = zip_values(values, known);
-  if (known.origins == nullptr) return result;
-  std::vector<Span> all;
-  for (const auto& [host, value] : values) all.push_back(value.span);
-  const bool in_common = result.get<model::PerHost>() == nullptr && !is_container(result);
-  if (in_common) all.push_back(known.hosts);
-  result.span = known.origins->derive(result.span, all);
-  return result;
+EvalResult on_each_host(Evaluator& ev, const std::vector<HostId>& hosts, const Evaluator::Compute& compute) {
+  if (hosts.empty()) return std::nullopt;
+  const ScopedContext scope(ev);
+  HostValues values;
+  for (const auto host : hosts) {
+    ev.context().host = host;
+    auto value = compute();
+    if (!value) return std::nullopt;
+    values.emplace_back(host, std::move(*value));
+  }
+  const auto domain = ev.context().host_domain;
+  HERDC_ASSERT(domain.valid(), "hosts come from a host domain");
+  const auto host_list = ev.provenance().enabled()
+                             ? evaluate_field(ev, domain, *schema::hosts_field(ev.instance(domain).kind()))
+                             : std::nullopt;
+  return HostCombiner{ev.provenance(), host_list ? host_list->span : Span{}}(values);
 }
 
 }  // namespace herdc::sema

@@ -1,22 +1,17 @@
 #pragma once
 
-#include <utility>
 #include <vector>
 
-#include "compiler/model/value.h"
-#include "compiler/source/origins.h"
+#include "compiler/eval/evaluator.h"
 
 namespace herdc::sema {
 
-/// What places shall know; nothing when no `origins` are kept.
-struct Known {
-  Origins* origins = nullptr;
-  Span hosts = {};  ///< what says which hosts there are: a value that all have in common comes from that, too
-};
-
-/// One value from those of all hosts (at least one). Equal values collapse; containers of one form differ
-/// only where their parts do, so a PerHost stands at the innermost places.
-/// Its place knows all of theirs.
-model::Value zip(const std::vector<std::pair<model::HostId, model::Value>>& values, const Known& known = {});
+/// Calls `compute` once for each of `hosts`, with `host` bound to it, and combines the results into one
+/// value.
+///
+/// Equal results collapse into one, and containers of the same shape are combined element by element, so a
+/// `model::PerHost` table appears only at the innermost values that differ. Returns an empty result if any
+/// call does, or if `hosts` is empty. `hosts` must be those of the current host domain.
+EvalResult on_each_host(Evaluator& ev, const std::vector<HostId>& hosts, const Evaluator::Compute& compute);
 
 }  // namespace herdc::sema

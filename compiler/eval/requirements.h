@@ -1,18 +1,21 @@
 #pragma once
 
+#include <vector>
+
 #include "compiler/eval/evaluator.h"
 
 namespace herdc::sema {
 
-/// Every `require`: of blocks and of the components they are made from, of the project, then of policies.
-/// What does not hold is reported with the values of its parts. What reads something that is wrong already is
-/// silent, and so are all policies when anything is.
-void check_requirements(Evaluator& evaluator, const SymbolTable& outline, const model::Model& model,
-                        DiagnosticSink& sink);
+/// Checks each `require` of the declarations, of the project and of the policies, in this order.
+///
+/// Reports a failed condition with the values of its subexpressions. Skips conditions that read an invalid
+/// declaration, and skips all policies if an error has been reported before.
+void check_requirements(Evaluator& ev, const model::Model& model);
 
-/// What of the requirements of one test does not hold; the reports are taken out of the sink.
-std::vector<diagnostics::Diagnostic> run_test(Evaluator& evaluator, const SymbolTable& outline,
-                                              const TestBlock& test, const model::Model& model,
-                                              DiagnosticSink& sink);
+/// Runs the requirements of `test` against `model` and the generated files.
+///
+/// Returns the diagnostics of the test instead of leaving them in the sink; none if it passes.
+std::vector<diagnostics::Diagnostic> run_test(Evaluator& ev, const TestBlock& test, const model::Model& model,
+                                              const Emitted& emitted);
 
 }  // namespace herdc::sema

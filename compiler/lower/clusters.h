@@ -1,23 +1,18 @@
 #pragma once
 
-#include <set>
-#include <string>
-
 #include "compiler/eval/evaluator.h"
-#include "compiler/model/model.h"
+#include "compiler/lower/lower.h"
 
 namespace herdc::sema {
 
-/// What one of several clusters is of the whole model: what it owns, and what of that which stands beside the
-/// clusters it uses. Ids are the whole's. Reading another cluster brings no start order.
-model::Model cluster_view(model::Model view, DeclId cluster, const Evaluator& evaluator);
+/// Checks that the project declares a cluster. If it has several, also checks that only kinds that clusters
+/// can share are declared outside them.
+void check_cluster_declarations(const SymbolTable& symbols, DiagnosticSink& sink);
 
-/// A cluster has a tree of its own, and a name in it is of that tree. Values of another one can be read; what
-/// it declares cannot be used, nor can its machines.
-void refuse_other_clusters(const model::Model& whole, const Evaluator& evaluator, DiagnosticSink& sink);
-
-/// With several clusters, what stands beside them is shared: other kinds have to say which one they belong
-/// to.
-void refuse_homeless(const SymbolTable& outline, DiagnosticSink& sink);
+/// Sets `result.clusters` and `result.combined` from `project`, the result of `build_model`.
+///
+/// The model of a cluster uses the declarations that it owns and the shared ones that it depends on. Reports
+/// references to declarations or hosts of another cluster; reading their values is allowed.
+void split_into_clusters(Evaluator& ev, model::Model project, Lowered& result);
 
 }  // namespace herdc::sema

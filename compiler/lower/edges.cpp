@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "compiler/dockerfile/parse.h"
+#include "compiler/model/views.h"
 
 namespace herdc::sema {
 namespace {
@@ -15,144 +16,169 @@ using model::EdgeKind;
 using model::Model;
 using schema::BlockType;
 
-class EdgeFinder {
+/// Calls `visit(field, read)` for each read of a declaration by a field of `instance`, in schema order.
+template <class Visit>
+void for_each_field_read(const Instance& instance, const Visit& visit) {
+  for (const auto& [key, thunk] : instance.thunks)
+    if (const auto* field = std::get_if<schema::FieldId>(&key.subject))
+      for (const auto& read : thunk.dependencies.reads)
+        if (read.target.valid()) visit(*field, read);
+}
+
+class EdgeBuilder {
  public:
-  EdgeFinder(Evaluator& evaluator, Model& model) : evaluator_(evaluator), model_(model) {}
+  EdgeBuilder(Evaluator& ev, Model& model) : ev_(ev), model_(model) {}
 
   void run() {
-    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) add_reads(DeclId{i});
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_field_edges(id);
     add_dockerfile_edges();
-    add_starts_through();
+    add_indirect_start_edges();
+    for (auto& edge : model_.edges)
+      if (edge.kind == EdgeKind::starts &&
+          ev_.instances().cluster_of(edge.from) != ev_.instances().cluster_of(edge.to))
+        edge.kind = EdgeKind::reads;
   }
 
  private:
-  void add(DeclId from, DeclId to, EdgeKind kind, Span place, DeclId through = {}, bool in_after = false) {
-    const auto before = known_.size();
-    known_.emplace_hint(known_.end(), from, to, kind);  // most come in order
-    if (known_.size() > before) model_.edges.push_back({from, to, kind, place, through, in_after});
+  void add(const Edge& edge) {
+    if (added_.emplace(edge.from, edge.to, edge.kind).second) model_.edges.push_back(edge);
   }
 
-  void add_reads(DeclId from) {
-    for (const auto& [field, read] : evaluator_.reads_of(from)) {
+  void add_field_edges(DeclId from) {
+    for_each_field_read(ev_.instance(from), [&](schema::FieldId field, const Read& read) {
       const auto kind = edge_kind(from, read, field);
       const bool in_after = field == schema::field::service::after || field == schema::field::app::after;
-      const bool names_itself = in_after || kind == EdgeKind::builds;
-      if (!kind || (read.target == from && !names_itself)) continue;
-      add(from, read.target, *kind, read.span, {}, in_after);
+      // Reading an own field is normal. Starting after itself, or being built on itself, is a cycle to
+      // report.
+      if (!kind || (read.target == from && !in_after && kind != EdgeKind::builds)) return;
+      add({from, read.target, *kind, read.span, {}, in_after});
       if (!read.unordered && model_[read.target].kind == BlockType::service)
-        services_read_.emplace(from, read);
-    }
+        service_reads_.emplace(from, read);
+    });
   }
 
-  std::optional<EdgeKind> edge_kind(DeclId from, const Read& read, schema::FieldId field) const {
+  std::optional<EdgeKind> edge_kind(DeclId from, const Read& read, schema::FieldId id) const {
+    namespace field = schema::field;
     const auto source = model_[from].kind, target = model_[read.target].kind;
     if (target == BlockType::cluster) return std::nullopt;
-    namespace field_of = schema::field;
-    const bool names_image = field == field_of::service::image || field == field_of::image::base ||
-                             field == field_of::app::image || field == field_of::proxy::image ||
-                             field == field_of::service::roll;
+    const bool names_image = id == field::service::image || id == field::image::base ||
+                             id == field::app::image || id == field::proxy::image ||
+                             id == field::service::rolling_update;
     if (names_image && (target == BlockType::image || target == BlockType::base)) return EdgeKind::builds;
     if (target == BlockType::volume) return EdgeKind::mounts;
-    if (field == field_of::proxy::route && target != BlockType::secret) return EdgeKind::routes;
-    if (field == field_of::app::after) return EdgeKind::starts;
-    const bool services = source == BlockType::service && target == BlockType::service;
-    return services && !read.unordered ? EdgeKind::starts : EdgeKind::reads;
+    if (id == field::proxy::route && target != BlockType::secret) return EdgeKind::routes;
+    if (source == BlockType::app && id == field::app::after) return EdgeKind::starts;
+    const bool between_services = source == BlockType::service && target == BlockType::service;
+    return between_services && !read.unordered ? EdgeKind::starts : EdgeKind::reads;
   }
 
-  /// What a Dockerfile of the user's own names in FROM or `COPY --from` is built first.
+  /// Adds an edge for each declared image or base that a Dockerfile names in `FROM` or `COPY --from`.
   void add_dockerfile_edges() {
-    std::map<std::string, DeclId> known;
-    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i) {
-      const auto& declaration = model_[DeclId{i}];
+    std::map<std::string, DeclId> images;
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
+      const auto& declaration = model_[id];
       if (declaration.kind != BlockType::base && declaration.kind != BlockType::image) continue;
-      known[declaration.path] = DeclId{i};  // before any name, wherever that is declared
-      if (!declaration.library) known.emplace(declaration.name, DeclId{i});
+      images[declaration.path] = id;  // A path takes precedence over an emitted name.
+      if (!declaration.library) images.emplace(declaration.name, id);
     }
-    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i)
-      if (model_[DeclId{i}].kind == BlockType::image)
-        if (const auto* value = model_[DeclId{i}].find(schema::field::image::dockerfile))
-          add_references(DeclId{i}, *value->get<model::Files>(), known);
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index)
+      if (const auto context = model::as<model::ImageView>(model_[id]).dockerfile())
+        for (const auto file : context->files)
+          if (model_.files[file].path == context->path) add_image_references(id, model_.files[file], images);
   }
 
-  void add_references(DeclId image, const model::Files& context, const std::map<std::string, DeclId>& known) {
-    for (const auto id : context.files) {
-      const auto& file = model_.files[id];
-      if (file.path != context.path) continue;
-      for (const auto& reference : dockerfile::references(file.bytes)) {
-        const auto target = reference.is_stage ? known.end() : known.find(reference.text);
-        if (target == known.end()) continue;
-        const Span place{file.source, static_cast<std::uint32_t>(reference.range.begin),
-                         static_cast<std::uint32_t>(reference.range.end)};
-        add(image, target->second, EdgeKind::builds, place);
-      }
+  void add_image_references(DeclId image, const model::InputFile& file,
+                            const std::map<std::string, DeclId>& images) {
+    for (const auto& reference : dockerfile::references(file.bytes)) {
+      const auto target = reference.is_stage ? images.end() : images.find(reference.text);
+      if (target == images.end()) continue;
+      const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
+                      static_cast<std::uint32_t>(reference.range.end)};
+      add({image, target->second, EdgeKind::builds, span});
     }
   }
 
-  /// A volume or image that reads a service's value: whoever uses it starts after that service.
-  void add_starts_through() {
-    if (services_read_.empty()) return;
+  /// Makes each service start after the services that its images and volumes read.
+  void add_indirect_start_edges() {
+    if (service_reads_.empty()) return;
     std::multimap<DeclId, DeclId> uses;
     for (const auto& edge : model_.edges)
-      if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts)
-        uses.emplace_hint(uses.end(), edge.from, edge.to);
-    for (std::uint32_t i = 0; i < model_.declarations.size(); ++i)
-      if (model_[DeclId{i}].kind == BlockType::service)
-        for (const auto& [path, id] : used_by(DeclId{i}, uses)) add_starts(DeclId{i}, id);
+      if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts) uses.emplace(edge.from, edge.to);
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index)
+      if (model_[id].kind == BlockType::service)
+        for (const auto& [path, used] : transitive_uses(id, uses)) add_start_edges(id, used);
   }
 
-  /// By path, so that the order of declarations does not show.
-  std::map<std::string_view, DeclId> used_by(DeclId service,
-                                             const std::multimap<DeclId, DeclId>& uses) const {
+  /// The result is keyed by path, so that the edges do not depend on the order of declarations.
+  std::map<std::string_view, DeclId> transitive_uses(DeclId service,
+                                                     const std::multimap<DeclId, DeclId>& uses) const {
     std::map<std::string_view, DeclId> used;
-    std::vector<DeclId> open{service};
-    while (!open.empty()) {
-      const auto at = open.back();
-      open.pop_back();
-      for (auto [use, last] = uses.equal_range(at); use != last; ++use)
-        if (used.emplace(model_[use->second].path, use->second).second) open.push_back(use->second);
+    std::vector<DeclId> pending{service};
+    while (!pending.empty()) {
+      const auto id = pending.back();
+      pending.pop_back();
+      for (auto [use, end] = uses.equal_range(id); use != end; ++use)
+        if (used.emplace(model_[use->second].path, use->second).second) pending.push_back(use->second);
     }
     return used;
   }
 
-  void add_starts(DeclId service, DeclId used) {
-    if (evaluator_.budget().is_exhausted()) return;
+  void add_start_edges(DeclId service, DeclId used) {
+    if (ev_.budget().is_exhausted()) return;
     const auto before = model_.edges.size();
-    for (auto [read, last] = services_read_.equal_range(used); read != last; ++read)
+    for (auto [read, end] = service_reads_.equal_range(used); read != end; ++read)
       if (read->second.target != service)
-        add(service, read->second.target, EdgeKind::starts, read->second.span, used);
+        add({service, read->second.target, EdgeKind::starts, read->second.span, used});
     if (!model_[service].library)
-      evaluator_.budget().spend_edges(model_.edges.size() - before, model_[service].span);
+      ev_.budget().spend_edges(model_.edges.size() - before, model_[service].span);
   }
 
-  Evaluator& evaluator_;
+  Evaluator& ev_;
   Model& model_;
-  std::set<std::tuple<DeclId, DeclId, EdgeKind>> known_;
-  std::multimap<DeclId, Read> services_read_;  ///< by everything, with the reads that ask for an order
+  std::set<std::tuple<DeclId, DeclId, EdgeKind>> added_;
+  std::multimap<DeclId, Read> service_reads_;  ///< the ordered reads of services, by reader
 };
 
 }  // namespace
 
+void add_edges(Evaluator& ev, Model& model) {
+  if (!ev.budget().is_exhausted()) EdgeBuilder(ev, model).run();
+  if (ev.budget().is_exhausted()) model.edges = {};  // Compilation has failed, and there may be very many.
+}
+
+std::size_t count_dependencies(const Evaluator& ev, DeclId id) {
+  std::set<DeclId> targets;
+  for_each_field_read(ev.instance(id), [&](schema::FieldId, const Read& read) {
+    if (read.target != id && ev.instance(read.target).kind() != BlockType::cluster)
+      targets.insert(read.target);
+  });
+  return targets.size();
+}
+
+void mark_reachable(Model& model, const std::function<bool(DeclId)>& follow) {
+  std::multimap<DeclId, DeclId> unused_edges;
+  std::vector<DeclId> pending;
+  for (const auto& edge : model.edges) {
+    if (model[edge.from].in_use)
+      pending.push_back(edge.to);
+    else
+      unused_edges.emplace(edge.from, edge.to);
+  }
+  while (!pending.empty()) {
+    const auto id = pending.back();
+    pending.pop_back();
+    if (model[id].in_use || !follow(id)) continue;
+    model.declarations[id].in_use = true;
+    for (auto [edge, end] = unused_edges.equal_range(id); edge != end; ++edge)
+      pending.push_back(edge->second);
+  }
+}
+
 void sort_edges(Model& model) {
-  const auto key = [&](const Edge& edge) {
+  std::ranges::stable_sort(model.edges, {}, [&](const Edge& edge) {
     return std::tuple(std::string_view(model[edge.from].path), std::string_view(model[edge.to].path),
                       edge.kind, edge.span);
-  };
-  std::stable_sort(model.edges.begin(), model.edges.end(),
-                   [&](const Edge& a, const Edge& b) { return key(a) < key(b); });
-}
-
-std::size_t count_dependencies(const Evaluator& evaluator, DeclId id) {
-  std::vector<DeclId> targets;
-  for (const auto& [field, read] : evaluator.reads_of(id))
-    if (read.target != id && evaluator.entity(read.target).blueprint->kind != BlockType::cluster)
-      targets.push_back(read.target);
-  std::sort(targets.begin(), targets.end());
-  return static_cast<std::size_t>(std::unique(targets.begin(), targets.end()) - targets.begin());
-}
-
-void add_edges(Evaluator& evaluator, Model& model) {
-  if (!evaluator.budget().is_exhausted()) EdgeFinder(evaluator, model).run();
-  if (evaluator.budget().is_exhausted()) model.edges = {};  // compilation has failed; do not sort them
+  });
 }
 
 }  // namespace herdc::sema

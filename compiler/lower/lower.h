@@ -1,8 +1,16 @@
 #pragma once
 
-#include "compiler/eval/evaluator.h"
-#include "compiler/model/removed_field.h"
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
 
+#include "compiler/lock/lock.h"
+#include "compiler/model/model.h"
+#include "compiler/model/removed_field.h"
+#include "compiler/resolve/outline.h"
+
+/// Lowering turns the evaluated program into the model that checks and backends read. `Session` runs it.
 namespace herdc::sema {
 
 /// One cluster, ready to be checked and emitted.
@@ -26,21 +34,10 @@ struct Lowered {
   const model::Model& project_model() const { return combined ? *combined : clusters.front().model; }
 };
 
-/// Every declaration with all its fields evaluated, the edges between them, and what of it is in use.
-/// Of the first `count` entities: the others only try components that nobody uses.
-model::Model build_model(Evaluator& evaluator, std::size_t count, const SymbolTable& outline,
-                         DiagnosticSink& sink);
-
-/// Phase 4: names resolved, layers stacked, headers expanded, every field of every declaration evaluated and
-/// of the schema's type. `lock` is what herd.lock says; a base in use that it does not pin is reported.
-Lowered lower(const Program& program, const BuildConfig& choices, const Lock& lock, const FileSystem& project,
-              const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink,
-              const Limits& limits = {});
-
-/// "docker.io/library/debian:bookworm-20260824-slim", the name of a base in herd.lock.
+/// Returns the key of a `base` in herd.lock, such as "docker.io/library/debian:bookworm-20260824-slim".
 std::string lock_name(const model::Declaration& base);
 
-/// `--print=model`
+/// Formats `model` for `--print=model`.
 std::string dump(const model::Model& model);
 
 }  // namespace herdc::sema

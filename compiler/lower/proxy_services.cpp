@@ -1,180 +1,217 @@
 #include "compiler/lower/proxy_services.h"
 
 #include <algorithm>
-#include <array>
 
-#include "compiler/lower/proxy_address.h"
+#include "compiler/base/text.h"
+#include "compiler/model/views.h"
 
 namespace herdc::sema {
 namespace {
 
 using model::Declaration;
 using model::DeclId;
+using model::Model;
+using model::ProxyView;
 using model::Value;
-namespace proxy = schema::field::proxy;
-namespace route = schema::field::route;
+using schema::BlockType;
 namespace service = schema::field::service;
-namespace tls = schema::field::tls;
 
-constexpr std::array same_fields = {
-    std::pair{service::image, proxy::image},     std::pair{service::on, proxy::on},
-    std::pair{service::memory, proxy::memory},   std::pair{service::cpus, proxy::cpus},
-    std::pair{service::network, proxy::network},
-};
+// The interface of the image in stdlib/haproxy.
+constexpr std::string_view proxy_program = "/usr/local/bin/haproxy-start";
+constexpr std::string_view proxy_config_directory = "/etc/haproxy/herd";
+constexpr std::string_view proxy_state_directory = "/var/lib/haproxy";
+constexpr std::string_view proxy_reload_signal = "SIGUSR2";
 
-// Requests that are being answered have this long to end when the container stops.
-constexpr model::Duration stop_timeout{60'000};
-
-Value port(const Value& machine, DeclId owner, std::string key, const Value* address) {
-  using namespace schema::field::port;
-  model::Record record{schema::BlockType::port,
-                       {{listen, machine},
-                        {schema::field::port::machine, machine},
-                        {protocol, Value{std::string("tcp"), machine.span}}},
-                       owner,
-                       std::move(key)};
-  if (address != nullptr) record.fields.push_back({schema::field::port::address, *address});
-  return model::make_shared_value(std::move(record), machine.span);
-}
-
-/// Which machine holds the shared address changes, so that all addresses of each machine lead to the proxy.
-/// In the machine's own network that is so anyway.
-std::optional<Value> published_on(const Declaration& declaration) {
-  const auto* network = model::find_text(declaration, proxy::network);
-  if (!declaration.is_set(proxy::vip) || network == nullptr || *network != "bridge") return std::nullopt;
-  return Value{std::string("0.0.0.0"), model::place(declaration, proxy::vip)};
-}
-
-Value ports_of(const Declaration& declaration, DeclId owner, const ProvenanceRecorder& readings) {
-  model::Map ports;
-  const auto everywhere = published_on(declaration);
-  const auto* address = everywhere ? &*everywhere : nullptr;
-  if (const auto* http = declaration.find(proxy::port)) ports["http"] = port(*http, owner, "http", address);
-  if (const auto* record = model::record(declaration, proxy::tls))
-    if (const auto* https = record->find(tls::port)) {
-      const auto place = readings.derive(https->span, {model::place(declaration, proxy::tls)});
-      ports["https"] = port({https->data, place}, owner, "https", address);
-    }
-  return model::make_shared_value(std::move(ports), model::place(declaration, proxy::port));
-}
-
-/// Each secret once, in the order of their names.
-Value secrets_of(const model::Model& model, const Declaration& declaration) {
-  std::map<std::string, Value> secrets;
-  const auto add = [&](const Value& value) { secrets.emplace(model[*value.get<DeclId>()].name, value); };
-  if (const auto* record = model::record(declaration, proxy::tls))
-    if (const auto* certificates = record->find(tls::certificates))
-      for (const auto& certificate : *certificates->get<model::List>()) add(certificate);
-  for (const auto& [host, value] : model::map(declaration, proxy::route))
-    if (const auto* auth = value.get<model::Record>()->find(route::auth)) add(*auth);
-  model::List list;
-  for (auto& [name, value] : secrets) list.push_back(std::move(value));
-  return model::make_shared_value(std::move(list), declaration.span);
-}
-
-Declaration service_of(const model::Model& model, DeclId id, DeclId owner, const Value& mounts,
-                       const ProvenanceRecorder& readings) {
-  const auto& declaration = model[id];
+/// Creates a service for `proxy` whose name and path end with `suffix`.
+Declaration generated_service(const Declaration& proxy, std::string_view suffix, Span span,
+                              std::vector<model::FieldValue> fields) {
   Declaration result;
-  result.kind = schema::BlockType::service;
-  result.name = declaration.name;
-  result.path = declaration.path;
-  result.span = declaration.span;
-  result.owner = declaration.owner;
-  result.valid = declaration.valid;
-  const auto add = [&](schema::FieldId field, Value value, bool is_default) {
-    result.fields.push_back({field, std::move(value), is_default});
-  };
-  for (const auto& [ours, theirs] : same_fields)
-    if (const auto* value = declaration.find(theirs)) add(ours, *value, !declaration.is_set(theirs));
-  add(service::restart, Value{std::string("always"), declaration.span}, true);
-  add(service::pids, Value{std::int64_t{4096}, declaration.span}, true);
-  add(service::stop_timeout, Value{stop_timeout, declaration.span}, true);
-  add(service::ports, ports_of(declaration, owner, readings), true);
-  add(service::mounts, mounts, true);
-  add(service::secrets, secrets_of(model, declaration), true);
-  std::sort(result.fields.begin(), result.fields.end(),
-            [](const auto& a, const auto& b) { return a.field < b.field; });
+  result.kind = BlockType::service;
+  result.name = proxy.name + std::string(suffix);
+  result.path = proxy.path + std::string(suffix);
+  result.span = span;
+  result.owner = proxy.owner;
+  result.valid = proxy.valid;
+  result.fields = std::move(fields);
+  std::ranges::sort(result.fields, {}, &model::FieldValue::field);
   return result;
 }
 
-/// It is the service that needs the image; the proxy keeps its routes.
-void move_edges(model::Model& model, DeclId from, DeclId to) {
-  for (auto& edge : model.edges)
-    if (edge.from == from && edge.kind != model::EdgeKind::routes) edge.from = to;
+// The proxy's own service
+
+Value published_port(ProxyView proxy, const Value& number, DeclId owner, std::string name) {
+  namespace port = schema::field::port;
+  model::Record record{BlockType::port,
+                       {{port::listen, number},
+                        {port::host_port, number},
+                        {port::protocol, Value{std::string("tcp"), number.span}}},
+                       owner,
+                       std::move(name)};
+  // The virtual IP moves between machines, so a bridged proxy must be published on all addresses.
+  if (proxy.vip().is_set() && proxy.network() == "bridge")
+    record.fields.push_back({port::address, Value{std::string("0.0.0.0"), proxy.vip().span()}});
+  return model::make_shared_value(std::move(record), number.span);
 }
 
-/// What holds the address is built on that image, and not the proxy.
-void move_image(model::Model& model, DeclId from, DeclId to) {
-  const auto image = *model[to].find(service::image)->get<DeclId>();
+Value proxy_ports(ProxyView proxy, DeclId owner, const ProvenanceRecorder& provenance) {
+  model::Map ports;
+  if (const auto http = proxy.port()) ports["http"] = published_port(proxy, *http.raw(), owner, "http");
+  if (const auto https = proxy.tls().port())
+    ports["https"] = published_port(proxy, {*https, provenance.derive(https.span(), {proxy.tls().span()})},
+                                    owner, "https");
+  return model::make_shared_value(std::move(ports), proxy.port().span());
+}
+
+/// Returns the certificates and the user lists of the routes, sorted by name and unique.
+Value proxy_secrets(const Model& model, ProxyView proxy) {
+  std::map<std::string, Value> secrets;
+  for (const auto certificate : proxy.tls().certificates())
+    secrets.emplace(model[*certificate].name, *certificate.raw());
+  for (const auto& [domain, route] : proxy.route())
+    if (const auto auth = route.auth()) secrets.emplace(model[*auth].name, *auth.raw());
+  model::List list;
+  for (auto& [name, value] : secrets) list.push_back(std::move(value));
+  return model::make_shared_value(std::move(list), proxy->span);
+}
+
+/// Creates the volume that keeps the last known servers of apps, so that a new container has them even if the
+/// scheduler is down.
+Declaration state_volume(const Declaration& proxy) {
+  Declaration volume;
+  volume.kind = BlockType::volume;
+  volume.name = proxy.name + "-servers";
+  volume.path = proxy.path + ".servers";
+  volume.span = proxy.span;
+  volume.fields.push_back(
+      {schema::field::volume::host_path, Value{"/var/lib/herd/data/" + proxy.name, proxy.span}, true});
+  return volume;
+}
+
+Value state_mounts(DeclId volume, Span span) {
+  model::Record mount{BlockType::mount, {{schema::field::mount::volume, Value{volume, span}}}, {}, ""};
+  model::Map mounts;
+  mounts[std::string(proxy_state_directory)] = model::make_shared_value(std::move(mount), span);
+  return model::make_shared_value(std::move(mounts), span);
+}
+
+/// Creates the service that runs `proxy`. `id` is the id that the service will have.
+Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId volume,
+                          const ProvenanceRecorder& provenance) {
+  const auto span = proxy->span;
+  std::vector<model::FieldValue> fields{
+      {service::restart, Value{std::string("always"), span}, true},
+      {service::pids, Value{std::int64_t{4096}, span}, true},
+      {service::stop_timeout, Value{model::Duration{60'000}, span},
+       true},  // lets requests in progress finish
+      {service::ports, proxy_ports(proxy, id, provenance), true},
+      {service::mounts, state_mounts(volume, span), true},
+      {service::secrets, proxy_secrets(model, proxy), true},
+  };
+  const auto copy = [&](schema::FieldId field, const auto& value) {
+    if (value.exists()) fields.push_back({field, *value.raw(), !value.is_set()});
+  };
+  copy(service::image, proxy.image());
+  copy(service::on, proxy.on());
+  copy(service::memory, proxy.memory());
+  copy(service::cpus, proxy.cpus());
+  copy(service::network, proxy.network());
+  return generated_service(proxy, "", span, std::move(fields));
+}
+
+model::Configuration proxy_configuration(const Model& model, ProxyView proxy) {
+  std::vector<std::string> files{"haproxy/" + proxy->name + ".cfg"};
+  bool routes_to_app = false;
+  for (const auto& [domain, route] : proxy.route())
+    routes_to_app |= route.to() && model[route.to()->owner].kind == BlockType::app;
+  if (routes_to_app) files.push_back("haproxy/" + proxy->name + ".apps");
+  // The image's own script validates the files, because it also loads others, such as the user lists.
+  const std::string program(proxy_program);
+  return {std::move(files),
+          std::string(proxy_config_directory),
+          {program, "check"},
+          {program, "check", "--running"},
+          std::string(proxy_reload_signal)};
+}
+
+// The service that holds the virtual IP
+
+/// Returns the capabilities for adding an address to an interface and for sending VRRP packets.
+Value vip_capabilities(Span span) {
+  const model::List names{Value{std::string("NET_ADMIN"), span}, Value{std::string("NET_RAW"), span}};
+  return model::make_shared_value(
+      model::Record{BlockType::capabilities,
+                    {{schema::field::capabilities::add, model::make_shared_value(names, span)}},
+                    {},
+                    ""},
+      span);
+}
+
+Value vip_environment(const Model& model, ProxyView proxy, const ProvenanceRecorder& provenance) {
+  std::vector<std::string> addresses;
+  auto addresses_span = proxy.on().span();
+  for (const auto host : proxy.on()) {
+    addresses.push_back(model.hosts[*host].address);
+    addresses_span = provenance.derive(addresses_span, {model.hosts[*host].span});
+  }
+  auto ports = std::to_string(*proxy.port());
+  auto ports_span = proxy.port().span();
+  if (const auto tls = proxy.tls()) {
+    ports += "," + std::to_string(*tls.port());
+    ports_span = provenance.derive(ports_span, {tls.span(), tls.port().span()});
+  }
+  model::Map env;
+  env["ADDRESS"] = *proxy.vip().address().raw();
+  env["MACHINES"] = Value{join(addresses, ","), addresses_span};
+  env["CHECKS"] =
+      Value{std::move(ports), ports_span};  // A machine holds the address only while these respond.
+  if (const auto group = proxy.vip().group()) env["GROUP_ID"] = *group.raw();
+  return model::make_shared_value(std::move(env), proxy.vip().span());
+}
+
+Declaration vip_service(const Model& model, ProxyView proxy, const ProvenanceRecorder& provenance) {
+  const auto span = provenance.derive(proxy.vip().span(), {proxy->span});
+  return generated_service(
+      proxy, "-address", span,
+      {
+          {service::image, *proxy.vip().image().raw(), true},
+          {service::on, *proxy.on().raw(), true},
+          {service::memory, Value{model::Bytes{64 << 20}, span}, true},  // 5 MB were measured
+          {service::cpus, Value{Decimal::from_millionths(100'000), span}, true},
+          {service::restart, Value{std::string("always"), span}, true},
+          {service::network, Value{std::string("host"), span}, true},
+          {service::env, vip_environment(model, proxy, provenance), true},
+          {service::pids, Value{std::int64_t{64}, span}, true},
+          {service::stop_timeout, Value{model::Duration{10'000}, span}, true},
+          {service::capabilities, vip_capabilities(span), true},
+      });
+}
+
+void expand_proxy(Model& model, DeclId id, const ProvenanceRecorder& provenance) {
+  const Declaration declaration = model[id];  // Adding declarations invalidates references into the model.
+  const ProxyView proxy(declaration);
+  const auto volume = model.declarations.push(state_volume(declaration));
+  const DeclId runner{volume.index + 1};
+  model.declarations.push(proxy_service(model, proxy, runner, volume, provenance));
+  model.proxies[runner] = id;
+  model.configurations[runner] = proxy_configuration(model, proxy);
   for (auto& edge : model.edges)
-    if (edge.from == from && edge.to == image && edge.kind == model::EdgeKind::reads) {
-      edge.from = to;
+    if (edge.from == id && edge.kind != model::EdgeKind::routes) edge.from = runner;
+
+  if (!proxy.vip().is_set() || !declaration.valid) return;  // An invalid proxy may lack required fields.
+  const auto holder = model.declarations.push(vip_service(model, proxy, provenance));
+  for (auto& edge : model.edges)
+    if (edge.from == runner && edge.to == *proxy.vip().image() && edge.kind == model::EdgeKind::reads) {
+      edge.from = holder;
       edge.kind = model::EdgeKind::builds;
     }
 }
 
-bool leads_to_app(const model::Model& model, const Declaration& declaration) {
-  for (const auto& [domain, value] : model::map(declaration, proxy::route)) {
-    const auto* to = value.get<model::Record>()->find(route::to);
-    if (to != nullptr && model[to->get<model::Record>()->owner].kind == schema::BlockType::app) return true;
-  }
-  return false;
-}
-
-// The last servers of apps, known again after the container was replaced while Marathon is away.
-DeclId add_memory_of_servers(model::Model& model, const Declaration& owner) {
-  Declaration volume;
-  volume.kind = schema::BlockType::volume;
-  volume.name = owner.name + "-servers";
-  volume.path = owner.path + ".servers";
-  volume.span = owner.span;
-  volume.fields.push_back(
-      {schema::field::volume::host_path, Value{"/var/lib/herd/data/" + owner.name, owner.span}, true});
-  const DeclId id{static_cast<std::uint32_t>(model.declarations.size())};
-  model.declarations.push(std::move(volume));
-  return id;
-}
-
-Value mounts_of(model::Model& model, DeclId id) {
-  using namespace schema::field::mount;
-  const auto owner = model[id];
-  const auto volume = add_memory_of_servers(model, owner);
-  model::Record mount{
-      schema::BlockType::mount, {{schema::field::mount::volume, Value{volume, owner.span}}}, {}, ""};
-  model::Map mounts;
-  mounts["/var/lib/haproxy"] = model::make_shared_value(std::move(mount), owner.span);
-  return model::make_shared_value(std::move(mounts), owner.span);
-}
-
-// The image's own program checks, because it knows what is loaded beside the file: its users, for one.
-model::Configuration configuration_of(const model::Model& model, DeclId id) {
-  const auto& declaration = model[id];
-  const std::string directory = "/etc/haproxy/herd";
-  std::vector<std::string> files{"haproxy/" + declaration.name + ".cfg"};
-  if (leads_to_app(model, declaration)) files.push_back("haproxy/" + declaration.name + ".apps");
-  const std::string program = "/usr/local/bin/haproxy-start";
-  return {std::move(files), directory, {program, "check"}, {program, "check", "--running"}, "SIGUSR2"};
-}
-
 }  // namespace
 
-void add_proxy_services(model::Model& model, const ProvenanceRecorder& readings) {
-  const auto count = static_cast<std::uint32_t>(model.declarations.size());
-  for (std::uint32_t i = 0; i < count; ++i) {
-    const DeclId id{i};
-    if (model[id].kind != schema::BlockType::proxy || !model[id].in_use) continue;
-    const auto mounts = mounts_of(model, id);
-    const DeclId owner{static_cast<std::uint32_t>(model.declarations.size())};
-    model.declarations.push(service_of(model, id, owner, mounts, readings));
-    model.proxies[owner] = id;
-    model.configurations[owner] = configuration_of(model, id);
-    move_edges(model, id, owner);
-    if (!model[id].is_set(proxy::vip) || !model[id].valid) continue;  // it may lack what that is made from
-    const DeclId address{static_cast<std::uint32_t>(model.declarations.size())};
-    model.declarations.push(address_service(model, model[id], readings));
-    move_image(model, owner, address);
-  }
+void add_proxy_services(Model& model, const ProvenanceRecorder& provenance) {
+  const auto count = model.declarations.size();
+  for (DeclId id{0}; id.index < count; ++id.index)
+    if (model[id].kind == BlockType::proxy && model[id].in_use) expand_proxy(model, id, provenance);
 }
 
 }  // namespace herdc::sema

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "compiler/eval/readings.h"
+#include "compiler/eval/provenance_recorder.h"
 #include "compiler/model/model.h"
 
 namespace herdc::sema {
 
-/// A proxy runs in a container like any service, so for each one a service of its name is added to the model,
-/// with what the proxy says about image, hosts, bounds and ports, and with its configuration.
-void add_proxy_services(model::Model& model, const ProvenanceRecorder& readings);
+/// Adds the declarations that run each proxy in use: a service with the proxy's name, a volume for its state
+/// and, if it has a `vip`, a service that holds the address. The proxy keeps only its `routes` edges.
+void add_proxy_services(model::Model& model, const ProvenanceRecorder& provenance);
 
 }  // namespace herdc::sema

@@ -4,176 +4,136 @@
 
 #include <algorithm>
 
-#include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
+#include "compiler/eval/expressions.h"
+#include "compiler/eval/instantiate.h"
+#include "compiler/eval/names.h"
 #include "compiler/eval/requirements.h"
+#include "compiler/lower/build_model.h"
 #include "compiler/lower/clusters.h"
-#include "compiler/lower/edges.h"
-#include "compiler/lower/layers.h"
-#include "compiler/lower/removed_fields.h"
+#include "compiler/lower/declarations.h"
+#include "compiler/lower/print_layers.h"
+#include "compiler/model/views.h"
 #include "compiler/resolve/unused_names.h"
 
 namespace herdc::sema {
-
-using model::Model;
-using schema::BlockType;
-
 namespace {
 
-/// Without a name, perhaps, misspelt, or with another mistake that is reported.
-bool is_cluster_written(const Program& program) {
-  const auto is_cluster = [](const ast::Item& item) {
-    const auto* block = std::get_if<ast::Block>(&item.node);
-    return block != nullptr &&
-           nearest(block->kind.text, {std::string(schema::info(BlockType::cluster).name)}).has_value();
-  };
-  return std::any_of(program.files.begin(), program.files.end(), [&](const ast::File& file) {
-    return std::any_of(file.items.begin(), file.items.end(), is_cluster);
-  });
-}
-
-/// One owns everything that stands at the top level; several own what stands in them.
-void check_clusters(const SymbolTable& outline, const Program& program, DiagnosticSink& sink) {
-  const auto& declarations = outline.project->declarations;
-  const auto count = std::count_if(declarations.begin(), declarations.end(),
-                                   [](const auto* b) { return b->kind == BlockType::cluster; });
-  if (count > 1) refuse_homeless(outline, sink);
-  if (count > 0 || program.broken || program.files.empty() || is_cluster_written(program)) return;
-  sink.report(catalog::no_cluster, Span{program.files.front().id, 0, 0})
-      .with_hint("`cluster NAME { domain = \"prod.example.com\" }` owns everything else in the project");
-}
-
-/// One `herdc lock` pins them all, so that all of them are one mistake.
-void report_unpinned(const std::vector<const model::Declaration*>& bases, DiagnosticSink& sink) {
-  if (bases.empty()) return;
-  auto& diagnostic =
-      sink.report(catalog::unpinned_base, bases[0]->span, bases[0]->path, lock_name(*bases[0]))
-          .with_hint("`herdc lock` asks the registry for it and writes herd.lock; check that in");
-  std::vector<std::string> others;
-  for (std::size_t i = 1; i < bases.size(); ++i) others.push_back(fmt::format("`{}`", bases[i]->path));
-  if (!others.empty())
-    diagnostic.with_label(fmt::format("nor {} {}", others.size() == 1 ? "is" : "are", enumerate(others)));
-}
-
-void pin_bases(Model& model, const Lock& lock, DiagnosticSink& sink) {
-  if (!lock.usable) return;
-  std::vector<const model::Declaration*> unpinned;
-  for (const auto id : model.of_kind(BlockType::base)) {
-    const auto& base = model[id];
-    if (model::find_text(base, schema::field::base::repository) == nullptr ||
-        model::find_text(base, schema::field::base::tag) == nullptr)
-      continue;
-    if (const auto digest = lock.bases.find(lock_name(base)); digest != lock.bases.end())
-      model.base_digests[id] = digest->second;
-    else
-      unpinned.push_back(&base);
-  }
-  std::stable_sort(unpinned.begin(), unpinned.end(),
-                   [](const auto* a, const auto* b) { return a->span < b->span; });
-  report_unpinned(unpinned, sink);
-}
-
-/// What herd.lock knows of one tree.
-void recall(Model& model, const std::string& tree, const Lock& lock) {
-  model.rebuilds = lock.rebuilds;
-  if (const auto known = lock.ordinals.find(tree); known != lock.ordinals.end())
-    model.earlier_ordinals = known->second;
-  if (const auto known = lock.builds.find(tree); known != lock.builds.end()) model.builds = known->second;
-}
-
-/// Vendored code is what herd.lock says, or nothing is written.
-void refuse_changed_packages(const Program& program, const Lock& lock, DiagnosticSink& sink) {
+/// Reports vendored packages whose contents differ from the digest in herd.lock.
+void check_package_digests(const Program& program, const Lock& lock, DiagnosticSink& sink) {
   if (!lock.usable) return;
   for (const auto& [root, package] : program.packages) {
-    if (package.inner) continue;
-    const auto known = lock.packages.find(root);
-    if (known != lock.packages.end() && known->second != package.digest)
-      sink.report(catalog::changed_package, package.use, root)
-          .with_label(fmt::format("it is {} now, and herd.lock says {}", package.digest.substr(0, 19),
-                                  known->second.substr(0, 19)))
-          .with_hint(fmt::format("look at what changed in it; `herdc lock --refresh {}` accepts that", root));
+    const auto locked = lock.packages.find(root);
+    if (package.inner || locked == lock.packages.end() || locked->second == package.digest) continue;
+    sink.report(catalog::changed_package, package.use, root)
+        .with_label(fmt::format("its digest is {}, but herd.lock has {}", package.digest.substr(0, 19),
+                                locked->second.substr(0, 19)))
+        .with_hint(fmt::format("review the changes, then accept them with `herdc lock --refresh {}`", root));
   }
 }
 
-/// When nothing else is wrong: a package that is being written need not be recorded at each step.
-void refuse_unlocked_packages(const Program& program, const Lock& lock, DiagnosticSink& sink) {
+/// Reports packages that are missing from herd.lock. It waits until there are no other errors, so that a
+/// package under development need not be locked after each edit.
+void check_packages_locked(const Program& program, const Lock& lock, DiagnosticSink& sink) {
   if (!lock.usable || sink.has_errors()) return;
   for (const auto& [root, package] : program.packages)
     if (!package.inner && !lock.packages.contains(root))
       sink.report(catalog::unlocked_package, package.use, root)
-          .with_hint("read it, then `herdc lock` records its digest in herd.lock; check both in");
+          .with_hint("review the package, run `herdc lock` to record its digest, and commit both");
+}
+
+/// Copies the digest of each base from herd.lock into the model. Unpinned bases are reported as one error,
+/// because one `herdc lock` pins them all.
+void pin_bases(model::Model& model, const Lock& lock, DiagnosticSink& sink) {
+  if (!lock.usable) return;
+  std::vector<DeclId> unpinned;
+  for (const auto id : model.of_kind(schema::BlockType::base)) {
+    const model::BaseView base(model[id]);
+    if (!base.repository() || !base.tag()) continue;
+    if (const auto digest = lock.bases.find(lock_name(base)); digest != lock.bases.end())
+      model.base_digests[id] = digest->second;
+    else
+      unpinned.push_back(id);
+  }
+  if (unpinned.empty()) return;
+  std::ranges::stable_sort(unpinned, {}, [&](DeclId id) { return model[id].span; });
+  const auto& first = model[unpinned.front()];
+  auto& diagnostic =
+      sink.report(catalog::unpinned_base, first.span, first.path, lock_name(first))
+          .with_hint("run `herdc lock` to fetch the digest from the registry, and commit herd.lock");
+  std::vector<std::string> others;
+  for (std::size_t i = 1; i < unpinned.size(); ++i)
+    others.push_back(fmt::format("`{}`", model[unpinned[i]].path));
+  if (!others.empty()) diagnostic.with_label(fmt::format("also not pinned: {}", enumerate(others)));
+}
+
+/// Copies what herd.lock records about `cluster` into its model, and its new ordinals into `lock`.
+void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
+  auto& model = cluster.model;
+  model.rebuilds = lock.rebuilds;
+  if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end())
+    model.earlier_ordinals = known->second;
+  if (const auto known = lock.builds.find(cluster.tree); known != lock.builds.end())
+    model.builds = known->second;
+  for (const auto& [service, ordinals] : model.ordinals) lock.ordinals[cluster.tree][service] = ordinals;
 }
 
 }  // namespace
 
-Session::Session(const Program& program, const BuildConfig& choices, const Lock& lock,
+Session::Session(const Program& program, const BuildConfig& config, const Lock& lock,
                  const FileSystem& project, const FileSystem& standard, SourceMap& sources,
                  DiagnosticSink& sink, const Limits& limits)
     : program_(program),
-      choices_(choices),
+      config_(config),
       lock_(lock),
       sources_(sources),
       sink_(sink),
-      outline_(outline(program, sink)),
-      evaluator_(outline_, lock_, project, standard, sources, limits, sink) {}
+      symbols_(outline(program, sink)),
+      ev_(symbols_, lock, project, standard, sources, limits, sink) {}
 
 Lowered Session::lower() {
-  link(outline_, sink_);
-  const bool chosen = choose(outline_, choices_, sources_, sink_);
-  mentions_ = resolve(outline_, sink_);
-  check_clusters(outline_, program_, sink_);
-  refuse_changed_packages(program_, lock_, sink_);
   Lowered result;
   result.lock = lock_;
-  if (!chosen) return result;
-  auto model = build_model(evaluator_, evaluator_.prepare(), outline_, sink_);
-  if (evaluator_.readings().on())
-    for (const auto& entity : evaluator_.entities())
-      std::ranges::move(removed_fields(entity), std::back_inserter(result.removed));
-  evaluator_.report_misspelt_texts();
-  refuse_unlocked_packages(program_, lock_, sink_);
+  link(symbols_, sink_);
+  const bool configured = choose(symbols_, config_, sources_, sink_);
+  references_ = resolve(symbols_, sink_);
+  check_cluster_declarations(symbols_, sink_);
+  check_package_digests(program_, lock_, sink_);
+  if (!configured) return result;
+
+  instantiate_program(ev_);
+  check_top_level_values(ev_);
+  auto model = build_model(ev_);
+  report_misspelled_comparisons(ev_);
+  check_packages_locked(program_, lock_, sink_);
   pin_bases(model, lock_, sink_);
-  result.trees = trees_of(evaluator_);
-  auto clusters = evaluator_.clusters();
-  if (clusters.empty()) clusters.emplace_back();  // reported already; the checks can still find other errors
-  if (clusters.size() > 1) {
-    refuse_other_clusters(model, evaluator_, sink_);
-    sort_edges(model);
-    result.combined = model;
-  }
-  result.clusters.clear();
-  for (std::size_t i = 0; i + 1 < clusters.size(); ++i) add_cluster(model, clusters[i], result);
-  add_cluster(std::move(model), clusters.back(), result);
-  std::ranges::sort(result.clusters, {}, &LoweredCluster::tree);
+
+  if (ev_.provenance().enabled())
+    for (const auto& instance : ev_.instances())
+      std::ranges::move(removed_fields(instance), std::back_inserter(result.removed));
+  result.trees = tree_names(ev_);
+  split_into_clusters(ev_, std::move(model), result);
+  for (auto& cluster : result.clusters) exchange_with_lock(cluster, result.lock);
   return result;
 }
 
 void Session::report_unused_names() {
-  sema::report_unused_names(*outline_.project, mentions_, sink_);
-  report_literal_names(mentions_, sink_);
+  sema::report_unused_names(*symbols_.project, references_, sink_);
+  report_literal_names(references_, sink_);
 }
 
-void Session::add_cluster(Model model, DeclId cluster, Lowered& lowered) const {
-  auto tree = cluster.valid() ? tree_name(model[cluster].name, outline_.environment_name()) : "";
-  model = cluster_view(std::move(model), cluster, evaluator_);
-  recall(model, tree, lock_);
-  for (const auto& [service, numbers] : model.ordinals) lowered.lock.ordinals[tree][service] = numbers;
-  lowered.clusters.push_back({std::move(tree), std::move(model)});
-}
-
-std::vector<diagnostics::Diagnostic> Session::run(const TestBlock& test, const Model& model,
+std::vector<diagnostics::Diagnostic> Session::run(const TestBlock& test, const model::Model& model,
                                                   const Emitted& emitted) {
-  evaluator_.show(emitted);
-  return run_test(evaluator_, outline_, test, model, sink_);
+  return run_test(ev_, test, model, emitted);
 }
 
-Result<std::string> Session::layers(std::string_view words, const Model& model) {
-  return print_layers(evaluator_, outline_, model, sources_, sink_, words);
+Result<std::string> Session::layers(std::string_view query, const model::Model& model) {
+  return print_layers(ev_, model, query);
 }
 
-Lowered lower(const Program& program, const BuildConfig& choices, const Lock& lock, const FileSystem& project,
-              const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink, const Limits& limits) {
-  return Session(program, choices, lock, project, standard, sources, sink, limits).lower();
+std::string lock_name(const model::Declaration& declaration) {
+  const model::BaseView base(declaration);
+  return fmt::format("{}:{}", *base.repository(), *base.tag());
 }
 
 }  // namespace herdc::sema

@@ -1,47 +1,51 @@
 #pragma once
 
-#include <memory>
-
 #include "compiler/base/result.h"
 #include "compiler/eval/evaluator.h"
 #include "compiler/lower/lower.h"
 
 namespace herdc::sema {
 
-/// Names and values of one compilation. It can be asked as long as what it was made of stays where it is.
+/// The semantic analysis of one program: name resolution, evaluation and lowering.
+///
+/// It keeps the evaluator alive after `lower`, so that tests and queries can evaluate more expressions. The
+/// constructor's arguments must outlive the session.
 class Session {
  public:
-  Session(const Program& program, const BuildConfig& choices, const Lock& lock, const FileSystem& project,
+  Session(const Program& program, const BuildConfig& config, const Lock& lock, const FileSystem& project,
           const FileSystem& standard, SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {});
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  /// Before `lower`: places of the model remember what the values there come from.
-  void keep_origins(Origins& origins) { evaluator_.keep_origins(origins); }
-  /// Phase 4. Once.
+  /// Records in `graph` what each value of the model is computed from. Call it before `lower`.
+  void keep_origins(Origins& graph) { ev_.provenance().enable(graph); }
+
+  /// Resolves names, evaluates every field of every declaration, and builds the model. Call it once.
+  ///
+  /// Also checks requirements, and reports bases and packages that herd.lock does not pin. After errors the
+  /// model is incomplete, and the affected declarations are not `valid`.
   Lowered lower();
 
-  /// What is declared and never named, or named where only text stands, when there is nothing worse to say.
+  /// Warns about unused names, and about names that appear in strings where a reference was probably
+  /// intended.
   void report_unused_names();
 
-  const std::vector<TestBlock>& tests() const { return outline_.project->tests; }
-  /// What of the test's requirements does not hold over the model and the tree.
+  const std::vector<TestBlock>& tests() const { return symbols_.project->tests; }
+  /// Runs `test` against the model and the generated files. Returns its diagnostics; none if it passes.
   std::vector<diagnostics::Diagnostic> run(const TestBlock& test, const model::Model& model,
                                            const Emitted& emitted);
-  /// `--print=layers`: see layers.h.
-  Result<std::string> layers(std::string_view words, const model::Model& model);
+  /// Answers `--print=layers QUERY`. See `print_layers`.
+  Result<std::string> layers(std::string_view query, const model::Model& model);
 
  private:
-  void add_cluster(model::Model model, DeclId cluster, Lowered& lowered) const;
-
   const Program& program_;
-  const BuildConfig& choices_;
+  const BuildConfig& config_;
   const Lock& lock_;
   SourceMap& sources_;
   DiagnosticSink& sink_;
-  SymbolTable outline_;
-  Evaluator evaluator_;
-  References mentions_;
+  SymbolTable symbols_;
+  Evaluator ev_;
+  References references_;
 };
 
 }  // namespace herdc::sema

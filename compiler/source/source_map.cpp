@@ -11,9 +11,7 @@ namespace {
 
 std::vector<std::uint32_t> find_line_starts(std::string_view text) {
   std::vector<std::uint32_t> starts{0};
-  const bool only_feeds = text.find('\r') == std::string_view::npos;
-  const auto next = [&](std::size_t at) { return only_feeds ? text.find('\n', at) : at; };
-  for (auto at = next(0); at < text.size(); at = next(at + 1)) {
+  for (std::size_t at = 0; at < text.size(); ++at) {
     const bool cr_of_crlf = text[at] == '\r' && at + 1 < text.size() && text[at + 1] == '\n';
     if (text[at] == '\n' || (text[at] == '\r' && !cr_of_crlf))
       starts.push_back(static_cast<std::uint32_t>(at + 1));

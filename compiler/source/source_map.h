@@ -10,38 +10,42 @@
 
 namespace herdc {
 
-/// Before the paths of the standard library's files.
+/// The prefix of paths in the standard library.
 inline constexpr std::string_view standard_prefix = "std:";
 
-/// One file as it was read. Lines end at LF, CR LF or a lone CR, as editors count them.
+/// A source file. Lines end at LF, CR LF or a lone CR, as in editors.
 struct SourceFile {
   std::string path;  ///< relative to the project root; with `standard_prefix` for the standard library
   std::string text;
   std::vector<std::uint32_t> line_starts;
 };
 
-/// 1-based; the column counts code points.
+/// A line and a column, both starting at 1. The column counts code points.
 struct Position {
   std::uint32_t line = 0;
   std::uint32_t column = 0;
 };
 
-/// All sources of one compilation. Grows only; a FileId stays good for its life, and so does a view of a
-/// text.
+/// All source files of one compilation. Files are never removed or moved, so ids and views into their
+/// contents stay valid.
 class SourceMap {
  public:
+  /// Adds a file and returns its id.
   FileId add(std::string path, std::string text);
   const SourceFile& operator[](FileId id) const { return files_[id.index]; }
   std::size_t size() const { return files_.size(); }
+  /// Returns the first file with `path`, if any.
   std::optional<FileId> find(std::string_view path) const;
 
+  /// Returns the source at `span`; empty for an unknown span.
   std::string_view text(Span span) const;
+  /// Converts a byte offset to a line and column.
   Position position(FileId file, std::uint32_t offset) const;
   Position start(Span span) const { return position(span.file, span.begin); }
   Position end(Span span) const { return position(span.file, span.end); }
-  /// Text of a 1-based line without its line ending.
+  /// Returns the line with the 1-based `number`, without its line ending.
   std::string_view line(FileId file, std::uint32_t number) const;
-  /// "cluster.herd:12"; "built in" for an unknown span.
+  /// Formats the start of `span` as "cluster.herd:12". Returns "built in" for an unknown span.
   std::string place(Span span) const;
 
  private:

@@ -127,13 +127,13 @@ environment staging {
             '"debug" cluster.herd:23 the block itself',
             '* "trace" cluster.herd:27 environment `staging`, `change`'])
         self.assertEqual(self.layers("api.env.KEPT"), [
-            "api.env.KEPT = nothing",
+            "api.env.KEPT = none",
             '"yes" cluster.herd:18 component `server`',
             "remove env.KEPT cluster.herd:27 environment `staging`, `change`"])
 
     def test_a_default_and_what_nobody_writes(self):
         self.assertEqual(self.layers("api.restart")[1], '* "always" std:defaults/service:2 default')
-        self.assertEqual(self.layers("api.user"), ["api.user = nothing", "nobody writes it"])
+        self.assertEqual(self.layers("api.user"), ["api.user = none", "not set in any layer"])
 
     def test_the_path_goes_before_a_name_in_the_tree(self):
         self.cluster(more=self.SOURCE + 'image other { name = "api", base = std.debian.base, steps = [] }\n')

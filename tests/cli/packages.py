@@ -148,7 +148,7 @@ class Refused(Packages):
     def test_it_names_nothing_outside(self):
         self.write("secret.sh", "#!/bin/sh\n")
         self.write("vendor/metrics/metrics.herd", SOURCE.replace('"sleep.sh"', '"../../secret.sh"'))
-        self.assert_says(USER, "HERD3029", "lies in it")
+        self.assert_says(USER, "HERD3029", "outside the package")
         self.write("vendor/metrics/metrics.herd", SOURCE + 'use "../../cluster.herd"\n')
         self.assert_says(USER, "HERD2007", "outside the package")
 

@@ -151,7 +151,7 @@ service broken { image = debian, on = ops, memory = 64MiB, cpus = nobody }
         self.cluster(more=wrong + 'test "t" { diagnostics = ["HERD3005"], require artifact("core/web.sh").mode == "" }\n')
         result = self.herdc("test")
         self.assert_code(result, 1)
-        self.assertIn("nothing is generated", result.out)
+        self.assertIn("no files were generated", result.out)
         self.cluster(more=wrong + 'test "t" { diagnostics = ["HERD3005"], require data.host_path == "/x" }\n')
         self.assertIn("HERD4022", self.herdc("test").out)
 

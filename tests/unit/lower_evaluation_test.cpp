@@ -2,9 +2,9 @@
 
 #include "compiler/base/memory_file_system.h"
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/eval/builtins/operators.h"
+#include "compiler/eval/builtins/arithmetic.h"
 #include "compiler/lock/lock.h"
-#include "compiler/lower/lower.h"
+#include "compiler/lower/session.h"
 
 namespace herdc::sema {
 namespace {
@@ -13,7 +13,7 @@ using ast::Operator;
 using model::Bytes;
 using model::Duration;
 
-/// A project of one file, with the part of a standard library that defaults name.
+/// A single-file project, with the part of the standard library that the schema's defaults refer to.
 struct Project {
   MemoryFileSystem files;
   MemoryFileSystem standard;
@@ -28,17 +28,18 @@ struct Project {
     standard.add("haproxy/haproxy.herd",
                  "base image { repository = \"docker.io/library/haproxy\", tag = \"2.6\" }\n");
     const auto program = load("cluster.herd", files, standard, sources, sink);
-    lowered = lower(program, BuildConfig{}, lock, files, standard, sources, sink, limits);
+    const BuildConfig config;
+    lowered = Session(program, config, lock, files, standard, sources, sink, limits).lower();
   }
-  bool over_budget() const {
+  bool exceeds_limit() const {
     for (const auto& d : sink.sorted())
-      if (d.code.number == catalog::over_budget.code.number) return true;
+      if (d.code.number == catalog::limit_exceeded.code.number) return true;
     return false;
   }
   std::string messages() const { return diagnostics::render_text(sink.sorted(), sources, {}); }
 };
 
-/// The first host's name of machines whose one host is called x and the value of the expression.
+/// Evaluates `expression` by interpolating it into a host name.
 std::string value_of(const std::string& expression) {
   const Project project("let shown = " + expression +
                         "\nmachines ops { hosts = \"x\\(shown)\", address = \"10.0.0.1\" }\n");
@@ -48,19 +49,18 @@ std::string value_of(const std::string& expression) {
   return project.lowered.project_model().hosts.begin()->name.substr(1);
 }
 
-std::variant<model::Value::Data, Refusal> apply(Operator op, model::Value::Data left,
-                                                model::Value::Data right) {
+ArithmeticResult apply(Operator op, model::Value::Data left, model::Value::Data right) {
   return apply_operator(op, model::Value(std::move(left), {}), model::Value(std::move(right), {}));
 }
 
 template <class T>
-bool gives(const std::variant<model::Value::Data, Refusal>& result, const T& expected) {
+bool gives(const ArithmeticResult& result, const T& expected) {
   const auto* data = std::get_if<model::Value::Data>(&result);
   return data != nullptr && std::holds_alternative<T>(*data) && std::get<T>(*data) == expected;
 }
-bool refuses(const std::variant<model::Value::Data, Refusal>& result, Refusal why) {
-  const auto* refusal = std::get_if<Refusal>(&result);
-  return refusal != nullptr && *refusal == why;
+bool fails_with(const ArithmeticResult& result, ArithmeticError expected) {
+  const auto* error = std::get_if<ArithmeticError>(&result);
+  return error != nullptr && *error == expected;
 }
 
 TEST_CASE("units are never mixed") {
@@ -68,25 +68,29 @@ TEST_CASE("units are never mixed") {
   CHECK(gives(apply(Operator::subtract, Duration{5}, Duration{7}), Duration{-2}));
   CHECK(gives(apply(Operator::multiply, Bytes{3}, std::int64_t{2}), Bytes{6}));
   CHECK(gives(apply(Operator::divide, Bytes{6}, std::int64_t{2}), Bytes{3}));
-  CHECK(refuses(apply(Operator::add, Bytes{1}, Duration{1}), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::add, Bytes{1}, std::int64_t{1}), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::multiply, Bytes{1}, Bytes{1}), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::divide, Bytes{1}, Duration{1}), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::divide, std::int64_t{1}, Bytes{1}), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::less, Bytes{1}, Duration{1}), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::add, std::string("a"), std::string("b")), Refusal::wrong_operands));
-  CHECK(refuses(apply(Operator::add, true, std::int64_t{1}), Refusal::wrong_operands));
+  CHECK(fails_with(apply(Operator::add, Bytes{1}, Duration{1}), ArithmeticError::wrong_operands));
+  CHECK(fails_with(apply(Operator::add, Bytes{1}, std::int64_t{1}), ArithmeticError::wrong_operands));
+  CHECK(fails_with(apply(Operator::multiply, Bytes{1}, Bytes{1}), ArithmeticError::wrong_operands));
+  CHECK(fails_with(apply(Operator::divide, Bytes{1}, Duration{1}), ArithmeticError::wrong_operands));
+  CHECK(fails_with(apply(Operator::divide, std::int64_t{1}, Bytes{1}), ArithmeticError::wrong_operands));
+  CHECK(fails_with(apply(Operator::less, Bytes{1}, Duration{1}), ArithmeticError::wrong_operands));
+  CHECK(
+      fails_with(apply(Operator::add, std::string("a"), std::string("b")), ArithmeticError::wrong_operands));
+  CHECK(fails_with(apply(Operator::add, true, std::int64_t{1}), ArithmeticError::wrong_operands));
 }
 
 TEST_CASE("nothing is rounded and nothing overflows") {
-  CHECK(refuses(apply(Operator::divide, std::int64_t{1}, std::int64_t{3}), Refusal::inexact));
-  CHECK(refuses(apply(Operator::divide, Bytes{1}, std::int64_t{2}), Refusal::inexact));
-  CHECK(refuses(apply(Operator::divide, std::int64_t{1}, std::int64_t{0}), Refusal::division_by_zero));
-  CHECK(refuses(apply(Operator::divide, Bytes{1}, Bytes{0}), Refusal::division_by_zero));
-  CHECK(refuses(apply(Operator::add, std::int64_t{INT64_MAX}, std::int64_t{1}), Refusal::inexact));
-  CHECK(refuses(apply(Operator::multiply, Bytes{INT64_MAX}, std::int64_t{2}), Refusal::inexact));
-  CHECK(refuses(apply(Operator::subtract, std::int64_t{INT64_MIN}, std::int64_t{1}), Refusal::inexact));
-  CHECK(refuses(apply(Operator::divide, std::int64_t{INT64_MIN}, std::int64_t{-1}), Refusal::inexact));
+  CHECK(fails_with(apply(Operator::divide, std::int64_t{1}, std::int64_t{3}), ArithmeticError::inexact));
+  CHECK(fails_with(apply(Operator::divide, Bytes{1}, std::int64_t{2}), ArithmeticError::inexact));
+  CHECK(fails_with(apply(Operator::divide, std::int64_t{1}, std::int64_t{0}),
+                   ArithmeticError::division_by_zero));
+  CHECK(fails_with(apply(Operator::divide, Bytes{1}, Bytes{0}), ArithmeticError::division_by_zero));
+  CHECK(fails_with(apply(Operator::add, std::int64_t{INT64_MAX}, std::int64_t{1}), ArithmeticError::inexact));
+  CHECK(fails_with(apply(Operator::multiply, Bytes{INT64_MAX}, std::int64_t{2}), ArithmeticError::inexact));
+  CHECK(fails_with(apply(Operator::subtract, std::int64_t{INT64_MIN}, std::int64_t{1}),
+                   ArithmeticError::inexact));
+  CHECK(fails_with(apply(Operator::divide, std::int64_t{INT64_MIN}, std::int64_t{-1}),
+                   ArithmeticError::inexact));
 }
 
 TEST_CASE("integers have 64 bits") {
@@ -101,7 +105,7 @@ TEST_CASE("integers have 64 bits") {
   CHECK(Project("let a = 9223372036854775808B\n").sink.has_errors());
 }
 
-TEST_CASE("who uses what reads a service starts after that service") {
+TEST_CASE("a service starts after the services that it reads, directly or indirectly") {
   const Project project(
       "machines ops { hosts = \"ops[1..2]\", address = \"10.0.0.\\(host.number)\" }\n"
       "base debian { repository = \"docker.io/library/debian\", tag = \"12\" }\n"
@@ -130,7 +134,7 @@ TEST_CASE("who uses what reads a service starts after that service") {
     if (edge.kind == model::EdgeKind::starts)
       starts += model[edge.from].path + " " + model[edge.to].path +
                 (edge.through.valid() ? " by " + model[edge.through].path : "") + "\n";
-  // A mounted volume is used as it is made, whoever else reads its path without waiting.
+  // Mounting a volume inherits its start order, even if the service also reads the volume with `unordered`.
   CHECK(starts ==
         "by-image store by tools\nby-let store\nby-mount store by data\nby-output relay\n"
         "by-output store\nby-path store\nnot-path store by data\n");
@@ -150,7 +154,7 @@ TEST_CASE("expressions") {
   CHECK(value_of("pad(7, 3)") == "007");
 }
 
-/// Runs with a limit that is lowered until it is too low; the exact place is between `low` and `high`.
+/// Finds the smallest sufficient value of `limit` by bisection, and checks that one less gives one error.
 template <class Make>
 void check_limit(std::size_t Limits::*limit, Make project_with) {
   std::size_t low = 0;
@@ -158,7 +162,7 @@ void check_limit(std::size_t Limits::*limit, Make project_with) {
   while (high - low > 1) {
     Limits limits;
     limits.*limit = low + (high - low) / 2;
-    (project_with(limits).over_budget() ? low : high) = limits.*limit;
+    (project_with(limits).exceeds_limit() ? low : high) = limits.*limit;
   }
   Limits enough, too_little;
   enough.*limit = high;
@@ -167,11 +171,11 @@ void check_limit(std::size_t Limits::*limit, Make project_with) {
   INFO(good.messages());
   CHECK_FALSE(good.sink.has_errors());
   const auto bad = project_with(too_little);
-  CHECK(bad.over_budget());
+  CHECK(bad.exceeds_limit());
   CHECK(bad.sink.sorted().size() == 1);
 }
 
-TEST_CASE("a limits is enough at N and too little at N - 1, with one message") {
+TEST_CASE("each limit is exact and is reported once") {
   const std::string machines =
       "machines ops { hosts = \"ops[1..9]\", address = \"10.0.0.\\(host.number)\" }\n";
   check_limit(&Limits::steps, [&](const Limits& limits) {
@@ -204,13 +208,13 @@ TEST_CASE("hosts and declarations are counted") {
   for (std::size_t limit = 90; limit <= 120; ++limit) {
     Limits limits;
     limits.instances = limit;
-    if (Project(volumes, limits).over_budget()) few = limit;
+    if (Project(volumes, limits).exceeds_limit()) few = limit;
   }
   CHECK(few >= 99);
   CHECK(few < 110);
 }
 
-TEST_CASE("a fresh host gets the next number that was never given") {
+TEST_CASE("a new host gets the next ordinal that has never been used") {
   using Hosts = std::vector<std::string>;
   const auto assign = [](const model::Ordinals& known, const Hosts& hosts) {
     return assign_ordinals(known, hosts);
@@ -222,7 +226,7 @@ TEST_CASE("a fresh host gets the next number that was never given") {
   CHECK(assign({{"a", 2}}, {"b"}) == model::Ordinals{{"a", 2}, {"b", 3}});
 }
 
-TEST_CASE("herd.lock is written as it is read") {
+TEST_CASE("herd.lock survives a round trip") {
   Lock lock;
   lock.bases["docker.io/library/debian:12"] = "sha256:" + std::string(64, 'a');
   lock.ordinals["demo"]["web"] = {{"ops9", 1}, {"ops10", 2}};
@@ -236,7 +240,7 @@ TEST_CASE("herd.lock is written as it is read") {
 }
 
 TEST_CASE("every default of the schema has the type of its field") {
-  // Components are checked against the schema even when nobody uses them, and the defaults are their lowest
+  // Components are checked against the schema even when they are unused, and the defaults are their lowest
   // layer.
   const Project project(
       "machines ops { hosts = \"ops[1..2]\", address = \"10.0.0.\\(host.number)\" }\n"

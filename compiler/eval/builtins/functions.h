@@ -1,38 +1,13 @@
 #pragma once
 
-#include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
-
-#include "compiler/model/value.h"
-#include "compiler/resolve/functions.h"
-#include "compiler/source/span.h"
-
-namespace herdc::ast {
-struct Call;
-}
+#include "compiler/eval/evaluator.h"
 
 namespace herdc::sema {
 
-class Evaluator;
-struct Frame;
-struct CallContext;
+/// Evaluates the call of a built-in function at `span`, and reports arguments of the wrong type.
+///
+/// An unknown function or a wrong number of arguments gives an empty result; name resolution has reported it,
+/// based on the signatures in `compiler/resolve/functions.h`.
+EvalResult evaluate_call(Evaluator& ev, const ast::Call& call, Span span, const Frame& frame);
 
-using Arguments = std::vector<model::Value>;
-/// Nothing when a diagnostic was given.
-using EvalResult = std::optional<model::Value>;
-
-/// A built-in function. Ordinary ones get evaluated arguments; special forms (`exists`, `at`, `unordered`)
-/// look at the call itself.
-struct Builtin {
-  std::string_view name;
-  EvalResult (*apply)(const CallContext& given);
-  EvalResult (*special)(Evaluator& evaluator, const Frame& frame, const ast::Call& call, Span span);
-};
-
-EvalResult apply(const Builtin& function, Evaluator& evaluator, const Frame& frame, const ast::Call& call,
-                 Span span, const Arguments& arguments);
-
-const Builtin* find_builtin(std::string_view name);
 }  // namespace herdc::sema

@@ -1,163 +1,208 @@
 #include "compiler/eval/builtins/operators.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/base/text.h"
+#include "compiler/eval/builtins/arithmetic.h"
+#include "compiler/eval/describe.h"
+
 namespace herdc::sema {
-namespace {
 
 using ast::Operator;
-using model::Bytes;
-using model::Duration;
-using model::Value;
-using Outcome = std::variant<Value::Data, Refusal>;
 
-template <class T>
-Outcome exact(const std::optional<T>& result) {
-  if (!result) return Refusal::inexact;
-  return Value::Data(*result);
+namespace {
+
+/// Counts `value` and its nested elements, up to `limit`.
+std::size_t count_elements(const Value& value, std::size_t limit) {
+  std::size_t count = 1;
+  const auto add = [&](const Value& part) {
+    if (count < limit) count += count_elements(part, limit - count);
+  };
+  if (const auto* list = value.get<model::List>())
+    for (const auto& item : *list) add(item);
+  if (const auto* map = value.get<model::Map>())
+    for (const auto& [key, item] : *map) add(item);
+  return count;
 }
 
-/// Integers stay integers where the result is one.
-Outcome integers(Operator op, std::int64_t l, std::int64_t r) {
-  switch (op) {
-    case Operator::add:
-      return exact(add(l, r));
-    case Operator::subtract:
-      return exact(subtract(l, r));
-    case Operator::multiply:
-      return exact(multiply(l, r));
-    default:
-      break;
+/// Returns "a string", "a bool" or "a number"; empty for other types, which can be compared with anything.
+std::string_view scalar_category(const Value& value) {
+  if (value.get<std::string>() != nullptr) return "a string";
+  if (value.get<bool>() != nullptr) return "a bool";
+  return value.get<std::int64_t>() != nullptr || value.get<Decimal>() != nullptr ? "a number" : "";
+}
+
+/// Returns false for a string that does not look like a value of the `other` category. Comparing such a
+/// string is plausible, because data files mix types; `"true" == true` and `1 == "1"` are not.
+bool could_be_mistaken_for(const Value& text, std::string_view other) {
+  const auto* written = text.get<std::string>();
+  if (written == nullptr) return true;
+  return other == "a number" ? parse_integer(*written).has_value()
+                             : *written == "true" || *written == "false";
+}
+
+bool is_never_equal(const Value& left, const Value& right) {
+  const auto a = scalar_category(left), b = scalar_category(right);
+  return a != b && !a.empty() && !b.empty() && could_be_mistaken_for(left, b) &&
+         could_be_mistaken_for(right, a);
+}
+
+/// Examines at most `remaining` elements.
+bool search_secret(Evaluator& ev, const Value& value, std::size_t& remaining) {
+  if (remaining == 0) return false;
+  --remaining;
+  if (const auto* id = value.get<DeclId>()) return ev.instance(*id).kind() == schema::BlockType::secret;
+  if (const auto* list = value.get<model::List>())
+    return std::any_of(list->begin(), list->end(),
+                       [&](const Value& item) { return search_secret(ev, item, remaining); });
+  const auto* map = value.get<model::Map>();
+  return map != nullptr && std::any_of(map->begin(), map->end(), [&](const auto& item) {
+           return search_secret(ev, item.second, remaining);
+         });
+}
+
+diagnostics::Diagnostic& report_operands(Evaluator& ev, std::string_view sign, const Value& left,
+                                         const Value& right, Span span, const Frame& frame) {
+  return ev.report(frame, catalog::wrong_operands, span, sign,
+                   fmt::format("{} and {}", describe(ev, left), describe(ev, right)));
+}
+
+bool report_secret_operand(Evaluator& ev, Operator op, const Value& left, const Value& right, Span span,
+                           const Frame& frame) {
+  if (!contains_secret(ev, left) && !contains_secret(ev, right)) return false;
+  report_operands(ev, spelling(op), left, right, span, frame)
+      .with_hint("a secret can only be passed on; it cannot be compared");
+  return true;
+}
+
+EvalResult evaluate_in(Evaluator& ev, const Value& container, const Value& item, Span span,
+                       const Frame& frame) {
+  if (const auto* list = container.get<model::List>()) {
+    for (const auto& candidate : *list)
+      if (values_equal(ev, candidate, item)) return Value{true, span};
+    return Value{false, span};
   }
-  if (r == 0) return Refusal::division_by_zero;
-  if (r == -1) return exact(subtract(std::int64_t{0}, l));  // the one quotient that may not fit
-  if (l % r == 0) return Value::Data(l / r);
-  const auto left = Decimal::from_integer(l), right = Decimal::from_integer(r);
-  return left && right ? exact(divide(*left, *right)) : Outcome(Refusal::inexact);
-}
-
-Outcome decimals(Operator op, Decimal l, Decimal r) {
-  switch (op) {
-    case Operator::add:
-      return exact(add(l, r));
-    case Operator::subtract:
-      return exact(subtract(l, r));
-    case Operator::multiply:
-      return exact(multiply(l, r));
-    default:
-      break;
-  }
-  if (r.millionths() == 0) return Refusal::division_by_zero;
-  return exact(divide(l, r));
-}
-
-std::optional<Decimal> as_decimal(const Value& value) {
-  if (const auto* integer = value.get<std::int64_t>()) return Decimal::from_integer(*integer);
-  if (const auto* decimal = value.get<Decimal>()) return *decimal;
+  const auto key = string_form(ev, item);
+  if (const auto* map = container.get<model::Map>(); map != nullptr && key)
+    return Value{map->contains(*key), span};
+  report_operands(ev, "in", item, container, span, frame)
+      .with_hint("`in` tests for an element of a list or a key of a map");
   return std::nullopt;
 }
 
-bool is_number(const Value& value) {
-  return value.get<std::int64_t>() != nullptr || value.get<Decimal>() != nullptr;
-}
-
-Outcome numbers(Operator op, const Value& left, const Value& right) {
-  const auto* l = left.get<std::int64_t>();
-  const auto* r = right.get<std::int64_t>();
-  if (l != nullptr && r != nullptr) return integers(op, *l, *r);
-  const auto a = as_decimal(left), b = as_decimal(right);
-  return a && b ? decimals(op, *a, *b) : Outcome(Refusal::inexact);
-}
-
-std::int64_t count_of(Bytes value) {
-  return value.count;
-}
-std::int64_t count_of(Duration value) {
-  return value.milliseconds;
-}
-
-template <class Unit>
-Outcome as_unit(const std::optional<std::int64_t>& count) {
-  if (!count) return Refusal::inexact;
-  return Value::Data(Unit{*count});
-}
-
-template <class Unit>
-Outcome scale(Operator op, Unit unit, const Value& factor) {
-  __extension__ using Wide = __int128;
-  const auto by = as_decimal(factor);
-  if (!by) return Refusal::inexact;
-  if (op == Operator::divide && by->millionths() == 0) return Refusal::division_by_zero;
-  const Wide up = Wide{count_of(unit)} * (op == Operator::multiply ? by->millionths() : Decimal::scale);
-  const Wide down = op == Operator::multiply ? Wide{Decimal::scale} : Wide{by->millionths()};
-  if (up % down != 0 || up / down > INT64_MAX || up / down < INT64_MIN) return Refusal::inexact;
-  return Value::Data(Unit{static_cast<std::int64_t>(up / down)});
-}
-
-/// The same unit on both sides, or a unit and a number.
-template <class Unit>
-Outcome units(Operator op, const Value& left, const Value& right) {
-  const auto* l = left.get<Unit>();
-  const auto* r = right.get<Unit>();
-  if (l != nullptr && r != nullptr) {
-    if (op == Operator::add) return as_unit<Unit>(add(count_of(*l), count_of(*r)));
-    if (op == Operator::subtract) return as_unit<Unit>(subtract(count_of(*l), count_of(*r)));
-    if (op == Operator::divide) return integers(op, count_of(*l), count_of(*r));
-    return Refusal::wrong_operands;
+EvalResult evaluate_range(Evaluator& ev, const Value& from, const Value& to, Span span, const Frame& frame) {
+  const auto* first = from.get<std::int64_t>();
+  const auto* last = to.get<std::int64_t>();
+  if (first == nullptr || last == nullptr) {
+    report_operands(ev, "..", from, to, span, frame).with_hint("both ends of a range must be integers");
+    return std::nullopt;
   }
-  if (l != nullptr && is_number(right) && (op == Operator::multiply || op == Operator::divide))
-    return scale(op, *l, right);
-  if (r != nullptr && is_number(left) && op == Operator::multiply) return scale(op, *r, left);
-  return Refusal::wrong_operands;
+  model::List items;
+  const auto count = subtract(*last, *first);
+  if (!count ||
+      !ev.budget().spend_bytes(*count < 0 ? 0 : static_cast<std::size_t>(*count) * value_cost, span))
+    return std::nullopt;
+  for (std::int64_t i = 0; i <= *count; ++i) items.push_back(Value{*first + i, span});
+  return model::make_shared_value(std::move(items), span);
 }
 
-bool holds(Operator op, std::strong_ordering order) {
-  switch (op) {
-    case Operator::less:
-      return order < 0;
-    case Operator::less_equal:
-      return order <= 0;
-    case Operator::greater:
-      return order > 0;
-    default:
-      return order >= 0;
+/// Replaces `a / b` with `div(a, b)`.
+diagnostics::Fix div_call_fix(Span span, std::string_view text) {
+  const auto sign = text.rfind(" / ");
+  if (sign == std::string_view::npos) return {};
+  return diagnostics::replacement_fix(
+      span, fmt::format("div({}, {})", text.substr(0, sign), text.substr(sign + 3)));
+}
+
+std::string_view division_hint(const Value& left) {
+  if (left.get<model::Bytes>() != nullptr)
+    return "a size must be a whole number of bytes; use `div(mib(SIZE), 3) * 1MiB` to round down";
+  if (left.get<model::Duration>() != nullptr)
+    return "a duration must be a whole number of milliseconds; use `div(seconds(TIME), 3) * 1s` to round "
+           "down";
+  return "numbers have at most six decimal places and are never rounded; use `div` and `mod` for integer "
+         "division";
+}
+
+void report_wrong_arithmetic(Evaluator& ev, Operator op, const Value& left, const Value& right, Span span,
+                             const Frame& frame) {
+  auto& diagnostic = report_operands(ev, spelling(op), left, right, span, frame);
+  diagnostic.with_note(left.span, "the left operand").with_note(right.span, "the right operand");
+  const bool strings = left.get<std::string>() != nullptr || right.get<std::string>() != nullptr;
+  if (op == Operator::add && strings)
+    diagnostic.with_hint("use interpolation to concatenate strings: \"\\(a)\\(b)\"");
+  if (op == Operator::add && left.get<model::List>() != nullptr)
+    diagnostic.with_hint("use `concat(a, b)` to concatenate lists");
+}
+
+EvalResult evaluate_arithmetic(Evaluator& ev, Operator op, const Value& left, const Value& right, Span span,
+                               const Frame& frame) {
+  auto outcome = apply_operator(op, left, right);
+  if (auto* data = std::get_if<Value::Data>(&outcome)) return Value{std::move(*data), span};
+  switch (std::get<ArithmeticError>(outcome)) {
+    case ArithmeticError::division_by_zero:
+      ev.report(frame, catalog::division_by_zero, span);
+      break;
+    case ArithmeticError::inexact:
+      ev.report(frame, catalog::inexact, span, fmt::format("the result of `{}`", spelling(op)))
+          .with_hint(std::string(division_hint(left)))
+          .with_fix(left.get<std::int64_t>() == nullptr ? diagnostics::Fix{}
+                                                        : div_call_fix(span, ev.sources().text(span)));
+      break;
+    case ArithmeticError::wrong_operands:
+      report_wrong_arithmetic(ev, op, left, right, span, frame);
+      break;
   }
-}
-
-template <class T>
-std::optional<std::strong_ordering> order_as(const Value& left, const Value& right) {
-  const auto* l = left.get<T>();
-  const auto* r = right.get<T>();
-  if (l == nullptr || r == nullptr) return std::nullopt;
-  return *l <=> *r;
-}
-
-std::optional<std::strong_ordering> order(const Value& left, const Value& right) {
-  if (is_number(left) && is_number(right)) {
-    if (const auto integers = order_as<std::int64_t>(left, right)) return integers;
-    const auto l = as_decimal(left), r = as_decimal(right);
-    return l && r ? std::optional(*l <=> *r) : std::nullopt;
-  }
-  if (const auto bytes = order_as<Bytes>(left, right)) return bytes;
-  if (const auto time = order_as<Duration>(left, right)) return time;
-  return order_as<std::string>(left, right);
-}
-
-bool is_comparison(Operator op) {
-  return op >= Operator::less && op <= Operator::greater_equal;
+  return std::nullopt;
 }
 
 }  // namespace
 
-std::variant<Value::Data, Refusal> apply_operator(Operator op, const Value& left, const Value& right) {
-  if (is_comparison(op)) {
-    const auto comparison = order(left, right);
-    return comparison ? Outcome(Value::Data(holds(op, *comparison))) : Outcome(Refusal::wrong_operands);
+bool contains_secret(Evaluator& ev, const Value& value) {
+  auto remaining = ev.budget().limits().compared;
+  return search_secret(ev, value, remaining);
+}
+
+bool values_equal(Evaluator& ev, const Value& left, const Value& right) {
+  const auto limit = ev.budget().limits().compared;
+  if (count_elements(left, limit) >= limit) {  // Sharing can make a value exponentially large.
+    ev.budget().exceed(left.span, fmt::format("{} elements in a comparison", limit), "compared");
+    return false;
   }
-  if (is_number(left) && is_number(right)) return numbers(op, left, right);
-  const bool bytes = left.get<Bytes>() != nullptr || right.get<Bytes>() != nullptr;
-  const bool time = left.get<Duration>() != nullptr || right.get<Duration>() != nullptr;
-  if (bytes && !time) return units<Bytes>(op, left, right);
-  if (time && !bytes) return units<Duration>(op, left, right);
-  return Refusal::wrong_operands;
+  if (left.get<HostId>() != nullptr && right.get<std::string>() != nullptr)
+    return string_form(ev, left) == *right.get<std::string>();
+  if (right.get<HostId>() != nullptr && left.get<std::string>() != nullptr)
+    return values_equal(ev, right, left);
+  if (model::same(left, right)) return true;
+  const auto less_equal = apply_operator(Operator::less_equal, left, right),
+             greater_equal = apply_operator(Operator::greater_equal, left, right);
+  const auto holds = [](const auto& outcome) {
+    const auto* data = std::get_if<Value::Data>(&outcome);
+    return data != nullptr && std::get<bool>(*data);
+  };
+  return holds(less_equal) && holds(greater_equal);
+}
+
+EvalResult evaluate_binary(Evaluator& ev, Operator op, const Value& left, const Value& right, Span span,
+                           const Frame& frame) {
+  switch (op) {
+    case Operator::equal:
+    case Operator::not_equal:
+      if (report_secret_operand(ev, op, left, right, span, frame)) return std::nullopt;
+      if (is_never_equal(left, right))
+        ev.report(frame, catalog::never_equal, span, scalar_category(left), scalar_category(right))
+            .with_hint("strings are quoted, but numbers, `true` and `false` are not");
+      return Value{values_equal(ev, left, right) == (op == Operator::equal), span};
+    case Operator::in:
+      if (report_secret_operand(ev, op, left, right, span, frame)) return std::nullopt;
+      return evaluate_in(ev, right, left, span, frame);
+    case Operator::range:
+      return evaluate_range(ev, left, right, span, frame);
+    default:
+      return evaluate_arithmetic(ev, op, left, right, span, frame);
+  }
 }
 
 std::string_view spelling(Operator op) {

@@ -1,19 +1,23 @@
 #pragma once
 
-#include "compiler/model/value.h"
-#include "compiler/syntax/ast.h"
+#include "compiler/eval/evaluator.h"
 
 namespace herdc::sema {
 
-/// Why an operator gave no value.
-enum class Refusal { wrong_operands, inexact, division_by_zero };
+/// Applies a binary operator other than `and` and `or`, for the expression at `span`. Reports operands of the
+/// wrong type, inexact results and division by zero.
+EvalResult evaluate_binary(Evaluator& ev, ast::Operator op, const Value& left, const Value& right, Span span,
+                           const Frame& frame);
 
-/// `+ - * /` on int, number, bytes and duration; `< <= > >=` on these and on text. Units are never mixed,
-/// nothing is rounded.
-std::variant<model::Value::Data, Refusal> apply_operator(ast::Operator op, const model::Value& left,
-                                                         const model::Value& right);
+/// Implements `==`. Integers and decimals compare by value, and a host equals its name. Exhausts the budget
+/// if `left` has more elements than the `compared` limit.
+bool values_equal(Evaluator& ev, const Value& left, const Value& right);
 
-/// "+", "and"
+/// Returns whether `value` is or contains a secret. Examines at most as many elements as the `compared`
+/// limit.
+bool contains_secret(Evaluator& ev, const Value& value);
+
+/// Returns the source form of an operator, such as "+" or "and".
 std::string_view spelling(ast::Operator op);
 
 }  // namespace herdc::sema

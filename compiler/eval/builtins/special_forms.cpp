@@ -1,133 +1,136 @@
+#include "compiler/eval/builtins/special_forms.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
-#include "compiler/eval/convert/host_names.h"
-#include "compiler/eval/loops.h"
+#include "compiler/eval/describe.h"
+#include "compiler/eval/expressions.h"
+#include "compiler/eval/hosts.h"
+#include "compiler/eval/instantiate.h"
 
 namespace herdc::sema {
+namespace {
 
-EvalResult Evaluator::evaluate_unordered(const ast::Expr& expr, const Frame& frame) {
-  const bool outer = std::exchange(context_.unordered, true);
-  auto value = evaluate(expr, frame);
-  context_.unordered = outer;
-  return value;
-}
-
-EvalResult Evaluator::evaluate_at(const ast::Expr& expr, const ast::Expr& host, const Frame& frame) {
-  const auto name = evaluate(host, frame);
-  if (!name) return std::nullopt;
-  const auto text = text_form(*name);
-  const auto id = text ? find_host(*this, *text, host.span, frame) : std::nullopt;
-  if (!id) return std::nullopt;
-  const Context outer = context_;
-  const auto own = context_.host_domain.valid() ? hosts_of(context_.host_domain) : std::vector<HostId>{};
-  if (std::find(own.begin(), own.end(), *id) != own.end()) context_.host = *id;
-  context_.foreign = *id;
-  auto value = evaluate(expr, frame);
-  context_ = outer;
-  return value;
-}
-
-/// A generated file: its text, its mode, its lines.
-EvalResult Evaluator::evaluate_artifact(const ast::Expr& path, Span span, const Frame& frame) {
-  const auto name = evaluate(path, frame);
-  if (!name || emitted_ == nullptr) return std::nullopt;
-  const auto* text = name->get<std::string>();
-  if (text == nullptr) {
-    report(frame, catalog::wrong_argument, path.span, "artifact", "a path in the tree", describe(*name));
+std::optional<std::string> subscript_key(Evaluator& ev, const ast::Step& step, const Frame& frame) {
+  const auto* expr = std::get_if<ast::Box<ast::Expr>>(&step.value);
+  if (expr == nullptr) {
+    ev.report(frame, catalog::wrong_argument, step.span, "exists", "an element of a collection", "a name")
+        .with_hint("select the element by its key: `exists(NAME[\"key\"])`");
     return std::nullopt;
   }
-  const auto found = emitted_->find(*text);
-  if (found == emitted_->end()) {
-    std::vector<std::string> paths;
-    for (const auto& [known, file] : *emitted_) paths.push_back(known);
-    report(frame, catalog::no_such_element, path.span, "the generated tree", fmt::format("`{}`", *text))
-        .with_hint(paths.empty() ? "nothing is generated, because there are errors"
-                                 : did_you_mean(*text, paths));
-    return std::nullopt;
+  const auto key = evaluate(ev, **expr, frame);
+  return key ? element_key(ev, *key, step.span, frame) : std::nullopt;
+}
+
+void report_not_owned(Evaluator& ev, const Instance& owner, const ast::Step& step, const Frame& frame) {
+  const auto* name = std::get_if<ast::Name>(&step.value);
+  if (name != nullptr && schema::find_field(owner.kind(), name->text)) {
+    ev.report(frame, catalog::wrong_argument, name->span, "exists", "the name of a declaration", "a field");
+    return;
   }
-  if (!budget_.spend_bytes(2 * found->second.text.size(), span)) return std::nullopt;
-  auto lines = split(found->second.text, "\n");
-  if (lines.back().empty()) lines.pop_back();
-  model::List values;
-  for (auto& line : lines) values.push_back(Value{std::move(line), span});
-  model::Map file;
-  file["text"] = Value{std::string(found->second.text), span};
-  file["mode"] = Value{std::string(found->second.executable ? "0755" : "0644"), span};
-  file["lines"] = model::make_shared_value(std::move(values), span);
-  return model::make_shared_value(std::move(file), span);
+  ev.report(frame, catalog::unknown_member, step.span, owner.title(), name == nullptr ? "[…]" : name->text)
+      .with_hint(owner.members.empty()
+                     ? "`exists` looks for a nested declaration, and this block has none"
+                     : suggest(name == nullptr ? "" : name->text, key_list(owner.members), "it declares"));
 }
 
-/// Asks for the name alone; nothing of what it names is evaluated.
-EvalResult Evaluator::evaluate_exists(const ast::Expr& expr, const Frame& frame) {
-  const auto* access = std::get_if<ast::Access>(&expr.node);
-  const auto* name = std::get_if<ast::NameRef>(access != nullptr ? &access->object->node : &expr.node);
-  if (name == nullptr) {
-    report(frame, catalog::wrong_argument, expr.span, "exists", "the name of a declaration", "an expression");
+/// Returns whether the declaration exists that `steps` select in `member`, as in `stack.left` or
+/// `web["shop"]`.
+std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const ast::Step> steps, Span span,
+                                  const Frame& frame) {
+  if (!evaluate_header(ev, member, steps.empty() ? span : steps.front().span) || member.broken)
     return std::nullopt;
-  }
-  auto* member = visible_member(name->name, frame);
-  if (member == nullptr && access != nullptr) return std::nullopt;  // an unknown name, reported by resolve
-  if (member == nullptr) return Value{true, expr.span};
-  const auto there =
-      access == nullptr ? is_present(*member, expr.span) : is_present(*member, access->steps, frame);
-  return there ? EvalResult(Value{*there, expr.span}) : std::nullopt;
-}
-
-/// Nothing when its header came to a diagnostic.
-std::optional<bool> Evaluator::is_present(Member& member, Span place) {
-  if (!settle(member, place) || member.broken) return std::nullopt;
-  if (member.header.value) readings_.read(member.header.value->span);
-  readings_.read(member.removed);
-  return !member.removed.known() && (member.collection || member.single.valid());
-}
-
-/// Of what it owns, and of elements: `exists(stack.left)`, `exists(web["shop"])`. Nothing after a diagnostic.
-std::optional<bool> Evaluator::is_present(Member& member, std::span<const ast::Step> steps,
-                                          const Frame& frame) {
-  const auto there = is_present(member, steps.empty() ? member.blueprint->name.span : steps.front().span);
-  if (!there || !*there || steps.empty()) return there;
+  if (member.header.value) ev.provenance().read(member.header.value->span);
+  ev.provenance().read(member.removed);
+  if (member.removed.known() || (!member.collection && !member.single.valid())) return false;
+  if (steps.empty()) return true;
   DeclId id = member.single;
   if (member.collection) {
-    const auto key = present_key(steps.front(), frame);
+    const auto key = subscript_key(ev, steps.front(), frame);
     if (!key) return std::nullopt;
-    const auto element = member.elements.find(*key);
     if (const auto removed = member.removed_elements.find(*key); removed != member.removed_elements.end())
-      readings_.read(removed->second);
+      ev.provenance().read(removed->second);
+    const auto element = member.elements.find(*key);
     if (element == member.elements.end() || steps.size() == 1) return element != member.elements.end();
     id = element->second;
     steps = steps.subspan(1);
   }
-  const auto* name = std::get_if<ast::Name>(&steps.front().value);
-  auto& members = entities_[id.index].members;
-  const auto owned = name == nullptr ? members.end() : members.find(name->text);
-  if (owned != members.end()) return is_present(owned->second, steps.subspan(1), frame);
-  if (name != nullptr && schema::find_field(entity(id).blueprint->kind, name->text)) {
-    report(frame, catalog::wrong_argument, name->span, "exists", "the name of a declaration", "a field");
-    return std::nullopt;
-  }
-  std::vector<std::string> names;
-  for (const auto& [other, unused] : members) names.push_back(other);
-  report(frame, catalog::unknown_member, steps.front().span, title_of(id),
-         name == nullptr ? "[…]" : name->text)
-      .with_hint(names.empty() ? "`exists` asks for a declaration, and it owns none"
-                               : suggest(name == nullptr ? "" : name->text, names, "it owns"));
+  if (const auto* name = std::get_if<ast::Name>(&steps.front().value))
+    if (auto* owned = ev.instances().find_member(id, *member.decl->home, name->text))
+      return member_exists(ev, *owned, steps.subspan(1), owned->decl->name.span, frame);
+  report_not_owned(ev, ev.instance(id), steps.front(), frame);
   return std::nullopt;
 }
 
-std::optional<std::string> Evaluator::present_key(const ast::Step& step, const Frame& frame) {
-  const auto* expr = std::get_if<ast::Box<ast::Expr>>(&step.value);
-  if (expr == nullptr) {
-    report(frame, catalog::wrong_argument, step.span, "exists", "an element of a collection", "a name")
-        .with_hint("write its key: `exists(NAME[\"key\"])`");
+}  // namespace
+
+EvalResult evaluate_unordered(Evaluator& ev, const ast::Expr& expr, const Frame& frame) {
+  const ScopedContext scope(ev);
+  ev.context().unordered = true;
+  return evaluate(ev, expr, frame);
+}
+
+EvalResult evaluate_at(Evaluator& ev, const ast::Expr& expr, const ast::Expr& host, const Frame& frame) {
+  const auto value = evaluate(ev, host, frame);
+  const auto name = value ? string_form(ev, *value) : std::nullopt;
+  const auto id = name ? find_host(ev, *name, host.span, frame) : std::nullopt;
+  if (!id) return std::nullopt;
+  const ScopedContext scope(ev);
+  auto& context = ev.context();
+  if (context.host_domain.valid() && std::ranges::count(hosts_of(ev, context.host_domain), *id) > 0)
+    context.host = *id;
+  context.at_host = *id;
+  return evaluate(ev, expr, frame);
+}
+
+EvalResult evaluate_exists(Evaluator& ev, const ast::Expr& expr, const Frame& frame) {
+  const auto* access = std::get_if<ast::Access>(&expr.node);
+  const auto* name = std::get_if<ast::NameRef>(access != nullptr ? &access->object->node : &expr.node);
+  if (name == nullptr) {
+    ev.report(frame, catalog::wrong_argument, expr.span, "exists", "the name of a declaration",
+              "an expression");
     return std::nullopt;
   }
-  const auto key = evaluate(**expr, frame);
-  return key ? element_key(*this, *key, step.span, frame) : std::nullopt;
+  auto* member = ev.instances().visible_member(name->name, frame);
+  if (member == nullptr && access != nullptr) return std::nullopt;  // reported by name resolution
+  if (member == nullptr) return Value{true, expr.span};             // a let or a param
+  const auto steps = access != nullptr ? std::span(access->steps) : std::span<const ast::Step>();
+  const auto exists = member_exists(ev, *member, steps, expr.span, frame);
+  return exists ? EvalResult(Value{*exists, expr.span}) : std::nullopt;
+}
+
+EvalResult evaluate_artifact(Evaluator& ev, const ast::Expr& path, Span span, const Frame& frame) {
+  const auto value = evaluate(ev, path, frame);
+  const auto* files = ev.features().emitted;
+  if (!value || files == nullptr) return std::nullopt;
+  const auto* name = value->get<std::string>();
+  if (name == nullptr) {
+    ev.report(frame, catalog::wrong_argument, path.span, "artifact", "the path of a generated file",
+              describe(ev, *value));
+    return std::nullopt;
+  }
+  const auto found = files->find(*name);
+  if (found == files->end()) {
+    ev.report(frame, catalog::no_such_element, path.span, "the generated directory",
+              fmt::format("`{}`", *name))
+        .with_hint(files->empty() ? "no files were generated because of errors"
+                                  : did_you_mean(*name, key_list(*files)));
+    return std::nullopt;
+  }
+  const auto& [text, executable] = found->second;
+  if (!ev.budget().spend_bytes(2 * text.size(), span)) return std::nullopt;
+  auto lines = split(text, "\n");
+  if (lines.back().empty()) lines.pop_back();
+  model::List line_values;
+  for (auto& line : lines) line_values.push_back(Value{std::move(line), span});
+  model::Map file;
+  file["text"] = Value{std::string(text), span};
+  file["mode"] = Value{std::string(executable ? "0755" : "0644"), span};
+  file["lines"] = model::make_shared_value(std::move(line_values), span);
+  return model::make_shared_value(std::move(file), span);
 }
 
 }  // namespace herdc::sema
