@@ -25,18 +25,21 @@ herdc_layer(artifact INCLUDES model FENCE yaml-cpp)
 herdc_layer(image INCLUDES graph artifact dockerfile)
 add_subdirectory(backend)
 herdc_layer(plan INCLUDES backend)
-herdc_layer(output INCLUDES artifact)
-herdc_layer(driver INCLUDES format lower checks graph picture backend plan output FENCE CLI11::CLI11)
-target_compile_definitions(herdc_driver PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
+herdc_layer(platform INCLUDES base)
+herdc_layer(output INCLUDES artifact platform)
+herdc_layer(pipeline INCLUDES lower checks backend)
+herdc_layer(tools INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
+herdc_layer(cli INCLUDES tools format picture plan FENCE CLI11::CLI11)
+target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 
-# Compiled in: the standard library, the pages of `herdc explain`, and what `herdc init` writes.
+# Embedded files: the standard library, the pages of `herdc explain`, and the template of `herdc init`.
 file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/*.herd ${CMAKE_SOURCE_DIR}/stdlib/*.sh
   ${CMAKE_SOURCE_DIR}/stdlib/*Dockerfile ${CMAKE_SOURCE_DIR}/stdlib/*.pl
   ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk)
-herdc_embed(herdc_driver standard_library ${CMAKE_SOURCE_DIR}/stdlib ${standard_library})
+herdc_embed(herdc_pipeline standard_library ${CMAKE_SOURCE_DIR}/stdlib ${standard_library})
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
-herdc_embed(herdc_driver diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
-herdc_embed(herdc_driver first_cluster ${CMAKE_SOURCE_DIR}/examples/one-machine
+herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
+herdc_embed(herdc_cli first_cluster ${CMAKE_SOURCE_DIR}/examples/one-machine
             ${CMAKE_SOURCE_DIR}/examples/one-machine/cluster.herd ${CMAKE_SOURCE_DIR}/examples/one-machine/herd.lock)
 
 add_executable(herdc main.cpp)
@@ -44,5 +47,5 @@ if(NOT HERDC_SANITIZE) # sanitizers have their own
   target_sources(herdc PRIVATE memory.cpp)
   target_link_libraries(herdc PRIVATE mimalloc)
 endif()
-target_link_libraries(herdc PRIVATE herdc_driver Threads::Threads herdc_options)
+target_link_libraries(herdc PRIVATE herdc_cli Threads::Threads herdc_options)
 set_target_properties(herdc PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -4,14 +4,17 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/beside.h"
-#include "compiler/driver/commands.h"
-#include "compiler/syntax/own_stack.h"
+#include "compiler/base/parallel.h"
+#include "compiler/cli/commands.h"
 
 namespace {
 
-/// Without freeing what is left over; but whoever looks for leaks wants to see all of it freed.
-int end_with(int code) {
+/// Enough for evaluation at the highest `--limit depth`, regardless of `ulimit -s`.
+constexpr std::size_t stack_bytes = 512u << 20;
+
+/// Exits without running destructors, which is slow for large projects. Sanitizer builds return normally so
+/// that leaks can be detected.
+int exit_quickly(int code) {
 #ifndef __SANITIZE_ADDRESS__
   std::_Exit(code);
 #endif
@@ -19,26 +22,26 @@ int end_with(int code) {
 }
 
 int run(const std::vector<std::string>& words) {
-  auto environment = herdc::driver::real_environment();
+  auto environment = herdc::platform::real_environment();
   try {
-    const int code = herdc::driver::run(words, environment);
+    const int code = herdc::cli::run(words, environment);
     environment.out.flush();
-    if (environment.out) return end_with(code);
+    if (environment.out) return exit_quickly(code);
     std::cerr << "herdc: cannot write to standard output\n";
   } catch (const std::bad_alloc&) {
     std::cerr << "herdc: out of memory\n";
   } catch (const std::exception& error) {
     std::cerr << "herdc: " << error.what() << "\n";
   }
-  return herdc::driver::exit_could_not_run;
+  return herdc::cli::exit_fatal;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + (argc > 0 ? 1 : 0), argv + argc);
-  int code = herdc::driver::exit_could_not_run;
-  if (!herdc::Beside([&] { code = run(words); }, herdc::syntax::evaluation_stack).wait())
+  int code = herdc::cli::exit_fatal;
+  if (!herdc::run_on_new_thread(stack_bytes, [&] { code = run(words); }))
     std::cerr << "herdc: cannot reserve a stack of 512 MiB\n";
   return code;
 }

@@ -6,11 +6,11 @@
 #include <variant>
 #include <vector>
 
-/// Data files, YAML and JSON, as plain data that knows where each part stands. What they would leave to the
-/// reader (is `no` a text?) is a mistake here and not a guess.
+/// Parses YAML and JSON data files into values with source ranges. Scalars that YAML parsers interpret
+/// differently, such as `no`, are errors.
 namespace herdc::data {
 
-/// Half-open, in bytes.
+/// A half-open range of byte offsets.
 struct Range {
   std::uint32_t begin = 0;
   std::uint32_t end = 0;
@@ -18,11 +18,11 @@ struct Range {
 
 struct Node {
   struct Number {
-    std::string digits;  ///< as written: "-12", "0.5", "1e3"
+    std::string digits;  ///< the source spelling, such as "-12" or "1e3"
   };
   struct Entry;
   using List = std::vector<Node>;
-  using Map = std::vector<Entry>;  ///< in the file's order, each key once
+  using Map = std::vector<Entry>;  ///< in source order, with unique keys
   /// `std::monostate` is null.
   std::variant<std::monostate, bool, Number, std::string, List, Map> data;
   Range range;
@@ -37,26 +37,27 @@ struct ParseError {
   enum class Kind : std::uint8_t {
     malformed,      ///< `what` is the reason
     duplicate_key,  ///< `what` is the key, `other` the first one
-    ambiguous,      ///< `what` is the scalar, which YAML's readers take for different things
+    ambiguous,      ///< `what` is a scalar that YAML parsers interpret differently
   } kind;
   Range range;
   std::string what;
   std::string hint = {};
   Range other = {};
-  std::string right = {};  ///< what was probably meant, as it is written
+  std::string right = {};  ///< the suggested replacement
 };
 
 struct Document {
   Node root;
-  std::vector<ParseError> mistakes;  ///< `root` is of use only without any
+  std::vector<ParseError> mistakes;  ///< if not empty, `root` is invalid
 };
 
-/// Nesting, and the values that aliases may make by copying.
+/// Limits on nesting, and on the number of values that YAML aliases may expand to.
 constexpr std::size_t max_depth = 64;
 constexpr std::size_t max_copies = 100'000;
 
-/// Both take valid UTF-8 of less than 4 GiB.
+/// Parses `text`, which must be valid UTF-8 and smaller than 4 GiB. Errors are returned in the document.
 Document parse_yaml(std::string_view text);
+/// Parses `text` as JSON, under the same conditions as `parse_yaml`.
 Document parse_json(std::string_view text);
 
 }  // namespace herdc::data

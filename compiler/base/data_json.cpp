@@ -7,7 +7,7 @@
 
 #include "compiler/base/data.h"
 
-/// The library reads and checks; a cursor that follows its events says where each token stands.
+/// nlohmann/json reports no positions, so a cursor follows its SAX events through the text.
 namespace herdc::data {
 namespace {
 
@@ -21,7 +21,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
   bool number_unsigned(number_unsigned_t) override { return number(); }
   bool number_float(number_float_t, const string_t&) override { return number(); }
   bool string(string_t& value) override { return add({std::move(value), quoted()}); }
-  bool binary(binary_t&) override { return false; }  // JSON has none
+  bool binary(binary_t&) override { return false; }  // never called for JSON
 
   bool start_object(std::size_t) override { return open({Node::Map{}, sign()}); }
   bool start_array(std::size_t) override { return open({Node::List{}, sign()}); }
@@ -44,7 +44,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
     constexpr int number_overflow = 406;
     if (error.id == number_overflow) {
       const auto range = word();
-      return stop(range, fmt::format("`{}` is larger than any number can be",
+      return stop(range, fmt::format("the number `{}` is too large",
                                      text_.substr(range.begin, range.end - range.begin)));
     }
     const auto begin = std::min(position == 0 ? 0 : position - 1, text_.size());
@@ -67,8 +67,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
     return false;
   }
 
-  /// "[json.exception.parse_error.101] parse error at line 1, column 2: syntax error while …" without its
-  /// head: the place is shown by itself.
+  /// Strips the exception id and the position from a message of nlohmann/json.
   static std::string reason(std::string_view what) {
     const auto head = what.find(": ");
     return std::string(head == std::string_view::npos ? what : what.substr(head + 2));
@@ -104,7 +103,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
 
   bool open(Node node) {
     if (open_.size() == max_depth)
-      return stop(node.range, fmt::format("it is nested deeper than {} levels", max_depth));
+      return stop(node.range, fmt::format("nesting exceeds {} levels", max_depth));
     open_.push_back({std::move(node)});
     return true;
   }

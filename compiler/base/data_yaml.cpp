@@ -14,22 +14,21 @@
 #include "compiler/base/regex.h"
 #include "compiler/base/text.h"
 
-/// The fence of yaml-cpp: its events become nodes. The library decides what is a scalar, and this file what a
-/// scalar without quotes means.
+/// Builds nodes from the events of yaml-cpp, and assigns types to unquoted scalars.
 namespace herdc::data {
 namespace {
 
 struct Stop {};
 
-/// A view as a stream, without a copy.
+/// Adapts a string view to a stream without copying it.
 struct ViewBuffer : std::streambuf {
   explicit ViewBuffer(std::string_view text) {
-    auto* begin = const_cast<char*>(text.data());  // NOLINT: setg takes no const, and nothing writes
+    auto* begin = const_cast<char*>(text.data());  // NOLINT: setg needs char*, but nothing is written
     setg(begin, begin, begin + text.size());
   }
 };
 
-bool is_whole(std::string_view text) {
+bool is_integer(std::string_view text) {
   if (text.starts_with('-')) text.remove_prefix(1);
   return !text.empty() && std::all_of(text.begin(), text.end(), is_digit) &&
          (text.size() == 1 || text.front() != '0');
@@ -38,7 +37,7 @@ bool is_whole(std::string_view text) {
 bool is_decimal(std::string_view text) {
   const auto dot = text.find('.');
   if (dot == std::string_view::npos || dot + 1 == text.size()) return false;
-  return is_whole(text.substr(0, dot)) &&
+  return is_integer(text.substr(0, dot)) &&
          std::all_of(text.begin() + static_cast<std::ptrdiff_t>(dot) + 1, text.end(), is_digit);
 }
 
@@ -47,18 +46,18 @@ bool starts_like_number(std::string_view text) {
          (is_digit(text.front()) || std::string_view("+-.").find(text.front()) != std::string_view::npos);
 }
 
-// YAML 1.1's numbers, times and dates that are nothing of the kind to somebody else: 012, 0x1F, 1_000, 12:30,
-// 1e3, .5, +1, 2026-01-31.
-bool is_twisted_number(std::string_view text) {
+// Matches scalars that only some parsers read as numbers, times or dates (YAML 1.1), such as 012, 0x1F,
+// 1_000, 12:30, 1e3, .5, +1 and 2026-01-31.
+bool is_ambiguous_number(std::string_view text) {
   if (!starts_like_number(text) || text.size() > 40) return false;
-  static const Regex twisted(
+  static const Regex ambiguous_number(
       R"([-+]?0[0-7_]+|[-+]?0[0-9]+|[-+]?0x[0-9a-fA-F_]+|[-+]?0o[0-7_]+|[-+]?0b[01_]+|[-+]?[0-9][0-9_]*|)"
       R"([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|[-+]?([0-9][0-9_]*)?\.?[0-9_]*([eE][-+]?[0-9]+)?|)"
       R"([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ].*)?)");
-  return text != "-" && text != "+" && text != "." && twisted.matches(text);
+  return text != "-" && text != "+" && text != "." && ambiguous_number.matches(text);
 }
 
-bool is_twisted_word(std::string_view text) {
+bool is_ambiguous_word(std::string_view text) {
   constexpr std::array<std::string_view, 8> words = {"y", "yes", "n", "no", "on", "off", "true", "false"};
   return text.size() <= 5 && std::find(words.begin(), words.end(), to_lower(text)) != words.end();
 }
@@ -92,8 +91,8 @@ class YamlBuilder : public YAML::EventHandler {
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     if (documents_++ > 0)
-      stop(at(mark), "it holds more than one document",
-           "put each into a file of its own, without `---` between");
+      stop(at(mark), "the file contains more than one document",
+           "move each document to its own file and remove the `---` separators");
   }
   void OnDocumentEnd() override {}
 
@@ -108,7 +107,7 @@ class YamlBuilder : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto known = anchored_.find(anchor);
     if (known == anchored_.end())
-      stop(at(mark), "an alias stands inside what it names", "write the value out");
+      stop(at(mark), "an alias refers to the node that contains it", "replace the alias with its value");
     copy(known->second, mark);
     auto node = known->second;
     add(std::move(node));
@@ -151,8 +150,8 @@ class YamlBuilder : public YAML::EventHandler {
     return {begin, std::min(begin + 1, static_cast<std::uint32_t>(text_.size()))};
   }
 
-  /// The mark of a scalar with an anchor or a tag is the anchor's.
-  std::size_t behind_properties(std::size_t at) const {
+  /// Skips the anchor and tag of a scalar, which is where yaml-cpp places its mark.
+  std::size_t skip_properties(std::size_t at) const {
     while (at < text_.size() && (text_[at] == '&' || text_[at] == '!')) {
       at = std::min(text_.find_first_of(" \t\r\n", at), text_.size());
       at = std::min(text_.find_first_not_of(" \t\r\n", at), text_.size());
@@ -161,7 +160,7 @@ class YamlBuilder : public YAML::EventHandler {
   }
 
   Range scalar_range(const YAML::Mark& mark, const std::string& value) const {
-    const auto begin = behind_properties(at(mark).begin);
+    const auto begin = skip_properties(at(mark).begin);
     const auto from = static_cast<std::uint32_t>(begin);
     if (begin >= text_.size()) return {from, from};
     if (text_[begin] == '"' || text_[begin] == '\'') return {from, quoted_end(text_, begin)};
@@ -172,36 +171,35 @@ class YamlBuilder : public YAML::EventHandler {
 
   void check_tag(const std::string& tag, const YAML::Mark& mark) {
     if (tag != "?" && tag != "!" && !tag.empty())
-      stop(at(mark), "it holds a tag, such as `!!int`, and tags are not read",
-           "quotes make a text of a value");
+      stop(at(mark), "tags such as `!!int` are not supported",
+           "remove the tag, and quote the value if it is a string");
   }
 
   std::variant<std::monostate, bool, Node::Number, std::string, Node::List, Node::Map> plain(
       const std::string& value, Range range) {
     if (value == "true" || value == "false") return value == "true";
-    if (is_whole(value) || is_decimal(value)) return Node::Number{value};
-    if (is_twisted_word(value) || is_twisted_number(value))
+    if (is_integer(value) || is_decimal(value)) return Node::Number{value};
+    if (is_ambiguous_word(value) || is_ambiguous_number(value))
       document_.mistakes.push_back(
-          {ParseError::Kind::ambiguous, range, value, hint_for(value), {}, meant_by(value)});
+          {ParseError::Kind::ambiguous, range, value, hint_for(value), {}, likely_meaning(value)});
     return value;
   }
 
   static std::string hint_for(const std::string& value) {
-    const auto quoted = fmt::format("write \"{}\" if it is a text", value);
-    if (!is_twisted_word(value)) return quoted + ", and the number in plain digits if it is one";
-    return fmt::format("{}, and {} if it is one", quoted, meant_by(value));
+    const auto quoted = fmt::format("write \"{}\" for a string", value);
+    if (!is_ambiguous_word(value)) return quoted + ", or plain decimal digits for a number";
+    return fmt::format("{}, or {} for a boolean", quoted, likely_meaning(value));
   }
 
-  static std::string meant_by(const std::string& value) {
-    if (!is_twisted_word(value)) return fmt::format("\"{}\"", value);
+  static std::string likely_meaning(const std::string& value) {
+    if (!is_ambiguous_word(value)) return fmt::format("\"{}\"", value);
     const auto word = to_lower(value);
     return word == "y" || word == "yes" || word == "on" || word == "true" ? "true" : "false";
   }
 
   void open(Node node, const std::string& tag, YAML::anchor_t anchor, const YAML::Mark& mark) {
     check_tag(tag, mark);
-    if (open_.size() == max_depth)
-      stop(node.range, fmt::format("it is nested deeper than {} levels", max_depth), "");
+    if (open_.size() == max_depth) stop(node.range, fmt::format("nesting exceeds {} levels", max_depth), "");
     open_.push_back({std::move(node), anchor});
   }
 
@@ -224,8 +222,8 @@ class YamlBuilder : public YAML::EventHandler {
   void copy(const Node& node, const YAML::Mark& mark) {
     copies_ += count(node);
     if (copies_ > max_copies)
-      stop(at(mark), fmt::format("its aliases make more than {} values", max_copies),
-           "write such a list as a comprehension in herd");
+      stop(at(mark), fmt::format("aliases expand to more than {} values", max_copies),
+           "generate the values with a comprehension in the .herd file instead");
   }
 
   void add(Node node) {
@@ -259,16 +257,16 @@ class YamlBuilder : public YAML::EventHandler {
       document_.mistakes.push_back({ParseError::Kind::ambiguous,
                                     key.range,
                                     word,
-                                    fmt::format("write \"{}\": a key is a text", word),
+                                    fmt::format("keys must be strings; write \"{}\"", word),
                                     {},
                                     fmt::format("\"{}\"", word)});
       return word;
     }
     const auto* text = std::get_if<std::string>(&key.data);
-    if (text == nullptr) stop(key.range, "a key is a text", "put it into quotes");
+    if (text == nullptr) stop(key.range, "a key must be a string", "quote the key");
     if (*text == "<<" && text_.substr(key.range.begin, 2) == "<<")
-      stop(key.range, "it merges maps by `<<`, which is not read",
-           "merge them in herd: `merge(defaults, app)`");
+      stop(key.range, "merge keys (`<<`) are not supported",
+           "merge the maps in the .herd file: `merge(defaults, app)`");
     return *text;
   }
 
@@ -290,7 +288,7 @@ ParseError malformed(std::string_view text, const YAML::Exception& problem) {
           {from, std::min(from + 1, static_cast<std::uint32_t>(text.size()))},
           problem.msg,
           indentation.find('\t') != std::string_view::npos
-              ? "YAML is indented by spaces, and this line has a tab in front"
+              ? "YAML does not allow tabs in indentation; use spaces"
               : ""};
 }
 
@@ -306,7 +304,7 @@ Document parse_yaml(std::string_view text) {
     while (parser.HandleNextDocument(builder)) {
     }
   } catch (const Stop&) {
-    // said already
+    // The builder has recorded the error.
   } catch (const YAML::Exception& problem) {
     document.mistakes.push_back(malformed(text, problem));
   }

@@ -46,7 +46,7 @@ std::string Decimal::to_text() const {
   const bool negative = millionths_ < 0;
   const auto magnitude =
       negative ? 0 - static_cast<std::uint64_t>(millionths_) : static_cast<std::uint64_t>(millionths_);
-  auto fraction = std::to_string(scale + magnitude % scale);  // a 1 in front keeps its zeros
+  auto fraction = std::to_string(scale + magnitude % scale);  // the leading 1 preserves leading zeros
   fraction.front() = '.';
   auto text = (negative ? "-" : "") + std::to_string(magnitude / scale) + fraction;
   text.erase(text.find_last_not_of('0') + 1);

@@ -8,8 +8,8 @@
 
 namespace herdc {
 
-/// The language's `number`: an exact decimal with at most six fractional digits, held as millionths in 64
-/// bits. Operations whose exact result does not fit yield nothing; none of them rounds.
+/// The `number` type of the language: an exact decimal with up to six fractional digits, stored as 64-bit
+/// millionths. Operations never round; they return std::nullopt if the exact result is not representable.
 class Decimal {
  public:
   static constexpr std::int64_t scale = 1'000'000;
@@ -17,13 +17,13 @@ class Decimal {
   constexpr Decimal() = default;
   static std::optional<Decimal> from_integer(std::int64_t value);
   static constexpr Decimal from_millionths(std::int64_t value) { return Decimal(value); }
-  /// "12", "0.5", "-3.25".
+  /// Parses a decimal such as "12" or "-3.25". Returns std::nullopt if it is malformed or not representable.
   static std::optional<Decimal> parse(std::string_view text);
 
   constexpr std::int64_t millionths() const { return millionths_; }
   constexpr bool is_integer() const { return millionths_ % scale == 0; }
   constexpr std::int64_t floor() const { return millionths_ / scale - (millionths_ % scale < 0 ? 1 : 0); }
-  /// Shortest form: "0.5", "2".
+  /// Formats the value without trailing zeros, such as "0.5" or "2".
   std::string to_text() const;
 
   constexpr auto operator<=>(const Decimal&) const = default;
@@ -36,13 +36,13 @@ class Decimal {
 std::optional<Decimal> add(Decimal left, Decimal right);
 std::optional<Decimal> subtract(Decimal left, Decimal right);
 std::optional<Decimal> multiply(Decimal left, Decimal right);
-/// Nothing when `right` is zero or the quotient has more than six fractional digits.
+/// Divides exactly. Returns std::nullopt if `right` is zero or the quotient is not representable.
 std::optional<Decimal> divide(Decimal left, Decimal right);
 
-/// A whole number of 64 bits: "12", "-9223372036854775808".
+/// Parses a signed decimal integer. Returns std::nullopt if it is malformed or exceeds 64 bits.
 std::optional<std::int64_t> parse_integer(std::string_view text);
 
-/// 64-bit integers with the same promise.
+/// Checked integer arithmetic. Each function returns std::nullopt on overflow.
 std::optional<std::int64_t> add(std::int64_t left, std::int64_t right);
 std::optional<std::int64_t> subtract(std::int64_t left, std::int64_t right);
 std::optional<std::int64_t> multiply(std::int64_t left, std::int64_t right);

@@ -5,7 +5,7 @@
 
 namespace herdc {
 
-/// 64 lower-case hexadecimal digits. Nettle's implementation.
+/// Returns the SHA-256 digest of `bytes` as 64 lowercase hexadecimal digits.
 std::string sha256(std::string_view bytes);
 
 }  // namespace herdc

@@ -8,7 +8,7 @@
 
 namespace herdc {
 
-/// An index into one particular vector; `Tag` keeps indexes of different vectors apart.
+/// A typed index. `Tag` prevents mixing up indexes of different vectors.
 template <class Tag>
 struct Id {
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
@@ -18,7 +18,7 @@ struct Id {
   constexpr auto operator<=>(const Id&) const = default;
 };
 
-/// A vector that is read with its own kind of Id only.
+/// A vector that can be indexed only with `IdType`.
 template <class IdType, class T>
 class IdVector {
  public:

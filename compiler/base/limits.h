@@ -6,7 +6,7 @@
 
 namespace herdc {
 
-/// Published limits of a compilation (docs/reference/language.md), each tested at N and N + 1.
+/// The resource limits of a compilation. Documented in docs/reference/language.md.
 struct Limits {
 #define LIMIT(name, value, most, doc) std::size_t name = value;
 #include "compiler/base/limits.def"
@@ -16,11 +16,11 @@ struct LimitInfo {
   std::string_view name;
   std::size_t Limits::*member;
   std::size_t value;
-  std::size_t most;  ///< what the stack allows, or any number
+  std::size_t most;  ///< the highest value that `--limit` accepts
   std::string_view doc;
 };
 
-/// Far above what any machine holds, and small enough to be multiplied.
+/// A maximum that is unreachable in practice, but small enough to multiply without overflow.
 inline constexpr std::size_t unbounded = 1'000'000'000'000;
 
 inline constexpr auto all_limits = std::to_array<LimitInfo>({

@@ -12,7 +12,7 @@ namespace {
 
 using Lines = std::vector<std::string_view>;
 
-/// With their ends, so that a missing last one is a difference.
+/// Keeps the line terminators, so that a missing final newline counts as a difference.
 Lines split_lines(std::string_view text) {
   Lines lines;
   while (!text.empty()) {
@@ -28,9 +28,10 @@ struct Match {
   std::size_t before, after;
 };
 
-/// The longest part of `matches`, sorted by `before`, in which `after` grows, too.
-std::vector<Match> longest_growing(const std::vector<Match>& matches) {
-  std::vector<std::size_t> tops;  // the last of the best run of each length
+/// Returns the longest subsequence of `matches`, which is sorted by `before`, in which `after` also
+/// increases.
+std::vector<Match> longest_increasing(const std::vector<Match>& matches) {
+  std::vector<std::size_t> tops;  // the last index of the best subsequence of each length
   std::vector<std::size_t> previous(matches.size());
   for (std::size_t i = 0; i < matches.size(); ++i) {
     const auto place = std::lower_bound(tops.begin(), tops.end(), matches[i].after,
@@ -47,7 +48,8 @@ std::vector<Match> longest_growing(const std::vector<Match>& matches) {
   return run;
 }
 
-/// Patience diff: equal lines at both ends, then those that each text has once, then the same between them.
+/// Patience diff: matches the common prefix and suffix, anchors on unique lines, and recurses between the
+/// anchors.
 class Matcher {
  public:
   Matcher(const Lines& before, const Lines& after) : before_(before), after_(after) {}
@@ -73,7 +75,7 @@ class Matcher {
   }
 
   void match_between(Match begin, Match end) {
-    const auto anchors = longest_growing(unique_lines(begin, end));
+    const auto anchors = longest_increasing(unique_lines(begin, end));
     if (anchors.empty()) return;
     for (const auto anchor : anchors) {
       match(begin, anchor);
@@ -83,7 +85,7 @@ class Matcher {
     match(begin, end);
   }
 
-  /// The lines that each of the two has once.
+  /// Matches the lines that occur exactly once in each range.
   std::vector<Match> unique_lines(Match begin, Match end) const {
     std::unordered_map<std::string_view, Match> counts, places;
     for (auto i = begin.after; i < end.after; ++i) {
@@ -103,7 +105,7 @@ class Matcher {
   std::vector<Match> matches_;
 };
 
-/// Lines of the old text, and those that stand in their place.
+/// A range of old lines and the range of new lines that replaces it.
 struct Change {
   Match begin, end;
 };
@@ -155,7 +157,7 @@ class HunkWriter {
     add_lines(' ', before_, at, end.before);
   }
 
-  /// First line and number of lines; of no lines, the one above.
+  /// Formats the range of a hunk. An empty range is identified by the preceding line.
   static std::string range(std::size_t begin, std::size_t end) {
     return fmt::format("{},{}", begin + (begin < end), end - begin);
   }

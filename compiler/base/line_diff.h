@@ -6,15 +6,16 @@
 
 namespace herdc {
 
-/// Lines of the old text, counted from 0, and those that stand in their place in the new one.
+/// A replacement of the lines [before, before_end) of the old text by [after, after_end) of the new text.
+/// Lines are numbered from 0.
 struct LineChange {
   std::size_t before, before_end;
   std::size_t after, after_end;
 };
+/// Computes a patience diff. The result is not always minimal.
 std::vector<LineChange> line_changes(std::string_view before, std::string_view after);
 
-/// What `patch` and people read: hunks with three lines around each change, below `--- name` and `+++ name`.
-/// "" when the texts are equal. Takes n log n time, and so does not always find the shortest form.
+/// Formats the differences as a unified diff with three lines of context. Returns "" if the texts are equal.
 std::string unified_diff(std::string_view name, std::string_view before, std::string_view after);
 
 }  // namespace herdc

@@ -6,7 +6,7 @@
 
 namespace herdc {
 
-/// Files of a test, or of the embedded standard library: path → contents.
+/// An in-memory file system, used for the embedded standard library and in tests.
 class MemoryFileSystem : public FileSystem {
  public:
   struct File {

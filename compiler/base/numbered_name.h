@@ -4,7 +4,7 @@
 
 namespace herdc {
 
-/// "ops" of "ops12": what machines and variables of one row have in common.
+/// Strips trailing digits from a name: "ops12" becomes "ops".
 inline std::string_view without_number(std::string_view name) {
   return name.substr(0, name.find_last_not_of("0123456789") + 1);
 }

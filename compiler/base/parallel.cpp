@@ -73,6 +73,12 @@ void parallel_for(std::size_t count, const std::function<void(std::size_t)>& bod
   for (auto& worker : workers) worker.join();
 }
 
+void parallel_for_batches(std::size_t count, const std::function<void(std::size_t, std::size_t)>& body) {
+  constexpr std::size_t size = 256;
+  parallel_for((count + size - 1) / size,
+               [&](std::size_t i) { body(i * size, std::min(count, (i + 1) * size)); });
+}
+
 bool run_on_new_thread(std::size_t stack_bytes, const std::function<void()>& work) {
   return Thread(stack_bytes, work).join();
 }

@@ -13,6 +13,10 @@ namespace herdc {
 /// of the exceptions is rethrown.
 void parallel_for(std::size_t count, const std::function<void(std::size_t)>& body);
 
+/// Splits [0, count) into consecutive batches and calls `body(begin, end)` for each through `parallel_for`.
+/// Meant for cheap items: a few hundred make one batch, which runs on the calling thread.
+void parallel_for_batches(std::size_t count, const std::function<void(std::size_t, std::size_t)>& body);
+
 /// Runs `work` on a new thread with a stack of `stack_bytes`, and waits for it.
 ///
 /// Returns false without running `work` if the thread cannot be created. Rethrows what `work` throws.

@@ -6,15 +6,14 @@
 
 namespace herdc {
 
-/// Why something outside the compiler could not be done: a sentence without a final period, in words for the
-/// user ("cannot write `x`: no space left on device").
+/// A failed operation. `message` is shown to the user and has no final period.
 struct Failure {
   std::string message;
-  int error_number = 0;  ///< errno, 0 when no system call was involved
+  int error_number = 0;  ///< errno, or 0 if no system call failed
 };
 
-/// A value, or the reason why there is none. Used at the edges (files, hashing, JSON); mistakes in `.herd`
-/// sources are diagnostics, not failures.
+/// A value or a `Failure`. Used for I/O and internal file formats; errors in `.herd` sources are diagnostics
+/// instead.
 template <class T>
 class [[nodiscard]] Result {
  public:

@@ -9,7 +9,7 @@
 namespace herdc {
 namespace {
 
-// Optimal string alignment distance, given up once it is past `limit`.
+// Computes the optimal string alignment distance. Returns `limit + 1` as soon as it exceeds `limit`.
 std::size_t edit_distance(std::string_view a, std::string_view b, std::size_t limit) {
   if (std::max(a.size(), b.size()) - std::min(a.size(), b.size()) > limit) return limit + 1;
   std::vector<std::size_t> before_last(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
@@ -29,22 +29,25 @@ std::size_t edit_distance(std::string_view a, std::string_view b, std::size_t li
   return last[b.size()];
 }
 
-/// `web1` may be `web2` or `web3`; `memroy` is `memory`.
-bool stands_alone(std::string_view word, std::string_view found, const std::vector<std::string>& candidates) {
+/// Returns true if no other candidate is almost as close as `found`.
+bool is_unambiguous(std::string_view word, std::string_view found,
+                    const std::vector<std::string>& candidates) {
   const auto limit = edit_distance(word, to_lower(found), word.size()) + 1;
   return std::none_of(candidates.begin(), candidates.end(), [&](const std::string& other) {
     return other != found && edit_distance(word, to_lower(other), limit) <= limit;
   });
 }
 
-/// `pg-data2` is no misspelt `pg-data1`, but perhaps one that is still missing.
+/// Extracts the digits. Names with different digits, such as `data1` and `data2`, are siblings rather than
+/// typos.
 std::string digits_of(std::string_view word) {
   std::string digits;
   std::copy_if(word.begin(), word.end(), std::back_inserter(digits), is_digit);
   return digits;
 }
 
-/// `east` is no misspelt `west`, `rw` no misspelt `ro`, and `certa` no misspelt `certb`.
+/// Returns true if `part` is a plausible typo of `right`. Excludes pairs such as `rw` and `ro`, or `certa`
+/// and `certb`.
 bool is_misspelt(const std::string& part, const std::string& right) {
   constexpr std::size_t shortest = 4;
   if (part == right) return true;
@@ -54,7 +57,7 @@ bool is_misspelt(const std::string& part, const std::string& right) {
   return (swapped || right.size() >= shortest) && edit_distance(part, right, 1) <= 1;
 }
 
-/// Names of siblings differ in what stands between dashes: each part has to be a misspelt one by itself.
+/// Applies `is_misspelt` to each dash-separated part, because sibling names often differ in one whole part.
 bool parts_are_misspelt(std::string_view word, std::string_view found) {
   const auto joined = [](std::string_view text) { return replace_all(replace_all(text, "-", ""), "_", ""); };
   if (joined(word) == joined(found)) return true;
@@ -63,7 +66,7 @@ bool parts_are_misspelt(std::string_view word, std::string_view found) {
   return parts.size() == right.size() && std::equal(parts.begin(), parts.end(), right.begin(), is_misspelt);
 }
 
-/// `repo` is `repository` when nothing else begins so.
+/// Suggests the only candidate that starts with `word`, such as `repository` for `repo`.
 Suggestion shortened(std::string_view word, const std::vector<std::string>& candidates) {
   constexpr std::size_t shortest = 3;
   const auto begins = [&](const std::string& candidate) { return candidate.starts_with(word); };
@@ -81,16 +84,16 @@ Suggestion shortened(std::string_view word, const std::vector<std::string>& cand
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& candidates) {
   if (word.size() > 64) return std::nullopt;
   std::optional<std::string> best;
-  constexpr std::size_t most = 3;  // `zookeeper-data` is something else than `zookeeper`
+  constexpr std::size_t most = 3;  // more edits would match unrelated names
   std::size_t limit = std::clamp<std::size_t>((word.size() + 1) / 3, 1, most);
   auto found = limit + 1;
   for (const auto& candidate : candidates) {
     const auto distance = edit_distance(word, candidate, limit);
     if (distance > limit || distance >= std::max(word.size(), candidate.size())) continue;
     if (distance == 0) return candidate;
-    const bool goes_on = best && candidate.starts_with(word) &&
-                         !best->starts_with(word);  // `role`: rather `roles` than `roll`
-    if (distance == found && !goes_on) continue;
+    const bool extends = best && candidate.starts_with(word) &&
+                         !best->starts_with(word);  // on a tie, prefer a candidate that extends the word
+    if (distance == found && !extends) continue;
     best = candidate;
     limit = found = distance;
   }
@@ -116,7 +119,7 @@ Suggestion did_you_mean(std::string_view word, const std::vector<std::string>& c
   suggestion.right = *found;
   suggestion.sure = digits_of(word) == digits_of(*found) &&
                     parts_are_misspelt(to_lower(word), to_lower(*found)) &&
-                    stands_alone(to_lower(word), *found, candidates);
+                    is_unambiguous(to_lower(word), *found, candidates);
   return suggestion;
 }
 

@@ -120,7 +120,7 @@ bool natural_less(std::string_view left, std::string_view right) {
     }
   }
   if (left.size() - l != right.size() - r) return left.size() - l < right.size() - r;
-  return left < right;  // same but for leading zeros
+  return left < right;  // they differ only in leading zeros
 }
 
 }  // namespace herdc

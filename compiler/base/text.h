@@ -6,6 +6,7 @@
 
 namespace herdc {
 
+/// Splits `text` at each `separator`. Keeps empty parts, so the result is never empty.
 std::vector<std::string> split(std::string_view text, std::string_view separator);
 std::string join(const std::vector<std::string>& parts, std::string_view separator);
 std::string replace_all(std::string_view text, std::string_view from, std::string_view to);
@@ -16,17 +17,16 @@ std::string count_noun(std::size_t count, std::string_view singular, std::string
 /// Escapes `&`, `<`, `>` and `"` for XML content and attribute values. Pass untrusted input through
 /// `printable` first, because XML cannot represent control characters.
 std::string escape_xml(std::string_view text);
-/// ASCII letters only, whatever the locale.
+/// Converts ASCII letters, regardless of the locale.
 std::string to_lower(std::string_view text);
 std::string to_upper(std::string_view text);
-/// "a, b and c"; for messages.
+/// Formats a list for a message: "a, b and c".
 std::string enumerate(const std::vector<std::string>& parts, std::string_view last_word = "and");
-/// The text with every control character, bidirectional override and invalid byte written as an escape such
-/// as
-/// `\u{1b}`, so that it is safe on a terminal.
+/// Escapes control characters, bidirectional overrides and invalid UTF-8, such as ESC to `\u{1b}`, so that
+/// the result is safe for a terminal.
 std::string printable(std::string_view text);
 
-/// Order in which digits compare by value: ops9 < ops10 < ops100. Total: equal only when the bytes are equal.
+/// Compares strings with runs of digits ordered by value: ops9 < ops10. This is a total order.
 bool natural_less(std::string_view left, std::string_view right);
 struct NaturalLess {
   using is_transparent = void;

@@ -1,41 +1,20 @@
 #include "compiler/base/utf8.h"
 
+#include <utf8proc.h>
+
 #include <algorithm>
 
 namespace herdc::utf8 {
-namespace {
-
-struct Lead {
-  std::size_t size;
-  char32_t bits;
-  char32_t smallest;  // anything below it in this length is overlong
-};
-
-Lead lead_of(unsigned char byte) {
-  if (byte < 0x80) return {1, byte, 0};
-  if (byte >= 0xC2 && byte < 0xE0) return {2, byte & 0x1Fu, 0x80};
-  if (byte >= 0xE0 && byte < 0xF0) return {3, byte & 0x0Fu, 0x800};
-  if (byte >= 0xF0 && byte < 0xF5) return {4, byte & 0x07u, 0x10000};
-  return {0, 0, 0};
-}
-
-}  // namespace
-
 bool is_scalar(char32_t code_point) {
   return code_point <= 0x10FFFF && !(code_point >= 0xD800 && code_point <= 0xDFFF);
 }
 
 Decoded decode(std::string_view text, std::size_t at) {
-  const Lead lead = lead_of(static_cast<unsigned char>(text[at]));
-  if (lead.size == 0 || text.size() - at < lead.size) return {};
-  char32_t code_point = lead.bits;
-  for (std::size_t i = 1; i < lead.size; ++i) {
-    const auto byte = static_cast<unsigned char>(text[at + i]);
-    if ((byte & 0xC0) != 0x80) return {};
-    code_point = (code_point << 6) | (byte & 0x3Fu);
-  }
-  if (code_point < lead.smallest || !is_scalar(code_point)) return {};
-  return {code_point, lead.size};
+  const auto* bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data() + at);
+  if (*bytes < 0x80) return {*bytes, 1};
+  utf8proc_int32_t code_point = 0;
+  const auto size = utf8proc_iterate(bytes, static_cast<utf8proc_ssize_t>(text.size() - at), &code_point);
+  return size > 0 ? Decoded{static_cast<char32_t>(code_point), static_cast<std::size_t>(size)} : Decoded{};
 }
 
 std::optional<std::size_t> first_invalid(std::string_view text) {
@@ -52,22 +31,8 @@ std::optional<std::size_t> first_invalid(std::string_view text) {
 }
 
 void append(std::string& text, char32_t c) {
-  const auto put = [&](char32_t byte) { text += static_cast<char>(byte); };
-  if (c < 0x80) {
-    put(c);
-  } else if (c < 0x800) {
-    put(0xC0 | (c >> 6));
-    put(0x80 | (c & 0x3F));
-  } else if (c < 0x10000) {
-    put(0xE0 | (c >> 12));
-    put(0x80 | ((c >> 6) & 0x3F));
-    put(0x80 | (c & 0x3F));
-  } else {
-    put(0xF0 | (c >> 18));
-    put(0x80 | ((c >> 12) & 0x3F));
-    put(0x80 | ((c >> 6) & 0x3F));
-    put(0x80 | (c & 0x3F));
-  }
+  utf8proc_uint8_t bytes[4];
+  text.append(bytes, bytes + utf8proc_encode_char(static_cast<utf8proc_int32_t>(c), bytes));
 }
 
 bool is_safe_to_show(char32_t c) {
@@ -85,6 +50,32 @@ std::size_t length(std::string_view text) {
     at += size == 0 ? 1 : size;
   }
   return count;
+}
+
+Glyph glyph_at(std::string_view text, std::size_t at) {
+  const auto [code_point, size] = decode(text, at);
+  if (size <= 1) return {1, 1};
+  return {size, static_cast<std::size_t>(utf8proc_charwidth(static_cast<utf8proc_int32_t>(code_point)))};
+}
+
+std::size_t width(std::string_view text) {
+  std::size_t columns = 0;
+  for (std::size_t at = 0; at < text.size();) {
+    const auto glyph = glyph_at(text, at);
+    at += glyph.size;
+    columns += glyph.width;
+  }
+  return columns;
+}
+
+std::string_view fit(std::string_view text, std::size_t columns) {
+  for (std::size_t at = 0; at < text.size();) {
+    const auto glyph = glyph_at(text, at);
+    if (glyph.width > columns) return text.substr(0, at);
+    at += glyph.size;
+    columns -= glyph.width;
+  }
+  return text;
 }
 
 std::string shortened(std::string_view text, std::size_t most) {

@@ -9,7 +9,7 @@
 namespace herdc {
 namespace {
 
-/// At spaces outside of backticks.
+/// Splits `text` at spaces outside of backticks.
 std::vector<std::string> phrases_of(std::string_view text) {
   std::vector<std::string> phrases(1);
   bool quoted = false;
@@ -23,15 +23,13 @@ std::vector<std::string> phrases_of(std::string_view text) {
   return phrases;
 }
 
-/// Pieces of at most `room` code points.
+/// Splits `word` into pieces of at most `room` columns.
 std::vector<std::string> cut(std::string_view word, std::size_t room) {
   std::vector<std::string> pieces;
-  std::size_t count = 0;
-  for (std::size_t at = 0; at < word.size(); ++count) {
-    const auto size = std::max<std::size_t>(1, utf8::decode(word, at).size);
-    if (count % room == 0) pieces.emplace_back();
-    pieces.back().append(word.substr(at, size));
-    at += size;
+  while (!word.empty()) {
+    const auto size = std::max(utf8::fit(word, room).size(), utf8::glyph_at(word, 0).size);
+    pieces.emplace_back(word.substr(0, size));
+    word.remove_prefix(size);
   }
   return pieces;
 }
@@ -41,7 +39,7 @@ class WrappedLines {
   explicit WrappedLines(Wrapping wrapping) : wrapping_(wrapping), column_(wrapping.used) {}
 
   void add(std::string_view word) {
-    const auto length = utf8::length(word);
+    const auto length = utf8::width(word);
     const std::size_t space = text_.empty() ? 0 : 1;
     if (column_ + space + length > wrapping_.width) {
       text_ += "\n" + std::string(wrapping_.indent, ' ');
@@ -68,7 +66,7 @@ std::string wrapped(std::string_view text, Wrapping wrapping) {
   const auto room = wrapping.width - std::min(wrapping.indent, wrapping.width - 1);
   WrappedLines lines(wrapping);
   for (const auto& phrase : phrases_of(text)) {
-    if (utf8::length(phrase) <= room) {
+    if (utf8::width(phrase) <= room) {
       lines.add(phrase);
       continue;
     }

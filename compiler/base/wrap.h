@@ -7,13 +7,13 @@
 namespace herdc {
 
 struct Wrapping {
-  std::size_t width = 0;   ///< columns of a line; 0: nothing is broken
-  std::size_t indent = 0;  ///< of every line but the first
-  std::size_t used = 0;    ///< columns of the first line that hold something else
+  std::size_t width = 0;   ///< in columns; 0 disables wrapping
+  std::size_t indent = 0;  ///< indentation of continuation lines
+  std::size_t used = 0;    ///< columns already used on the first line
 };
 
-/// Breaks prose at its spaces. What stands between backticks stays together when it fits into a line, and a
-/// word that fits into none is cut.
+/// Wraps `text` at spaces. Keeps code in backticks on one line if it fits, and splits words that are longer
+/// than a line.
 std::string wrapped(std::string_view text, Wrapping wrapping);
 
 }  // namespace herdc

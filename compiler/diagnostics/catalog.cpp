@@ -24,7 +24,7 @@ constexpr bool ascending() {
     if (codes[i - 1].number >= codes[i].number) return false;
   return true;
 }
-static_assert(ascending(), "the catalog is ordered by code and no code stands twice");
+static_assert(ascending(), "the catalog must be sorted by code, without duplicates");
 
 }  // namespace
 

@@ -7,12 +7,12 @@
 
 #include "compiler/diagnostics/definition.h"
 
-/// Every diagnostic that herdc can give is a constant of its own: `catalog::unknown_field`. Those of one
-/// layer alone are in catalog_LAYER.h.
+/// Defines one constant per diagnostic, such as `catalog::unknown_field`. Diagnostics that only one layer
+/// reports are in catalog_LAYER.h.
 namespace herdc::diagnostics::catalog {
 
-using Name = std::string_view;  ///< text shown between backticks: a user's word, a field, a type
-using Text = std::string_view;  ///< a phrase of ours, or a list
+using Name = std::string_view;  ///< an argument shown in backticks, such as a field name
+using Text = std::string_view;  ///< an argument that is a phrase or a list
 
 #define DIAGNOSTIC(number, severity, name, text, ...) \
   inline constexpr Definition<__VA_ARGS__> name{{number, Severity::severity, #name}, text};
@@ -23,9 +23,11 @@ using Text = std::string_view;  ///< a phrase of ours, or a list
 
 namespace herdc::diagnostics {
 
-/// All codes, in the order of their numbers.
+/// Returns all codes in ascending order.
 std::span<const Code> all_codes();
-std::optional<Code> find_code(std::string_view text);  ///< "HERD3001", any case
-std::string code_text(const Code& code);               ///< "HERD3001"
+/// Looks up a code such as "HERD3001", ignoring case. Returns std::nullopt if it does not exist.
+std::optional<Code> find_code(std::string_view text);
+/// Formats a code as "HERD3001".
+std::string code_text(const Code& code);
 
 }  // namespace herdc::diagnostics

@@ -6,24 +6,23 @@
 
 namespace herdc::diagnostics {
 
-/// `refused` is an error that a block can `allow` with a reason: right in rare cases, dangerous in all
-/// others.
+/// The severity of a diagnostic. `refused` is an error that `allow … because` can suppress, for
+/// configurations that are dangerous but occasionally intended.
 enum class Severity { note, warning, refused, error };
 
-/// Whether nothing is generated because of it.
+/// Returns true if `severity` prevents output from being generated.
 constexpr bool is_error(Severity severity) {
   return severity >= Severity::refused;
 }
 
-/// One line of the catalog. The code is printed as HERDnnnn, stays the same for ever and is never given to
-/// something else. `text` is checked against the arguments' types when the compiler is built.
+/// The identity of a diagnostic, printed as HERDnnnn. Numbers are stable and never reused.
 struct Code {
   int number = 0;
   Severity severity = Severity::error;
   std::string_view name;  ///< the catalog's identifier, such as "unknown_field"
 };
 
-/// Matters of taste have numbers of their own: they are reported to those only who select them.
+/// Returns true for opt-in rules (HERD4180 to HERD4199), which run only when selected.
 constexpr bool is_optional(const Code& code) {
   return code.number >= 4180 && code.number < 4200;
 }

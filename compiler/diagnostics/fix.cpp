@@ -5,12 +5,12 @@
 namespace herdc::diagnostics {
 
 Fix removal_fix(Span place, std::string title) {
-  return {std::move(title), false, {{place, "", "", Edit::Form::take_out}}};
+  return {std::move(title), false, {{place, "", "", Edit::Form::remove_item}}};
 }
 
 Fix insertion_fix(Span block, std::string item) {
   auto title = fmt::format("write `{}`", item);
-  return {std::move(title), false, {{block, std::move(item), "", Edit::Form::put_into}}};
+  return {std::move(title), false, {{block, std::move(item), "", Edit::Form::insert_item}}};
 }
 
 Fix replacement_fix(Span place, std::string text) {

@@ -9,12 +9,12 @@
 
 namespace herdc::diagnostics {
 
-/// One change of a source. What it changes is found when somebody asks for it (`driver/fix_places.h`).
+/// A change to a source file. `tools::FixResolver` resolves it to exact byte ranges on demand.
 struct Edit {
   enum class Form : std::uint8_t {
-    replace,   ///< `text` for the place, or for `word`, which has to stand in it once
-    take_out,  ///< the whole item around the place: a field, a block, an entry, an element of a list
-    put_into,  ///< `text` as the first item of the block that is named at the place
+    replace,      ///< replace the span, or the only `word` in it, with `text`
+    remove_item,  ///< remove the enclosing field, block, entry or list element
+    insert_item,  ///< insert `text` as the first item of the block at the span
   };
   Span span;
   std::string text;
@@ -27,18 +27,19 @@ struct Edit {
 /// `herdc check --fix` applies only safe fixes. A fix is safe if it rewrites notation that has exactly one
 /// reading. A fix that chooses a name, a kind, a value or a structure is a guess, and is only suggested.
 struct Fix {
-  std::string title;  ///< "write `memory`"
+  std::string title;  ///< such as "write `memory`"
   bool safe = false;
   std::vector<Edit> edits;
 };
 
-/// Proposals of the two other forms.
-Fix removal_fix(Span place, std::string title = "leave it out");
+/// Creates an unsafe fix that removes the item at `place`.
+Fix removal_fix(Span place, std::string title = "remove it");
+/// Creates an unsafe fix that inserts `item` into a block, or replaces the field of the same name.
 Fix insertion_fix(Span block, std::string item);
-/// `text` for the place.
+/// Creates an unsafe fix that replaces `place` with `text`.
 Fix replacement_fix(Span place, std::string text);
 
-/// `text` of one file with edits of it that are in order and do not overlap.
+/// Applies `edits`, which must be resolved, sorted and disjoint, to `text`.
 std::string edited(std::string_view text, const std::vector<Edit>& edits);
 
 }  // namespace herdc::diagnostics

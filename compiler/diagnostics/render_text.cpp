@@ -11,7 +11,7 @@
 namespace herdc::diagnostics {
 namespace {
 
-constexpr std::size_t widest_excerpt = 96;  // code points of a source line, where no width is asked for
+constexpr std::size_t widest_excerpt = 96;  // columns of a source line if no width is set
 
 struct Paint {
   bool on;
@@ -37,7 +37,7 @@ std::string_view severity_color(Severity severity) {
   return is_error(severity) ? "1;31" : "1;33";
 }
 
-/// Part of one source line made safe to show, and where the carets go under it.
+/// An escaped section of a source line, and the position of the carets under it.
 struct Excerpt {
   std::string text;
   std::size_t caret_column = 0;
@@ -52,42 +52,47 @@ bool is_inside_character(std::string_view line, std::size_t at) {
   return at < line.size() && (static_cast<unsigned char>(line[at]) & 0xC0) == 0x80;
 }
 
-/// The last `most` code points of what stands before the place.
+/// Returns the last `most` columns before `end`.
 std::string tail(std::string_view line, std::size_t end, std::size_t most) {
   std::size_t from = end > most * 4 ? end - most * 4 : 0;
   while (from > 0 && is_inside_character(line, from)) ++from;
   auto text = shown(line.substr(from, end - from));
-  const auto length = utf8::length(text);
+  const auto length = utf8::width(text);
   if (from == 0 && length <= most) return text;
   std::size_t at = 0;
-  for (auto left = length; left + 1 > most && at < text.size(); --left)
-    at += std::max<std::size_t>(1, utf8::decode(text, at).size);
+  for (auto left = length; left + 1 > most && at < text.size();) {
+    const auto glyph = utf8::glyph_at(text, at);
+    at += glyph.size;
+    left -= glyph.width;
+  }
   return "…" + text.substr(at);
 }
 
-/// The first `most` code points from `begin`; bytes behind those that could be shown are not looked at.
+/// Returns the first `most` columns from `begin`. Scans no further, because a line can be megabytes long.
 std::string head(std::string_view line, std::size_t begin, std::size_t end, std::size_t most) {
   std::size_t to = std::min(end, begin + (most + 1) * 4);
   while (to < end && is_inside_character(line, to)) ++to;
-  return most == 0 ? "" : utf8::shortened(shown(line.substr(begin, to - begin)), most);
+  if (most == 0) return "";
+  const auto text = shown(line.substr(begin, to - begin));
+  return utf8::width(text) <= most ? text : std::string(utf8::fit(text, most - 1)).append("…");
 }
 
-/// At most `width` columns: the place, and around it what there is room for.
+/// Shortens a line to `width` columns, keeping [begin, end) and as much context as fits.
 Excerpt cut(std::string_view line, std::size_t begin, std::size_t end, std::size_t width) {
   const auto at = head(line, begin, end, width - 2);
-  const auto room = width - utf8::length(at);
-  const auto after_length = utf8::length(head(line, end, line.size(), room));
+  const auto room = width - utf8::width(at);
+  const auto after_length = utf8::width(head(line, end, line.size(), room));
   const auto before = tail(line, begin, std::max(room / 2, room - std::min(room, after_length)));
-  const auto left = room - std::min(room, utf8::length(before));
+  const auto left = room - std::min(room, utf8::width(before));
   Excerpt excerpt;
   excerpt.text = before + at + head(line, end, line.size(), left);
-  excerpt.caret_column = utf8::length(before);
-  excerpt.caret_width = std::max<std::size_t>(1, utf8::length(at));
+  excerpt.caret_column = utf8::width(before);
+  excerpt.caret_width = std::max<std::size_t>(1, utf8::width(at));
   return excerpt;
 }
 
-/// Behind a colon: in the same line, or in the next one when the first word does not fit.
-std::string behind(const std::string& prose) {
+/// Adds the space after a colon, unless `prose` was wrapped to the next line.
+std::string after_colon(const std::string& prose) {
   return prose.starts_with('\n') ? prose : " " + prose;
 }
 
@@ -102,7 +107,7 @@ class Renderer {
     const auto place = d.span.known() ? place_of(d.span) + ": " : "";
     std::string text = fmt::format(
         "{}{}:{}\n", place, paint_(color, head),
-        paint_("1", behind(prose(printable(d.message), 4, utf8::length(place) + head.size() + 2))));
+        paint_("1", after_colon(prose(printable(d.message), 4, utf8::width(place) + head.size() + 2))));
     if (d.span.known()) text += excerpt(d.span, "^", printable(d.label), color);
     text += parts(d.parts);
     for (const auto& note : d.notes) text += render({note.span, printable(note.text)});
@@ -140,7 +145,7 @@ class Renderer {
     std::string marks;
     for (std::size_t i = 0; i < shown.caret_width; ++i) marks += mark;
     const auto used = gutter + shown.caret_column + shown.caret_width + 1;
-    const bool beside = style_.width == 0 || used + utf8::length(label) <= style_.width;
+    const bool beside = style_.width == 0 || used + utf8::width(label) <= style_.width;
     if (beside && !label.empty()) marks += fmt::format(" {}", label);
     auto text = fmt::format(" {} {}\n{}{}{}\n", paint_("34", number + " |"), shown.text, margin,
                             std::string(shown.caret_column, ' '), paint_(color, marks));
@@ -152,21 +157,21 @@ class Renderer {
 
   std::string render(const Note& note) const {
     const auto place = note.span.known() ? " " + place_of(note.span) + ":" : "";
-    const auto text = behind(prose(note.text, 8, 8 + utf8::length(place)));
+    const auto text = after_colon(prose(note.text, 8, 8 + utf8::width(place)));
     return fmt::format("  {}{}{}\n{}", paint_("1", "note:"), place, text,
                        note.span.known() ? excerpt(note.span, "-", "", "1;34") : "");
   }
 
-  /// The parts of a condition, one below the other, their values aligned.
+  /// Renders the subexpressions of a failed condition with their values aligned.
   std::string parts(const std::vector<Part>& parts) const {
     if (parts.empty()) return "";
     std::size_t width = 0;
-    for (const auto& part : parts) width = std::max(width, utf8::length(printable(part.text)));
+    for (const auto& part : parts) width = std::max(width, utf8::width(printable(part.text)));
     auto text = fmt::format("  {}\n", paint_("1", "where:"));
     for (const auto& part : parts) {
       const auto name = printable(part.text);
       const auto row =
-          fmt::format("{}{} = {}", name, std::string(width - utf8::length(name), ' '), printable(part.value));
+          fmt::format("{}{} = {}", name, std::string(width - utf8::width(name), ' '), printable(part.value));
       text += fmt::format("    {}\n", prose(row, 8, 4));
     }
     return text;
@@ -177,17 +182,13 @@ class Renderer {
   Paint paint_;
 };
 
-std::string count_of(std::size_t count, std::string_view word) {
-  return fmt::format("{} {}{}", count, word, count == 1 ? "" : "s");
-}
-
-std::string numbers(const std::vector<Diagnostic>& list, std::size_t allowed) {
+std::string numbers(const std::vector<Diagnostic>& list, std::size_t suppressed) {
   const auto errors = static_cast<std::size_t>(
       std::count_if(list.begin(), list.end(), [](const auto& d) { return is_error(d.code.severity); }));
   std::vector<std::string> parts;
-  if (errors > 0) parts.push_back(count_of(errors, "error"));
-  if (errors < list.size()) parts.push_back(count_of(list.size() - errors, "warning"));
-  if (allowed > 0) parts.push_back(fmt::format("{} allowed", allowed));
+  if (errors > 0) parts.push_back(count_noun(errors, "error"));
+  if (errors < list.size()) parts.push_back(count_noun(list.size() - errors, "warning"));
+  if (suppressed > 0) parts.push_back(fmt::format("{} suppressed", count_noun(suppressed, "warning")));
   return join(parts, ", ");
 }
 
@@ -201,27 +202,27 @@ std::string render_text(const Diagnostic& diagnostic, const SourceMap& sources, 
   return Renderer(sources, style).render(diagnostic);
 }
 
-std::string render_closing(const std::vector<Diagnostic>& list, std::size_t allowed) {
-  if (list.empty()) return allowed > 0 ? numbers(list, allowed) + "\n" : "";
-  const auto worst =  // an error stops the build
+std::string render_summary(const std::vector<Diagnostic>& list, std::size_t suppressed) {
+  if (list.empty()) return suppressed > 0 ? numbers(list, suppressed) + "\n" : "";
+  const auto worst =  // prefer an error to a warning
       std::find_if(list.begin(), list.end(), [](const auto& d) { return is_error(d.code.severity); });
   const auto& explained = worst == list.end() ? list.front() : *worst;
-  auto text =
-      fmt::format("{}; `herdc explain {}` says more\n", numbers(list, allowed), code_text(explained.code));
+  auto text = fmt::format("{}; run `herdc explain {}` for details\n", numbers(list, suppressed),
+                          code_text(explained.code));
   for (const auto& d : list)
     if (d.code.severity == Severity::warning && d.span.known())
-      return text + fmt::format("a warning that is meant: `allow {} because \"…\"` in its block\n",
+      return text + fmt::format("to suppress a warning, add `allow {} because \"…\"` to its block\n",
                                 code_text(d.code));
   return text;
 }
 
 std::string render_text(const std::vector<Diagnostic>& list, const SourceMap& sources, const TextStyle& style,
-                        std::size_t allowed) {
+                        std::size_t suppressed) {
   std::string text;
   Quota quota(style.per_code);
   for (const auto& diagnostic : list)
     if (quota.admit(diagnostic)) text += render_text(diagnostic, sources, style) + "\n";
-  return text + quota.summary() + render_closing(list, allowed);
+  return text + quota.summary() + render_summary(list, suppressed);
 }
 
 std::size_t Quota::omitted() const {
@@ -234,8 +235,8 @@ std::string Quota::summary() const {
   std::string text;
   for (const auto& [code, count] : counts_)
     if (count > per_code_)
-      text +=
-          fmt::format("{} more of {} not shown; `--limit mistakes=N` shows more\n", count - per_code_, code);
+      text += fmt::format("{} more of {} not shown; use `--limit errors=N` to show more\n", count - per_code_,
+                          code);
   return text;
 }
 

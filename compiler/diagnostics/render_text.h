@@ -9,23 +9,24 @@
 
 namespace herdc::diagnostics {
 
+/// Options for rendering diagnostics.
 struct TextStyle {
   bool color = false;
-  std::size_t width = 0;                     ///< columns; 0: lines are as long as they are
-  std::string root = "";                     ///< what stands before paths of the project: "", or "east/"
-  std::size_t per_code = Limits{}.mistakes;  ///< maximum number of diagnostics printed for one code
+  std::size_t width = 0;                   ///< in columns; 0 disables wrapping
+  std::string root = "";                   ///< prefix for project paths, such as "east/"
+  std::size_t per_code = Limits{}.errors;  ///< maximum number of diagnostics printed for one code
 };
 
-/// As somebody sees it who stands where `root` begins; what is built in (`std:…`) stays as it is.
+/// Prefixes a project path with `root`. Standard library paths (`std:…`) are returned unchanged.
 std::string path_from(std::string_view root, std::string_view path);
 
-/// The form for people: place, code, message, an excerpt with carets, notes, hints. Nothing of the input
-/// reaches the terminal raw: control and bidirectional characters are shown as escapes.
+/// Renders a diagnostic with its location, source excerpt, notes and hints. Escapes control and bidirectional
+/// characters, so the result is safe for a terminal.
 std::string render_text(const Diagnostic& diagnostic, const SourceMap& sources, const TextStyle& style);
 
-/// The numbers ("2 errors, 1 warning, 3 allowed"), and how to learn more or to allow a warning; "" when there
-/// is nothing.
-std::string render_closing(const std::vector<Diagnostic>& list, std::size_t allowed = 0);
+/// Renders the totals ("2 errors, 1 warning") and a pointer to `herdc explain`. `suppressed` is the number of
+/// suppressed diagnostics. Returns "" if there is nothing to count.
+std::string render_summary(const std::vector<Diagnostic>& list, std::size_t suppressed = 0);
 
 /// Limits how many diagnostics of each code are printed, so that a flood of one code hides no other code.
 class Quota {
@@ -46,6 +47,6 @@ class Quota {
 
 /// Renders up to `style.per_code` diagnostics of each code, followed by the totals.
 std::string render_text(const std::vector<Diagnostic>& list, const SourceMap& sources, const TextStyle& style,
-                        std::size_t allowed = 0);
+                        std::size_t suppressed = 0);
 
 }  // namespace herdc::diagnostics

@@ -6,8 +6,8 @@
 
 namespace herdc::diagnostics {
 
-/// A hint that knows what to write: `right` where `wrong` stands in the place of the diagnostic. The sentence
-/// may be empty, when the message says it already.
+/// Creates a hint with a fix that replaces `wrong` with `right` inside the diagnostic's span. If `sentence`
+/// is empty, only the fix is added.
 inline Suggestion replacing(std::string sentence, std::string wrong, std::string right) {
   Suggestion suggestion(std::move(sentence));
   suggestion.wrong = std::move(wrong);

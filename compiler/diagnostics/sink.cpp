@@ -13,23 +13,24 @@ namespace herdc::diagnostics {
 
 namespace {
 
-/// By where it begins: a place that remembers what it comes from (`Origins`) has no end.
-bool lies_in(Span place, Span region) {
+/// Returns true if `place` starts inside `region`.
+bool starts_in(Span place, Span region) {
   return place.known() && is_inside({place.file, place.begin, place.begin}, region);
 }
 
-/// One of its places is enough: the mistake may stand in a component, and the block use that. What is said of
-/// the exception itself is none of its matters.
-bool covers(const Suppression& allowance, const Diagnostic& diagnostic) {
-  return diagnostic.code.number == allowance.code.number && diagnostic.span != allowance.place &&
-         (lies_in(diagnostic.span, allowance.region) ||
+/// Returns true if the diagnostic or one of its notes is in the suppressed region. A note is enough, because
+/// the diagnostic may be in a component that the block instantiates. A suppression never covers a diagnostic
+/// about itself.
+bool covers(const Suppression& suppression, const Diagnostic& diagnostic) {
+  return diagnostic.code.number == suppression.code.number && diagnostic.span != suppression.place &&
+         (starts_in(diagnostic.span, suppression.region) ||
           std::any_of(diagnostic.notes.begin(), diagnostic.notes.end(),
-                      [&](const Note& note) { return lies_in(note.span, allowance.region); }));
+                      [&](const Note& note) { return starts_in(note.span, suppression.region); }));
 }
 
-/// Without the name of the block that a component's mistake was found for: `mine.web` and `yours.web` are one
-/// mistake. What does not hold (`parts`) is each block's own.
-std::string wording(const Diagnostic& diagnostic) {
+/// Returns the message without the instance name, so that an error in a component is reported once for all
+/// its instances. Failed conditions stay separate, because their values differ.
+std::string message_key(const Diagnostic& diagnostic) {
   auto text = diagnostic.message;
   if (diagnostic.parts.empty())
     for (const auto& name : diagnostic.made_for)
@@ -37,47 +38,50 @@ std::string wording(const Diagnostic& diagnostic) {
   return text;
 }
 
-/// By place, code and message, each once.
-void sort_once(std::vector<Diagnostic>& list) {
+/// Sorts by span, code and message, and removes duplicates.
+void sort_unique(std::vector<Diagnostic>& list) {
   const auto key = [](const Diagnostic& d) { return std::tie(d.span, d.code.number, d.message); };
   std::stable_sort(list.begin(), list.end(), [&](const auto& a, const auto& b) { return key(a) < key(b); });
   std::set<std::tuple<Span, int, std::string>> known;
-  std::erase_if(
-      list, [&](const Diagnostic& d) { return !known.emplace(d.span, d.code.number, wording(d)).second; });
+  std::erase_if(list, [&](const Diagnostic& d) {
+    return !known.emplace(d.span, d.code.number, message_key(d)).second;
+  });
 }
 
-/// What does not exist is missed wherever it is read: perhaps the declaration has the misspelt name.
-bool is_about_something_missing(const Diagnostic& diagnostic) {
+/// Returns true for undefined-name errors. These repeat at every use when the declaration itself is
+/// misspelled.
+bool is_undefined_name(const Diagnostic& diagnostic) {
   const auto number = diagnostic.code.number;
   return number == catalog::unknown_name.code.number || number == catalog::unknown_member.code.number ||
          number == catalog::no_such_element.code.number;
 }
 
-/// All places are changed together, and nobody knows whether it is they that are wrong.
-void add_place(Diagnostic& first, const Diagnostic& other, std::size_t places) {
+/// Merges `other` into `first`. The combined fix edits every use and is unsafe, because the declaration may
+/// be at fault.
+void merge_use(Diagnostic& first, const Diagnostic& other, std::size_t places) {
   constexpr std::size_t shown = 3;
-  if (places <= shown) first.with_note(other.span, "here, too");
+  if (places <= shown) first.with_note(other.span, "also used here");
   if (first.fixes.empty()) return;
   auto& fix = first.fixes.front();
   const bool same =
       !other.fixes.empty() && other.fixes.front().title == fix.title && other.span.file == first.span.file;
-  if (!same) return first.fixes.clear();  // which would leave some of them as they are
+  if (!same) return first.fixes.clear();  // the fix would miss some uses
   first.fixes.resize(1);
   fix.safe = false;
   fix.edits.insert(fix.edits.end(), other.fixes.front().edits.begin(), other.fixes.front().edits.end());
 }
 
-/// One message for all places that miss the same.
-std::vector<Diagnostic> joined(std::vector<Diagnostic> list) {
+/// Merges errors about the same undefined name into one diagnostic.
+std::vector<Diagnostic> merge_repeated_uses(std::vector<Diagnostic> list) {
   std::vector<Diagnostic> result;
   std::map<std::pair<int, std::string>, std::pair<std::size_t, std::size_t>>
-      known;  // the first one, and how many more
+      known;  // index of the first, and number of repeats
   for (auto& diagnostic : list) {
-    if (is_about_something_missing(diagnostic)) {
+    if (is_undefined_name(diagnostic)) {
       const auto [found, fresh] =
           known.try_emplace({diagnostic.code.number, diagnostic.message}, result.size(), 0);
       if (!fresh) {
-        add_place(result[found->second.first], diagnostic, ++found->second.second);
+        merge_use(result[found->second.first], diagnostic, ++found->second.second);
         continue;
       }
     }
@@ -86,11 +90,11 @@ std::vector<Diagnostic> joined(std::vector<Diagnostic> list) {
   return result;
 }
 
-/// A refusal says how to insist.
-Diagnostic with_way_out(Diagnostic diagnostic) {
+/// Adds the hint about `allow` to a suppressible error.
+Diagnostic with_suppression_hint(Diagnostic diagnostic) {
   if (diagnostic.code.severity == Severity::refused)
-    diagnostic.with_hint(
-        fmt::format("where it is meant: `allow {} because \"…\"` in its block", code_text(diagnostic.code)));
+    diagnostic.with_hint(fmt::format("if this is intended, add `allow {} because \"…\"` to the block",
+                                     code_text(diagnostic.code)));
   return diagnostic;
 }
 
@@ -165,7 +169,7 @@ Diagnostic* DiagnosticSink::find(const Code& code, Span place) {
   if (hidden_.contains(code.number)) return nullptr;
   const auto found = std::find_if(list_.begin(), list_.end(), [&](const Diagnostic& diagnostic) {
     return diagnostic.code.number == code.number && (!place.known() || diagnostic.span == place) &&
-           !is_allowed(diagnostic);
+           !is_suppressed(diagnostic);
   });
   return found == list_.end() ? nullptr : &*found;
 }
@@ -178,52 +182,52 @@ bool DiagnosticSink::has_syntax_error_in(Span place) const {
 
 std::size_t DiagnosticSink::errors() const {
   return static_cast<std::size_t>(std::count_if(list_.begin(), list_.end(), [&](const Diagnostic& d) {
-    return is_error(d.code.severity) && !is_allowed(d);
+    return is_error(d.code.severity) && !is_suppressed(d);
   }));
 }
 
-/// Dates of one form are in the order of their text.
-bool DiagnosticSink::is_expired(const Suppression& allowance) const {
-  return !today_.empty() && !allowance.until.empty() && allowance.until < today_;
+/// ISO dates compare correctly as strings.
+bool DiagnosticSink::is_expired(const Suppression& suppression) const {
+  return !today_.empty() && !suppression.until.empty() && suppression.until < today_;
 }
 
-bool DiagnosticSink::is_allowed(const Diagnostic& diagnostic) const {
-  return std::any_of(allowances_.begin(), allowances_.end(), [&](const Suppression& allowance) {
-    return !is_expired(allowance) && covers(allowance, diagnostic);
+bool DiagnosticSink::is_suppressed(const Diagnostic& diagnostic) const {
+  return std::any_of(suppressions_.begin(), suppressions_.end(), [&](const Suppression& suppression) {
+    return !is_expired(suppression) && covers(suppression, diagnostic);
   });
 }
 
-std::vector<Suppression> DiagnosticSink::expired_allowances() const {
+std::vector<Suppression> DiagnosticSink::expired_suppressions() const {
   std::vector<Suppression> result;
-  std::copy_if(allowances_.begin(), allowances_.end(), std::back_inserter(result),
-               [&](const Suppression& allowance) { return is_expired(allowance); });
+  std::copy_if(suppressions_.begin(), suppressions_.end(), std::back_inserter(result),
+               [&](const Suppression& suppression) { return is_expired(suppression); });
   return result;
 }
 
-std::vector<Suppression> DiagnosticSink::unused_allowances() const {
+std::vector<Suppression> DiagnosticSink::unused_suppressions() const {
   std::vector<Suppression> result;
-  for (const auto& allowance : allowances_)
-    if (!is_expired(allowance) &&
-        std::none_of(list_.begin(), list_.end(), [&](const auto& d) { return covers(allowance, d); }))
-      result.push_back(allowance);
+  for (const auto& suppression : suppressions_)
+    if (!is_expired(suppression) &&
+        std::none_of(list_.begin(), list_.end(), [&](const auto& d) { return covers(suppression, d); }))
+      result.push_back(suppression);
   return result;
 }
 
 std::vector<Diagnostic> DiagnosticSink::sorted() const {
   std::vector<Diagnostic> result;
   for (const auto& diagnostic : list_)
-    if (!is_allowed(diagnostic)) result.push_back(with_way_out(diagnostic));
-  sort_once(result);
-  result = joined(std::move(result));
+    if (!is_suppressed(diagnostic)) result.push_back(with_suppression_hint(diagnostic));
+  sort_unique(result);
+  result = merge_repeated_uses(std::move(result));
   for (auto& diagnostic : result) diagnostic = abridged(std::move(diagnostic));
   return result;
 }
 
-std::size_t DiagnosticSink::allowed() const {
+std::size_t DiagnosticSink::suppressed_count() const {
   std::vector<Diagnostic> result;
   for (const auto& diagnostic : list_)
-    if (is_allowed(diagnostic)) result.push_back(diagnostic);
-  sort_once(result);
+    if (is_suppressed(diagnostic)) result.push_back(diagnostic);
+  sort_unique(result);
   return result.size();
 }
 

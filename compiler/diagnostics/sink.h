@@ -14,20 +14,20 @@
 
 namespace herdc::diagnostics {
 
-/// A second place that takes part: the other side of a conflict, the instance that uses a component.
+/// Additional context for a diagnostic, such as the other side of a conflict.
 struct Note {
-  Span span;  ///< unknown for a sentence that has no place
+  Span span;  ///< unknown if the note has no location
   std::string text;
 };
 
-/// One part of a condition and what it was: "count(self.hosts)", "2".
+/// A subexpression of a failed condition and its value, such as "count(self.hosts)" and "2".
 struct Part {
   std::string text;
   std::string value;
 };
 
-/// One mistake. `message` says the situation; `label`, under the carets, what is special about this place;
-/// `hints` the ways out, in full sentences without a period.
+/// An error or warning. `message` states the problem, `label` is printed under the carets, and `hints` say
+/// how to fix it. All three are lowercase and have no final period.
 struct Diagnostic {
   Code code;
   Span span;
@@ -35,18 +35,19 @@ struct Diagnostic {
   std::string label;
   std::vector<Note> notes;
   std::vector<std::string> hints;
-  std::vector<Part> parts = {};  ///< why a condition does not hold
-  /// Path and name of the outermost block whose component has the mistake. The same mistake for another one
-  /// is not said again.
+  std::vector<Part> parts = {};  ///< explains a failed condition
+  /// The path and name of the outermost component instance in which the problem occurred. Used to deduplicate
+  /// across instances.
   std::vector<std::string> made_for = {};
-  std::vector<Fix> fixes = {};  ///< each alone is enough; the best comes first
-  /// Of the block that it is about, where no note has its place: several may be made from one component.
+  std::vector<Fix> fixes = {};  ///< alternatives, best first
+  /// The block that the diagnostic concerns, if no note points to it. Distinguishes the instances of a
+  /// component.
   Span block = {};
 
-  // Not inline: at -O3 gcc 12 warns without cause about moving a literal's string into the vectors.
+  // Defined out of line to avoid a false GCC 12 warning at -O3.
   Diagnostic& with_label(std::string text);
   Diagnostic& with_note(Span place, std::string text);
-  /// An empty hint (no near name was found, say) is left out. A near name is offered as a fix, too.
+  /// Adds a hint unless it is empty, and a fix if the suggestion has a replacement.
   Diagnostic& with_hint(const Suggestion& suggestion);
   /// Suggests replacing the diagnostic's span, or `place`, with `text`. The fix is not safe (see `Fix`).
   Diagnostic& with_fix(std::string title, std::string text);
@@ -63,19 +64,19 @@ inline bool is_syntax_error(const Code& code) {
   return code.number / 1000 == 1;
 }
 
-/// `allow HERD4110 because "…" until "2027-01-01"`: no warning of this code about anything inside `region`.
+/// An `allow CODE because "…" until "…"` statement, which suppresses `code` inside `region`.
 struct Suppression {
   Code code;
   Span region;
-  Span place;              ///< of the code
-  std::string until = "";  ///< last day on which it holds, as 2027-01-01; "" for no end
+  Span place;              ///< the span of the code in the statement
+  std::string until = "";  ///< the last valid day as YYYY-MM-DD; "" if it never expires
 };
 
-/// Collects what the phases find. A diagnostic with the code, place and message of an earlier one is dropped
-/// when the list is taken.
+/// Collects the diagnostics of a compilation and applies suppressions.
 class DiagnosticSink {
  public:
-  /// The reference stays good as long as the sink.
+  /// Reports a diagnostic from the catalog. Returns it for adding notes and hints; later reports do not
+  /// invalidate the reference.
   template <class... Args>
   Diagnostic& report(const Definition<Args...>& definition, Span span,
                      const std::type_identity_t<Args>&... args) {
@@ -88,45 +89,46 @@ class DiagnosticSink {
   }
   Diagnostic& add(Diagnostic diagnostic);
 
-  /// The first one of this code, for what turns out to be the same mistake; at `place` only when that is
-  /// known. Null when there is none that is shown.
+  /// Returns the first visible diagnostic with `code`, at `place` if that is known, or null.
   Diagnostic* find(const Code& code, Span place = {});
   /// Returns whether a syntax error was reported inside `place`.
   bool has_syntax_error_in(Span place) const;
-  /// Numbers of codes that nobody wants to hear of: nothing may be said by way of them only.
+  /// Marks codes that the user has deselected. `find` skips them, so that no other problem is merged into a
+  /// diagnostic that will not be shown.
   void hide(std::set<int> numbers) { hidden_ = std::move(numbers); }
 
   bool has_errors() const { return errors() > 0; }
+  /// Returns the number of errors that are not suppressed.
   std::size_t errors() const;
-  /// What stands at `place` was left out, because of a mistake that is reported.
+  /// Records that the construct at `place` was skipped because of an error that should have been reported.
   void left_out(Span place) {
     if (!left_out_) left_out_ = place;
   }
-  /// The first of them when no mistake is reported at all: then the compiler is wrong, not its input.
+  /// Returns the first skipped construct if no error was reported, which indicates a compiler bug.
   std::optional<Span> unexplained() const { return has_errors() ? std::nullopt : left_out_; }
-  void allow(Suppression allowance) { allowances_.push_back(std::move(allowance)); }
-  /// As 2026-11-25. Until it is said, no allowance expires.
+  void allow(Suppression suppression) { suppressions_.push_back(std::move(suppression)); }
+  /// Sets the date (YYYY-MM-DD) against which suppressions expire. Without a date, none expires.
   void set_today(std::string today) { today_ = std::move(today); }
   const std::string& today() const { return today_; }
-  std::vector<Suppression> expired_allowances() const;
-  /// Those that keep nothing from being shown.
-  std::vector<Suppression> unused_allowances() const;
-  /// Ordered by file (in order of the map), place and code; without what is allowed.
+  std::vector<Suppression> expired_suppressions() const;
+  /// Returns the unexpired suppressions that match no diagnostic.
+  std::vector<Suppression> unused_suppressions() const;
+  /// Returns the unsuppressed diagnostics without duplicates, sorted by file, position and code.
   std::vector<Diagnostic> sorted() const;
-  /// How many are not in `sorted` because they are allowed.
-  std::size_t allowed() const;
+  /// Returns the number of suppressed diagnostics.
+  std::size_t suppressed_count() const;
 
-  /// A place in the list, for `take_since`.
+  /// Returns the current position in the list, for `take_since`.
   std::size_t mark() const { return list_.size(); }
-  /// Takes back what was reported after `mark`.
+  /// Removes and returns the diagnostics reported after `mark`.
   std::vector<Diagnostic> take_since(std::size_t mark);
 
  private:
-  bool is_expired(const Suppression& allowance) const;
-  bool is_allowed(const Diagnostic& diagnostic) const;
+  bool is_expired(const Suppression& suppression) const;
+  bool is_suppressed(const Diagnostic& diagnostic) const;
 
   std::deque<Diagnostic> list_;
-  std::vector<Suppression> allowances_;
+  std::vector<Suppression> suppressions_;
   std::set<int> hidden_;
   std::string today_;
   std::optional<Span> left_out_;

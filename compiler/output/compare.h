@@ -8,42 +8,40 @@
 
 #include "compiler/output/content.h"
 #include "compiler/output/manifest.h"
-#include "compiler/output/seen.h"
 #include "compiler/output/snapshot.h"
 
 namespace herdc::output {
 
-/// Paths, sorted; each path of the tree in exactly one list.
+/// The differences between a generated directory and its desired contents. Each path is in exactly one of the
+/// sorted lists.
 struct Changes {
   std::vector<std::string> added;
-  std::vector<std::string> changed;  ///< other bytes, or another executable bit
-  std::vector<std::string>
-      modes;  ///< right but for other permission bits (a checkout under an unusual umask)
-  std::vector<std::string> removed;  ///< herdc's own that are no longer wanted
+  std::vector<std::string> changed;  ///< different contents or executable bit
+  std::vector<std::string> modes;    ///< only other permission bits differ
+  std::vector<std::string> removed;  ///< generated earlier and now obsolete
   std::vector<std::string> unchanged;
-  std::vector<std::string>
-      foreign;  ///< not herdc's: kept; a directory ends in `/` and stands for all below it
+  std::vector<std::string> foreign;  ///< unmanaged and preserved; directories end in `/`
   /// The files of `changed` and `removed` whose line endings were converted after herdc wrote them.
   std::set<std::string> converted = {};
 
   bool nothing() const { return added.empty() && changed.empty() && modes.empty() && removed.empty(); }
 };
 
-/// A tree as it is, against what it shall be.
+/// The result of comparing a generated directory with its desired contents.
 struct Comparison {
   Changes changes;
-  /// The one that stands in the tree; without files when there is none.
-  std::shared_ptr<const Manifest> manifest = std::make_shared<Manifest>();
-  /// Of all directories above any file of both manifests.
+  /// The manifest on disk. Empty if there is none.
+  Manifest manifest;
+  /// The managed directories as they are on disk.
   Snapshot snapshot;
   /// The digest that each file of `changes.removed` has on disk.
   std::map<std::string, std::string> removed_digests;
 };
 
-/// What stops the build is reported: a file of herdc's that was edited, another one where a generated file
-/// must go, a manifest that cannot be understood. Then the changes are incomplete and nothing may be written.
-/// What was `seen` in the tree need not be read again. With a `free_core`, two threads read.
-Result<Comparison> compare(const Directory& tree, const Content& content, const Seen& seen,
-                           DiagnosticSink& sink, bool free_core = true);
+/// Compares `tree` with `content`.
+///
+/// Reports manually edited files, unmanaged files that would be overwritten, and an invalid manifest. After
+/// such an error the result is incomplete and the caller must not write anything.
+Result<Comparison> compare(const Directory& tree, const Content& content, DiagnosticSink& sink);
 
 }  // namespace herdc::output

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/base/hash.h"
-#include "compiler/base/in_pieces.h"
+#include "compiler/base/parallel.h"
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
@@ -14,12 +14,13 @@ Span origin_of(const artifact::Artifact& artifact) {
   return places.empty() ? Span{} : places.front();
 }
 
-/// What herdc keeps for itself in every directory, beside the general rules.
-std::string problem_of(const std::string& path) {
+/// Returns why `path` is invalid or reserved, or "".
+std::string validate_entry(const std::string& path) {
   if (auto problem = artifact::path_problem(path); !problem.empty()) return problem;
   if (path.find(".herdc-") == std::string::npos) return "";
   for (const auto& component : split(path, "/"))
-    if (component.starts_with(".herdc-")) return fmt::format("names such as `{}` are herdc's own", component);
+    if (component.starts_with(".herdc-"))
+      return fmt::format("the name `{}` is reserved for herdc", component);
   return "";
 }
 
@@ -35,31 +36,19 @@ constexpr std::string_view attributes_text =
 /// group of machines on another from being inserted at the same position.
 constexpr const char* attributes_owner = "line endings";
 
-using File = std::map<std::string, artifact::Artifact>::const_iterator;
-std::map<std::string, NewFile> new_files_of(File begin, File end) {
-  std::map<std::string, NewFile> files;
-  for (; begin != end; ++begin) {
-    const auto& [path, artifact] = *begin;
-    files.emplace_hint(
-        files.end(), path,
-        NewFile{artifact.bytes, artifact.executable, sha256(artifact.bytes), origin_of(artifact)});
-  }
-  return files;
-}
-
 }  // namespace
 
 void validate(const artifact::Tree& tree, DiagnosticSink& sink) {
   const auto name_problem =
-      tree.name.find('/') == std::string::npos ? problem_of(tree.name) : "it has a slash";
+      tree.name.find('/') == std::string::npos ? validate_entry(tree.name) : "it contains a slash";
   if (!name_problem.empty()) sink.report(catalog::output_path, {}, tree.name, name_problem);
   for (const auto& [path, artifact] : tree.artifacts)
-    if (const auto problem = problem_of(path); !problem.empty())
+    if (const auto problem = validate_entry(path); !problem.empty())
       sink.report(catalog::output_path, origin_of(artifact), path, problem);
   const auto manifest = tree.artifacts.find(std::string(manifest_name));
   if (manifest != tree.artifacts.end())
     sink.report(catalog::output_path, origin_of(manifest->second), manifest_name,
-                "it is herdc's own manifest");
+                "the name is reserved for the manifest");
   std::vector<std::string_view> paths{manifest_name};
   for (const auto& [path, artifact] : tree.artifacts) paths.push_back(path);
   for (const auto& sentence : artifact::collisions(paths))
@@ -67,15 +56,19 @@ void validate(const artifact::Tree& tree, DiagnosticSink& sink) {
 }
 
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts) {
-  for (auto& piece : in_pieces(tree.artifacts, new_files_of))
-    while (!piece.empty()) content.files.insert(content.files.end(), piece.extract(piece.begin()));
+  std::vector<NewFile*> files;
+  for (const auto& [path, artifact] : tree.artifacts)
+    files.push_back(&(content.files[path] = {artifact.bytes, artifact.executable, "", origin_of(artifact)}));
+  parallel_for_batches(files.size(), [&](std::size_t begin, std::size_t end) {
+    for (auto i = begin; i < end; ++i) files[i]->sha256 = sha256(files[i]->bytes);
+  });
   content.manifest.facts = {facts.herdc_version, facts.entry, facts.ordinals};
   auto& listed = content.manifest.files;
   auto file = content.files.begin();
   for (const auto& [path, artifact] : tree.artifacts) {
     const auto emitted = facts.emitted_owners.find(artifact.owner);
     const auto& owner = emitted == facts.emitted_owners.end() ? artifact.owner : emitted->second;
-    listed.emplace_hint(listed.end(), path, FileFacts{artifact.executable, (file++)->second.sha256, owner});
+    listed.emplace_hint(listed.end(), path, FileRecord{artifact.executable, (file++)->second.sha256, owner});
   }
   const std::string attributes(attributes_name);
   content.files[attributes] = {attributes_text, false, sha256(attributes_text), {}};
@@ -88,9 +81,8 @@ void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& fac
 std::set<std::string> own_directories(const Manifest& manifest, const Content& content) {
   auto directories = directories_of(manifest.files);
   directories.merge(directories_of(content.files));
-  // Its files are linked into a new tree like others: bundles must not be what keeps one from being
-  // exchanged.
-  if (directories.contains(parent_of(bundle_directory))) directories.emplace(bundle_directory);
+  // Treat the bundle directory as managed, so that it does not prevent an atomic exchange.
+  if (directories.contains(parent_path(bundle_directory))) directories.emplace(bundle_directory);
   return directories;
 }
 

@@ -12,15 +12,15 @@
 namespace herdc::output {
 
 struct NewFile {
-  std::string_view bytes;  ///< of the artifact, or of Content::manifest_text
+  std::string_view bytes;  ///< points into the artifact or `Content::manifest_text`
   bool executable = false;
   std::string sha256;
-  Span origin;  ///< the main source place of its first line
+  Span origin;  ///< the primary origin of its first line
 
   unsigned mode() const { return executable ? 0755 : 0644; }
 };
 
-/// Everything that a tree shall consist of, the manifest included. Refers to the artifacts.
+/// The desired contents of a generated directory, including the manifest. Borrows from the artifacts.
 struct Content {
   Content() = default;
   Content(const Content&) = delete;
@@ -31,13 +31,13 @@ struct Content {
   std::map<std::string, NewFile> files;
 };
 
-/// A file whose path cannot be, or that cannot stand beside another one, is a diagnostic. Touches no disk.
+/// Reports artifacts whose paths are invalid or collide. Does not access the disk.
 void validate(const artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Fills `content` with the artifacts of `tree`, a `.gitattributes` file and the manifest of both.
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts);
 
-/// Those above any file of the old manifest or of what is to come.
+/// Returns the directories that herdc manages: the ancestors of all old and new files.
 std::set<std::string> own_directories(const Manifest& manifest, const Content& content);
 
 }  // namespace herdc::output

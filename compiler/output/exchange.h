@@ -4,31 +4,30 @@
 #include <string>
 
 #include "compiler/output/compare.h"
-#include "compiler/output/directory.h"
-#include "compiler/output/head_start.h"
+#include "compiler/output/paths.h"
 
 namespace herdc::output {
 
-/// One tree to be written, and all that is known of what stands there.
-struct Work {
+/// A generated directory to write, and the comparison with its current state.
+struct WriteJob {
   const Directory& output;  ///< locked
-  const std::string& name;  ///< of the tree in it
-  const Directory* tree;    ///< null when there is none yet
+  const std::string& name;  ///< of the generated directory in `output`
+  const Directory* tree;    ///< null if it does not exist yet
   const Comparison& comparison;
   const Content& content;
 };
 
-/// Done, or why this way cannot be used here ("`.git` is not empty"); then nothing has changed.
+/// The outcome of an exchange. If `obstacle` is set, it says why no exchange is possible, and nothing has
+/// changed.
 struct Attempt {
   std::optional<std::string> obstacle;
 };
 
-/// Stages the whole tree beside the old one and swaps the two in one step: whoever looks sees the old or the
-/// new. Files that stay are linked into it and keep their inode. A head start is used if all that it has
-/// linked is unchanged, and removed otherwise.
-Result<Attempt> exchange(const Work& work, std::optional<HeadStart> start);
+/// Builds the new directory next to the old one and swaps the two atomically with renameat2(2). Unchanged
+/// files are hard-linked and keep their inode.
+Result<Attempt> exchange(const WriteJob& work);
 
-/// Finishes or undoes what a killed exchange has left in `output`.
+/// Completes or rolls back the exchanges that killed builds left in `output`.
 Status recover_exchanges(const Directory& output, DiagnosticSink& sink);
 
 }  // namespace herdc::output

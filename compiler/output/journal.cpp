@@ -2,51 +2,136 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
+#include <string>
+
 #include "compiler/base/hash.h"
-#include "compiler/output/journal_file.h"
+#include "compiler/base/json.h"
+#include "compiler/base/result.h"
+#include "compiler/base/text.h"
 #include "compiler/output/paths.h"
 #include "compiler/output/stage.h"
 
 namespace herdc::output {
 namespace {
 
+/// The pending changes to a directory, by path. A journal on disk is untrusted input, so its paths are
+/// validated.
+struct Journal {
+  struct Write {
+    std::string staged;  ///< name of the file in the stage
+    std::string sha256;
+    std::string was;  ///< digest of the replaced file; "" for a new file
+  };
+  std::map<std::string, Write> writes;
+  /// Maps each new directory to an empty one in the staging directory. Renaming that needs no free disk
+  /// space.
+  std::map<std::string, std::string> directories;
+  std::map<std::string, std::string> removals;  ///< path → digest
+};
+
+using Object = json::Value::Object;
+
+std::string text_of(const json::Value* value) {
+  return value == nullptr || value->text() == nullptr ? "" : *value->text();
+}
+
+std::map<std::string, std::string> strings_of(const json::Value* value) {
+  std::map<std::string, std::string> result;
+  if (value != nullptr && value->object() != nullptr)
+    for (const auto& [key, text] : *value->object()) result[key] = text_of(&text);
+  return result;
+}
+
+Object object_of(const std::map<std::string, std::string>& strings) {
+  Object result;
+  for (const auto& [key, text] : strings) result[key] = text;
+  return result;
+}
+
+bool is_number(const std::string& text) {
+  return !text.empty() && text.size() < 10 && std::all_of(text.begin(), text.end(), is_digit);
+}
+
+std::string validate_entry(const Journal& journal) {
+  for (const auto& [path, write] : journal.writes) {
+    if (const auto why = generated_path_problem(path); !why.empty()) return why;
+    if (!is_number(write.staged) || write.sha256.empty())
+      return fmt::format("the entry of `{}` is incomplete", path);
+  }
+  for (const auto& [path, digest] : journal.removals)
+    if (const auto why = generated_path_problem(path); !why.empty()) return why;
+  for (const auto& [path, staged] : journal.directories) {
+    if (const auto why = generated_path_problem(path); !why.empty()) return why;
+    if (!is_number(staged)) return fmt::format("the entry of `{}` is incomplete", path);
+  }
+  return "";
+}
+
+std::string render_journal(const Journal& journal) {
+  Object writes;
+  for (const auto& [path, write] : journal.writes)
+    writes[path] = Object{{"staged", write.staged}, {"sha256", write.sha256}, {"was", write.was}};
+  return json::write(Object{{"format", 1},
+                            {"directories", object_of(journal.directories)},
+                            {"removals", object_of(journal.removals)},
+                            {"writes", writes}});
+}
+
+Result<Journal> parse_journal(std::string_view text) {
+  const auto root = json::parse(text);
+  if (!root) return root.failure();
+  const auto* format = root->member("format");
+  if (format == nullptr || format->integer() == nullptr || *format->integer() != 1)
+    return Failure{"unsupported journal format"};
+  Journal journal;
+  journal.directories = strings_of(root->member("directories"));
+  journal.removals = strings_of(root->member("removals"));
+  if (const auto* writes = root->member("writes"); writes != nullptr && writes->object() != nullptr)
+    for (const auto& [path, write] : *writes->object())
+      journal.writes[path] = {text_of(write.member("staged")), text_of(write.member("sha256")),
+                              text_of(write.member("was"))};
+  if (const auto problem = validate_entry(journal); !problem.empty()) return Failure{printable(problem)};
+  return journal;
+}
+
 constexpr const char* journal_name = "journal";
 constexpr const char* draft_name = "journal.draft";
 constexpr std::uint64_t max_journal_bytes = 64u << 20;
 
-/// Digest of the regular file at `path`; "" when nothing stands there, "?" for anything else.
+/// Returns the digest of the regular file at `path`, "" if it is missing or a directory, and "?" otherwise.
 Result<std::string> digest_at(const Directory& tree, const std::string& path) {
-  const auto parent = tree.open_below(parent_of(path));
+  const auto parent = tree.open_below(parent_path(path));
   if (!parent) {
     const auto error = parent.failure().error_number;
     if (error == ENOENT || error == ENOTDIR) return std::string();
     return parent.failure();
   }
-  const auto entry = parent->entry(leaf_of(path));
+  const auto entry = parent->entry(base_name(path));
   if (!entry) return entry.failure();
   if (entry->kind == FileKind::missing || entry->kind == FileKind::directory) return std::string();
   if (entry->kind != FileKind::regular) return std::string("?");
-  const auto bytes = parent->read(leaf_of(path), max_file_bytes);
+  const auto bytes = parent->read(base_name(path), max_file_bytes);
   if (!bytes) return bytes.failure();
   return sha256(*bytes);
 }
 
 Result<Directory> parent_in(const Directory& tree, const std::string& path) {
   for (const auto& directory : directories_above(path)) {
-    const auto above = tree.open_below(parent_of(directory));
+    const auto above = tree.open_below(parent_path(directory));
     if (!above) return above.failure();
-    const auto status = above->create_directory(leaf_of(directory), 0755);
+    const auto status = above->create_directory(base_name(directory), 0755);
     if (!status && status.failure().error_number != EEXIST) return status.failure();
   }
-  return tree.open_below(parent_of(path));
+  return tree.open_below(parent_path(path));
 }
 
-/// Directories that are empty now go, from the inside out. (One that stayed would be taken for the user's
-/// later.)
+/// Removes the empty ancestors of `path`, which later builds would otherwise treat as unmanaged.
 Status remove_empty_directories(const Directory& tree, const std::string& path) {
-  for (auto directory = parent_of(path); !directory.empty(); directory = parent_of(directory)) {
-    const auto parent = tree.open_below(parent_of(directory));
-    const auto status = parent ? parent->remove_directory(leaf_of(directory)) : Status(parent.failure());
+  for (auto directory = parent_path(path); !directory.empty(); directory = parent_path(directory)) {
+    const auto parent = tree.open_below(parent_path(directory));
+    const auto status = parent ? parent->remove_directory(base_name(directory)) : Status(parent.failure());
     const int error = status ? 0 : status.failure().error_number;
     if (error == ENOTEMPTY) return success();
     if (error != 0 && error != ENOENT && error != ENOTDIR) return status;
@@ -58,12 +143,12 @@ Status remove_file(const Directory& tree, const std::string& path, const std::st
   const auto found = digest_at(tree, path);
   if (!found) return found.failure();
   if (*found != digest) return success();
-  const auto parent = tree.open_below(parent_of(path));
+  const auto parent = tree.open_below(parent_path(path));
   if (!parent) return parent.failure();
-  return parent->remove_file(leaf_of(path));
+  return parent->remove_file(base_name(path));
 }
 
-/// Only where directories stand in directories and nothing else does.
+/// Removes a hierarchy of empty directories. Fails if it contains a file.
 Status remove_directories(const Directory& parent, const std::string& name) {
   const auto directory = parent.open_below(name);
   if (!directory) return directory.failure();
@@ -74,7 +159,7 @@ Status remove_directories(const Directory& parent, const std::string& name) {
   return parent.remove_directory(name);
 }
 
-/// Renaming what is no longer in the stage has been done by the run before.
+/// Moves a staged file into place, unless an interrupted build has already done so.
 Status put_file(const Directory& tree, const Directory& stage, const std::string& path,
                 const std::string& staged) {
   const auto entry = stage.entry(staged);
@@ -82,25 +167,25 @@ Status put_file(const Directory& tree, const Directory& stage, const std::string
   if (!entry->exists()) return success();
   const auto parent = parent_in(tree, path);
   if (!parent) return parent.failure();
-  auto status = stage.rename_to(staged, *parent, leaf_of(path));
+  auto status = stage.rename_to(staged, *parent, base_name(path));
   if (status || status.failure().error_number != EISDIR) return status;
-  if (status = remove_directories(*parent, leaf_of(path)); !status) return status;
-  return stage.rename_to(staged, *parent, leaf_of(path));
+  if (status = remove_directories(*parent, base_name(path)); !status) return status;
+  return stage.rename_to(staged, *parent, base_name(path));
 }
 
 Status put_directory(const Directory& tree, const Directory& stage, const std::string& path,
                      const std::string& staged) {
   const auto parent = parent_in(tree, path);
   if (!parent) return parent.failure();
-  const auto there = parent->entry(leaf_of(path));
+  const auto there = parent->entry(base_name(path));
   if (!there) return there.failure();
   const auto ready = stage.entry(staged);
   if (!ready) return ready.failure();
   if (there->exists() || !ready->exists()) return success();
-  return stage.rename_to(staged, *parent, leaf_of(path));
+  return stage.rename_to(staged, *parent, base_name(path));
 }
 
-/// Every step may have been done already.
+/// Applies a journal. Idempotent, so that it can be repeated after a crash.
 Status apply(const Directory& tree, const Directory& stage, const Journal& journal) {
   for (const auto& [path, digest] : journal.removals)
     if (const auto status = remove_file(tree, path, digest); !status) return status;
@@ -121,17 +206,17 @@ Status apply(const Directory& tree, const Directory& stage, const Journal& journ
 Status finish(const Directory& tree, const std::string& stage_name, const Directory& stage,
               const Journal& journal) {
   if (const auto status = apply(tree, stage, journal); !status)
-    return Failure{fmt::format("{}; `{}` is half written, and the next build finishes it",
-                               status.failure().message, tree.shown()),
+    return Failure{fmt::format("{}; `{}` is partially written; the next build will complete it",
+                               status.failure().message, tree.display_path()),
                    status.failure().error_number};
   auto status = stage.remove_file(journal_name);
   if (status) status = tree.remove_all(stage_name);
-  return status ? status : Status(in_place_but(status.failure(), stage));
+  return status ? status : Status(cleanup_failure(status.failure(), stage));
 }
 
-class Draft {
+class JournalBuilder {
  public:
-  Draft(const Work& work, const Directory& tree, const Directory& stage)
+  JournalBuilder(const WriteJob& work, const Directory& tree, const Directory& stage)
       : work_(work), tree_(tree), stage_(stage) {}
 
   Result<Journal> stage_all() {
@@ -148,11 +233,11 @@ class Draft {
   std::string next_name() { return std::to_string(count_++); }
 
   Status stage_directories() {
-    const auto& standing = work_.comparison.snapshot.entries;
+    const auto& entry_at = work_.comparison.snapshot.entries;
     for (const auto& [file, content] : work_.content.files)
       for (const auto& path : directories_above(file)) {
-        const auto found = standing.find(path);
-        if (found != standing.end() && found->second.kind == FileKind::directory) continue;
+        const auto found = entry_at.find(path);
+        if (found != entry_at.end() && found->second.kind == FileKind::directory) continue;
         const auto [entry, fresh] = journal_.directories.try_emplace(path);
         if (!fresh) continue;
         entry->second = next_name();
@@ -170,63 +255,61 @@ class Draft {
     return stage_.create_file(staged, file.bytes, file.mode());
   }
 
-  const Work& work_;
+  const WriteJob& work_;
   const Directory& tree_;
   const Directory& stage_;
   Journal journal_;
   int count_ = 0;
 };
 
-/// From the rename on, the work is going to be done.
+/// Makes the journal durable. The rename is the commit point.
 Status commit(const Directory& stage, const Journal& journal) {
-  if (const auto status = stage.create_file(draft_name, render(journal), 0600); !status) return status;
+  if (const auto status = stage.create_file(draft_name, render_journal(journal), 0600); !status)
+    return status;
   if (const auto status = stage.sync_file_system(); !status) return status;
   if (const auto status = stage.rename_to(draft_name, stage, journal_name); !status) return status;
   return stage.sync();
 }
 
-/// A mount point within the tree would let the renames fail half way.
-Status check_mount_points(const Work& work) {
+/// Rejects mount points inside the tree, across which the renames would fail partway.
+Status check_mount_points(const WriteJob& work) {
   for (const auto& path : work.comparison.snapshot.own) {
     const auto found = work.comparison.snapshot.entries.find(path);
     if (found == work.comparison.snapshot.entries.end() || !found->second.mount_point) continue;
-    return Failure{
-        fmt::format(
-            "cannot write `{}`: it is a mount point within a generated tree; mount the whole tree, or "
-            "unmount this",
-            work.tree->shown(path)),
-        EXDEV};
+    return Failure{fmt::format("cannot write `{}`: it is a mount point inside a generated directory; unmount "
+                               "it, or mount the whole directory instead",
+                               work.tree->display_path(path)),
+                   EXDEV};
   }
   return success();
 }
 
-Status write_into(const Work& work, const Directory& tree) {
+Status write_into(const WriteJob& work, const Directory& tree) {
   if (const auto status = check_mount_points(work); !status) return status;
   auto stage = Stage::create(tree);
   if (!stage) return stage.failure();
   const auto named = stage->directory().open_below("");
   if (!named) return named.failure();
-  const auto journal = Draft(work, tree, *named).stage_all();
+  const auto journal = JournalBuilder(work, tree, *named).stage_all();
   if (!journal) return journal.failure();
   if (const auto status = commit(*named, *journal); !status) return status;
   stage->keep();
   return finish(tree, stage->name(), *named, *journal);
 }
 
-/// What stands at each place must be what stood there then, or nothing, or already what shall stand there.
+/// Checks that each affected file is missing or has its old or its new contents. Reports the others.
 bool untouched(const Directory& tree, const Journal& journal, DiagnosticSink& sink) {
   bool all = true;
   const auto expect = [&](const std::string& path, const std::string& one, const std::string& other) {
     const auto found = digest_at(tree, path);
     if (found && (found->empty() || *found == one || *found == other)) return;
     all = false;
-    const auto shown = tree.shown(path);
-    sink.report(catalog::generated_file_edited, {}, shown, "was changed by hand")
+    const auto display_path = tree.display_path(path);
+    sink.report(catalog::generated_file_edited, {}, display_path, "was edited manually")
         .with_note(
-            {},
-            "the build before this one was interrupted while it wrote this tree, and must be finished first")
-        .with_hint(fmt::format("put it back: `git checkout -- {}`", shown))
-        .with_hint(fmt::format("or delete it, to have it written anew: `rm {}`", shown));
+            {}, "the previous build was interrupted while writing this directory and must be completed first")
+        .with_hint(fmt::format("restore it: `git checkout -- {}`", display_path))
+        .with_hint(fmt::format("or delete it, so that it is regenerated: `rm {}`", display_path));
   };
   for (const auto& [path, write] : journal.writes) expect(path, write.was, write.sha256);
   for (const auto& [path, digest] : journal.removals) expect(path, digest, digest);
@@ -243,20 +326,20 @@ Status recover_journal(const Directory& tree, const std::string& stage_name, Dia
   if (!text) return text.failure();
   const auto journal = parse_journal(*text);
   if (!journal)
-    return Failure{fmt::format("cannot finish an interrupted build: `{}`: {}", stage->shown(journal_name),
-                               journal.failure().message)};
+    return Failure{fmt::format("cannot complete an interrupted build: `{}`: {}",
+                               stage->display_path(journal_name), journal.failure().message)};
   if (!untouched(tree, *journal, sink)) return success();
   return finish(tree, stage_name, *stage, *journal);
 }
 
 }  // namespace
 
-Status write_by_journal(const Work& work) {
+Status write_by_journal(const WriteJob& work) {
   if (work.tree != nullptr) return write_into(work, *work.tree);
   if (const auto status = work.output.create_directory(work.name, 0755); !status) return status;
   const auto tree = work.output.open_below(work.name);
   const auto status = tree ? write_into(work, *tree) : Status(tree.failure());
-  if (!status) (void)work.output.remove_directory(work.name);  // stays when the journal stands in it
+  if (!status) (void)work.output.remove_directory(work.name);  // fails harmlessly if it holds a journal
   return status;
 }
 

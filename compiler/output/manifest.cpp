@@ -15,7 +15,7 @@
 namespace herdc::output {
 namespace {
 
-constexpr std::uint64_t max_bytes = 32u << 20;  // some 100,000 files
+constexpr std::uint64_t max_bytes = 32u << 20;  // about 100,000 files
 
 using Object = json::Value::Object;
 
@@ -33,16 +33,14 @@ Object render_ordinals(const ManifestFacts& facts) {
 }
 
 bool is_digest(const std::string& text) {
-  // Without a branch: no processor foresees the digits of a digest.
-  const auto is_hex = [](char c) { return is_digit(c) | ((c >= 'a') & (c <= 'f')); };
-  return text.size() == 64 && std::transform_reduce(text.begin(), text.end(), 0, std::plus(), is_hex) == 64;
+  return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
-/// Reads the members of one document; the first thing that is wrong is kept, the rest no longer matters.
+/// Extracts typed values from a JSON document and records the first error.
 class Reader {
  public:
   std::string problem;
-  std::string_view file;  ///< whose entry is being read; "" before the first
+  std::string_view file;  ///< the file whose entry is being read, or ""
 
   const Object& object(const json::Value* value, std::string_view what) {
     static const Object none;
@@ -52,12 +50,12 @@ class Reader {
   }
   std::string text(const json::Value* value, std::string_view what) {
     if (value != nullptr && value->text() != nullptr) return *value->text();
-    wrong("{} is not a text", what);
+    wrong("{} is not a string", what);
     return "";
   }
   std::int64_t count(const json::Value* value, std::string_view what) {
     if (value != nullptr && value->integer() != nullptr && *value->integer() >= 0) return *value->integer();
-    wrong("{} is not a natural number", what);
+    wrong("{} is not a non-negative integer", what);
     return 0;
   }
   std::string digest(const json::Value* value, std::string_view what) {
@@ -72,7 +70,7 @@ class Reader {
   }
   void path(const std::string& path) {
     if (const auto why = generated_path_problem(path); !why.empty())
-      keep(fmt::format("`{}` is not a path of a generated file: {}", printable(path), why));
+      keep(fmt::format("`{}` is not a valid output path: {}", printable(path), why));
     else if (path == manifest_name)
       keep("it lists itself");
   }
@@ -92,8 +90,8 @@ void read_file(Reader& reader, const std::string& path, const json::Value& value
   reader.path(path);
   reader.file = path;
   reader.object(&value, "the entry");
-  FileFacts file{reader.executable(value.member("mode"), "the mode"),
-                 reader.digest(value.member("sha256"), "the digest"), owner};
+  FileRecord file{reader.executable(value.member("mode"), "the mode"),
+                  reader.digest(value.member("sha256"), "the digest"), owner};
   if (!manifest.files.emplace(path, std::move(file)).second)
     reader.keep(fmt::format("`{}` is listed twice", printable(path)));
   reader.file = {};
@@ -118,32 +116,33 @@ void read_format_2(Reader& reader, const json::Value& root, Manifest& manifest) 
       read_file(reader, path, file, owner, manifest);
 }
 
-std::nullopt_t unreadable(const std::string& shown, std::string_view why, DiagnosticSink& sink) {
-  sink.report(catalog::manifest_unreadable, {}, shown, why)
-      .with_hint(fmt::format("put it back as it was committed: `git checkout -- {}`", shown))
+std::nullopt_t unreadable(const std::string& display_path, std::string_view why, DiagnosticSink& sink) {
+  sink.report(catalog::manifest_unreadable, {}, display_path, why)
+      .with_hint(fmt::format("restore the committed version: `git checkout -- {}`", display_path))
       .with_hint(
-          "or delete it: the next build takes over each file that is still what it would write, and stops at "
-          "the others, which then count as yours");
+          "or delete it; the next build adopts files that already have the right contents and reports the "
+          "others");
   return std::nullopt;
 }
 
-std::nullopt_t later_format(const json::Value& root, std::int64_t found, const std::string& shown,
+std::nullopt_t later_format(const json::Value& root, std::int64_t found, const std::string& display_path,
                             DiagnosticSink& sink) {
   const auto* version = root.member("herdc") == nullptr ? nullptr : root.member("herdc")->text();
-  sink.report(catalog::manifest_newer, {}, shown, found, manifest_format)
-      .with_hint(fmt::format("build with the herdc that wrote it{} or a later one",
+  sink.report(catalog::manifest_newer, {}, display_path, found, manifest_format)
+      .with_hint(fmt::format("upgrade to the herdc version that wrote it{} or later",
                              version == nullptr ? "" : fmt::format(" ({})", *version)));
   return std::nullopt;
 }
 
-std::optional<Manifest> parse_as_json(std::string_view text, const std::string& shown, DiagnosticSink& sink) {
+std::optional<Manifest> parse_as_json(std::string_view text, const std::string& display_path,
+                                      DiagnosticSink& sink) {
   const auto root = json::parse(text);
-  if (!root) return unreadable(shown, root.failure().message, sink);
+  if (!root) return unreadable(display_path, root.failure().message, sink);
   Reader reader;
   const auto found = reader.count(root->member("format"), "`format`");
   if (found == 0) reader.problem = "`format` is 0";
-  if (!reader.problem.empty()) return unreadable(shown, reader.problem, sink);
-  if (found > manifest_format) return later_format(*root, found, shown, sink);
+  if (!reader.problem.empty()) return unreadable(display_path, reader.problem, sink);
+  if (found > manifest_format) return later_format(*root, found, display_path, sink);
   Manifest manifest;
   manifest.format = found;
   manifest.facts.herdc_version = reader.text(root->member("herdc"), "the version of herdc");
@@ -151,7 +150,7 @@ std::optional<Manifest> parse_as_json(std::string_view text, const std::string& 
     for (const auto& [host, number] : reader.object(&numbers, "an entry of `ordinals`"))
       manifest.facts.ordinals[service][host] = reader.count(&number, "an ordinal");
   (found == 1 ? read_format_1 : read_format_2)(reader, *root, manifest);
-  if (!reader.problem.empty()) return unreadable(shown, reader.problem, sink);
+  if (!reader.problem.empty()) return unreadable(display_path, reader.problem, sink);
   return manifest;
 }
 
@@ -172,16 +171,16 @@ void forget_digests(Manifest& manifest) {
   for (auto& [path, file] : manifest.files) file.sha256.clear();
 }
 
-std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::string& shown,
+std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::string& display_path,
                                        DiagnosticSink& sink) {
   DiagnosticSink ours_errors, theirs_errors;
-  auto ours = parse_as_json(sides.ours, shown, ours_errors);
-  auto theirs = parse_as_json(sides.theirs, shown, theirs_errors);
+  auto ours = parse_as_json(sides.ours, display_path, ours_errors);
+  auto theirs = parse_as_json(sides.theirs, display_path, theirs_errors);
   const auto is_later = [](const DiagnosticSink& errors) {
     return errors.has_errors() && errors.sorted().front().code.number == catalog::manifest_newer.code.number;
   };
-  if (is_later(theirs_errors)) return parse_as_json(sides.theirs, shown, sink);
-  if (is_later(ours_errors) || (!ours && !theirs)) return parse_as_json(sides.ours, shown, sink);
+  if (is_later(theirs_errors)) return parse_as_json(sides.theirs, display_path, sink);
+  if (is_later(ours_errors) || (!ours && !theirs)) return parse_as_json(sides.ours, display_path, sink);
   // When the sides have different formats, the lines that merged cleanly make the older side unreadable.
   const bool both = ours && theirs;
   auto manifest = std::move(ours ? *ours : *theirs);
@@ -197,8 +196,8 @@ std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::st
 /// one, and the manifest does not say which.
 bool lacks_a_file(const Directory& tree, const Manifest& manifest) {
   return std::any_of(manifest.files.begin(), manifest.files.end(), [&](const auto& file) {
-    const auto parent = tree.open_below(parent_of(file.first));
-    const auto entry = parent ? parent->entry(leaf_of(file.first)) : Result<Entry>(parent.failure());
+    const auto parent = tree.open_below(parent_path(file.first));
+    const auto entry = parent ? parent->entry(base_name(file.first)) : Result<Entry>(parent.failure());
     return !entry || !entry->exists();
   });
 }
@@ -246,10 +245,10 @@ std::string render(const Manifest& manifest) {
   return text;
 }
 
-std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown,
+std::optional<Manifest> parse_manifest(std::string_view text, const std::string& display_path,
                                        DiagnosticSink& sink) {
   const auto sides = split_conflict(text);
-  return sides ? parse_conflict(*sides, shown, sink) : parse_as_json(text, shown, sink);
+  return sides ? parse_conflict(*sides, display_path, sink) : parse_as_json(text, display_path, sink);
 }
 
 Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticSink& sink) {
@@ -257,23 +256,23 @@ Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticS
   const auto entry = tree.entry(name);
   if (!entry) return entry.failure();
   if (!entry->exists()) return std::optional<Manifest>(Manifest{});
-  const auto shown = tree.shown(name);
+  const auto display_path = tree.display_path(name);
   if (entry->kind != FileKind::regular)
-    return std::optional<Manifest>(unreadable(shown, "it is not a regular file", sink));
+    return std::optional<Manifest>(unreadable(display_path, "it is not a regular file", sink));
   const auto bytes = tree.read(name, max_bytes);
   if (bytes) {
-    auto manifest = parse_manifest(*bytes, shown, sink);
+    auto manifest = parse_manifest(*bytes, display_path, sink);
     if (manifest && manifest->conflicted && lacks_a_file(tree, *manifest)) forget_digests(*manifest);
     return manifest;
   }
   if (bytes.failure().error_number != EFBIG) return bytes.failure();
   return std::optional<Manifest>(
-      unreadable(shown, fmt::format("it is larger than {} bytes", max_bytes), sink));
+      unreadable(display_path, fmt::format("it is larger than {} bytes", max_bytes), sink));
 }
 
 Result<std::optional<Manifest>> read_manifest(const std::string& output_directory,
                                               const std::string& tree_name, DiagnosticSink& sink) {
-  const auto tree = Directory::open(joined(output_directory, tree_name));
+  const auto tree = Directory::open(join_path(output_directory, tree_name));
   const bool absent = !tree && tree.failure().error_number == ENOENT;
   if (absent) return std::optional<Manifest>();
   if (!tree) return tree.failure();

@@ -8,14 +8,14 @@
 
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/sink.h"
-#include "compiler/output/directory.h"
+#include "compiler/output/paths.h"
 
 namespace herdc::output {
 
 /// The format that this herdc writes. It also reads format 1.
 inline constexpr std::int64_t manifest_format = 2;
 
-/// What the rest of the compiler wants written down beside the files.
+/// The metadata that the manifest records in addition to the files.
 struct ManifestFacts {
   std::string herdc_version;
   std::string entry;  ///< The source file that was compiled, such as `cluster.herd`.
@@ -26,19 +26,19 @@ struct ManifestFacts {
   std::map<std::string, std::string> emitted_owners = {};
 };
 
-struct FileFacts {
+struct FileRecord {
   bool executable = false;  ///< mode 0755; else 0644
   std::string sha256;       ///< Empty if a merge left the contents undetermined.
   std::string owner;        ///< "service zookeeper"
 
-  bool operator==(const FileFacts&) const = default;
+  bool operator==(const FileRecord&) const = default;
 };
 
-/// `herd.manifest.json`: what herdc wrote into a tree, so that the next build knows its own files. It does
-/// not list itself. No clock and no name of a machine goes in: equal input gives equal bytes.
+/// The contents of `herd.manifest.json`, which lists the generated files except itself. It contains no
+/// timestamp or local host name, so builds are reproducible.
 struct Manifest {
   ManifestFacts facts;
-  std::map<std::string, FileFacts> files;  ///< by path
+  std::map<std::string, FileRecord> files;  ///< by path
   std::int64_t format = manifest_format;
   bool conflicted = false;  ///< The text has conflict markers; `files` and `facts` combine both sides.
 };
@@ -57,20 +57,23 @@ Provenance provenance(const Manifest& manifest, const std::string& path, std::st
 ///
 /// Git reports a conflict unless an unchanged line separates two changes. Each digest therefore has a stable
 /// line on both sides, and files are grouped by owner, so that new files of different owners are never
-/// inserted at the same position. See docs/decisions/output.md.
+/// inserted at the same position.
 std::string render(const Manifest& manifest);
 
-/// Parses a manifest of any known format, with or without conflict markers. `shown` is its path in messages.
+/// Parses a manifest of any known format, with or without conflict markers. `display_path` is its path in
+/// messages.
 ///
 /// Treats `text` as untrusted. Reports an error and returns std::nullopt for a path that herdc could not have
 /// written, an invalid digest or a later format.
-std::optional<Manifest> parse_manifest(std::string_view text, const std::string& shown, DiagnosticSink& sink);
+std::optional<Manifest> parse_manifest(std::string_view text, const std::string& display_path,
+                                       DiagnosticSink& sink);
 
-/// Of an open tree. No file of that name: an empty manifest (nothing in the tree is herdc's). A file that
-/// cannot be a manifest: a diagnostic, and nothing.
+/// Reads the manifest of `tree`. Returns an empty manifest if there is none. Reports an error and returns
+/// std::nullopt if it is invalid.
 Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticSink& sink);
 
-/// Of `<output_directory>/<tree_name>`; an absent tree or file is nothing, without a diagnostic.
+/// Reads the manifest of `<output_directory>/<tree_name>`. Returns std::nullopt, without a diagnostic, if the
+/// directory or the manifest does not exist.
 Result<std::optional<Manifest>> read_manifest(const std::string& output_directory,
                                               const std::string& tree_name, DiagnosticSink& sink);
 

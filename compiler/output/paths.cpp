@@ -11,20 +11,6 @@ std::string generated_path_problem(std::string_view path) {
   return path == attributes_name ? "" : artifact::path_problem(path);
 }
 
-std::string parent_of(std::string_view path) {
-  const auto slash = path.rfind('/');
-  return slash == std::string_view::npos ? "" : std::string(path.substr(0, slash));
-}
-
-std::string leaf_of(std::string_view path) {
-  return std::string(path.substr(path.rfind('/') + 1));
-}
-
-std::string joined(std::string_view directory, std::string_view name) {
-  if (directory.empty() || name.empty()) return std::string(directory) + std::string(name);
-  return std::string(directory) + "/" + std::string(name);
-}
-
 std::set<std::string> directories_above(std::string_view path) {
   std::set<std::string> directories;
   for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1))

@@ -6,18 +6,20 @@
 #include <string_view>
 #include <utility>
 
-/// Words about paths below a tree: components with `/` between them, "" for the tree itself.
+#include "compiler/platform/disk.h"
+
+/// Helpers for paths in a generated directory. Paths are relative and use `/`; "" is the directory itself.
 namespace herdc::output {
+
+using platform::Directory;
+using platform::Entry;
 
 inline constexpr std::string_view manifest_name = "herd.manifest.json";
 inline constexpr std::string_view attributes_name = ".gitattributes";
 
 inline constexpr std::uint64_t max_file_bytes = 1u << 30;
 
-/// For so many, another thread is worth its while.
-inline constexpr std::size_t many_files = 1000;
-
-/// What scripts of a tree write into it. The manifest does not list it, and every build keeps it.
+/// Paths that generated scripts write. They are not in the manifest, and builds preserve them.
 inline constexpr std::string_view builds_name = "images/built.json";
 inline constexpr std::string_view bundle_directory = "images/bundle";
 
@@ -25,18 +27,14 @@ inline constexpr std::string_view bundle_directory = "images/bundle";
 /// itself may create `.gitattributes`.
 std::string generated_path_problem(std::string_view path);
 
-std::string parent_of(std::string_view path);  ///< "a/b" of "a/b/c"; "" of "a"
-std::string leaf_of(std::string_view path);
-std::string joined(std::string_view directory, std::string_view name);
-
-/// Every directory above `path` but the tree itself, outermost first.
+/// Returns the ancestors of `path`, outermost first, excluding "".
 std::set<std::string> directories_above(std::string_view path);
 
-/// Those above any file of a map by path.
+/// Returns the ancestors of all keys of `files`.
 template <class Files>
 std::set<std::string> directories_of(const Files& files) {
   std::set<std::string> directories;
-  std::string_view last;  // neighbours lie in the same one
+  std::string_view last;  // consecutive paths usually share their parent
   for (const auto& [path, file] : files) {
     const auto parent = std::string_view(path).substr(0, path.rfind('/') + 1);
     if (std::exchange(last, parent) != parent) directories.merge(directories_above(path));
@@ -44,8 +42,9 @@ std::set<std::string> directories_of(const Files& files) {
   return directories;
 }
 
-/// `.herdc-` and six letters or digits: a directory in which a build prepares its files. A dot file, because
-/// what reads a generated directory (/etc/mesos-slave) may take any other name in it for a setting.
+/// Returns true for the name of a staging directory: `.herdc-` and six letters or digits. The name starts
+/// with a dot because readers such as the Mesos init wrapper treat every other file in /etc/mesos-slave as a
+/// setting.
 bool is_stage_name(std::string_view name);
 
 }  // namespace herdc::output

@@ -3,9 +3,25 @@
 #include "compiler/output/paths.h"
 
 namespace herdc::output {
+
+Status FileReader::open_parent(const std::string& path) {
+  auto parent = parent_path(path);
+  if (directory_ && parent == directory_path_) return success();
+  auto opened = tree_.open_below(parent);
+  if (!opened) return opened.failure();
+  directory_.emplace(std::move(*opened));
+  directory_path_ = std::move(parent);
+  return success();
+}
+
+Result<std::string> FileReader::read(const std::string& path, Entry* read) {
+  if (const auto status = open_parent(path); !status) return status.failure();
+  return directory_->read(base_name(path), max_file_bytes, read);
+}
+
 namespace {
 
-bool is_full(const Directory& parent, const std::string& name, const Entry& entry) {
+bool is_nonempty(const Directory& parent, const std::string& name, const Entry& entry) {
   if (entry.mount_point) return true;
   const auto directory = parent.open_below(name);
   if (!directory) return true;
@@ -13,27 +29,28 @@ bool is_full(const Directory& parent, const std::string& name, const Entry& entr
   return !empty || !*empty;
 }
 
-Status look_into(const Directory& directory, const std::string& path, Snapshot& snapshot);
+Status scan_directory(const Directory& directory, const std::string& path, Snapshot& snapshot);
 
 Status add_directory(const Directory& parent, const std::string& path, const Entry& entry,
                      Snapshot& snapshot) {
   if (snapshot.own.contains(path)) {
-    const auto directory = parent.open_below(leaf_of(path));
-    return directory ? look_into(*directory, path, snapshot) : directory.failure();
+    const auto directory = parent.open_below(base_name(path));
+    return directory ? scan_directory(*directory, path, snapshot) : directory.failure();
   }
   snapshot.foreign_directories.insert(path);
-  if (is_full(parent, leaf_of(path), entry)) snapshot.full_foreign_directories.insert(path);
+  if (is_nonempty(parent, base_name(path), entry)) snapshot.full_foreign_directories.insert(path);
   return success();
 }
 
-Status look_into(const Directory& directory, const std::string& path, Snapshot& snapshot) {
+Status scan_directory(const Directory& directory, const std::string& path, Snapshot& snapshot) {
   const auto files = directory.list();
   if (!files) return files.failure();
   for (const auto& file : *files) {
     const auto entry = directory.entry(file.name);
     if (!entry) return entry.failure();
-    if (!entry->exists()) continue;  // gone since it was listed
-    const auto row = snapshot.entries.emplace_hint(snapshot.entries.end(), joined(path, file.name), *entry);
+    if (!entry->exists()) continue;  // deleted since it was listed
+    const auto row =
+        snapshot.entries.emplace_hint(snapshot.entries.end(), join_path(path, file.name), *entry);
     if (entry->kind != FileKind::directory) continue;
     if (const auto status = add_directory(directory, row->first, *entry, snapshot); !status) return status;
   }
@@ -45,7 +62,7 @@ Status look_into(const Directory& directory, const std::string& path, Snapshot& 
 Result<Snapshot> take_snapshot(const Directory& tree, const std::set<std::string>& own) {
   Snapshot snapshot;
   snapshot.own = own;
-  if (const auto status = look_into(tree, "", snapshot); !status) return status.failure();
+  if (const auto status = scan_directory(tree, "", snapshot); !status) return status.failure();
   return snapshot;
 }
 

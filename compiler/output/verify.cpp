@@ -5,15 +5,61 @@
 #include <algorithm>
 
 #include "compiler/base/hash.h"
+#include "compiler/base/parallel.h"
 #include "compiler/output/compare.h"
-#include "compiler/output/file_reader.h"
 #include "compiler/output/paths.h"
+#include "compiler/output/snapshot.h"
+#include "compiler/output/stage.h"
 
 namespace herdc::output {
 namespace {
 
-/// Written by scripts of the tree, and by no build.
-bool is_of_scripts(const std::string& path) {
+/// Appends the hash input for one file. NUL is a safe separator because no path contains it.
+void add_row(std::string& rows, std::string_view path, unsigned mode, std::string_view sha256) {
+  rows.append(path).append(1, '\0').append(std::to_string(mode)).append(1, ' ').append(sha256);
+}
+
+/// Returns true if a killed build left a staging directory next to or inside `tree`.
+bool has_stale_stages(const Directory& output, const Directory& tree) {
+  const auto adjacent = stale_stages(output), within = stale_stages(tree);
+  return !adjacent || !within || !adjacent->empty() || !within->empty();
+}
+
+}  // namespace
+
+Fingerprint fingerprint(const Content& content) {
+  Fingerprint result;
+  std::string rows;
+  for (const auto& [path, file] : content.files) {
+    result.paths.push_back(path);
+    add_row(rows, path, file.mode(), file.sha256);
+  }
+  result.digest = sha256(rows);
+  return result;
+}
+
+bool matches_disk(const Fingerprint& fingerprint, const std::string& output_directory,
+                  const std::string& tree_name) {
+  const auto output = LockedOutput::for_reading(output_directory, {});
+  if (!output) return false;
+  const auto tree = output->directory().open_below(tree_name);
+  if (!tree || has_stale_stages(output->directory(), *tree)) return false;
+  const auto& paths = fingerprint.paths;
+  std::vector<std::string> rows(paths.size());  // stays empty for an unreadable file
+  parallel_for_batches(paths.size(), [&](std::size_t begin, std::size_t end) {
+    FileReader reader(*tree);
+    Entry entry;
+    for (auto i = begin; i < end; ++i)
+      if (const auto bytes = reader.read(paths[i], &entry))
+        add_row(rows[i], paths[i], entry.mode, sha256(*bytes));
+  });
+  return sha256(join(rows, "")) == fingerprint.digest;
+}
+
+namespace {
+
+/// Returns true for paths that generated scripts write.
+bool is_script_output(const std::string& path) {
   return path == builds_name || path == bundle_directory ||
          path.starts_with(std::string(bundle_directory) + "/");
 }
@@ -38,21 +84,20 @@ class Verifier {
   }
 
  private:
-  Status listed(const std::string& path, const FileFacts& facts) {
-    const auto standing = snapshot_.entries.find(path);
-    if (standing == snapshot_.entries.end())
+  Status listed(const std::string& path, const FileRecord& facts) {
+    const auto entry_at = snapshot_.entries.find(path);
+    if (entry_at == snapshot_.entries.end())
       return found_.push_back({"missing", path, facts.owner}), success();
-    const auto& entry = standing->second;
+    const auto& entry = entry_at->second;
     if (entry.kind != FileKind::regular)
       return found_.push_back({"changed", path, facts.owner, kind_problem(entry.kind)}), success();
     const bool executable = (entry.mode & 0100) != 0;
     if (executable != facts.executable)
-      found_.push_back(
-          {"mode", path, facts.owner, executable ? "it can be executed" : "it cannot be executed"});
+      found_.push_back({"mode", path, facts.owner, executable ? "it is executable" : "it is not executable"});
     return bytes(path, entry, facts);
   }
 
-  Status bytes(const std::string& path, const Entry& entry, const FileFacts& facts) {
+  Status bytes(const std::string& path, const Entry& entry, const FileRecord& facts) {
     if (entry.size <= max_file_bytes) {
       const auto text = reader_.read(path);
       if (!text) return text.failure();
@@ -65,10 +110,10 @@ class Verifier {
   }
 
   void other(const std::string& path, const Entry& entry) {
-    if (manifest_.files.contains(path) || path == manifest_name || is_of_scripts(path)) return;
+    if (manifest_.files.contains(path) || path == manifest_name || is_script_output(path)) return;
     const bool directory = entry.kind == FileKind::directory;
     if (!directory) return found_.push_back({"foreign", path});
-    // git knows no empty directories
+    // Git does not track empty directories.
     if (snapshot_.full_foreign_directories.contains(path)) found_.push_back({"foreign", path + "/"});
   }
 
@@ -78,7 +123,7 @@ class Verifier {
   std::vector<Deviation> found_;
 };
 
-/// What the digests cannot see: the manifest's own text.
+/// Checks the manifest itself, which no digest covers.
 Status check_text(const Directory& tree, const Manifest& manifest, std::vector<Deviation>& found) {
   const std::string name(manifest_name);
   const auto text = tree.read(name, max_file_bytes);
@@ -88,7 +133,7 @@ Status check_text(const Directory& tree, const Manifest& manifest, std::vector<D
   if (replace_all(*text, "\r\n", "\n") == expected)
     found.push_back({"converted", name});
   else
-    found.insert(found.begin(), {"changed", name, "", "herdc does not write it like this"});
+    found.insert(found.begin(), {"changed", name, "", "it is not in the format that herdc writes"});
   return success();
 }
 

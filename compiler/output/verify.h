@@ -5,27 +5,45 @@
 #include <vector>
 
 #include "compiler/diagnostics/sink.h"
-#include "compiler/output/directory.h"
+#include "compiler/output/content.h"
+#include "compiler/output/paths.h"
 
-/// A tree as it was checked in, against its own manifest: without the sources, and without writing anything.
 namespace herdc::output {
 
+/// The paths in a generated directory, and one digest over their paths, modes and contents.
+struct Fingerprint {
+  std::vector<std::string> paths;
+  std::string digest;
+};
+
+/// Computes the fingerprint that a directory has after `content` was written.
+Fingerprint fingerprint(const Content& content);
+
+/// Returns true if the files in `<output_directory>/<tree_name>` match `fingerprint` and no interrupted build
+/// needs recovery. Ignores unmanaged files. Returns false on any read error.
+bool matches_disk(const Fingerprint& fingerprint, const std::string& output_directory,
+                  const std::string& tree_name);
+
+/// A difference between a generated directory and its manifest.
 struct Deviation {
   std::string kind;        ///< "changed", "mode", "missing", "foreign", "converted", "conflict"
-  std::string path;        ///< below the tree; a directory ends in `/` and stands for all below it
-  std::string owner = "";  ///< "service zookeeper"; "" for what no manifest lists
-  std::string what = "";   ///< "it is a symbolic link"; "" when the kind says all
+  std::string path;        ///< relative to the generated directory; directories end in `/`
+  std::string owner = "";  ///< such as "service zookeeper"; "" for an unmanaged file
+  std::string what = "";   ///< an optional detail, such as "it is a symbolic link"
 };
 
 struct Verification {
-  std::size_t files = 0;              ///< herdc's own, with the manifest
+  std::size_t files = 0;              ///< number of generated files, including the manifest
   std::vector<Deviation> deviations;  ///< sorted by path
 };
 
-/// Of modes only what git keeps is compared: whether a file can be executed. A manifest that cannot be
-/// understood is a diagnostic, and nothing.
+/// Compares a generated directory with its manifest, without needing the sources.
+///
+/// Of the mode, only the executable bit is compared, because git stores nothing else. Reports an error and
+/// returns std::nullopt if the manifest is invalid.
 Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink& sink);
 
+/// Returns true if `tree` contains `herd.manifest.json`.
 bool has_manifest(const Directory& tree);
 
 }  // namespace herdc::output

@@ -5,36 +5,34 @@
 #include "compiler/artifact/tree.h"
 #include "compiler/diagnostics/sink.h"
 #include "compiler/output/compare.h"
-#include "compiler/output/fingerprint.h"
-#include "compiler/output/lock.h"
 #include "compiler/output/manifest.h"
+#include "compiler/output/stage.h"
+#include "compiler/output/verify.h"
 
-/// Phase 8: the tree of artifacts and the disk. See docs/decisions/output.md for what happens at which
-/// failure.
+/// Phase 8: writes the generated files to disk without ever losing data in a crash.
 namespace herdc::output {
 
+/// The outcome of writing a generated directory, or of a dry run.
 struct Report {
   Changes changes;
   bool wrote = false;
-  /// "exchange", "journal", "nothing to do"; "" when a diagnostic stopped the build.
+  /// "exchange", "journal" or "nothing to do". Empty if a diagnostic stopped the build.
   std::string method;
-  std::string reason;  ///< for a journal: why the tree could not be exchanged
-  /// plan() only: a killed build must be finished first, so that the changes are not known yet.
+  std::string reason;  ///< why an atomic exchange was not possible
+  /// Set by `plan_tree` if an interrupted build must be completed before the changes can be computed.
   bool interrupted = false;
-  Fingerprint fingerprint = {};  ///< write_tree() only: what stands there now
+  Fingerprint fingerprint = {};  ///< set by `write_tree`
 };
 
-/// Makes `<output_directory>/<tree.name>/` hold exactly `tree`, its manifest, and whatever else is not
-/// herdc's. A Failure (disk full, not writable, somebody else at work) leaves the old tree as it was; so does
-/// a diagnostic, of which nothing has been written either. When nothing is to be changed, nothing is touched.
-/// What was `seen` of the old tree need not be read again.
+/// Updates `<output_directory>/<tree.name>/` to contain `tree` and its manifest, preserving unmanaged files.
+///
+/// Touches nothing if the directory is up to date. Reports an error and writes nothing if a manual edit or an
+/// unmanaged file would be lost. Returns a failure for I/O errors and lock timeouts.
 Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                          const std::string& output_directory, DiagnosticSink& sink, const Seen& seen = {},
-                          LockWait wait = {});
+                          const std::string& output_directory, DiagnosticSink& sink, LockWait wait = {});
 
-/// What write_tree would do; writes nothing at all.
+/// Performs a dry run of `write_tree`.
 Result<Report> plan_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                         const std::string& output_directory, DiagnosticSink& sink, const Seen& seen = {},
-                         LockWait wait = {});
+                         const std::string& output_directory, DiagnosticSink& sink, LockWait wait = {});
 
 }  // namespace herdc::output

@@ -18,7 +18,7 @@ class Reporter {
   template <class... Args>
   diagnostics::Diagnostic& report(const diagnostics::Definition<Args...>& definition, std::uint32_t begin,
                                   std::uint32_t end, const std::type_identity_t<Args>&... args) {
-    if (++count_ > limits_.mistakes) return overflow(begin, end);
+    if (++count_ > limits_.errors) return overflow(begin, end);
     return sink_.report(definition, {file_, begin, end}, args...);
   }
   template <class... Args>
@@ -28,7 +28,7 @@ class Reporter {
   }
 
   /// Returns whether the error limit was exceeded. Further diagnostics are discarded.
-  bool limit_exceeded() const { return count_ > limits_.mistakes; }
+  bool limit_exceeded() const { return count_ > limits_.errors; }
   const Limits& limits() const { return limits_; }
   std::string_view text() const { return text_; }
   std::string_view text(const Token& token) const {
@@ -39,8 +39,8 @@ class Reporter {
 
  private:
   diagnostics::Diagnostic& overflow(std::uint32_t begin, std::uint32_t end) {
-    if (count_ == limits_.mistakes + 1)
-      sink_.report(catalog::too_many_errors, span(begin, end), limits_.mistakes);
+    if (count_ == limits_.errors + 1)
+      sink_.report(catalog::too_many_errors, span(begin, end), limits_.errors);
     return discarded_ = {};
   }
 

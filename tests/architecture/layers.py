@@ -21,7 +21,8 @@ FENCES = {
     "nlohmann/": ["compiler/base/json.cpp", "compiler/base/data_json.cpp"],
     "openssl/": ["compiler/base/hash.cpp"],
     "boost/": ["compiler/graph/dependency_graph.cpp"],
-    "CLI/": ["compiler/driver/options.cpp", "compiler/driver/command_options.cpp"],
+    "CLI/": ["compiler/cli/options.cpp"],
+    "toml++/": ["compiler/tools/report/selection.cpp"],
     "yaml-cpp/": ["compiler/base/data_yaml.cpp", "compiler/artifact/document.cpp"],
     "re2/": ["compiler/base/regex.cpp"],
     "utf8proc.h": ["compiler/base/utf8.cpp"],
@@ -163,7 +164,7 @@ MISTAKES = [
      "the compiler includes tests"),
     (lambda root: replace(root / "compiler/CMakeLists.txt", "herdc_layer(source INCLUDES base)",
                           "herdc_layer(source INCLUDES base model)"), "source includes ['base', 'model']"),
-    (lambda root: replace(root / PAGE, "\nsource: base\n", "\nsource: base driver\n"), "in a circle"),
+    (lambda root: replace(root / PAGE, "\nsource: base\n", "\nsource: base cli\n"), "in a circle"),
     (lambda root: (root / "compiler/extra").mkdir(), "extra is not in the table"),
 ]
 

@@ -2,21 +2,21 @@
 
 #include <vector>
 
-#include "compiler/driver/attribution.h"
+#include "compiler/tools/blame/blame_index.h"
 
 namespace herdc::testing {
 
-/// The lines that only one of two files has. What stands around a line because of its place among others is
-/// no difference: a number in front of a step, a comma behind the member of an object.
+/// The lines that differ between two files. Step numbers and trailing JSON commas are ignored, because they
+/// depend on position.
 struct ChangedLines {
-  std::vector<driver::Line> removed;
-  std::vector<driver::Line> added;
+  std::vector<tools::Line> removed;
+  std::vector<tools::Line> added;
 };
-ChangedLines changed_lines(const std::vector<driver::Line>& before, const std::vector<driver::Line>& after);
+ChangedLines changed_lines(const std::vector<tools::Line>& before, const std::vector<tools::Line>& after);
 
-/// Lines of `before` that could have changed just as well: the same text elsewhere, and what changed places
-/// with it when `after` has it, too.
-std::vector<driver::Line> instead_of(const driver::Line& line, const std::vector<driver::Line>& before,
-                                     const std::vector<driver::Line>& after);
+/// Returns the lines of `before` that a diff could equally have reported instead of `line`: identical lines,
+/// and lines that swapped order with it.
+std::vector<tools::Line> equivalent_lines(const tools::Line& line, const std::vector<tools::Line>& before,
+                                          const std::vector<tools::Line>& after);
 
 }  // namespace herdc::testing

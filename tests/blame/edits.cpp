@@ -18,7 +18,7 @@ std::vector<std::string> other_numbers(const std::string& digits, const std::str
           fmt::format("{}{}", std::max<std::int64_t>(number - 1, 0), unit)};
 }
 
-/// `text` with its last run of digits one higher, or "".
+/// Increments the last number in `text`. Returns "" if there is none.
 std::string next_number(std::string_view text) {
   const auto end = text.find_last_of("0123456789");
   if (end == std::string_view::npos) return "";
@@ -29,7 +29,7 @@ std::string next_number(std::string_view text) {
   return fmt::format("{}{:0{}}{}", text.substr(0, begin), *number + 1, end + 1 - begin, text.substr(end + 1));
 }
 
-/// Those that a field takes instead of this one.
+/// Returns the other values of an enum that contains `word`.
 std::vector<std::string> other_words(std::string_view word) {
   for (const auto& field : schema::all_fields()) {
     auto words = field.type.words;
@@ -46,7 +46,7 @@ std::vector<std::string> other_texts(std::string_view text) {
   return others;
 }
 
-/// Of the standard library, instead of one of its images.
+/// Returns replacements for a standard library image.
 std::vector<std::string> other_images(std::string_view name) {
   if (!name.starts_with("std.") || !name.ends_with(".image")) return {};
   std::vector<std::string> others{"std.debian.image", "std.ruby.image"};
@@ -54,7 +54,7 @@ std::vector<std::string> other_images(std::string_view name) {
   return others;
 }
 
-/// What is declared at the top of a file.
+/// A top-level declaration.
 struct Declared {
   std::string kind;
   Span name;
@@ -91,7 +91,7 @@ class Finder {
  private:
   void visit(const ast::Field& field) { key(field.key), expr(field.value); }
   void visit(const ast::Block& block) {
-    if (block.kind.text == "test" || block.kind.text == "policy") return;  // they write nothing
+    if (block.kind.text == "test" || block.kind.text == "policy") return;  // they generate nothing
     if (block.label) key(*block.label);
     if (block.for_clause) expr(block.for_clause->source);
     if (block.condition) expr(*block.condition);
@@ -160,7 +160,7 @@ class Finder {
 
   std::vector<std::string> others_like(const std::string& name, const std::string& kind) const {
     std::vector<std::string> others;
-    if (kind == "volume") return others;  // who has it already does not know yet that it will be shared
+    if (kind == "volume") return others;  // sharing a volume also changes its current user
     for (const auto& [other, declared] : declared_)
       if (other != name && declared.kind == kind) others.push_back(other);
     return others;

@@ -7,18 +7,18 @@
 
 namespace herdc::testing {
 
-/// A place of the project, and other texts that could stand there.
+/// A source span and the replacements to try there.
 struct Edit {
   Span span;
   std::vector<std::string> others;
-  std::vector<Span> also = {};  ///< the same text in other places, which has to follow
-  bool takes_away = false;      ///< what comes instead may have nothing left that it could blame
+  std::vector<Span> also = {};  ///< other spans that must be replaced too
+  bool removes = false;         ///< the new output may have no origin left to blame
 };
 
-/// Numbers, texts (with their parts between interpolations), `true` and `false` of all `.herd` files; fields
-/// and blocks that are left out; declarations with another name, and other ones named in their place.
+/// Lists edits for all `.herd` files: changing literals, removing items, renaming declarations and
+/// redirecting references.
 std::vector<Edit> edits_of(const sema::Program& program, const SourceMap& sources);
-/// The scalars of a YAML file whose maps stand on one line each.
+/// Lists edits for the scalars of a YAML file whose maps are on one line each.
 std::vector<Edit> edits_of_yaml(FileId file, const SourceMap& sources);
 
 }  // namespace herdc::testing

@@ -1,6 +1,6 @@
-// soundness REPOSITORY DIRECTORY: changes each literal and each declaration of DIRECTORY's sources, compiles,
-// and asks of every line that is different whether it blames the line that was changed. Prints how precise
-// blame is, too: a blame that names everything would be sound.
+// soundness REPOSITORY DIRECTORY: changes each literal and declaration in DIRECTORY, recompiles, and checks
+// that every changed output line blames the edited source line. Also prints the precision, because blaming
+// everything would pass trivially.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/attribution.h"
+#include "compiler/tools/blame/blame_index.h"
 #include "tests/blame/changed_lines.h"
 #include "tests/blame/edits.h"
 #include "tests/support/choices.h"
@@ -19,28 +19,28 @@ namespace herdc::testing {
 namespace {
 
 using Files = std::map<std::string, MemoryFileSystem::File>;
-/// A line of the sources: path and number.
-using Place = std::pair<std::string, std::uint32_t>;
+/// A source path and line number.
+using SourceLine = std::pair<std::string, std::uint32_t>;
 
-/// Instead of a number, for who comes from each byte of a file.
+/// The line number of an origin that covers a whole file.
 constexpr std::uint32_t whole_file = 0;
 
-/// So many changes of one place that compile.
-constexpr std::size_t enough = 2;
+/// The number of successfully compiling edits to try per span.
+constexpr std::size_t edits_per_span = 2;
 
-/// One compilation that can be asked.
+/// A compilation with provenance.
 struct Compiled {
   Compiled(const Files& files, const sema::BuildConfig& choices) {
     const MemoryFileSystem project(files);
-    c = driver::compile({project, driver::standard_library(), "cluster.herd", choices, {}, &origins},
-                        driver::Phase::artifacts, sink);
+    c = pipeline::compile({project, pipeline::standard_library(), "cluster.herd", choices, {}, &origins},
+                          pipeline::Phase::artifacts, sink);
     if (sink.has_errors()) return;
-    for (const auto& output : driver::outputs(c)) attributions.emplace_back(c, output, origins);
+    for (const auto& cluster : c.clusters) indexes.emplace_back(c, cluster, origins);
   }
 
-  std::set<Place> places(std::size_t tree, const driver::Line& line) const {
-    std::set<Place> found;
-    for (const auto span : attributions[tree].places_of(line))
+  std::set<SourceLine> places(std::size_t tree, const tools::Line& line) const {
+    std::set<SourceLine> found;
+    for (const auto span : indexes[tree].places_of(line))
       if (const auto& file = c.sources[span.file]; !file.path.starts_with("std:"))
         found.emplace(file.path, is_whole(span, file) ? whole_file : c.sources.start(span).line);
     return found;
@@ -52,8 +52,8 @@ struct Compiled {
 
   Origins origins;
   DiagnosticSink sink;
-  driver::Compilation c;
-  std::vector<driver::Attribution> attributions;
+  pipeline::Compilation c;
+  std::vector<tools::BlameIndex> indexes;
 };
 
 class Soundness {
@@ -64,25 +64,26 @@ class Soundness {
   int run() {
     if (before_.sink.has_errors())
       stop(diagnostics::render_text(before_.sink.sorted(), before_.c.sources, {}));
-    if (!is_what_a_build_writes()) stop("a build writes another tree than the one that was looked at");
+    if (!matches_plain_build()) stop("recording provenance changed the output");
     for (const auto& edit : edits()) try_all(edit);
     report();
     return violations_.empty() && tried_ > 0 ? 0 : 1;
   }
 
  private:
-  /// A build keeps no origins.
-  bool is_what_a_build_writes() const {
+  /// Checks that recording provenance does not change the output.
+  bool matches_plain_build() const {
     const MemoryFileSystem project(files_);
     DiagnosticSink sink;
-    const auto built = driver::compile({project, driver::standard_library(), "cluster.herd", choices_},
-                                       driver::Phase::artifacts, sink);
-    const auto same = [](const driver::Output& a, const driver::Output& b) {
+    const auto built = pipeline::compile({project, pipeline::standard_library(), "cluster.herd", choices_},
+                                         pipeline::Phase::artifacts, sink);
+    const auto same = [](const pipeline::Cluster& a, const pipeline::Cluster& b) {
       return std::equal(a.tree.artifacts.begin(), a.tree.artifacts.end(), b.tree.artifacts.begin(),
                         b.tree.artifacts.end(),
                         [](const auto& x, const auto& y) { return x.second.bytes == y.second.bytes; });
     };
-    const auto left = driver::outputs(before_.c), right = driver::outputs(built);
+    const auto& left = before_.c.clusters;
+    const auto& right = built.clusters;
     return std::equal(left.begin(), left.end(), right.begin(), right.end(), same);
   }
 
@@ -98,16 +99,16 @@ class Soundness {
     ++edits_;
     std::size_t compiled = 0;
     for (const auto& other : edit.others)
-      if (compiled < enough) compiled += try_one(edit, other) ? 1 : 0;
+      if (compiled < edits_per_span) compiled += try_one(edit, other) ? 1 : 0;
     if (compiled == 0)
       ++never_;
     else
       tried_places_.merge(places_of(edit.span));
   }
 
-  /// Each line of it.
-  std::set<Place> places_of(Span span) const {
-    std::set<Place> places;
+  /// Returns the lines that `span` covers.
+  std::set<SourceLine> places_of(Span span) const {
+    std::set<SourceLine> places;
     const auto& path = before_.c.sources[span.file].path;
     const auto last = before_.c.sources.start({span.file, span.end, span.end}).line;
     for (auto line = before_.c.sources.start(span).line; line <= last; ++line) places.emplace(path, line);
@@ -118,13 +119,13 @@ class Soundness {
     auto files = files_;
     auto places = edit.also;
     places.push_back(edit.span);
-    std::sort(places.rbegin(), places.rend());  // from the end, so that the others stay where they are
+    std::sort(places.rbegin(), places.rend());  // back to front keeps the offsets valid
     for (const auto place : places)
       files[before_.c.sources[place.file].path].bytes.replace(place.begin, place.end - place.begin, other);
     return files;
   }
 
-  /// False when that does not compile.
+  /// Returns false if the edited project does not compile.
   bool try_one(const Edit& edit, const std::string& other) {
     const Compiled after(edited(edit, other), choices_);
     if (after.sink.has_errors()) return false;
@@ -133,51 +134,52 @@ class Soundness {
     const auto text = before_.c.sources.text(edit.span);
     what_ = fmt::format("{}:{} {} -> {}", places.begin()->first, places.begin()->second,
                         text.substr(0, text.find('\n')), other.empty() ? "left out" : other);
-    const auto old_trees = driver::outputs(before_.c), new_trees = driver::outputs(after.c);
+    const auto& old_trees = before_.c.clusters;
+    const auto& new_trees = after.c.clusters;
     for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree)
-      compare(tree, old_trees[tree].tree, new_trees[tree].tree, edit.takes_away ? nullptr : &after, places);
+      compare(tree, old_trees[tree].tree, new_trees[tree].tree, edit.removes ? nullptr : &after, places);
     return true;
   }
 
-  /// `after` is null when it may have nothing left that could be blamed.
+  /// `after` is null if added lines need not be checked.
   void compare(std::size_t tree, const artifact::Tree& old_tree, const artifact::Tree& new_tree,
-               const Compiled* after, const std::set<Place>& places) {
+               const Compiled* after, const std::set<SourceLine>& places) {
     static const artifact::Artifact none;
     for (const auto& [path, file] : old_tree.artifacts) {
       const auto other = new_tree.artifacts.find(path);
       if (other == new_tree.artifacts.end() && is_shared(file)) continue;
       const auto& now = other == new_tree.artifacts.end() ? none : other->second;
       if (file.bytes == now.bytes) continue;
-      const auto old_lines = driver::lines_of(file), new_lines = driver::lines_of(now);
+      const auto old_lines = tools::lines_of(file), new_lines = tools::lines_of(now);
       const auto changes = changed_lines(old_lines, new_lines);
       for (const auto& line : changes.removed) {
         needed_[{tree, path, line.number}].insert(places.begin(), places.end());
-        demand(before_, tree, line, instead_of(line, old_lines, new_lines), places, '-');
+        demand(before_, tree, line, equivalent_lines(line, old_lines, new_lines), places, '-');
       }
       if (after == nullptr) continue;
       for (const auto& line : changes.added)
-        demand(*after, tree, line, instead_of(line, new_lines, old_lines), places, '+');
+        demand(*after, tree, line, equivalent_lines(line, new_lines, old_lines), places, '+');
     }
     if (after == nullptr) return;
     for (const auto& [path, file] : new_tree.artifacts)
       if (!old_tree.artifacts.contains(path) && !is_shared(file))
-        for (const auto& line : driver::lines_of(file)) demand(*after, tree, line, {line}, places, '+');
+        for (const auto& line : tools::lines_of(file)) demand(*after, tree, line, {line}, places, '+');
   }
 
-  /// It is there as long as anything needs it.
+  /// Returns true for cluster-wide files, which exist as long as any declaration needs them.
   static bool is_shared(const artifact::Artifact& file) { return file.owner.starts_with("cluster "); }
 
-  static bool blames(const Compiled& compiled, std::size_t tree, const driver::Line& line,
-                     const std::set<Place>& places) {
+  static bool blames(const Compiled& compiled, std::size_t tree, const tools::Line& line,
+                     const std::set<SourceLine>& places) {
     const auto blamed = compiled.places(tree, line);
     return blamed.contains({places.begin()->first, whole_file}) ||
            std::any_of(places.begin(), places.end(),
                        [&](const auto& place) { return blamed.contains(place); });
   }
 
-  /// `line` or one of those that could have changed instead.
-  void demand(const Compiled& compiled, std::size_t tree, const driver::Line& line,
-              const std::vector<driver::Line>& others, const std::set<Place>& places, char mark) {
+  /// Records a violation unless `line` or one of `others` blames `places`.
+  void demand(const Compiled& compiled, std::size_t tree, const tools::Line& line,
+              const std::vector<tools::Line>& others, const std::set<SourceLine>& places, char mark) {
     if (blames(compiled, tree, line, places)) return;
     if (std::any_of(others.begin(), others.end(),
                     [&](const auto& other) { return blames(compiled, tree, other, places); }))
@@ -188,7 +190,7 @@ class Soundness {
                               line.text, what_, in_words(compiled.places(tree, line)));
   }
 
-  static std::string in_words(const std::set<Place>& places) {
+  static std::string in_words(const std::set<SourceLine>& places) {
     std::vector<std::string> words;
     for (const auto& [path, line] : places) words.push_back(fmt::format("{}:{}", path, line));
     return words.empty() ? "nothing" : join(words, ", ");
@@ -199,18 +201,18 @@ class Soundness {
     for (const auto& [line, violation] : violations_)
       if (++shown <= 40) std::cout << violation << '\n';
     std::cout << fmt::format(
-        "{} places, {} changes of them compiled, {} places without one; {} lines too few\n", edits_, tried_,
-        never_, violations_.size());
+        "{} spans, {} edits compiled, {} spans without a valid edit; {} lines with missing origins\n", edits_,
+        tried_, never_, violations_.size());
     report_precision();
   }
 
   void report_precision() const {
     std::vector<std::size_t> counts;
     double needed = 0, blamed = 0;
-    const auto trees = driver::outputs(before_.c);
+    const auto& trees = before_.c.clusters;
     for (std::size_t tree = 0; tree < trees.size(); ++tree)
       for (const auto& [path, file] : trees[tree].tree.artifacts)
-        for (const auto& line : driver::lines_of(file)) {
+        for (const auto& line : tools::lines_of(file)) {
           const auto places = before_.places(tree, line);
           counts.push_back(places.size());
           const auto found = needed_.find({tree, path, line.number});
@@ -233,15 +235,16 @@ class Soundness {
   const sema::BuildConfig choices_;
   const Compiled before_;
   std::size_t edits_ = 0, tried_ = 0, never_ = 0;
-  std::string what_;  ///< the change at hand
-  std::set<Place> tried_places_;
-  std::map<std::tuple<std::size_t, std::string, std::size_t>, std::set<Place>> needed_;
+  std::string what_;  ///< describes the current edit
+  std::set<SourceLine> tried_places_;
+  std::map<std::tuple<std::size_t, std::string, std::size_t>, std::set<SourceLine>> needed_;
   std::map<std::string, std::string> violations_;
 };
 
 int check(const std::string& repository, const std::string& directory) {
   auto files = read_tree(directory, "generated");
-  files.try_emplace(std::string(driver::lock_file), MemoryFileSystem::File{standard_lock(repository), false});
+  files.try_emplace(std::string(pipeline::lock_file),
+                    MemoryFileSystem::File{standard_lock(repository), false});
   int failed = 0;
   for (auto& choices : all_choices_of(files.at("cluster.herd").bytes))
     failed += Soundness(files, std::move(choices)).run();

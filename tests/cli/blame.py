@@ -185,7 +185,7 @@ service parts {
         place = f"core/user.sh:{self.line_of('core/user.sh', 'image=')}"
         through, = self.blamed(place)["through"]
         text = self.herdc("blame", place).out
-        _, found, below = text.partition(f"  and all that goes into image `tool` ({len(through['lines'])} lines of the sources):\n")
+        _, found, below = text.partition(f"  and all inputs of image `tool` ({len(through['lines'])} source lines):\n")
         self.assertTrue(found, text)
         self.assertEqual([line.split()[0] for line in below.splitlines()],
                          [f"{row['file']}:{row['line']}" for row in through["lines"]])
@@ -208,7 +208,7 @@ service parts {
         self.cluster(more="service first { image = std.ruby.image, on = ops, memory = 64MiB, cpus = 0.1 }\n")
         self.assert_code(self.herdc("build"), 0)
         row, *_ = self.blamed("images/ruby/start.sh:3")["from"]
-        self.assertEqual((row["file"], row["what"]), ("std:ruby/start.sh", "file of the standard library"))
+        self.assertEqual((row["file"], row["what"]), ("std:ruby/start.sh", "standard library file"))
 
     def test_what_a_file_is_written_for(self):
         """An app knows Marathon's version, and nothing of how Mesos is packaged."""

@@ -74,7 +74,7 @@ class Taken(Builds):
         self.built()
         self.fine("lock", "--built")
         before = self.files()
-        self.assertIn("as before", self.fine("lock", "--built").out)
+        self.assertIn("(unchanged)", self.fine("lock", "--built").out)
         self.assertEqual(self.files(), before)
 
     def test_pushed_later(self):
@@ -95,7 +95,7 @@ class Taken(Builds):
         before = self.files()
         self.source("another")
         result = self.fine("build")
-        self.assertNotIn("file by file", result.out)  # exchanged as a whole, in spite of a directory that is not herdc's
+        self.assertNotIn("one by one", result.out)  # exchanged as a whole, in spite of a directory that is not herdc's
         for name in ("images/built.json", "images/bundle/web.tar", "images/bundle/.gitignore"):
             self.assertEqual(self.files()[TREE + name][0], before[TREE + name][0])
         self.assertNotIn("built.json", self.text(TREE + "herd.manifest.json"))

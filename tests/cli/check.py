@@ -111,19 +111,19 @@ class Selected(Check):
         factual = str(ROOT / "examples/factual/cluster.herd")
         self.assert_code(self.herdc("check", "--error-on=HERD418", factual), 0)  # they are off
         self.assert_code(self.herdc("check", "--error-on=HERD4180", factual), 1)
-        self.assertIn("counts as errors here (--error-on)", self.herdc("check", "--error-on=warning").err)
+        self.assertIn("treated as an error (--error-on)", self.herdc("check", "--error-on=warning").err)
 
     def test_an_error_that_is_not_selected_still_fails(self):
         self.mistakes()
         result = self.herdc("check", "--select=HERD41")
         self.assert_code(result, 1)
-        self.assertRegex(result.err, r"^\d more errors are not selected; nothing can be built")
+        self.assertRegex(result.err, r"^\d errors hidden by --select or --ignore; the project cannot be built")
 
     def test_unknown_codes(self):
         for word, near in (("HERD4110x", "HERD4110"), ("HERD9", "HERD1"), ("HEDR4101", "HERD4101")):
             result = self.herdc("check", "--ignore", word)
             self.assert_code(result, 2)
-            self.assertIn(f"there is no rule `{word}`; did you mean `{near[:4]}", result.err)
+            self.assertIn(f"unknown diagnostic code `{word}`; did you mean `{near[:4]}", result.err)
 
     def test_herd_toml(self):
         self.write("herd.toml", '# ours\n[check]\nignore = [\n  "HERD4101", # one machine is enough\n]\n')
@@ -134,14 +134,14 @@ class Selected(Check):
 
     def test_herd_toml_is_strict(self):
         for text, line, said in (('[check]\nignor = []', 2, "did you mean `ignore`?"),
-                                 ('\nignore = []', 2, "`[check]` stands before"),
-                                 ('[chek]', 1, "there is one table"),
-                                 ('[check]\nselect = "HERD41"', 2, "`[` is expected"),
-                                 ('[check]\nselect = ["HERD9"]', 2, "there is no rule `HERD9`"),
-                                 ('[check]\nselect = ["HERD41" "x"]', 2, "`]` is expected"),
-                                 ('[check]\nselect = ["a\nb"]', 2, "no end on its line"),
-                                 ('[check]\nselect = []\nselect = []', 3, "set twice"),
-                                 ('[check]\nselect = [', 2, "in quotes is expected"), ('\x1b', 1, "is expected")):
+                                 ('\nignore = []', 2, "must be inside the `[check]` table"),
+                                 ('[chek]', 1, "unknown table `[chek]`"),
+                                 ('[check]\nselect = "HERD41"', 2, "must be an array of strings"),
+                                 ('[check]\nselect = ["HERD9"]', 2, "unknown diagnostic code `HERD9`"),
+                                 ('[check]\nselect = ["HERD41" "x"]', 2, "invalid TOML"),
+                                 ('[check]\nselect = ["a\nb"]', 2, "invalid TOML"),
+                                 ('[check]\nselect = []\nselect = []', 3, "cannot redefine"),
+                                 ('[check]\nselect = [', 2, "invalid TOML"), ('\x1b', 1, "invalid TOML")):
             self.write("herd.toml", text)
             result = self.herdc("check")
             self.assert_code(result, 2)
@@ -257,7 +257,7 @@ class Projects(Check):
         self.cluster(more="environment staging { }\nenvironment production {\n  change web { cpus = \"one\" }\n}\n")
         result = self.herdc("check")
         self.assert_one(result, "HERD3004")
-        self.assertIn("only in the environment `production`", result.err)
+        self.assertIn("only in environment `production`", result.err)
         self.assert_code(self.herdc("check", "--env=staging"), 0)
 
 

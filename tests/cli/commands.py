@@ -17,14 +17,14 @@ class Usage(Case):
     def test_unknown_command_names_the_nearest(self):
         result = self.herdc("bild")
         self.assert_code(result, 2)
-        self.assertIn("there is no command `bild`", result.err)
+        self.assertIn("unknown command `bild`", result.err)
         self.assertIn("did you mean `build`?", result.err)
 
     def test_unknown_word_of_a_flag_names_the_nearest(self):
         result = self.herdc("check", "--print=grap")
         self.assert_code(result, 2)
-        self.assertIn("there is no `grap`; did you mean `graph`?", result.err)
-        self.assertIn("there are ast, program, model, graph, artifacts and layers", self.herdc("check", "--print=x").err)
+        self.assertIn("invalid value `grap`; did you mean `graph`?", result.err)
+        self.assertIn("possible values are ast, program, model, graph, artifacts and layers", self.herdc("check", "--print=x").err)
 
     def test_unknown_flag_names_the_nearest(self):
         for words, nearest in [(["build", "--lockd"], "--locked"), (["check", "--timing"], "--timings"),
@@ -96,8 +96,18 @@ class Explain(Case):
         self.assert_code(result, 0)
         self.assertGreater(result.out.count("HERD"), 100)
 
+    def test_keywords(self):
+        result = self.herdc("explain", "Manifest")
+        self.assert_code(result, 0)
+        codes = [line.split(":")[0] for line in result.out.splitlines()]
+        # HERD7024 has the keyword in its title, HERD7022 only in its body.
+        self.assertLess(codes.index("HERD7024"), codes.index("HERD7022"))
+        narrowed = self.herdc("explain", "manifest", "newer").out
+        self.assertIn("HERD7025", narrowed)
+        self.assertNotIn("HERD7022", narrowed)
+
     def test_unknown_code(self):
-        for code in ["HERD9999", "nonsense"]:
+        for code in ["HERD9999", "xyzzy"]:
             result = self.herdc("explain", code)
             self.assert_code(result, 2)
             self.assertIn(code, result.err)
@@ -127,7 +137,7 @@ class Build(Case):
         before = self.files()
         second = self.herdc("build")
         self.assert_code(second, 0)
-        self.assertIn("generated/demo is current", second.out)
+        self.assertIn("generated/demo is up to date", second.out)
         self.assertEqual(self.files(), before)
 
     def test_quiet(self):
@@ -153,7 +163,7 @@ class Build(Case):
             self.assert_code(result, 1)
             self.assertEqual(result.out, "")
             self.assertIn("cluster.herd:6:12: error[HERD3019]", result.err)
-            self.assertIn("1 error; `herdc explain HERD3019` says more\n", result.err)
+            self.assertIn("1 error; run `herdc explain HERD3019` for details\n", result.err)
         self.assertEqual(self.files(), before)
 
     def test_a_warning_is_no_failure(self):

@@ -37,7 +37,7 @@ class Inputs(Case):
         self.write("apps/site/notes", "")
         result = self.herdc("build", shell='cd apps/site && "$@"')
         self.assert_code(result, 2)
-        self.assertIn("the nearest one above is `../../cluster.herd`", result.err)
+        self.assertIn("did you mean `../../cluster.herd`", result.err)
 
     def test_fifo_as_file(self):
         os.mkfifo(self.directory / "cluster.herd")
@@ -112,7 +112,7 @@ class Streams(Case):
         self.cluster()
         self.assert_ran(self.herdc("build", shell='"$@" <&- >&- 2>&-'))
         self.assert_code(self.herdc("build"), 0)
-        self.assertIn("is current", self.herdc("build").out)
+        self.assertIn("is up to date", self.herdc("build").out)
 
     def test_reader_that_goes_away(self):
         self.cluster()

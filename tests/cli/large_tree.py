@@ -49,7 +49,7 @@ class LargeTree(Case):
     def test_an_edited_file_stops_it(self):
         mine = self.file.read_text().replace("sleep 0", "sleep 9")
         self.file.write_text(mine)
-        self.assertIn("was changed by hand", self.edit_and_build().err)
+        self.assertIn("was edited manually", self.edit_and_build().err)
         self.assertEqual(self.file.read_text(), mine)
         self.assertIn("sleep 1", self.file.with_name("job-1.json").read_text())
 
@@ -73,11 +73,11 @@ class LargeTree(Case):
 
     def test_by_journal(self):
         self.write("generated/demo/.git/HEAD", "mine")
-        self.assertIn("written file by file", self.assert_built().out)
+        self.assertIn("replaced one by one", self.assert_built().out)
 
     def test_nothing_to_do_touches_nothing(self):
         before = self.output.stat().st_ctime_ns, self.file.stat().st_ctime_ns
-        self.assertIn("is current", self.herdc("build", "--timings").out)  # which always compiles
+        self.assertIn("is up to date", self.herdc("build", "--timings").out)  # which always compiles
         self.assertEqual((self.output.stat().st_ctime_ns, self.file.stat().st_ctime_ns), before)
 
 

@@ -50,8 +50,8 @@ class Limits(Case):
         text = "".join(f"let x{i} = 1 ^ 2\n" for i in range(7))
         count = lambda words: self.check(text, *words).err.count("error[HERD1004]")
         self.assertEqual(count([]), 7)
-        self.assertEqual(count(["--limit=mistakes=7"]), 7)
-        self.assertEqual(count(["--limit=mistakes=6"]), 6)
+        self.assertEqual(count(["--limit=errors=7"]), 7)
+        self.assertEqual(count(["--limit=errors=6"]), 6)
 
     def test_files(self):
         for i in range(4):

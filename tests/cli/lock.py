@@ -61,14 +61,14 @@ class Ordinals(Case):
             self.assert_code(result, 0)
             name = f"demo-{environment}" if environment else "demo"
             self.assertEqual(self.rows()[name]["web"], {"ops2": 1, "ops1": 2})
-        self.assertIn("generated/demo-production is not built any more", result.err)
+        self.assertIn("generated/demo-production is no longer generated", result.err)
 
     def test_the_tree_of_another_project_is_not_missed(self):
         self.cluster()
         source = (self.directory / "cluster.herd").read_text()
         self.write("eu.herd", source.replace("cluster demo", "cluster demo-eu"))
         self.assert_code(self.herdc("build", "eu.herd"), 0)
-        self.assertNotIn("not built any more", self.herdc("build").err)
+        self.assertNotIn("no longer generated", self.herdc("build").err)
 
     def test_nobody_knows_which_of_two_got_another_name(self):
         self.cluster(on='["ops2", "ops1"]')
@@ -89,7 +89,7 @@ class Ordinals(Case):
         for environment in "production", "staging":
             result = self.herdc("build", "--env", environment)
             self.assert_code(result, 0)
-            self.assertIn("generated/demo is not built any more", result.err)
+            self.assertIn("generated/demo is no longer generated", result.err)
         self.assertEqual(self.rows()["demo-production"], {"web": {"ops1": 1, "ops2": 2, "ops3": 3}})
         self.assertEqual(self.rows()["demo-staging"], {"web": {"ops3": 1}})
 

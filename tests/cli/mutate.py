@@ -39,25 +39,25 @@ class Mutate(Case):
     def test_HERD4105_without_tests_every_change_is_shown(self):
         result = self.mutate(NOTHING)
         self.assert_code(result, 1)
-        for words in ("the last host is gone: \"ops[1..1]\"", "this host is gone", "this number is lower: 32MiB",
-                      "this number is lower: 0.25", "these ports are swapped: 9090, 8080", "this mount is gone"):
+        for words in ("last host removed: \"ops[1..1]\"", "host removed", "number lowered: 32MiB",
+                      "number lowered: 0.25", "ports swapped: 9090, 8080", "mount removed"):
             self.assertIn(words, result.out)
         self.assertEqual(result.out.count("[HERD4105]"), 7)
-        self.assertTrue(result.out.endswith("8 changes: 1 noticed (0 by tests, 1 by errors, rules and lints), 7 not\n"), result.out)
+        self.assertTrue(result.out.endswith("8 mutations: 1 detected (0 by tests, 1 by diagnostics), 7 undetected\n"), result.out)
 
     def test_tests_that_look_at_all_of_it(self):
         result = self.mutate(ALL)
         self.assert_code(result, 0)
-        self.assertEqual(result.out, "8 changes: 8 noticed (8 by tests, 0 by errors, rules and lints), 0 not\n")
+        self.assertEqual(result.out, "8 mutations: 8 detected (8 by tests, 0 by diagnostics), 0 undetected\n")
 
     def test_rules_notice(self):
         result = self.mutate('policy p1 { require all([for n, s in every(service): s.memory >= 64MiB and s.cpus >= 0.5]) }\n')
         self.assert_code(result, 1)
-        self.assertIn("8 changes: 3 noticed (0 by tests, 3 by errors, rules and lints), 5 not", result.out)
+        self.assertIn("8 mutations: 3 detected (0 by tests, 3 by diagnostics), 5 undetected", result.out)
 
     def test_lints_notice(self):
         result = self.mutate("", cluster=CLUSTER.replace('["ops[1..2]", "ops3"]', '"ops[1..2]"'))
-        self.assertIn("1 noticed (0 by tests, 1 by errors, rules and lints)", result.out)  # HERD4101: one host only
+        self.assertIn("1 detected (0 by tests, 1 by diagnostics)", result.out)  # HERD4101: one host only
 
     def test_neither_tests_nor_requirements_are_changed(self):
         result = self.mutate(ALL + "require 3 == 3\npolicy p2 { require 7 > 2 }\n")
@@ -69,7 +69,7 @@ class Mutate(Case):
         result = self.mutate(text.replace('test "all of it" {', 'test "all of it" {\n  environment = "staging"'), "--env", "staging",
                              cluster=CLUSTER.replace("service web {", "service web from base-web {"))
         self.assert_code(result, 0)
-        self.assertIn("; 1 more changed nothing in the tree", result.out)
+        self.assertIn("; 1 more had no effect on the output", result.out)
 
     def test_with_a_failing_test_there_is_nothing_to_compare(self):
         result = self.mutate('test "no" { require false }\n')
@@ -85,8 +85,8 @@ test "production" { environment = "production", require web.memory == 128MiB }
 """
         result = self.mutate(text, "--env", "staging", cluster=CLUSTER.replace("memory = 64MiB", "memory = size"))
         self.assert_code(result, 1)
-        self.assertIn("this number is lower: 32MiB", result.out)  # of the param: no test looks at staging
-        self.assertNotIn("this number is lower: 64MiB", result.out)
+        self.assertIn("number lowered: 32MiB", result.out)  # of the param: no test looks at staging
+        self.assertNotIn("number lowered: 64MiB", result.out)
 
 
 main()

@@ -228,7 +228,7 @@ zookeeper will be replaced on 3 of 3 ops machines, one at a time
         self.write("cluster.herd", self.source())
         result = self.herdc("plan")
         self.assert_code(result, 0)
-        self.assertIn("cluster.herd is not in HEAD, so all of it is new", result.err)
+        self.assertIn("cluster.herd does not exist in HEAD, so everything is new", result.err)
         self.assertIn("add              service zookeeper on ops1, ops2 and ops3", result.out)
 
     def test_a_cluster_more(self):
@@ -403,7 +403,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
 """)
         staging = self.herdc("plan", "--env=staging")
         self.assert_code(staging, 0)
-        self.assertIn("HEAD has no machine of `staging`, so all of it is new", staging.err)
+        self.assertIn("HEAD shares no machine with environment `staging`, so everything is new", staging.err)
         self.assertIn("add              service zookeeper on s-ops1, s-ops2 and s-ops3", staging.out)
         self.assertNotIn("remove", staging.out)
         self.assertIn("no changes", self.herdc("plan", "--env=production").out)
@@ -415,7 +415,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         self.write("cluster.herd", self.source() + "environment production {}\nenvironment staging {}\n")
         result = self.herdc("plan", "--env=staging")
         self.assert_code(result, 0)
-        self.assertIn("so all of it is new", result.err)
+        self.assertIn("so everything is new", result.err)
         self.assertIn("add              service zookeeper on ops1, ops2 and ops3", result.out)
 
     def test_an_environment_of_another_name(self):
@@ -428,7 +428,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         self.edit(("environment live", "environment production"))
         result = self.herdc("plan", "--env=production")
         self.assert_code(result, 0)
-        self.assertIn("environment `production` was `live` in HEAD: they have the same machines", result.err)
+        self.assertIn("environment `production` is compared with `live` in HEAD, which has the same machines", result.err)
         self.assertTrue(result.out.startswith("no changes: "), str(result))
 
 
@@ -477,13 +477,13 @@ class CannotRun(Plan):
         self.assertEqual(result.out, "")
 
     def test_reasons(self):
-        self.assert_says("git knows no revision `v9`", "--from", "v9")
-        self.assert_says("git knows no revision `--output=x`", "--from=--output=x")
-        self.assert_says("git knows no revision ``", "--from", "")
+        self.assert_says("`v9` is neither a git revision nor a directory", "--from", "v9")
+        self.assert_says("`--output=x` is neither a git revision nor a directory", "--from=--output=x")
+        self.assert_says("`` is neither a git revision nor a directory", "--from", "")
         self.write("broken/cluster.herd", "cluster {")
-        self.assert_says("do not compile, so nothing can be compared", "--from", "broken")
+        self.assert_says("the sources of --from broken do not compile", "--from", "broken")
         (self.directory / ".git").rename(self.directory / "away")
-        self.assert_says("is not in a git repository; --from DIR compares with a directory")
+        self.assert_says("is not in a git repository; use `--from DIR` to compare with a directory")
 
 
 if __name__ == "__main__":

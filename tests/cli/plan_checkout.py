@@ -64,7 +64,7 @@ class Filters(Checkout):
         self.git("config", "filter.case.smudge", "false")
         self.assert_nothing()
         self.write("etc/web.conf", "TWO\n")
-        self.assertIn("note: etc/web.conf is compared as git keeps it in HEAD: its filter failed", self.herdc("plan").err)
+        self.assertIn("note: the git filter for etc/web.conf failed in HEAD", self.herdc("plan").err)
 
 
 class Submodule(Checkout):
@@ -93,7 +93,7 @@ class Submodule(Checkout):
         (self.directory / "shared/.git").rename(self.directory / "away")
         subprocess.run(["git", "init", "--quiet", self.directory / "shared"], check=True)
         result = self.herdc("plan")
-        self.assertIn("shared is a submodule, and git has not fetched what it was in HEAD: nothing in it could be compared",
+        self.assertIn("submodule shared was not compared: its commit in HEAD has not been fetched",
                       result.err)
 
 

@@ -172,12 +172,12 @@ class Moved(Plan):
     def test_a_directory_of_another_name(self):
         result = self.herdc("plan", "ops/cluster.herd")
         self.assertTrue(result.out.startswith("no changes"), str(result))
-        self.assertIn("note: cluster.herd was infra/cluster.herd in HEAD", result.err)
+        self.assertIn("note: cluster.herd was named infra/cluster.herd in HEAD", result.err)
         self.assertTrue(self.herdc("plan", "--from=HEAD~", "ops/cluster.herd").out.startswith("no changes"))
 
     def test_notes_are_in_the_output(self):
         self.git("rm", "--quiet", "--cached", "-r", "ops")  # git does not know the new name
-        note = "cluster.herd is not in HEAD, so all of it is new"
+        note = "cluster.herd does not exist in HEAD, so everything is new"
         self.assertEqual(json.loads(self.herdc("plan", "--format=json", "ops/cluster.herd").out)["notes"], [note])
         self.assertIn(f"- note: `{note}`\n", self.herdc("plan", "--format=markdown", "ops/cluster.herd").out)
 

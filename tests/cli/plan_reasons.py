@@ -473,7 +473,7 @@ class Images(Plan):
         self.write("web/new.conf", "")
         self.assertNotIn("git ignores", self.herdc("plan").err)
         self.write("web/debug.log", "")
-        self.assertIn("note: git ignores web/debug.log, which no other checkout has\n", self.herdc("plan").err)
+        self.assertIn("note: git ignores web/debug.log, so other checkouts will build differently\n", self.herdc("plan").err)
 
     def test_a_line_that_is_gone(self):
         self.write("web/Dockerfile", 'FROM std.debian.base\nCMD ["sleep", "infinity"]\n')

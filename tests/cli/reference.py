@@ -24,7 +24,7 @@ class Reference(Case):
         result = self.herdc("reference", "service", "port")
         self.assert_code(result, 0)
         self.assertIn("memory limit of each instance", result.out)
-        self.assertIn("A bare value stands for `listen`.", result.out)
+        self.assertIn("A single value is shorthand for `listen`.", result.out)
 
     def test_a_field(self):
         result = self.herdc("reference", "service.stop_timeout")

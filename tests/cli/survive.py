@@ -137,10 +137,10 @@ service store for n in 1..100 { name = "store\\(n)", image = debian, on = ["node
         result = self.herdc("check", "--survive", "3")
         self.assert_code(result, 0)
         self.assertEqual(result.out, """\
-LOST                                         WHAT IT TAKES
+FAILURE                                      AFFECTED
 ops2                          stops          one
 ops1, ops2 and ops3           stops          one, web
-Any other loss takes what the ones above take that are part of it.
+Other combinations affect only what their listed parts affect.
 """)
 
     def test_an_own_address(self):

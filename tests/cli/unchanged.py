@@ -62,7 +62,7 @@ class Unchanged(Case):
         result = self.build(*words)
         self.assert_code(result, 0)
         self.assertEqual((self.notes(), self.files()), (before, files), f"compiled: {result}")
-        self.assertRegex(result.out, r"^generated/demo is current: \d+ files\n$")
+        self.assertRegex(result.out, r"^generated/demo is up to date \(\d+ files\)\n$")
 
     def test_each_source(self):
         for name, text in SOURCES.items():
@@ -134,9 +134,9 @@ class Unchanged(Case):
     def test_what_is_allowed_is_counted_without_compiling(self):
         allowed = '  allow HERD4110 because "a try" until "2030-01-01"\n  network = "host"\n  env {'
         self.write("cluster.herd", CLUSTER.replace("  env {", allowed))
-        self.assertEqual(self.compiled().err, "1 allowed\n")
+        self.assertEqual(self.compiled().err, "1 warning suppressed\n")
         self.recognised()
-        self.assertEqual(self.build().err, "1 allowed\n")
+        self.assertEqual(self.build().err, "1 warning suppressed\n")
         self.assertIn("[HERD", self.build("--today", "2031-01-01").err)
 
     def test_timings_are_of_all_phases(self):

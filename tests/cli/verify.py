@@ -22,7 +22,7 @@ class Verify(Tree):
         result = self.herdc("verify")
         self.assert_code(result, 1)
         self.assertEqual(self.lines(result)[:len(lines)], list(lines))
-        self.assertEqual(self.lines(result)[len(lines)], f"generated/demo: {len(lines)} not as herdc left it")
+        self.assertEqual(self.lines(result)[len(lines)], f"generated/demo: {len(lines)} difference{'s' * (len(lines) > 1)} from the manifest")
 
     def test_all_is_well(self):
         """Without sources, wherever it stands, by the tree's name and by its parent's."""
@@ -31,7 +31,7 @@ class Verify(Tree):
         for name in "elsewhere", "elsewhere/demo":
             result = self.herdc("verify", name)
             self.assert_code(result, 0)
-            self.assertRegex(result.out, r"^elsewhere/demo: \d+ files are as herdc wrote them\n$")
+            self.assertRegex(result.out, r"^elsewhere/demo: \d+ files match the manifest\n$")
         self.assertEqual(self.herdc("verify", "-q", "elsewhere").out, "")
 
     def test_a_byte_of_each_file(self):
@@ -55,7 +55,7 @@ class Verify(Tree):
         (self.tree / "empty").mkdir()
         self.assert_finds("missing  generated/demo/RUNBOOK.md  (cluster demo)",
                           "foreign  generated/demo/core/other.sh",
-                          "mode     generated/demo/core/web.sh  (service web; it cannot be executed)",
+                          "mode     generated/demo/core/web.sh  (service web; it is not executable)",
                           "foreign  generated/demo/notes/")
 
     def test_link(self):
@@ -85,7 +85,7 @@ class Verify(Tree):
 
     def test_could_not_look(self):
         self.write("empty/x", "")
-        for name, said in (("nowhere", "No such file"), ("empty", "there is no herd.manifest.json"),
+        for name, said in (("nowhere", "No such file"), ("empty", "no herd.manifest.json found"),
                            ("cluster.herd", "Not a directory")):
             result = self.herdc("verify", name)
             self.assert_code(result, 2)
@@ -104,7 +104,7 @@ class BuildCheck(Tree):
     def test_current(self):
         result = self.herdc("build", "--check")
         self.assert_code(result, 0)
-        self.assertRegex(result.out, r"^generated/demo is current: \d+ files\n$")
+        self.assertRegex(result.out, r"^generated/demo is up to date \(\d+ files\)\n$")
         self.assertEqual(self.herdc("build", "--check", "--quiet").out, "")
 
     def test_another_source(self):
@@ -116,7 +116,7 @@ class BuildCheck(Tree):
     def test_numbers_that_are_not_written_down(self):
         text = (self.directory / "cluster.herd").read_text()
         self.write("cluster.herd", text.replace("ops[1..3]", "ops[1..4]"))
-        self.assert_stale("changed  herd.lock: it lacks numbers of hosts of `web`")
+        self.assert_stale("changed  herd.lock: it is missing host ordinals for `web`")
 
     def test_nothing_generated_yet(self):
         shutil.rmtree(self.directory / "generated")

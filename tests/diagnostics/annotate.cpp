@@ -25,10 +25,10 @@ bool is_further_line(const std::string& line) {
          line.starts_with("#   note: ") || line.starts_with("#   help: ");
 }
 
-/// Annotations of one file, by the number of the line that they stand under; 0 is the end of the file.
+/// The annotations of one file by source line. Line 0 means the end of the file.
 using ByLine = std::map<std::uint32_t, std::vector<const Diagnostic*>>;
 
-/// Line numbers of a text before and after annotations come between its lines.
+/// Maps line numbers from the plain file to the annotated file.
 class Numbers {
  public:
   void add(std::uint32_t under, std::uint32_t count) { added_[under] += count; }
@@ -96,7 +96,7 @@ class Writer {
       result += line + "\n";
       write(path, ++number, result);
     }
-    // A place after the last line feed is on a line that is not there.
+    // A span after the final newline is on a line that does not exist.
     for (const auto& [line, list] : found->second)
       if (line > number) write(path, line, result);
     write(path, 0, result);

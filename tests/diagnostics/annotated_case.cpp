@@ -5,19 +5,19 @@
 #include <filesystem>
 #include <iostream>
 
+#include "compiler/base/line_diff.h"
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/phases.h"
+#include "compiler/pipeline/compile.h"
 #include "tests/diagnostics/annotate.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"
-#include "tests/support/unified_diff.h"
 
 namespace herdc::testing {
 namespace {
 
 constexpr std::string_view entry = "cluster.herd";
 
-/// The files of a case by their path in the project, as they are on disk.
+/// The files of a test case, by project path.
 struct Case {
   std::string path;
   std::map<std::string, MemoryFileSystem::File> files;
@@ -32,7 +32,7 @@ Case read_case(const std::string& repository, const std::string& path) {
   } else {
     read.files[std::string(entry)] = {read_file(path), false};
   }
-  read.files.try_emplace(std::string(driver::lock_file),
+  read.files.try_emplace(std::string(pipeline::lock_file),
                          MemoryFileSystem::File{standard_lock(repository), false});
   return read;
 }
@@ -50,7 +50,7 @@ bool reports_its_code(const Case& the_case, const std::vector<diagnostics::Diagn
   return false;
 }
 
-/// A first line `# today: 2027-01-02` gives the day.
+/// Reads the date from a first line such as `# today: 2027-01-02`.
 std::string today_of(const std::string& text) {
   constexpr std::string_view word = "# today: ";
   return text.starts_with(word) ? text.substr(word.size(), std::string_view("2027-01-02").size()) : "";
@@ -66,24 +66,25 @@ int check(const std::string& repository, const std::string& path) {
   }
   DiagnosticSink sink;
   sink.set_today(today_of(texts.at(std::string(entry))));
-  driver::Inputs inputs{project, driver::standard_library(), std::string(entry),
-                        choices_of(texts[std::string(entry)])};
+  pipeline::Inputs inputs{project, pipeline::standard_library(), std::string(entry),
+                          choices_of(texts[std::string(entry)])};
   if (const auto code = code_of(the_case)) inputs.selected = {code->number};
-  const auto compilation = driver::compile(inputs, driver::Phase::artifacts, sink);
+  const auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
   const auto list = sink.sorted();
   const auto now = annotated(texts, std::string(entry), list, compilation.sources);
 
   std::string difference;
   for (const auto& [name, text] : now)
     if (text != the_case.files.at(name).bytes) {
-      difference += unified_diff(the_case.files.at(name).bytes, text, the_case.path_of(name));
+      difference += unified_diff(the_case.path_of(name), the_case.files.at(name).bytes, text);
       if (update_wanted()) write_file(the_case.path_of(name), text, the_case.files.at(name).executable);
     }
   bool good = reports_its_code(the_case, list);
   if (!difference.empty() && update_wanted()) std::cout << fmt::format("rewritten: {}\n", path);
   if (!difference.empty() && !update_wanted()) {
     good = false;
-    std::cout << difference << "\nherdc says:\n\n" << diagnostics::render_text(list, compilation.sources, {});
+    std::cout << difference << "\nherdc reported:\n\n"
+              << diagnostics::render_text(list, compilation.sources, {});
   }
   return good ? 0 : 1;
 }

@@ -1,5 +1,5 @@
-// catalog_coverage REPOSITORY: every code of the catalog has a page, a use in the compiler and a test; every
-// page and every row of the lists beside this file still means something.
+// catalog_coverage REPOSITORY: checks that every diagnostic has a page, a use in the compiler and a test, and
+// that no page or exemption is stale.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,7 +17,7 @@ namespace {
 namespace fs = std::filesystem;
 using diagnostics::Code;
 
-/// Rows "HERDnnnn words" of a list; lines that begin with `#` are comments.
+/// Parses lines of the form "HERDnnnn REASON", skipping `#` comments.
 std::map<std::string, std::string> rows(const std::string& path) {
   std::map<std::string, std::string> result;
   for (const auto& line : split_lines(read_file(path)))
@@ -72,21 +72,21 @@ class Coverage {
     const auto name = fmt::format("catalog::{}", code.name);
     for (auto at = compiler_.find(name); at != std::string::npos; at = compiler_.find(name, at + 1))
       if (!is_word(compiler_[at + name.size()])) return;
-    fail(fmt::format("{} is never reported: nothing in compiler/ says {}", text, name));
+    fail(fmt::format("{} is never reported: compiler/ does not mention {}", text, name));
   }
 
   void check_test(const std::string& code) {
     const auto elsewhere = elsewhere_.find(code);
     if (annotated_.contains(code)) {
       if (elsewhere != elsewhere_.end())
-        fail(fmt::format("{} has an annotated test: take it off tested_elsewhere.txt", code));
+        fail(fmt::format("{} has an annotated test: remove it from tested_elsewhere.txt", code));
       return;
     }
     if (elsewhere == elsewhere_.end())
       return fail(fmt::format("{0} has no test: write tests/diagnostics/{0}_<what>.herd", code));
     const auto file = elsewhere->second.substr(0, elsewhere->second.find_first_of(": "));
-    if (file == "-") return;  // none, for the reason that stands there
-    // Unit tests compare numbers, "1010" without the word.
+    if (file == "-") return;  // exempt, with a reason
+    // Unit tests use the number without the HERD prefix.
     if (!fs::exists(repository_ + "/" + file) ||
         read_file(repository_ + "/" + file).find(code.substr(4)) == std::string::npos)
       fail(fmt::format("tested_elsewhere.txt: {} does not mention {}", file, code));
@@ -104,7 +104,7 @@ class Coverage {
   void check_list(const std::string& list) {
     for (const auto& [code, why] : rows(repository_ + "/tests/diagnostics/" + list)) {
       if (!is_code(code)) fail(fmt::format("{}: the catalog has no {}", list, code));
-      if (why.empty() || why == code) fail(fmt::format("{}: {} stands there without a reason", list, code));
+      if (why.empty() || why == code) fail(fmt::format("{}: {} is listed without a reason", list, code));
     }
   }
 
@@ -114,7 +114,7 @@ class Coverage {
   }
 
   std::string repository_;
-  std::string compiler_;  ///< all sources in one text
+  std::string compiler_;  ///< all sources, concatenated
   std::set<std::string> annotated_;
   std::map<std::string, std::string> elsewhere_;
   bool failed_ = false;

@@ -1,12 +1,12 @@
-// every_cluster REPOSITORY: each cluster.herd of the repository outside this folder compiles, and with it the
-// standard library. One without a herd.lock of its own gets the bases of the example.
+// every_cluster REPOSITORY: checks that every cluster.herd in the examples, goldens and integration tests
+// compiles. Projects without a herd.lock use the standard one.
 #include <fmt/format.h>
 
 #include <filesystem>
 #include <iostream>
 
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/phases.h"
+#include "compiler/pipeline/compile.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"
 
@@ -17,11 +17,12 @@ namespace fs = std::filesystem;
 
 bool compiles(const std::string& repository, const fs::path& directory, const sema::BuildConfig& choices) {
   auto files = read_tree(directory.string());
-  files.try_emplace(std::string(driver::lock_file), MemoryFileSystem::File{standard_lock(repository), false});
+  files.try_emplace(std::string(pipeline::lock_file),
+                    MemoryFileSystem::File{standard_lock(repository), false});
   const MemoryFileSystem project(std::move(files));
   DiagnosticSink sink;
-  const auto c = driver::compile({project, driver::standard_library(), "cluster.herd", choices},
-                                 driver::Phase::artifacts, sink);
+  const auto c = pipeline::compile({project, pipeline::standard_library(), "cluster.herd", choices},
+                                   pipeline::Phase::artifacts, sink);
   if (!sink.has_errors()) return true;
   std::cout << fmt::format("{}:\n{}", directory.string(),
                            diagnostics::render_text(sink.sorted(), c.sources, {}));

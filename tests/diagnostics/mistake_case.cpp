@@ -1,18 +1,18 @@
-// mistake_case REPOSITORY FILE: one mistake typed into mistakes/cluster.herd, and all that its author reads.
+// mistake_case REPOSITORY FILE: introduces one error into mistakes/cluster.herd and checks that it produces
+// exactly one diagnostic.
 //
-// FILE begins with the edit, lines marked `-` that stand exactly once in the cluster and `+` lines in their
-// place (several such groups are applied in turn); after an empty line comes what herdc prints. One mistake
-// must give one diagnostic.
+// FILE starts with edits: `-` lines, which must occur exactly once in the cluster, and the `+` lines that
+// replace them. The expected output follows after an empty line.
 #include <fmt/format.h>
 
 #include <filesystem>
 #include <iostream>
 
+#include "compiler/base/line_diff.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/phases.h"
+#include "compiler/pipeline/compile.h"
 #include "tests/support/files.h"
-#include "tests/support/unified_diff.h"
 
 namespace herdc::testing {
 namespace {
@@ -24,26 +24,27 @@ struct Edit {
   std::string after;
 };
 
-struct ParseError {
+struct ErrorCase {
   std::vector<Edit> edits;
-  std::string head;      ///< the edit as it is written in the file
-  std::string expected;  ///< what herdc prints
+  std::string head;      ///< the source text of the edits
+  std::string expected;  ///< the expected output
 };
 
-ParseError parse_mistake(const std::string& text) {
-  ParseError mistake;
+ErrorCase parse_case(const std::string& text) {
+  ErrorCase error_case;
   const auto end = text.find("\n\n");
-  mistake.head = end == std::string::npos ? text : text.substr(0, end + 1);
-  mistake.expected = end == std::string::npos ? "" : text.substr(end + 2);
+  error_case.head = end == std::string::npos ? text : text.substr(0, end + 1);
+  error_case.expected = end == std::string::npos ? "" : text.substr(end + 2);
   char last = '+';
-  for (const auto& line : split_lines(mistake.head)) {
+  for (const auto& line : split_lines(error_case.head)) {
     if (line.empty() || (line[0] != '-' && line[0] != '+'))
       stop(fmt::format("this line of the edit begins with neither - nor +: {}", line));
-    if (mistake.edits.empty() || (line[0] == '-' && last == '+')) mistake.edits.emplace_back();
-    (line[0] == '-' ? mistake.edits.back().before : mistake.edits.back().after) += line.substr(1) + "\n";
+    if (error_case.edits.empty() || (line[0] == '-' && last == '+')) error_case.edits.emplace_back();
+    (line[0] == '-' ? error_case.edits.back().before : error_case.edits.back().after) +=
+        line.substr(1) + "\n";
     last = line[0];
   }
-  return mistake;
+  return error_case;
 }
 
 std::string applied(std::string text, const std::vector<Edit>& edits) {
@@ -51,7 +52,7 @@ std::string applied(std::string text, const std::vector<Edit>& edits) {
   for (const auto& [before, after] : edits) {
     const auto at = text.find("\n" + before);
     if (at == std::string::npos || text.find("\n" + before, at + 1) != std::string::npos)
-      stop(fmt::format("these lines do not stand exactly once in mistakes/cluster.herd:\n{}", before));
+      stop(fmt::format("these lines do not occur exactly once in mistakes/cluster.herd:\n{}", before));
     text.replace(at + 1, before.size(), after);
   }
   return text.substr(1);
@@ -59,26 +60,26 @@ std::string applied(std::string text, const std::vector<Edit>& edits) {
 
 int check(const std::string& repository, const std::string& path) {
   const auto text = read_file(path);
-  const auto mistake = parse_mistake(text);
+  const auto error_case = parse_case(text);
   const auto directory = std::filesystem::path(path).parent_path().string();
   MemoryFileSystem project;
-  project.add(std::string(entry), applied(read_file(directory + "/" + std::string(entry)), mistake.edits));
+  project.add(std::string(entry), applied(read_file(directory + "/" + std::string(entry)), error_case.edits));
   project.add("files/greet.sh", "#!/bin/sh\necho hello\n", true);
-  project.add(std::string(driver::lock_file), standard_lock(repository));
+  project.add(std::string(pipeline::lock_file), standard_lock(repository));
   DiagnosticSink sink;
-  const auto compilation = driver::compile({project, driver::standard_library(), std::string(entry)},
-                                           driver::Phase::artifacts, sink);
+  const auto compilation = pipeline::compile({project, pipeline::standard_library(), std::string(entry)},
+                                             pipeline::Phase::artifacts, sink);
   const auto list = sink.sorted();
   std::string now;
   for (const auto& d : list) now += diagnostics::render_text(d, compilation.sources, {});
   if (update_wanted()) {
-    write_file(path, mistake.head + "\n" + now);
-  } else if (now != mistake.expected) {
-    std::cout << unified_diff(mistake.expected, now, path);
+    write_file(path, error_case.head + "\n" + now);
+  } else if (now != error_case.expected) {
+    std::cout << unified_diff(path, error_case.expected, now);
     return 1;
   }
   if (list.size() == 1) return 0;
-  std::cout << fmt::format("one mistake must give one message, and here are {}\n", list.size());
+  std::cout << fmt::format("expected exactly one diagnostic, found {}\n", list.size());
   return 1;
 }
 

@@ -1,7 +1,7 @@
-// page_case REPOSITORY PAGE: the examples of a page docs/diagnostics/HERDnnnn.md. Each block ```herd bad
-// gives the page's code and no other, each block ```herd fixed compiles without any. A page without such
-// blocks is named, with the reason, in pages_without_example.txt. Blocks ```yaml bad FILE (or fixed, or json)
-// are files beside the examples of that kind.
+// page_case REPOSITORY PAGE: checks the examples of docs/diagnostics/HERDnnnn.md. Each ```herd bad block must
+// report only the page's code, and each ```herd fixed block nothing. ```yaml bad FILE blocks (also `fixed`
+// and `json`) become files of those examples. Pages without examples must be listed in
+// pages_without_example.txt.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 #include <iostream>
 
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/phases.h"
+#include "compiler/pipeline/compile.h"
 #include "tests/support/choices.h"
 #include "tests/support/fences.h"
 #include "tests/support/files.h"
@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::string_view entry = "cluster.herd";
 
-/// The texts of the blocks that begin with ```WORDS.
+/// Returns the code blocks whose info string is `words`.
 std::vector<std::string> blocks(const std::string& page, std::string_view words) {
   std::vector<std::string> found;
   for (const auto& fence : fences(page))
@@ -27,8 +27,8 @@ std::vector<std::string> blocks(const std::string& page, std::string_view words)
   return found;
 }
 
-/// Files beside the examples: the blocks that begin with ```yaml WHICH FILE or ```json WHICH FILE.
-std::map<std::string, std::string> files_beside(const std::string& page, std::string_view which) {
+/// Returns the data files for the `which` examples, by path.
+std::map<std::string, std::string> data_files(const std::string& page, std::string_view which) {
   std::map<std::string, std::string> found;
   for (const auto& fence : fences(page))
     for (const auto* format : {"yaml", "json"})
@@ -44,23 +44,24 @@ class Page {
 
   int check() {
     const auto code = diagnostics::find_code(name_);
-    if (!code) stop(fmt::format("{} is the name of no code", name_));
+    if (!code) stop(fmt::format("{} is not a diagnostic code", name_));
     const auto bad = blocks(text_, "herd bad");
     const auto fixed = blocks(text_, "herd fixed");
     const bool listed = is_listed();
     if (!text_.starts_with(fmt::format("# {}: ", name_)))
       fail(fmt::format("the page does not begin with `# {}: `", name_));
     if (listed && !(bad.empty() && fixed.empty()))
-      fail("it has examples: take it off pages_without_example.txt");
+      fail("it has examples: remove it from pages_without_example.txt");
     if (!listed && (bad.empty() || fixed.empty()))
       fail("it lacks a block ```herd bad or ```herd fixed (or a row in pages_without_example.txt)");
     for (const auto& example : bad)
-      compile(example, "bad", fmt::format("gives {} and no other code", name_), [&](const auto& list) {
+      compile(example, "bad", fmt::format("reports only {}", name_), [&](const auto& list) {
         return !list.empty() && std::all_of(list.begin(), list.end(),
                                             [&](const auto& d) { return d.code.number == code->number; });
       });
     for (const auto& example : fixed)
-      compile(example, "fixed", "compiles clean", [](const auto& list) { return list.empty(); });
+      compile(example, "fixed", "compiles without diagnostics",
+              [](const auto& list) { return list.empty(); });
     return failed_ ? 1 : 0;
   }
 
@@ -80,16 +81,16 @@ class Page {
   template <class Good>
   void compile(const std::string& example, std::string_view which, const std::string& expected, Good good) {
     MemoryFileSystem project;
-    for (const auto& [path, text] : files_beside(text_, which)) project.add(path, text);
+    for (const auto& [path, text] : data_files(text_, which)) project.add(path, text);
     project.add(std::string(entry), example);
-    project.add(std::string(driver::lock_file), standard_lock(repository_));
+    project.add(std::string(pipeline::lock_file), standard_lock(repository_));
     DiagnosticSink sink;
-    driver::Inputs inputs{project, driver::standard_library(), std::string(entry), choices_of(example)};
+    pipeline::Inputs inputs{project, pipeline::standard_library(), std::string(entry), choices_of(example)};
     inputs.selected = {diagnostics::find_code(name_)->number};
-    const auto c = driver::compile(inputs, driver::Phase::artifacts, sink);
+    const auto c = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
     const auto list = sink.sorted();
     if (good(list)) return;
-    fail(fmt::format("it is not so that this {}:\n\n{}\nherdc says:\n\n{}", expected, example,
+    fail(fmt::format("expected an example that {}:\n\n{}\nherdc reported:\n\n{}", expected, example,
                      list.empty() ? "nothing\n" : diagnostics::render_text(list, c.sources, {})));
   }
 

@@ -13,12 +13,12 @@
 #include <filesystem>
 #include <iostream>
 
+#include "compiler/base/line_diff.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/phases.h"
+#include "compiler/pipeline/compile.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"
-#include "tests/support/unified_diff.h"
 
 namespace herdc::testing {
 namespace {
@@ -64,9 +64,9 @@ class Golden {
   int run() {
     MemoryFileSystem project(read_tree(directory_, "expected"));
     DiagnosticSink sink;
-    const auto c = driver::compile({project, driver::standard_library(), std::string(entry),
-                                    choices_of(read_file(directory_ + "/cluster.herd"))},
-                                   driver::Phase::artifacts, sink);
+    const auto c = pipeline::compile({project, pipeline::standard_library(), std::string(entry),
+                                      choices_of(read_file(directory_ + "/cluster.herd"))},
+                                     pipeline::Phase::artifacts, sink);
     if (sink.has_errors()) {
       std::cout << diagnostics::render_text(sink.sorted(), c.sources, {});
       return 1;
@@ -76,8 +76,8 @@ class Golden {
     compare_text("expected.diagnostics", diagnostics::render_text(sink.sorted(), c.sources, {}),
                  !sink.sorted().empty());
     for (const auto phase :
-         {driver::Phase::ast, driver::Phase::program, driver::Phase::model, driver::Phase::graph})
-      compare_text("expected." + name_of(phase), driver::print(c, phase), false);
+         {pipeline::Phase::ast, pipeline::Phase::program, pipeline::Phase::model, pipeline::Phase::graph})
+      compare_text("expected." + name_of(phase), pipeline::print(c, phase), false);
     if (!differs_) return 0;
     if (update_wanted()) {
       std::cout << fmt::format("rewritten: {}\n", directory_);
@@ -87,26 +87,25 @@ class Golden {
   }
 
  private:
-  static std::string name_of(driver::Phase phase) {
-    for (const auto& name : driver::phase_names())
-      if (driver::find_phase(name) == phase) return name;
+  static std::string name_of(pipeline::Phase phase) {
+    for (const auto& name : pipeline::phase_names())
+      if (pipeline::find_phase(name) == phase) return name;
     return "";
   }
 
-  /// --print=artifacts without line numbers, so that a new line moves nothing: the place that most lines of a
-  /// file come from, then each other line with its own. `*` on both sides: line n comes from line n.
-  /// By its path in the one tree, or behind the name of one of several.
-  static const artifact::Artifact& artifact_at(const driver::Compilation& c, const std::string& path) {
-    if (c.parts.size() == 1) return c.parts.front().tree.artifacts.at(path);
-    const auto slash = path.find('/');
-    for (const auto& part : c.parts)
-      if (part.tree.name == path.substr(0, slash)) return part.tree.artifacts.at(path.substr(slash + 1));
-    stop("no tree has " + path);
+  /// Looks up a generated file by the path that `--print=artifacts` shows.
+  static const artifact::Artifact& artifact_at(const pipeline::Compilation& c, const std::string& path) {
+    for (const auto& cluster : c.clusters)
+      if (const auto prefix = pipeline::path_prefix(c, cluster); path.starts_with(prefix))
+        return cluster.tree.artifacts.at(path.substr(prefix.size()));
+    stop("no cluster generates " + path);
   }
 
-  static std::string provenance(const driver::Compilation& c) {
+  /// Condenses `--print=artifacts` so that inserting a line does not shift the others: prints the most common
+  /// origin of each file, then the lines with other origins. `*` marks a file that is copied line by line.
+  static std::string provenance(const pipeline::Compilation& c) {
     std::map<std::string, std::vector<std::string>> places;
-    for (const auto& line : split_lines(driver::print(c, driver::Phase::artifacts))) {
+    for (const auto& line : split_lines(pipeline::print(c, pipeline::Phase::artifacts))) {
       const auto arrow = line.find(" <- ");
       places[line.substr(0, line.find(':'))].push_back(line.substr(arrow + 4));
     }
@@ -136,16 +135,16 @@ class Golden {
     return text;
   }
 
-  void compare_trees(const driver::Compilation& c) {
+  void compare_trees(const pipeline::Compilation& c) {
     auto expected = read_tree(directory_ + "/expected");
-    for (const auto& output : driver::outputs(c)) compare_tree(output.tree, expected);
+    for (const auto& cluster : c.clusters) compare_tree(cluster.tree, expected);
     for (const auto& [path, file] : expected) {
-      differ(fmt::format("{} is not made any more\n", path));
+      differ(fmt::format("{} is no longer generated\n", path));
       if (update_wanted()) fs::remove(directory_ + "/expected/" + path);
     }
   }
 
-  /// Takes what it finds out of `expected`.
+  /// Removes the compared files from `expected`.
   void compare_tree(const artifact::Tree& tree, Files& expected) {
     for (const auto& [path, artifact] : tree.artifacts) {
       const auto below = tree.name + "/" + path;
@@ -155,9 +154,9 @@ class Golden {
         differ(fmt::format("{} is new\n", below));
       } else {
         if (found->second.bytes != bytes)
-          differ(unified_diff(found->second.bytes, bytes, "expected/" + below));
+          differ(unified_diff("expected/" + below, found->second.bytes, bytes));
         if (found->second.executable != artifact.executable)
-          differ(fmt::format("{} may {}be executed\n", below, artifact.executable ? "" : "not "));
+          differ(fmt::format("{} is now {}executable\n", below, artifact.executable ? "" : "not "));
         expected.erase(found);
       }
       if (update_wanted())
@@ -171,7 +170,7 @@ class Golden {
     if (!exists && !always) return;
     const auto expected = exists ? read_file(path) : "";
     if (expected != now || !exists) {
-      differ(unified_diff(expected, now, name));
+      differ(unified_diff(name, expected, now));
       if (update_wanted()) write_file(path, now);
     }
   }

@@ -26,7 +26,7 @@ ERRORS = {"ENOSPC": "No space left on device", "EIO": "Input/output error", "EDQ
 # A failure of these cannot be made good for: success would be a lie.
 STRICT = ("syncfs", "fsync", "fchmod", "mkdirat", "flock")
 # After these the old tree may be gone: the failure says so, and the next build brings the new one.
-ADMITTED = ("the new tree is in place", "is half written")
+ADMITTED = ("the new files are in place", "is partially written")
 
 
 def first(program, output):
@@ -185,15 +185,15 @@ def obstacles(checks, scenario):
             checks.that(scenario.tree() == scenario.new and not strays(scenario.output), f"{what}: whole")
 
 
-def head_start(checks, program, output, fault):
-    """Of a large tree, another thread links files while they are compared. Calls are counted for each thread."""
+def large_tree(checks, program, output, fault):
+    """A fault while a large tree is written leaves either the old or the new tree."""
     def build(version, *before):
-        result = run(program, output, version, "1050", "--seen", before=before)
+        result = run(program, output, version, "1050", before=before)
         return result, state(os.path.join(output, "factual"))
 
     new = build("two")[1]
     for call, k in ("mkdirat", 1), ("mkdirat", 50), ("linkat", 1), ("linkat", 900), ("syncfs", 1), ("unlinkat", 500):
-        what, old = f"head start: {fault} at {call} {k}", build("one")[1]
+        what, old = f"large tree: {fault} at {call} {k}", build("one")[1]
         result, now = build("two", "strace", "-fo/dev/null", f"-etrace={call}", f"-einject={call}:{fault}:when={k}")
         checks.that(result.returncode != 0, f"{what}: it fails", result.stdout)
         checks.that(now == (new if call == "unlinkat" else old), f"{what}: the tree is whole", result.stderr)
@@ -213,7 +213,7 @@ def main():
                 failing_close(checks, scenario)
             if kind == "error" and scenario.atomic:
                 obstacles(checks, scenario)
-        head_start(checks, program, os.path.join(scratch, "large"), "signal=KILL" if kind == "kill" else "error=ENOSPC")
+        large_tree(checks, program, os.path.join(scratch, "large"), "signal=KILL" if kind == "kill" else "error=ENOSPC")
     checks.end()
 
 

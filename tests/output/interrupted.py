@@ -89,7 +89,7 @@ def edited_in_the_last_moment(checks, program, scratch):
         file.write("ECHO OLD\n")
     os.makedirs(os.path.join(output, "factual", "old", "only.sh"))
     _, said = slow.communicate(timeout=60)
-    checks.that(slow.returncode == 2 and "the new tree is in place" in said, "what cannot be moved over fails", said)
+    checks.that(slow.returncode == 2 and "the new files are in place" in said, "what cannot be moved over fails", said)
     with open(os.path.join(stage, "factual", "old", "only.sh")) as file:
         checks.that(file.read() == "ECHO OLD\n", "and is kept")
     os.rmdir(os.path.join(output, "factual", "old", "only.sh"))

@@ -1,9 +1,9 @@
-// Writes one of two known trees, for the tests that break the disk under it:
+// Writes a known directory tree, for tests that inject disk faults:
 //
-//   write_tree OUTPUT one|two|edit [FILES] [--plan] [--impatient] [--seen]
+//   write_tree OUTPUT one|two|edit [FILES] [--plan] [--impatient]
 //
-// `one` and `two` differ in every way that trees can differ; `edit` is `one` with another last file. FILES
-// adds that many files that are alike in all three. Exit codes are those of herdc.
+// `one` and `two` differ in every possible way; `edit` is `one` plus a last file. FILES adds that many files
+// that are the same in all three. The exit status is that of herdc.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -78,11 +78,8 @@ int main(int argc, char** argv) {
   const auto tree = make_tree(argv[2], files);
   herdc::DiagnosticSink sink;
   const herdc::output::LockWait wait{flags.contains("--impatient") ? 2 : 300, 50};
-  const auto trees =
-      flags.contains("--seen") ? herdc::output::look_at_trees(argv[1], false) : herdc::output::SeenTrees{};
-  const auto report = flags.contains("--plan")
-                          ? herdc::output::plan_tree(tree, facts, argv[1], sink, {}, wait)
-                          : herdc::output::write_tree(tree, facts, argv[1], sink, trees.of(tree.name), wait);
+  const auto report = flags.contains("--plan") ? herdc::output::plan_tree(tree, facts, argv[1], sink, wait)
+                                               : herdc::output::write_tree(tree, facts, argv[1], sink, wait);
   std::cerr << herdc::diagnostics::render_text(sink.sorted(), herdc::SourceMap{}, {});
   if (!report) {
     std::cerr << "error: " << report.failure().message << '\n';

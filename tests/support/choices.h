@@ -8,7 +8,7 @@
 
 namespace herdc::testing {
 
-/// What a case asks of the command line, in its first line: `# herdc --env staging --param racks=3`.
+/// Parses the options in the first line of a test case, such as `# herdc --env staging --param racks=3`.
 inline sema::BuildConfig choices_of(const std::string& line) {
   sema::BuildConfig choices;
   std::istringstream words(line.substr(0, line.find('\n')));
@@ -23,7 +23,7 @@ inline sema::BuildConfig choices_of(const std::string& line) {
   return choices;
 }
 
-/// Of each such line at its head; one choice of nothing when there is none.
+/// Parses all leading `# herdc` lines. Returns one default configuration if there are none.
 inline std::vector<sema::BuildConfig> all_choices_of(const std::string& text) {
   std::vector<sema::BuildConfig> choices;
   std::istringstream lines(text);

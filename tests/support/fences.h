@@ -6,7 +6,7 @@
 
 namespace herdc::testing {
 
-/// A block of a markdown page: what stands behind its ```, and its text.
+/// A fenced code block of a Markdown page: its info string and its contents.
 struct Fence {
   std::string words;
   std::string text;

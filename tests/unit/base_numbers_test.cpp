@@ -19,13 +19,13 @@ TEST_CASE("a decimal is read and written exactly") {
   CHECK(decimal("-0").to_text() == "0");
 }
 
-TEST_CASE("what is no decimal is refused") {
+TEST_CASE("malformed decimals are rejected") {
   for (const auto* text : {"", "-", ".", ".5", "1.", "1.2.3", "1e3", "+1", " 1", "1 ", "0x10", "--1", "1,5",
                            "0.0000001", "9223372036854.775808", "99999999999999999999", "1.-5"})
     CHECK_FALSE(Decimal::parse(text));
 }
 
-TEST_CASE("arithmetic is exact or gives nothing") {
+TEST_CASE("arithmetic is exact or fails") {
   CHECK(add(decimal("0.1"), decimal("0.2")) == decimal("0.3"));
   CHECK(subtract(decimal("0.3"), decimal("0.1")) == decimal("0.2"));
   CHECK(multiply(decimal("0.001"), decimal("0.001")) == decimal("0.000001"));
@@ -36,7 +36,7 @@ TEST_CASE("arithmetic is exact or gives nothing") {
   CHECK(divide(decimal("-1"), decimal("4")) == decimal("-0.25"));
 }
 
-TEST_CASE("the ends of the range") {
+TEST_CASE("limits of the decimal range") {
   const auto most = Decimal::from_millionths(INT64_MAX);
   const auto least = Decimal::from_millionths(INT64_MIN);
   const auto step = Decimal::from_millionths(1);
@@ -53,7 +53,7 @@ TEST_CASE("the ends of the range") {
   CHECK(multiply(std::int64_t{1} << 31, std::int64_t{1} << 31) == std::int64_t{1} << 62);
 }
 
-TEST_CASE("floor goes down, also below zero") {
+TEST_CASE("floor rounds negative numbers down") {
   CHECK(decimal("2.5").floor() == 2);
   CHECK(decimal("-2.5").floor() == -3);
   CHECK(decimal("-2").floor() == -2);

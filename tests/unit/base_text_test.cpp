@@ -1,6 +1,7 @@
 #include <catch2/catch.hpp>
 
 #include "compiler/base/json.h"
+#include "compiler/base/regex.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
@@ -16,13 +17,13 @@ TEST_CASE("natural order is total and compares digits by value") {
       CAPTURE(sorted[i], sorted[j]);
       CHECK(natural_less(sorted[i], sorted[j]) == (i < j));
     }
-  // Equal by value only: one of the two comes first, and the same one from both sides.
+  // Numerically equal strings still have a consistent order.
   CHECK(natural_less("a1", "a01") != natural_less("a01", "a1"));
   CHECK_FALSE(natural_less("a01", "a01"));
   CHECK(natural_less("a99999999999999999999999998", "a99999999999999999999999999"));
 }
 
-TEST_CASE("printable text cannot steer a terminal") {
+TEST_CASE("printable escapes terminal control characters") {
   CHECK(printable("plain é 漢 🐑") == "plain é 漢 🐑");
   CHECK(printable("\x1b[31m") == "\\u{1b}[31m");
   CHECK(printable(std::string_view("a\0b", 3)) == "a\\u{0}b");
@@ -37,7 +38,7 @@ TEST_CASE("printable text cannot steer a terminal") {
     }
 }
 
-TEST_CASE("texts are taken apart, put together and enumerated") {
+TEST_CASE("split, join and enumerate") {
   CHECK(split("a,b,,c", ",") == std::vector<std::string>{"a", "b", "", "c"});
   CHECK(split("", ",") == std::vector<std::string>{""});
   CHECK(join({"a", "b"}, ", ") == "a, b");
@@ -64,7 +65,7 @@ TEST_CASE("the nearest word") {
   CHECK(did_you_mean("qqqq", {"memory"}).empty());
 }
 
-TEST_CASE("a sibling is no misspelt name") {
+TEST_CASE("a sibling name is not treated as a typo") {
   const auto is_sure = [](std::string_view word, std::string_view right) {
     return did_you_mean(word, {std::string(right)}).sure;
   };
@@ -80,12 +81,25 @@ TEST_CASE("a sibling is no misspelt name") {
     CHECK_FALSE(is_sure(one, other));
 }
 
-TEST_CASE("a long text is shortened between characters") {
+TEST_CASE("shortening does not split a character") {
   CHECK(utf8::shortened("abc", 3) == "abc");
   CHECK(utf8::shortened("abcd", 3) == "ab…");
   CHECK(utf8::shortened("éééé", 4) == "éééé");
   CHECK(utf8::shortened("ééééé", 4) == "ééé…");
   CHECK(utf8::shortened("\xff\xff\xff", 2) == "\xff…");
+}
+
+TEST_CASE("width counts terminal columns") {
+  CHECK(utf8::width("a日本") == 5);
+  CHECK(utf8::width("e\u0301") == 1);
+  CHECK(utf8::fit("a日本", 4) == "a日");
+}
+
+TEST_CASE("a regular expression matches the whole string in linear time") {
+  CHECK(Regex("r(1|2)").matches("r2"));
+  CHECK_FALSE(Regex("r(1|2)").matches("r22"));
+  CHECK_FALSE(Regex("(a*)+b").matches(std::string(100'000, 'a')));
+  CHECK_FALSE(Regex("[a").valid());
 }
 
 TEST_CASE("UTF-8 is decoded strictly") {

@@ -23,7 +23,7 @@ bool has_control_character(std::string_view text) {
                      [](char c) { return (c >= 0 && c < 0x20 && c != '\n') || c == 0x7F; });
 }
 
-TEST_CASE("place, message, excerpt, notes and hints") {
+TEST_CASE("location, message, excerpt, notes and hints") {
   Shown shown("let a = 1\nlet bb = a\n");
   shown.sink.report(catalog::unknown_name, shown.span(14, 16), "bb")
       .with_label("here")
@@ -41,10 +41,10 @@ TEST_CASE("place, message, excerpt, notes and hints") {
         "  note: anywhere\n"
         "  help: do it\n"
         "\n"
-        "1 error; `herdc explain HERD2002` says more\n");
+        "1 error; run `herdc explain HERD2002` for details\n");
 }
 
-TEST_CASE("the parts of a condition stand below each other") {
+TEST_CASE("the parts of a condition are aligned") {
   Shown shown("require a > b\n");
   shown.sink.report(catalog::unknown_name, shown.span(8, 13), "a")
       .with_part("ä", "1")
@@ -54,7 +54,7 @@ TEST_CASE("the parts of a condition stand below each other") {
                           "    bbb = \\u{1b}\n") != std::string::npos);
 }
 
-TEST_CASE("what was reported since a mark can be taken back") {
+TEST_CASE("take_since removes the diagnostics after a mark") {
   Shown shown("let a = 1\n");
   shown.sink.report(catalog::unknown_name, shown.span(0, 1), "a");
   const auto mark = shown.sink.mark();
@@ -63,7 +63,7 @@ TEST_CASE("what was reported since a mark can be taken back") {
   CHECK(shown.sink.sorted().size() == 1);
 }
 
-TEST_CASE("nothing of the input reaches a terminal raw") {
+TEST_CASE("control characters in the input are escaped") {
   std::string evil;
   for (int byte = 0; byte < 256; ++byte)
     if (byte != '\n') evil += static_cast<char>(byte);
@@ -78,7 +78,7 @@ TEST_CASE("nothing of the input reaches a terminal raw") {
   CHECK(shown.text().find("\u009b") == std::string::npos);
 }
 
-TEST_CASE("colour is the only escape, and only when it is wanted") {
+TEST_CASE("escape sequences appear only with color enabled") {
   Shown shown("let a = \x1b[31m\n");
   shown.sink.report(catalog::unknown_name, shown.span(8, 9), "x");
   CHECK(shown.text(true).find("\x1b[1;31m") != std::string::npos);
@@ -86,14 +86,14 @@ TEST_CASE("colour is the only escape, and only when it is wanted") {
   CHECK_FALSE(has_control_character(shown.text(false)));
 }
 
-TEST_CASE("a long line is cut around its place") {
+TEST_CASE("a long line is truncated around the span") {
   Shown shown(std::string(100'000, 'x') + "HERE" + std::string(100'000, 'y') + "\n");
   shown.sink.report(catalog::unknown_name, shown.span(100'000, 100'004), "HERE");
   CHECK(shown.text().size() < 1000);
   CHECK(shown.text().find("HERE") != std::string::npos);
 }
 
-TEST_CASE("nothing is wider than asked for, whatever the input") {
+TEST_CASE("output never exceeds the requested width") {
   const std::string word(70, 'w');
   for (const std::string before :
        {"", "a ", "0123456789012345678901234567890123456789012345678901234567890123"}) {
@@ -122,7 +122,13 @@ TEST_CASE("carets count characters, stop at the line's end and are at least one"
   CHECK(text.find("2:5:") != std::string::npos);
 }
 
-TEST_CASE("a place at the end of the file, and none at all") {
+TEST_CASE("carets line up below wide characters") {
+  Shown shown("日本 語\n");
+  shown.sink.report(catalog::unknown_name, shown.span(7, 10), "x");
+  CHECK(shown.text().find(" 1 | 日本 語\n   |      ^^\n") != std::string::npos);
+}
+
+TEST_CASE("a span at the end of the file, and an unknown span") {
   for (const std::string text : {"", "a", "a\n", "a\r\n", "a\r"}) {
     CAPTURE(text);
     Shown shown(text);
@@ -135,7 +141,7 @@ TEST_CASE("a place at the end of the file, and none at all") {
   CHECK(nowhere.text().starts_with("error[HERD0001]: cannot read it\n"));
 }
 
-TEST_CASE("sorted by file, place and code; the same thing once") {
+TEST_CASE("diagnostics are sorted and deduplicated") {
   Shown shown("abc\n");
   const auto other = shown.sources.add("other.herd", "x\n");
   shown.sink.report(catalog::unknown_name, {other, 0, 1}, "x");

@@ -23,7 +23,7 @@ std::string refusal(std::string_view text) {
   return diagnostics::code_text(sink.sorted()[0].code) + ": " + sink.sorted()[0].message;
 }
 
-/// A manifest that is right but for one entry of `files`.
+/// Returns a manifest that is valid except for one entry of `files`.
 std::string with_file(const std::string& path, const std::string& entry) {
   return R"({"format": 2, "herdc": "1", "entry": "a.herd", "ordinals": {}, "files": {"o": {")" + path +
          R"(": )" + entry + "}}}";
@@ -51,7 +51,7 @@ TEST_CASE("a manifest is read back as it was written") {
   CHECK_FALSE(sink.has_errors());
 }
 
-TEST_CASE("a manifest is text that a reviewer can read") {
+TEST_CASE("a manifest is formatted for code review") {
   CHECK(render(Manifest{{"0.1.0", "a.herd", {}}, {{"core/a.sh", {true, "e", "service a"}}}}) == R"({
   "entry": "a.herd",
   "files": {
@@ -80,7 +80,7 @@ TEST_CASE("no path of a manifest leads out of the tree") {
   }
 }
 
-TEST_CASE("nothing in a manifest is believed") {
+TEST_CASE("every member of a manifest is validated") {
   const auto whole = render(small());
   for (std::size_t length = 0; length + 2 < whole.size(); ++length)
     if (refusal(whole.substr(0, length)).substr(0, 8) != "HERD7024") FAIL("accepted when cut at " << length);
@@ -99,15 +99,15 @@ TEST_CASE("nothing in a manifest is believed") {
   CHECK(refusal("<<<<<<< HEAD").starts_with("HERD7024"));
 }
 
-TEST_CASE("a manifest of a later herdc is told from a broken one") {
+TEST_CASE("a newer manifest is distinguished from an invalid one") {
   CHECK(refusal(R"({"format": 3, "herdc": "9.0", "anything": [1]})") ==
-        "HERD7025: the manifest `generated/x/herd.manifest.json` has format 3; this herdc knows formats up "
-        "to 2");
+        "HERD7025: manifest `generated/x/herd.manifest.json` has format 3, but this version of herdc "
+        "supports formats up to 2");
   CHECK(refusal(R"({"format": 0})").starts_with("HERD7024"));
   CHECK(refusal(R"({"format": "2"})").starts_with("HERD7024"));
 }
 
-TEST_CASE("whichever bit of a manifest flips, it is refused or says something else") {
+TEST_CASE("any flipped bit invalidates or changes a manifest") {
   const auto whole = render(small());
   for (std::size_t i = 0; i < whole.size(); ++i)
     for (int bit = 0; bit < 8; ++bit) {

@@ -10,7 +10,6 @@
 
 #include "compiler/base/hash.h"
 #include "compiler/output/exchange.h"
-#include "compiler/output/head_start.h"
 #include "compiler/output/write.h"
 
 using namespace herdc;
@@ -18,7 +17,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-/// A directory on the real disk, and trees written into it.
+/// A fixture that writes trees into a temporary directory.
 class Writing {
  public:
   artifact::Tree tree{"factual", {}};
@@ -37,8 +36,8 @@ class Writing {
   void put(const std::string& path, const std::string& bytes, bool executable = false) {
     tree.artifacts[path] = {path, "service a", executable, bytes, {}};
   }
-  output::Report build(const output::Seen& seen = {}) {
-    const auto report = write_tree(tree, facts, output().string(), sink_, seen);
+  output::Report build() {
+    const auto report = write_tree(tree, facts, output().string(), sink_);
     if (!report) FAIL(report.failure().message);
     return *report;
   }
@@ -47,11 +46,11 @@ class Writing {
     if (!report) FAIL(report.failure().message);
     return *report;
   }
-  /// Builds, which must be stopped by a diagnostic and change nothing; the codes and messages.
-  std::vector<std::string> refusals(const output::Seen& seen = {}) {
+  /// Runs a build that must fail without changing anything, and returns its diagnostics.
+  std::vector<std::string> refusals() {
     const auto before = listing();
     sink_ = DiagnosticSink{};
-    const auto report = build(seen);
+    const auto report = build();
     CHECK_FALSE(report.wrote);
     CHECK(report.method.empty());
     CHECK(listing() == before);
@@ -62,9 +61,6 @@ class Writing {
     sink_ = DiagnosticSink{};
     return found;
   }
-
-  /// What a build reads while it compiles.
-  output::Seen seen() const { return output::look_at_trees(output().string(), false).of(tree.name); }
 
   fs::path output() const { return root_ / "generated"; }
   fs::path at(const std::string& path) const { return output() / "factual" / path; }
@@ -81,7 +77,7 @@ class Writing {
     CHECK(::lstat(at(path).c_str(), &st) == 0);
     return st;
   }
-  /// Everything that a build could change, of every file and directory.
+  /// Returns the metadata of every file and directory, to detect any change.
   std::vector<std::string> listing() const {
     std::vector<std::string> lines;
     for (const auto& entry : fs::recursive_directory_iterator(root_)) {
@@ -130,48 +126,7 @@ TEST_CASE("a build that changes nothing touches nothing") {
   CHECK(w.listing() == before);
 }
 
-TEST_CASE("what was seen of a tree is not read again") {
-  Writing w;
-  w.build();
-  auto seen = w.seen();
-  CHECK(seen.manifest->files.size() == 4);
-  seen.manifest = std::make_shared<output::Manifest>();  // which only shows that nobody looks
-  w.put("top", "other\n");
-  CHECK(w.refusals(seen).size() == 1);
-  CHECK(w.build(w.seen()).wrote);
-  CHECK(w.build(w.seen()).method == "nothing to do");
-}
-
-TEST_CASE("what has changed since it was seen is read again") {
-  Writing w;
-  w.build();
-  auto before = w.seen();
-  w.write("top", "mine");
-  CHECK(w.refusals(before).size() == 1);
-  w.write("top", "top\n");
-  before = w.seen();
-  w.put("top", "other\n");
-  w.build();
-  CHECK(w.build(before).method == "nothing to do");
-}
-
-TEST_CASE("a head start is of no use once a name is another file's") {
-  Writing w;
-  w.build();
-  const auto output = output::Directory::open(w.output().string());
-  const auto tree = output->open_below("factual");
-  const auto start = link_ahead(*output, "factual", *tree, {"top"});
-  REQUIRE(start);
-  CHECK(start->is_good(*tree, {"core/b.conf", "top"}));
-  CHECK_FALSE(start->is_good(*tree, {"core/b.conf"}));
-  for (const auto before = tree->self(); tree->self() == before;) {  // until the disk's clock has ticked
-    w.write("saved", "top\n");
-    fs::rename(w.at("saved"), w.at("top"));
-  }
-  CHECK_FALSE(start->is_good(*tree, {"top"}));
-}
-
-TEST_CASE("a plan touches nothing and says what a build does") {
+TEST_CASE("a dry run touches nothing and predicts the build") {
   Writing w;
   CHECK(w.plan().changes.added.size() == 5);
   CHECK_FALSE(fs::exists(w.output()));
@@ -188,7 +143,7 @@ TEST_CASE("a plan touches nothing and says what a build does") {
   CHECK(report.changes.removed == plan.changes.removed);
 }
 
-TEST_CASE("what stays keeps its inode and time, herdc's files and others") {
+TEST_CASE("unchanged and unmanaged files keep their inode and mtime") {
   Writing w;
   w.build();
   w.write("core/notes.txt", "mine");
@@ -203,7 +158,7 @@ TEST_CASE("what stays keeps its inode and time, herdc's files and others") {
   CHECK(w.read("top") == "other\n");
 }
 
-TEST_CASE("links, special files and empty directories of others are moved over") {
+TEST_CASE("unmanaged links, special files and empty directories are preserved") {
   Writing w;
   w.build();
   fs::create_symlink("/etc/passwd", w.at("link"));
@@ -222,7 +177,7 @@ TEST_CASE("links, special files and empty directories of others are moved over")
   CHECK((w.status("core/empty").st_mode & 07777) == 0700);
 }
 
-TEST_CASE("a full directory of others is not moved at all: a journal does it") {
+TEST_CASE("a non-empty unmanaged directory forces the journal") {
   Writing w;
   w.build();
   w.write(".git/HEAD", "ref\n");
@@ -232,7 +187,7 @@ TEST_CASE("a full directory of others is not moved at all: a journal does it") {
   w.put("new/deep/file", "x", true);
   const auto report = w.build();
   CHECK(report.method == "journal");
-  CHECK(report.reason.find(".git` is a directory that is not herdc's") != std::string::npos);
+  CHECK(report.reason.find(".git` is a directory that herdc does not manage") != std::string::npos);
   CHECK(w.status(".git").st_ino == git.st_ino);
   CHECK(w.status("").st_ino == root.st_ino);
   CHECK(w.read("top") == "other\n");
@@ -241,7 +196,7 @@ TEST_CASE("a full directory of others is not moved at all: a journal does it") {
   CHECK(w.build().method == "nothing to do");
 }
 
-TEST_CASE("stale files go, and their directories with them, but not what others put there") {
+TEST_CASE("obsolete files and directories are removed, but unmanaged files are not") {
   Writing w;
   w.put("gone/deep/file", "x");
   w.put("half/file", "x");
@@ -255,47 +210,49 @@ TEST_CASE("stale files go, and their directories with them, but not what others 
   CHECK_FALSE(fs::exists(w.at("half/file")));
 }
 
-TEST_CASE("a file of herdc's that was edited stops the build, whatever was to become of it") {
+TEST_CASE("a manually edited file stops the build, even if it is obsolete") {
   Writing w;
   w.build();
   w.write("core/a.sh", "A\n");
-  CHECK(w.refusals() == Paths{"HERD7022 `factual/core/a.sh` was changed by hand since herdc wrote it"});
+  CHECK(w.refusals() == Paths{"HERD7022 generated file `factual/core/a.sh` was edited manually"});
   w.tree.artifacts.erase("core/a.sh");
   CHECK(w.refusals().size() == 1);
-  w.put("core/a.sh", "A\n", true);  // the change has been made at the source, too: nothing would be lost
+  w.put("core/a.sh", "A\n", true);  // the source now matches the edit, so nothing is lost
   fs::permissions(w.at("core/a.sh"), fs::perms(0755));
   CHECK(w.build().changes.changed == Paths{"herd.manifest.json"});
 }
 
-TEST_CASE("a file of herdc's that became something else stops the build") {
+TEST_CASE("a generated file replaced by a symbolic link stops the build") {
   Writing w;
   w.build();
   fs::remove(w.at("top"));
   fs::create_symlink("/etc/passwd", w.at("top"));
-  CHECK(w.refusals() == Paths{"HERD7022 `factual/top` has become a symbolic link since herdc wrote it"});
+  CHECK(w.refusals() == Paths{"HERD7022 generated file `factual/top` was replaced by a symbolic link"});
   w.tree.artifacts.erase("top");
   CHECK(w.refusals().size() == 1);
   fs::remove(w.at("top"));
   fs::remove_all(w.at("core"));
   fs::create_symlink("/etc", w.at("core"));
-  CHECK(w.refusals() == Paths{"HERD7023 `factual/core` is not herdc's, and `factual/core/a.sh` and 1 more "
-                              "file must go there"});
+  CHECK(w.refusals() == Paths{"HERD7023 unmanaged `factual/core` would be overwritten by generated "
+                              "`factual/core/a.sh` and 1 more file"});
 }
 
-TEST_CASE("a file of somebody else's in the way stops the build") {
+TEST_CASE("an unmanaged file at a generated path stops the build") {
   Writing w;
   w.build();
   w.write("new", "mine");
   w.put("new", "generated");
-  CHECK(w.refusals() == Paths{"HERD7023 `factual/new` is not herdc's, and `factual/new` must go there"});
+  CHECK(w.refusals() ==
+        Paths{"HERD7023 unmanaged `factual/new` would be overwritten by generated `factual/new`"});
   w.tree.artifacts.erase("new");
   w.put("new/below", "generated");
   CHECK(w.refusals() ==
-        Paths{"HERD7023 `factual/new` is not herdc's, and `factual/new/below` must go there"});
+        Paths{"HERD7023 unmanaged `factual/new` would be overwritten by generated `factual/new/below`"});
   w.tree.artifacts.erase("new/below");
   w.write("dir/notes", "mine");
   w.put("dir", "generated");
-  CHECK(w.refusals() == Paths{"HERD7023 `factual/dir` is not herdc's, and `factual/dir` must go there"});
+  CHECK(w.refusals() ==
+        Paths{"HERD7023 unmanaged `factual/dir` would be overwritten by generated `factual/dir`"});
   fs::remove_all(w.at("dir"));
   w.tree.artifacts.erase("dir");
   w.tree.artifacts.erase("core/a.sh");
@@ -303,31 +260,32 @@ TEST_CASE("a file of somebody else's in the way stops the build") {
   w.write("core/notes", "mine");
   w.put("core", "generated");
   CHECK(w.refusals() ==
-        Paths{"HERD7023 `factual/core/notes` is not herdc's, and `factual/core` must go there"});
+        Paths{"HERD7023 unmanaged `factual/core/notes` would be overwritten by generated `factual/core`"});
   w.write("core/others", "mine");
   w.write("core/zebra", "mine");
-  CHECK(w.refusals() == Paths{"HERD7023 `factual/core/notes` and 2 more files are not herdc's, and "
-                              "`factual/core` must go there"});
+  CHECK(w.refusals() == Paths{"HERD7023 unmanaged `factual/core/notes` and 2 more files would be overwritten "
+                              "by generated `factual/core`"});
 }
 
-TEST_CASE("one thing in the way of many files is one message") {
+TEST_CASE("an entry that blocks many files is reported once") {
   Writing w;
   w.build();
   fs::create_directory(w.at("elsewhere"));
   fs::create_symlink("elsewhere", w.at("images"));
   w.put("images/build.sh", "generated");
   w.put("images/web/Dockerfile", "generated");
-  CHECK(w.refusals() == Paths{"HERD7023 `factual/images` is not herdc's, and `factual/images/build.sh` and 1 "
-                              "more file must go there"});
+  CHECK(w.refusals() == Paths{"HERD7023 unmanaged `factual/images` would be overwritten by generated "
+                              "`factual/images/build.sh` and 1 more file"});
   w.put("images/web/start.sh", "generated");
   w.write("mine", "mine");
   w.put("mine", "generated");
-  CHECK(w.refusals() == Paths{"HERD7023 `factual/images` is not herdc's, and `factual/images/build.sh` and 2 "
-                              "more files must go there",
-                              "HERD7023 `factual/mine` is not herdc's, and `factual/mine` must go there"});
+  CHECK(w.refusals() ==
+        Paths{"HERD7023 unmanaged `factual/images` would be overwritten by generated "
+              "`factual/images/build.sh` and 2 more files",
+              "HERD7023 unmanaged `factual/mine` would be overwritten by generated `factual/mine`"});
 }
 
-TEST_CASE("what stands in the way with the very same bytes is taken over") {
+TEST_CASE("an unmanaged file with the right contents is adopted") {
   Writing w;
   w.build();
   fs::remove(w.at("herd.manifest.json"));
@@ -337,7 +295,7 @@ TEST_CASE("what stands in the way with the very same bytes is taken over") {
   CHECK(w.status("top").st_ino == inode);
 }
 
-TEST_CASE("a deleted file is written anew, and another mode is put right") {
+TEST_CASE("deleted files and wrong modes are repaired") {
   Writing w;
   w.build();
   fs::remove(w.at("core/a.sh"));
@@ -365,7 +323,7 @@ TEST_CASE("a file becomes a directory and a directory a file") {
     CHECK(w.build().method == (by_journal ? "journal" : "exchange"));
     CHECK(w.read("a/x/y") == "deep");
     CHECK(w.read("b") == "file");
-    fs::remove(w.at("a/x/y"));  // its empty directories are still herdc's
+    fs::remove(w.at("a/x/y"));  // its empty directories are still managed
     w.tree.artifacts.erase("a/x/y");
     w.put("a", "file again");
     w.build();
@@ -379,9 +337,8 @@ TEST_CASE("a broken manifest: an error, and nothing is removed") {
   w.tree.artifacts.erase("top");
   w.write("herd.manifest.json",
           R"({"format": 1, "herdc": "1", "inputs": {}, "ordinals": {}, "files": {"../../x": {}}})");
-  CHECK(w.refusals() == Paths{"HERD7024 cannot understand the manifest `factual/herd.manifest.json`: "
-                              "`../../x` is not a path of a "
-                              "generated file: `..` is not a name"});
+  CHECK(w.refusals() == Paths{"HERD7024 invalid manifest `factual/herd.manifest.json`: `../../x` is not a "
+                              "valid output path: `..` is not a name"});
   w.write("herd.manifest.json", R"({"format": 7})");
   CHECK(w.refusals().at(0).starts_with("HERD7025"));
   fs::remove(w.at("herd.manifest.json"));
@@ -396,18 +353,18 @@ TEST_CASE("a broken manifest: an error, and nothing is removed") {
   CHECK(w.refusals().at(0).find("it is larger than") != std::string::npos);
 }
 
-TEST_CASE("a manifest that claims a file of the user's removes it only with the right digest") {
+TEST_CASE("a listed file is removed only if its digest matches") {
   Writing w;
   w.write("precious", "mine");
   w.write("herd.manifest.json",
           fmt::format(R"({{"format": 1, "herdc": "1", "inputs": {{}}, "ordinals": {{}}, "files":
     {{"precious": {{"mode": "0644", "owner": "x", "size": 4, "sha256": "{}"}}}}}})",
                       std::string(64, '0')));
-  CHECK(w.refusals() == Paths{"HERD7022 `factual/precious` was changed by hand since herdc wrote it"});
+  CHECK(w.refusals() == Paths{"HERD7022 generated file `factual/precious` was edited manually"});
   CHECK(w.read("precious") == "mine");
 }
 
-TEST_CASE("paths that cannot be written are known before anything is") {
+TEST_CASE("invalid paths are reported before anything is written") {
   Writing w;
   w.put("../x", "");
   w.put("a/.herdc-stage", "");
@@ -423,7 +380,7 @@ TEST_CASE("paths that cannot be written are known before anything is") {
   CHECK(named.refusals().at(0).starts_with("HERD7020"));
 }
 
-TEST_CASE("another file's second name keeps its bytes") {
+TEST_CASE("a hard link to a generated file keeps its contents") {
   Writing w;
   w.build();
   fs::create_hard_link(w.at("top"), w.output() / "other-name");
@@ -450,7 +407,7 @@ TEST_CASE("the manifest of a tree can be read before it is built again") {
   CHECK_FALSE(w.sink().has_errors());
 }
 
-TEST_CASE("a directory that an interrupted build has left goes, another one stays") {
+TEST_CASE("only stale staging directories are removed") {
   Writing w;
   w.build();
   fs::create_directory(w.output() / ".herdc-abc123");
@@ -465,14 +422,14 @@ TEST_CASE("a directory that an interrupted build has left goes, another one stay
   CHECK(fs::exists(w.output() / ".herdc-abc124"));
 }
 
-TEST_CASE("what is thrown while many files are written gets out, and leaves nothing behind") {
+TEST_CASE("an exception during staging propagates and leaves nothing behind") {
   auto root = (fs::temp_directory_path() / "herdc-test-XXXXXX").string();
   REQUIRE(::mkdtemp(root.data()) != nullptr);
   output::Comparison comparison;
   for (int i = 0; i < 2000; ++i) comparison.changes.added.push_back(std::to_string(i));
   const output::Content without_them;
   const auto directory = output::Directory::open(root);
-  CHECK_THROWS_AS(output::exchange({*directory, "factual", nullptr, comparison, without_them}, {}),
+  CHECK_THROWS_AS(output::exchange({*directory, "factual", nullptr, comparison, without_them}),
                   std::out_of_range);
   CHECK(fs::is_empty(root));
   fs::remove_all(root);

@@ -1,0 +1,142 @@
+#include "compiler/cli/check_project.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_rules.h"
+
+namespace herdc::cli {
+namespace {
+
+using diagnostics::Diagnostic;
+
+bool needs_environment(const CompiledProject& run) {
+  const auto list = run.sink.sorted();
+  return std::any_of(list.begin(), list.end(), [](const Diagnostic& diagnostic) {
+    return diagnostic.code.number == catalog::environment_needed.code.number;
+  });
+}
+
+std::vector<std::string> environments_of(const sema::Program& program) {
+  std::vector<std::string> names;
+  for (const auto& file : program.files)
+    for (const auto& item : file.items) {
+      const auto* block = std::get_if<ast::Block>(&item.node);
+      if (block == nullptr || block->kind.text != "environment" || !block->label) continue;
+      if (const auto* name = std::get_if<ast::Name>(&block->label->value)) names.push_back(name->text);
+    }
+  return names;
+}
+
+/// Returns whether a double quote both precedes and follows `span` on its line. The span may then belong to a
+/// string with unescaped quotes, as `&&` does in `"echo "a && b" done"`.
+bool is_between_quotes(Span span, const SourceMap& sources) {
+  const std::string_view text = sources[span.file].text;
+  const auto before = text.substr(0, span.begin).find_last_of("\"\n");
+  const auto after = text.find_first_of("\"\n", span.end);
+  return before != text.npos && text[before] == '"' && after != text.npos && text[after] == '"';
+}
+
+/// Turns safe fixes into suggestions where the parser may have misread the source: on a line with a syntax
+/// error that has no safe fix, and in a file with an unterminated string or in another language. Code and
+/// string contents cannot be told apart there.
+std::vector<Diagnostic> without_unreliable_fixes(std::vector<Diagnostic> list, const SourceMap& sources) {
+  constexpr std::uint32_t whole_file = 0;
+  std::set<std::pair<FileId, std::uint32_t>> unreliable;  // file and line
+  for (const auto& d : list) {
+    const auto number = d.code.number;
+    if (!is_syntax_error(d.code) || !d.span.known() || number == catalog::unknown_unit.code.number ||
+        std::ranges::any_of(d.fixes, &diagnostics::Fix::safe))
+      continue;
+    const bool spreads = number == catalog::unterminated_text.code.number ||
+                         number == catalog::unterminated_block_text.code.number ||
+                         number == catalog::unterminated_interpolation.code.number ||
+                         number == catalog::other_language.code.number;
+    unreliable.emplace(d.span.file, spreads ? whole_file : sources.start(d.span).line);
+  }
+  for (auto& d : list)
+    if (d.span.known() && (unreliable.contains({d.span.file, whole_file}) ||
+                           unreliable.contains({d.span.file, sources.start(d.span).line}) ||
+                           (is_syntax_error(d.code) && is_between_quotes(d.span, sources))))
+      for (auto& fix : d.fixes) fix.safe = false;
+  return list;
+}
+
+/// Merges the diagnostics of several compilations, in order of first appearance.
+class DiagnosticMerger {
+ public:
+  void add(const CompiledProject& run, const std::string& environment) {
+    for (auto& diagnostic : without_unreliable_fixes(run.sink.sorted(), run.compilation.sources)) {
+      const auto& span = diagnostic.span;
+      const auto path = span.known() ? run.compilation.sources[span.file].path : "";
+      const Key key{path, span.begin, span.end, diagnostic.code.number, diagnostic.message};
+      const auto [known, is_new] = index_.emplace(key, found_.size());
+      if (is_new) found_.push_back({{std::move(diagnostic), &run}, {}});
+      found_[known->second].environments.push_back(fmt::format("`{}`", environment));
+    }
+  }
+
+  std::vector<CheckedDiagnostic> take(std::size_t environments) {
+    std::vector<CheckedDiagnostic> result;
+    for (auto& [found, where] : found_) {
+      const bool everywhere = where.size() == environments;
+      // A suppression is unused only if no environment needs it.
+      if (!everywhere && found.diagnostic.code.number == catalog::unused_allow.code.number) continue;
+      if (!everywhere)
+        found.diagnostic.with_note(
+            {}, fmt::format("only in environment{} {}", where.size() > 1 ? "s" : "", enumerate(where)));
+      result.push_back(std::move(found));
+    }
+    return result;
+  }
+
+ private:
+  using Key = std::tuple<std::string, std::uint32_t, std::uint32_t, int, std::string>;
+  struct Row {
+    CheckedDiagnostic found;
+    std::vector<std::string> environments;
+  };
+  std::map<Key, std::size_t> index_;
+  std::vector<Row> found_;
+};
+
+}  // namespace
+
+ProjectCheck check_project(const Project& project, const Options& options, Environment& environment) {
+  ProjectCheck result;
+  result.runs.push_back(compile_project(project, options, environment));
+  std::vector<std::string> names{options.choices.environment};
+  if (names.front().empty() && needs_environment(*result.runs.front())) {
+    names = environments_of(result.runs.front()->compilation.program);
+    result.runs.clear();
+    for (const auto& name : names) {
+      auto chosen = options;
+      chosen.choices.environment = name;
+      result.runs.push_back(compile_project(project, chosen, environment));
+    }
+  }
+  DiagnosticMerger merger;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    merger.add(*result.runs[i], names[i]);
+    result.suppressed = std::max(result.suppressed, result.runs[i]->sink.suppressed_count());
+  }
+  result.found = merger.take(names.size());
+  return result;
+}
+
+std::string environment_of_tree(const CompiledProject& run, const std::string& path) {
+  constexpr std::string_view generated = "generated/";
+  const auto at = path.rfind(generated);
+  if (at == std::string::npos || !needs_environment(run)) return "";
+  const auto tree = split(path.substr(at + generated.size()), "/").front();
+  auto names = environments_of(run.compilation.program);
+  std::erase_if(names, [&](const std::string& name) { return !tree.ends_with("-" + name); });
+  return names.size() == 1 ? names.front() : "";
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "compiler/cli/project.h"
+
+namespace herdc::cli {
+
+struct CheckedDiagnostic {
+  diagnostics::Diagnostic diagnostic;
+  const CompiledProject* run;  ///< the first compilation that reported it
+};
+
+/// The diagnostics of a project, merged across its environments.
+struct ProjectCheck {
+  std::vector<std::unique_ptr<CompiledProject>> runs;
+  std::vector<CheckedDiagnostic> found;  ///< without duplicates
+  std::size_t suppressed = 0;
+};
+/// Compiles `project`. If it has environments and `options` selects none, compiles each of them.
+ProjectCheck check_project(const Project& project, const Options& options, Environment& environment);
+
+/// Infers the environment from the path of a generated file: "staging" for `generated/shop-staging/x`.
+/// Returns "" unless `run` failed for lack of an environment and exactly one matches.
+std::string environment_of_tree(const CompiledProject& run, const std::string& path);
+
+}  // namespace herdc::cli

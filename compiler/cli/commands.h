@@ -1,0 +1,33 @@
+#pragma once
+
+#include "compiler/cli/options.h"
+
+namespace herdc::cli {
+
+/// Runs herdc with the given command-line arguments, excluding the program name. Returns the exit status.
+int run(const std::vector<std::string>& arguments, Environment& environment);
+
+// Each function below runs one command, prints its output to `environment` and returns the exit status.
+int run_blame(const Options& options, Environment& environment);
+int run_build(const Options& options, Environment& environment);
+int run_check(const Options& options, Environment& environment);
+int run_completion(const Options& options, Environment& environment);
+int run_explain(const Options& options, Environment& environment);
+int run_fmt(const Options& options, Environment& environment);
+int run_graph(const Options& options, Environment& environment);
+int run_init(const Options& options, Environment& environment);
+int run_lock(const Options& options, Environment& environment);
+int run_man(const Options& options, Environment& environment);
+int run_plan(const Options& options, Environment& environment);
+int run_reference(const Options& options, Environment& environment);
+int run_test(const Options& options, Environment& environment);
+int run_verify(const Options& options, Environment& environment);
+/// Runs `herdc check --survive` for `options.file`.
+int run_survive(const Options& options, Environment& environment);
+
+/// Returns the formats that `herdc graph` can write.
+std::vector<std::string> graph_formats();
+/// Returns the shells that `herdc completion` supports.
+std::vector<std::string> shells();
+
+}  // namespace herdc::cli

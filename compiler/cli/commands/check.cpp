@@ -1,0 +1,175 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ostream>
+
+#include "compiler/base/text.h"
+#include "compiler/cli/check_project.h"
+#include "compiler/cli/commands.h"
+#include "compiler/cli/file_discovery.h"
+#include "compiler/cli/fix.h"
+#include "compiler/cli/project.h"
+#include "compiler/tools/report/report.h"
+
+namespace herdc::cli {
+namespace {
+
+using diagnostics::Diagnostic;
+
+/// Converts diagnostics to findings with resolved locations.
+class FindingBuilder {
+ public:
+  FindingBuilder(const CompiledProject& run, std::string entry) : run_(run), entry_(std::move(entry)) {}
+
+  tools::Finding finding(const Diagnostic& d, bool fails) const {
+    tools::Finding result{d.code, fails, place(d.span), d.message, d.label, {}, d.hints, {}, ""};
+    for (const auto& note : d.notes)
+      result.notes.push_back({note.span.known() ? std::optional(place(note.span)) : std::nullopt, note.text});
+    for (const auto& fix : d.fixes)
+      if (const auto edits = run_.resolve_fix(fix)) {
+        auto& flat = result.fixes.emplace_back(tools::Finding::Fix{fix.title, fix.safe, {}});
+        for (const auto& edit : *edits) flat.edits.push_back({place(edit.span), edit.text});
+      }
+    result.text = diagnostics::render_text(d, run_.compilation.sources, {false, 80, run_.root});
+    return result;
+  }
+
+ private:
+  tools::Location place(Span span) const {
+    if (!span.known()) return {entry_, {}, {}};
+    const auto& sources = run_.compilation.sources;
+    return {diagnostics::path_from(run_.root, sources[span.file].path), sources.start(span),
+            sources.end(span)};
+  }
+
+  const CompiledProject& run_;
+  std::string entry_;
+};
+
+class Check {
+ public:
+  Check(const Options& options, Environment& environment)
+      : options_(options), environment_(environment), quota_(options.limits.errors) {}
+
+  int run(const std::vector<std::string>& files) {
+    for (const auto& file : files) check(file);
+    report_.omitted = quota_.omitted();
+    environment_.err << quota_.summary();
+    options_.format == "text" ? print_summary() : print();
+    return status_;
+  }
+
+ private:
+  void raise_status(int code) { status_ = std::max(status_, code); }
+
+  void check(const std::string& file) {
+    auto project = open_project(file, environment_);
+    if (!project) return raise_status(exit_fatal);
+    const auto settings = tools::read_settings(*project->files);
+    if (!settings)
+      return raise_status(report_fatal(path_in(*project, "") + settings.failure().message, environment_));
+    auto options = options_;
+    const auto& selection = options.selection = tools::merge_selections(options_.selection, *settings);
+    if (options.fix)
+      if (const auto status = apply_fixes(*project, selection, options, environment_); !status)
+        return raise_status(report_fatal(status.failure().message, environment_));
+    const auto examination = check_project(*project, options, environment_);
+    for (const auto& run : examination.runs) raise_status(exit_code_of(*run));
+    report_.projects.push_back(file);
+    report_.suppressed += examination.suppressed;
+    for (const auto& found : examination.found)
+      tools::is_selected(found.diagnostic.code, selection) ? report(found, file, selection)
+                                                           : hide(found.diagnostic);
+  }
+
+  void report(const CheckedDiagnostic& found, const std::string& file, const tools::Selection& selection) {
+    const auto& [diagnostic, run] = found;
+    const bool counts = tools::fails_check(diagnostic, selection);
+    if (counts) raise_status(exit_findings);
+    reported_.push_back(diagnostic);
+    promoted_ += counts && !is_error(diagnostic.code.severity) ? 1 : 0;
+    fixable_ += is_fixable(found) ? 1 : 0;
+    if (!quota_.admit(diagnostic)) return;
+    if (options_.format == "text")
+      environment_.err << diagnostics::render_text(diagnostic, run->compilation.sources,
+                                                   text_style(options_, environment_, run->root))
+                       << (options_.fix ? suggested_patches(found) : "") << "\n";
+    else
+      report_.findings.push_back(FindingBuilder(*run, file).finding(diagnostic, counts));
+  }
+
+  void hide(const Diagnostic& diagnostic) { hidden_ += is_error(diagnostic.code.severity) ? 1 : 0; }
+
+  /// Mentions deselected errors, because they still prevent a build.
+  void report_hidden_errors() {
+    if (hidden_ == 0) return;
+    environment_.err << fmt::format("{} hidden by --select or --ignore; the project cannot be built yet\n",
+                                    count_noun(hidden_, "error"));
+  }
+
+  void print_summary() {
+    const bool silent = reported_.empty() && options_.quiet;
+    environment_.err << diagnostics::render_summary(reported_, silent ? 0 : report_.suppressed);
+    if (promoted_ > 0)
+      environment_.err << fmt::format("{} treated as {} (--error-on)\n", count_noun(promoted_, "warning"),
+                                      promoted_ == 1 ? "an error" : "errors");
+    if (fixable_ > 0 && !options_.fix)
+      environment_.err << fmt::format("{} of them can be fixed with `herdc check --fix`\n", fixable_);
+    report_hidden_errors();
+  }
+
+  void print() {
+    const auto& format = options_.format;
+    environment_.out << (format == "json"     ? tools::report_json(report_)
+                         : format == "sarif"  ? tools::report_sarif(report_)
+                         : format == "github" ? tools::report_github(report_)
+                         : format == "junit"  ? tools::report_junit(report_)
+                                              : tools::report_lines(report_));
+    report_hidden_errors();
+  }
+
+  const Options& options_;
+  Environment& environment_;
+  diagnostics::Quota quota_;
+  tools::Report report_;
+  std::vector<Diagnostic> reported_;
+  std::size_t hidden_ = 0;  ///< errors that were not selected
+  std::size_t fixable_ = 0;
+  std::size_t promoted_ = 0;  ///< warnings promoted by --error-on
+  int status_ = exit_success;
+};
+
+/// Runs `check --print`.
+int print_phase(const Options& options, Environment& environment) {
+  const auto project = open_project(options.file, environment);
+  if (!project) return exit_fatal;
+  if (!options.layers.empty()) return print_layers(*project, options, environment);
+  const auto run = compile_project(*project, options, environment);
+  environment.out << pipeline::print(run->compilation, *options.print);
+  return show_diagnostics(*run, options, environment);
+}
+
+int survive_all(const std::vector<std::string>& files, Options options, Environment& environment) {
+  int worst = exit_success;
+  for (const auto& file : files) {
+    options.file = file;
+    worst = std::max(worst, run_survive(options, environment));
+  }
+  return worst;
+}
+
+}  // namespace
+
+int run_check(const Options& options, Environment& environment) {
+  if (options.print || !options.layers.empty()) return print_phase(options, environment);
+  std::vector<std::string> files;
+  for (const auto& path : options.files) {
+    auto found = find_projects(path, environment);
+    if (!found) return report_fatal(found.failure().message, environment);
+    files.insert(files.end(), found->begin(), found->end());
+  }
+  return options.survive > 0 ? survive_all(files, options, environment)
+                             : Check(options, environment).run(files);
+}
+
+}  // namespace herdc::cli

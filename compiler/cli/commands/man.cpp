@@ -1,0 +1,116 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ostream>
+
+#include "compiler/base/text.h"
+#include "compiler/cli/commands.h"
+#include "compiler/cli/options.h"
+#include "compiler/pipeline/compile.h"
+
+namespace herdc::cli {
+namespace {
+
+constexpr std::string_view introduction = R"(.SH DESCRIPTION
+\fBherdc\fR compiles a declarative definition of a cluster (machines, services, volumes, Mesos agents, apps and their
+images) into Dockerfiles, \fBdocker run\fR scripts, Mesos agent configuration, Marathon app definitions and HAProxy
+configuration. The generated files are meant to be reviewed, committed and then deployed from the repository.
+.PP
+Only \fBherdc lock\fR uses the network.
+)";
+
+constexpr std::string_view closing_sections = R"(.SH EXIT STATUS
+.TP
+.B 0
+Success.
+.TP
+.B 1
+Errors, test failures or differences were reported.
+.TP
+.B 2
+The command could not run, for example because of an invalid option or an I/O error.
+.SH ENVIRONMENT
+.TP
+.B NO_COLOR
+Disables color unless \fB\-\-color=always\fR is given.
+.SH FILES
+.TP
+.I cluster.herd
+The entry file of a project.
+.TP
+.I herd.lock
+Pinned image digests, package checksums and host ordinals. Written by herdc; commit it.
+.TP
+.I herd.toml
+Optional defaults for \fBherdc check\fR.
+.TP
+.I generated/CLUSTER/
+The generated files of a cluster.
+.TP
+.I $XDG_CACHE_HOME/herdc, ~/.cache/herdc
+The build cache. Safe to delete.
+.SH EXAMPLES
+.EX
+herdc init shop && cd shop
+herdc build
+herdc plan \-\-from main
+herdc explain HERD3001
+.EE
+)";
+
+/// Escapes `text` for roff, where a leading `.` or `'` starts a request and a bare `-` may become a
+/// typographic hyphen.
+std::string escaped(std::string_view text) {
+  std::string result;
+  for (const char c : text) {
+    if (c == '\\')
+      result += "\\e";
+    else if (c == '-')
+      result += "\\-";
+    else
+      result += c;
+  }
+  return result.starts_with('.') || result.starts_with('\'') ? "\\&" + result : result;
+}
+
+std::string heading(const OptionUsage& option) {
+  std::vector<std::string> names;
+  for (const auto& name : option.names) names.push_back(fmt::format("\\fB{}\\fR", escaped(name)));
+  const auto value = option.value.empty() ? "" : fmt::format("\\fI{}\\fR", escaped(option.value));
+  return join(names, ", ") + (names.empty() || value.empty() ? "" : " ") + value;
+}
+
+bool mentions_all(std::string_view summary, const std::vector<std::string>& words) {
+  return std::all_of(words.begin(), words.end(),
+                     [&](const auto& word) { return summary.find(word) != std::string_view::npos; });
+}
+
+std::string section(const CommandUsage& command) {
+  auto text = fmt::format(".SS herdc {}\n{}\n", command.name, escaped(command.summary));
+  for (const auto& option : command.options) {
+    text += fmt::format(".TP\n{}\n{}\n", heading(option), escaped(option.summary));
+    if (!mentions_all(option.summary, option.words))
+      text += escaped(fmt::format("({})\n", join(option.words, ", ")));
+  }
+  return text;
+}
+
+std::string manual_page(const std::vector<CommandUsage>& commands) {
+  auto text = fmt::format(".TH HERDC 1 \"\" \"herdc {}\" \"User Commands\"\n", pipeline::version());
+  text += ".SH NAME\nherdc \\- infrastructure-as-code compiler for Docker, Mesos, Marathon and HAProxy\n";
+  text += ".SH SYNOPSIS\n.B herdc\n.I COMMAND\n.RI [ OPTION ...]\n.RI [ FILE ]\n";
+  text += introduction;
+  text += ".SH COMMANDS\n";
+  for (const auto& command : commands) text += section(command);
+  text += closing_sections;
+  return text;
+}
+
+}  // namespace
+
+int run_man(const Options&, Environment& environment) {
+  environment.out << manual_page(usage());
+  return exit_success;
+}
+
+}  // namespace herdc::cli

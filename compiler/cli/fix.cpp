@@ -1,0 +1,183 @@
+#include "compiler/cli/fix.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "compiler/base/line_diff.h"
+#include "compiler/base/text.h"
+#include "compiler/platform/disk.h"
+
+namespace herdc::cli {
+namespace {
+
+using diagnostics::Edit;
+using diagnostics::Fix;
+using FileContents = std::map<std::string, std::string>;  // new contents by path
+
+constexpr int max_passes = 50;
+
+/// Overlays a project with edited files that have not been written yet.
+class OverlayFileSystem : public FileSystem {
+ public:
+  explicit OverlayFileSystem(std::unique_ptr<FileSystem> files) : files_(std::move(files)) {}
+
+  FileStatus status(const std::string& path) const override {
+    auto status = files_->status(path);
+    if (const auto found = contents.find(path); found != contents.end()) status.size = found->second.size();
+    return status;
+  }
+  Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
+    const auto found = contents.find(path);
+    return found == contents.end() ? files_->read(path, max_bytes) : Result<std::string>(found->second);
+  }
+  Result<std::vector<std::string>> list(const std::string& path) const override { return files_->list(path); }
+
+  FileContents contents;
+
+ private:
+  std::unique_ptr<FileSystem> files_;
+};
+
+/// One pass of `--fix`: collects the safe fixes that do not overlap.
+class FixPass {
+ public:
+  void add(const CheckedDiagnostic& found) {
+    const auto& sources = found.run->compilation.sources;
+    for (const auto& fix : found.diagnostic.fixes) {
+      const auto edits = fix.safe ? found.run->resolve_fix(fix) : std::nullopt;
+      if (!edits || !std::all_of(edits->begin(), edits->end(),
+                                 [&](const Edit& edit) { return is_free(edit, *found.run); }))
+        continue;
+      for (const auto& edit : *edits) take(edit, sources);
+      done.push_back(fmt::format("fixed {}{}: {} ({})\n", found.run->root,
+                                 sources.place(found.diagnostic.span), fix.title,
+                                 code_text(found.diagnostic.code)));
+      return;
+    }
+  }
+
+  FileContents contents() const {
+    FileContents result;
+    for (const auto& [path, file] : files_) {
+      std::vector<Edit> edits(file.edits.begin(), file.edits.end());
+      result[path] = diagnostics::edited(file.text, edits);
+    }
+    return result;
+  }
+
+  std::vector<std::string> done;
+
+ private:
+  struct ByOffset {
+    bool operator()(const Edit& a, const Edit& b) const { return a.span.begin < b.span.begin; }
+  };
+  struct File {
+    std::string text;
+    std::set<Edit, ByOffset> edits;
+  };
+
+  bool is_free(const Edit& edit, const CompiledProject& run) const {
+    const auto& own = run.compilation.program.files;
+    if (std::none_of(own.begin(), own.end(), [&](const auto& file) { return file.id == edit.span.file; }))
+      return false;
+    const auto file = files_.find(run.compilation.sources[edit.span.file].path);
+    return file == files_.end() ||
+           std::none_of(file->second.edits.begin(), file->second.edits.end(), [&](const Edit& other) {
+             return edit.span.begin <= other.span.end && other.span.begin <= edit.span.end;
+           });
+  }
+
+  void take(const Edit& edit, const SourceMap& sources) {
+    auto& file = files_[sources[edit.span.file].path];
+    if (file.edits.empty()) file.text = sources[edit.span.file].text;
+    file.edits.insert(edit);
+  }
+
+  std::map<std::string, File> files_;
+};
+
+FixPass next_pass(const Project& project, const tools::Selection& selection, const Options& options,
+                  Environment& environment) {
+  FixPass pass;
+  for (const auto& found : check_project(project, options, environment).found)
+    if (tools::is_selected(found.diagnostic.code, selection)) pass.add(found);
+  return pass;
+}
+
+/// Renders the edits of one file as a unified diff.
+std::string patch(const std::string& path, const std::vector<Edit>& edits, const SourceMap& sources) {
+  const auto& text = sources[edits.front().span.file].text;
+  auto lines = split(unified_diff(path, text, diagnostics::edited(text, edits)), "\n");
+  for (auto& line : lines) line = replace_all(printable(line), "\\u{9}", "\t");
+  return join(lines, "\n");
+}
+
+}  // namespace
+
+Status apply_fixes(Project& project, const tools::Selection& selection, const Options& options,
+                   Environment& environment) {
+  auto owned = std::make_unique<OverlayFileSystem>(std::move(project.files));
+  auto& overlay = *owned;
+  project.files = std::move(owned);
+  std::set<FileContents> known{{}};
+  std::vector<std::string> done;
+  for (int i = 0; i < max_passes; ++i) {
+    auto pass = next_pass(project, selection, options, environment);
+    auto contents = overlay.contents;
+    for (auto& [path, text] : pass.contents()) contents[path] = std::move(text);
+    if (pass.done.empty() || !known.insert(contents).second) break;  // two fixes may undo each other
+    overlay.contents = std::move(contents);
+    done.insert(done.end(), pass.done.begin(), pass.done.end());
+  }
+  for (const auto& [path, text] : overlay.contents)
+    if (const auto status = platform::replace_file(path_in(project, path), text); !status)
+      return status.failure();
+  environment.err << join(done, "") << (done.empty() ? "" : "\n");
+  return success();
+}
+
+bool upgrade_old_spellings(Project& project, const CompiledProject& run) {
+  const auto& sources = run.compilation.sources;
+  std::map<FileId, std::map<Span, Edit>> files;
+  for (const auto& error : run.sink.sorted())
+    if (error.code.number == catalog::renamed.code.number)
+      for (const auto& edit : run.resolve_fix(error.fixes.front()).value_or(std::vector<Edit>{}))
+        files[edit.span.file].emplace(edit.span, edit);
+  if (files.empty()) return false;
+  auto upgraded = std::make_unique<OverlayFileSystem>(std::move(project.files));
+  for (const auto& [file, by_span] : files) {
+    std::vector<Edit> edits;
+    for (const auto& [span, edit] : by_span) edits.push_back(edit);
+    upgraded->contents[sources[file].path] = diagnostics::edited(sources[file].text, edits);
+  }
+  project.files = std::move(upgraded);
+  return true;
+}
+
+bool is_fixable(const CheckedDiagnostic& found) {
+  const auto& own = found.run->compilation.program.files;
+  const auto is_own = [&](const Edit& edit) {
+    return std::ranges::any_of(own, [&](const auto& file) { return file.id == edit.span.file; });
+  };
+  return std::ranges::any_of(found.diagnostic.fixes, [&](const Fix& fix) {
+    const auto edits = fix.safe ? found.run->resolve_fix(fix) : std::nullopt;
+    return edits && std::ranges::all_of(*edits, is_own);
+  });
+}
+
+std::string suggested_patches(const CheckedDiagnostic& found) {
+  std::string text;
+  const auto& sources = found.run->compilation.sources;
+  for (const auto& fix : found.diagnostic.fixes) {
+    const auto edits = found.run->resolve_fix(fix);
+    if (!edits || edits->front().span.file != edits->back().span.file) continue;
+    const auto path = diagnostics::path_from(found.run->root, sources[edits->front().span.file].path);
+    text += fmt::format("suggested fix: {}\n{}", printable(fix.title), patch(path, *edits, sources));
+  }
+  return text;
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,488 @@
+#include "compiler/cli/options.h"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <ostream>
+
+#include "compiler/base/spelling.h"
+#include "compiler/base/text.h"
+#include "compiler/cli/commands.h"
+#include "compiler/pipeline/compile.h"
+#include "compiler/types/text_types.h"
+
+namespace herdc::cli {
+namespace {
+
+/// Accepts only the given values.
+CLI::Validator one_of(const std::vector<std::string>& words) {
+  const auto check = [words](const std::string& word) {
+    const bool known = std::find(words.begin(), words.end(), word) != words.end();
+    return known ? ""
+                 : fmt::format("invalid value `{}`; {}", word,
+                               suggest(word, words, "possible values are").text);
+  };
+  return {check, fmt::format("{{{}}}", fmt::join(words, ","))};
+}
+
+constexpr std::array colors = {std::pair{std::string_view("auto"), Color::automatic},
+                               std::pair{std::string_view("always"), Color::always},
+                               std::pair{std::string_view("never"), Color::never}};
+
+void add_color(CLI::App& app, Options& options) {
+  const auto set = [&options](const std::string& name) {
+    for (const auto& [word, color] : colors)
+      if (word == name) options.color = color;
+  };
+  app.add_option_function<std::string>("--color", set, "When to use color in diagnostics")
+      ->check(one_of({"auto", "always", "never"}))
+      ->type_name("WHEN");
+}
+
+std::string is_date(const std::string& text) {
+  return sema::text_type_problem(schema::Scalar::date, text);
+}
+
+void add_today(CLI::App& app, Options& options) {
+  app.add_option(
+         "--today", options.today,
+         "Date (YYYY-MM-DD) at which `allow … until` is evaluated; without it, suppressions never expire")
+      ->check(is_date)
+      ->type_name("DATE");
+}
+
+std::vector<std::string> limit_names() {
+  std::vector<std::string> names;
+  for (const auto& limit : all_limits) names.emplace_back(limit.name);
+  return names;
+}
+
+const LimitInfo& find_limit(const std::string& name) {
+  const auto* found = std::find_if(all_limits.begin(), all_limits.end(),
+                                   [&](const auto& limit) { return limit.name == name; });
+  if (found != all_limits.end()) return *found;
+  const auto names = limit_names();
+  throw CLI::ValidationError(
+      "--limit", fmt::format("unknown limit `{}`; {}", name, suggest(name, names, "the limits are").text));
+}
+
+void set_limit(const std::string& word, Limits& limits) {
+  const auto equals = word.find('=');
+  const auto value = equals == std::string::npos ? std::nullopt : parse_integer(word.substr(equals + 1));
+  if (!value) throw CLI::ValidationError("--limit", "expected NAME=N, found `" + word + "`");
+  const auto& limit = find_limit(word.substr(0, equals));
+  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most)
+    throw CLI::ValidationError("--limit",
+                               fmt::format("`{}` must be between 1 and {}", limit.name, limit.most));
+  limits.*limit.member = static_cast<std::size_t>(*value);
+}
+
+void add_limits(CLI::App& app, Options& options) {
+  app.add_option_function<std::vector<std::string>>(
+         "--limit",
+         [&options](const std::vector<std::string>& words) {
+           for (const auto& word : words) set_limit(word, options.limits);
+         },
+         "Override a resource limit: " + join(limit_names(), ", "))
+      ->type_name("NAME=N")
+      ->allow_extra_args(false);
+}
+
+void add_build_config(CLI::App& app, Options& options) {
+  app.add_option("--env", options.choices.environment, "Environment to compile for")->type_name("NAME");
+  const auto add = [&options](const std::string& word) {
+    const auto equals = word.find('=');
+    if (equals == std::string::npos)
+      throw CLI::ValidationError("--param", "expected NAME=VALUE, found `" + word + "`");
+    options.choices.params.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+  };
+  app.add_option_function<std::vector<std::string>>(
+         "--param",
+         [add](const std::vector<std::string>& words) {
+           for (const auto& word : words) add(word);
+         },
+         "Set a project parameter, overriding its value in the source")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+  add_limits(app, options);
+}
+
+constexpr std::string_view layers_word = "layers";
+
+/// Assigns the positional arguments: NAME.FIELD for `--print=layers`, then FILE. `several` allows multiple
+/// files unless `--print` is given.
+void assign_positionals(const std::vector<std::string>& words, bool asks_for_layers, bool several,
+                        Options& options) {
+  if (asks_for_layers && words.empty())
+    throw CLI::ValidationError("--print", "`layers` needs a field, as in `--print=layers NAME.FIELD`");
+  const std::size_t most = asks_for_layers ? 2 : 1;
+  if (several && !options.print && !asks_for_layers && !words.empty()) options.files = words;
+  if (several && !options.print && !asks_for_layers) return;
+  if (words.size() > most)
+    throw CLI::ValidationError(
+        "FILE", fmt::format("unexpected argument `{}`; only one file is accepted", words[most]));
+  if (asks_for_layers) options.layers = words.front();
+  if (words.size() == most) options.file = words.back();
+}
+
+void add_compile_options(CLI::App& app, Options& options, bool several) {
+  const auto words = std::make_shared<std::vector<std::string>>();
+  const auto asks_for_layers = std::make_shared<bool>(false);
+  app.add_option("FILE", *words,
+                 several ? "Entry files, or directories to search for cluster.herd [default: cluster.herd]"
+                         : "Entry file of the project [default: cluster.herd]")
+      ->expected(0, CLI::detail::expected_max_vector_size)  // `assign_positionals` checks the count
+      ->type_name("");
+  auto known = pipeline::phase_names();
+  known.emplace_back(layers_word);
+  app.add_option_function<std::string>(
+         "--print",
+         [&options, asks_for_layers](const std::string& name) {
+           options.print = pipeline::find_phase(name);
+           *asks_for_layers = name == layers_word;
+         },
+         fmt::format("Print the result of a compiler phase ({}) instead of writing files; `--print=layers "
+                     "NAME.FIELD` shows where a field is set",
+                     join(pipeline::phase_names(), ", ")))
+      ->check(one_of(known))
+      ->type_name("PHASE");
+  app.parse_complete_callback([words, asks_for_layers, several, &options] {
+    assign_positionals(*words, *asks_for_layers, several, options);
+  });
+  add_build_config(app, options);
+  app.add_flag("--timings", options.timings, "Print the duration of each phase");
+  add_today(app, options);
+  app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
+  add_color(app, options);
+}
+
+void add_build(CLI::App& app, Options& options) {
+  add_compile_options(app, options, false);
+  app.add_option("-o,--output", options.output, "Output directory [default: generated, next to FILE]")
+      ->type_name("DIR");
+  app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock");
+  app.add_flag("--check", options.compare,
+               "Dry run: list the files that would change, and exit with status 1 if there are any");
+}
+
+/// Adds a repeatable option that takes comma-separated diagnostic codes.
+void add_codes(CLI::App& app, const std::string& name, std::optional<std::vector<std::string>>& codes,
+               std::string (*problem)(const std::string&), const std::string& help) {
+  app.add_option_function<std::vector<std::string>>(
+         name, [&codes](const std::vector<std::string>& words) { codes = words; }, help)
+      ->check(CLI::Validator(problem, ""))
+      ->type_name("CODE,…")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+}
+
+void add_check(CLI::App& app, Options& options) {
+  add_compile_options(app, options, true);
+  app.add_option(
+         "--format", options.format,
+         "Output format; sarif is for code scanning, github for pull request annotations, junit for CI")
+      ->check(one_of({"text", "json", "sarif", "github", "junit", "short"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+  app.add_flag_callback(
+      "--short", [&options] { options.format = "short"; },
+      "Print one line per diagnostic: path:line:column: severity[CODE]: message");
+  app.add_flag("--fix", options.fix, "Apply safe fixes, and show the other suggested fixes as patches");
+  auto& selection = options.selection;
+  add_codes(app, "--select", selection.select, tools::validate_code,
+            "Report only these codes or code prefixes, such as HERD41");
+  add_codes(app, "--ignore", selection.ignore, tools::validate_code,
+            "Do not report these codes or code prefixes");
+  add_codes(app, "--error-on", selection.error_on, tools::validate_error_on,
+            "Exit with status 1 for these warnings; `warning` matches all");
+  app.add_option("--survive", options.survive,
+                 "Simulate every failure of up to N machines or racks, and list the affected services")
+      ->check(CLI::Range(1, 9))
+      ->type_name("N");
+}
+
+void add_test(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  app.add_option("--format", options.format, "Output format; junit is for CI")
+      ->check(one_of({"text", "junit"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+  add_build_config(app, options);
+  add_today(app, options);
+  app.add_flag("--mutate", options.mutate,
+               "Run mutation testing: change hosts, ports, numbers and mounts in memory, and report the "
+               "changes that no test or check detects");
+  app.add_flag("-q,--quiet", options.quiet, "Print only failing tests");
+  add_color(app, options);
+}
+
+void add_plan(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  app.add_option("--from", options.from, "Git revision or source directory to compare with")
+      ->capture_default_str()
+      ->type_name("GITREF|DIR");
+  app.add_option("--format", options.format, "Output format; markdown is for pull request comments")
+      ->check(one_of({"text", "json", "markdown"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+  app.add_flag("--exit-code", options.exit_code, "Exit with status 1 if the plan contains changes");
+  add_build_config(app, options);
+  add_color(app, options);
+}
+
+void add_blame(CLI::App& app, Options& options) {
+  auto* line = app.add_option("PATH", options.generated_location,
+                              "Generated file and optional line, such as core/web.sh:12; without a line, "
+                              "annotate the whole file")
+                   ->type_name("");
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  auto* impact =
+      app.add_option("--impact", options.impact, "List the generated lines that depend on a source line")
+          ->type_name("FILE:LINE");
+  app.parse_complete_callback([line, impact] {
+    if (line->empty() && impact->empty())
+      throw CLI::ValidationError("PATH", "expected a generated file, as in `herdc blame core/web.sh:12`");
+  });
+  app.add_option("--format", options.format, "Output format; json is never truncated")
+      ->check(one_of({"text", "json"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+  app.add_option("-o,--output", options.output,
+                 "Output directory of the build [default: generated, next to FILE]")
+      ->type_name("DIR");
+  add_build_config(app, options);
+  add_color(app, options);
+}
+
+void add_completion(CLI::App& app, Options& options) {
+  app.add_option("SHELL", options.shell, "Shell to print the script for")
+      ->check(one_of(shells()))
+      ->required();
+}
+
+void add_man(CLI::App&, Options&) {}
+
+void add_explain(CLI::App& app, Options& options) {
+  app.add_option("QUERY", options.codes,
+                 "Diagnostic codes, such as HERD3001, or keywords to search for; omit to list all codes")
+      ->type_name("");
+}
+
+void add_fmt(CLI::App& app, Options& options) {
+  app.add_option("PATH", options.words,
+                 "Files, directories to search for .herd files, or `-` for standard input [default: .]")
+      ->type_name("");
+  app.add_flag("--check", options.dry_run,
+               "Dry run: list unformatted files, and exit with status 1 if there are any");
+  app.add_flag("--diff", options.diff, "Dry run: print a diff, and exit with status 1 if it is not empty");
+  add_color(app, options);
+}
+
+void add_graph(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  app.add_option("--around", options.around,
+                 "Show only the dependencies and dependents of a declaration, or the workloads of a machine")
+      ->type_name("NAME");
+  app.add_flag("--all", options.everything, "Include images, base images, volumes and secrets");
+  app.add_option("--format", options.picture_format,
+                 "Output format [default: inferred from the extension of --output, or text]")
+      ->check(one_of(graph_formats()))
+      ->type_name("FORMAT");
+  app.add_option("-o,--output", options.output, "Write to a file instead of standard output")
+      ->type_name("FILE");
+  add_build_config(app, options);
+  add_today(app, options);
+  app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
+  add_color(app, options);
+}
+
+void add_reference(CLI::App& app, Options& options) {
+  app.add_option("KIND", options.words,
+                 "Block type or field, such as service.memory; omit to list all block types")
+      ->type_name("KIND[.FIELD]");
+  auto* markdown = app.add_flag("--markdown", options.markdown, "Print the complete reference as Markdown");
+  app.add_flag("--json", options.json,
+               "Print the complete reference as JSON, including keywords, functions, types and units")
+      ->excludes(markdown);
+}
+
+void add_init(CLI::App& app, Options& options) {
+  app.add_option("DIR", options.directory, "Directory in which to create cluster.herd and herd.lock")
+      ->capture_default_str();
+}
+
+void add_lock(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  add_build_config(app, options);
+  auto* refresh = app.add_option("--refresh", options.refresh,
+                                 "Update the pin of a base image (REPOSITORY:TAG), a package (its directory) "
+                                 "or `all` of them, or force a rebuild of an image")
+                      ->type_name("NAME")
+                      ->allow_extra_args(false);  // otherwise it would consume FILE
+  app.add_flag("--built", options.built,
+               "Record the IDs and digests of the images that images/build.sh built (works offline)")
+      ->excludes(refresh);
+  app.add_option("-o,--output", options.output,
+                 "Output directory that --built reads [default: generated, next to FILE]")
+      ->type_name("DIR");
+  app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
+  add_color(app, options);
+}
+
+void add_verify(CLI::App& app, Options& options) {
+  app.add_option("DIR", options.directories,
+                 "Generated directory of one cluster, or its parent [default: generated]")
+      ->type_name("");
+  app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
+}
+
+struct Command {
+  std::string_view name;
+  std::string_view summary;
+  void (*add_options)(CLI::App& app, Options& options);
+  int (*run)(const Options& options, Environment& environment);
+};
+
+constexpr std::array all_commands = {
+    Command{"blame", "Show which source lines produced a generated line", add_blame, run_blame},
+    Command{"build", "Compile the project and write the generated files", add_build, run_build},
+    Command{"check", "Report errors and warnings without generating files", add_check, run_check},
+    Command{"completion", "Print a completion script for bash, zsh or fish", add_completion, run_completion},
+    Command{"explain", "Explain a diagnostic code, or search the explanations by keyword", add_explain,
+            run_explain},
+    Command{"fmt", "Format .herd files", add_fmt, run_fmt},
+    Command{"graph", "Draw the dependencies and placement of services and apps", add_graph, run_graph},
+    Command{"init", "Create a project with a minimal cluster", add_init, run_init},
+    Command{"lock", "Pin base images and packages in herd.lock (uses the network)", add_lock, run_lock},
+    Command{"man", "Print the man page in roff format", add_man, run_man},
+    Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
+    Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},
+    Command{"test", "Run the project's tests", add_test, run_test},
+    Command{"verify", "Check generated files against their manifest, without the sources", add_verify,
+            run_verify},
+};
+
+constexpr const char* help_summary = "Show this help and exit";
+
+std::vector<std::string> command_names() {
+  std::vector<std::string> names;
+  for (const auto& command : all_commands) names.emplace_back(command.name);
+  return names;
+}
+
+std::vector<std::string> option_names(const CLI::App& app) {
+  std::vector<std::string> names;
+  for (const auto* option : app.get_options())
+    for (const auto& name : split(option->get_name(false, true), ","))
+      if (name.starts_with('-')) names.push_back(name);
+  return names;
+}
+
+/// Suggests a command or option for the first unrecognized argument.
+std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::vector<std::string>& words) {
+  if (chosen == nullptr) {
+    for (const auto& word : words)
+      if (!word.starts_with('-')) return did_you_mean(word, command_names()).text;
+    return words.empty() ? "" : did_you_mean(words.front(), option_names(app)).text;
+  }
+  const auto known = option_names(*chosen);
+  for (const auto& word : words) {
+    const auto name = word.substr(0, word.find('='));
+    if (word.starts_with('-') && std::find(known.begin(), known.end(), name) == known.end())
+      return did_you_mean(name, known).text;
+  }
+  return "";
+}
+
+int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<std::string>& words,
+                Environment& environment) {
+  const auto chosen = app.get_subcommands();
+  const auto* command = chosen.empty() ? nullptr : chosen.front();
+  std::string message = error.what();
+  if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr)  // CLI11 lists them in reverse order
+    message = fmt::format("unexpected argument: {}", join(app.remaining(true), " "));
+  const bool unknown_command = command == nullptr && !words.empty() && !words.front().starts_with('-');
+  if (unknown_command) message = fmt::format("unknown command `{}`", words.front());
+  environment.err << fmt::format("herdc: {}\n", printable(message));
+  if (const auto near = suggestion(app, command, words); !near.empty())
+    environment.err << fmt::format("  help: {}\n", near);
+  environment.err << fmt::format("  help: run `herdc {}--help` for usage\n",
+                                 command == nullptr ? "" : command->get_name() + " ");
+  return exit_fatal;
+}
+
+OptionUsage usage_of(const CLI::Option& option) {
+  OptionUsage usage{
+      {}, option.get_items_expected_max() > 0 ? option.get_type_name() : "", {}, option.get_description()};
+  for (const auto& name : option.get_snames()) usage.names.push_back("-" + name);
+  for (const auto& name : option.get_lnames()) usage.names.push_back("--" + name);
+  // CLI11 appends the validator's description, as in "WHEN:{auto,always,never}".
+  if (const auto brace = usage.value.find(":{"); brace != std::string::npos) {
+    usage.words = split(usage.value.substr(brace + 2, usage.value.size() - brace - 3), ",");
+    usage.value.resize(brace);
+  }
+  if (usage.names.empty()) usage.value = option.get_name(true);
+  return usage;
+}
+
+}  // namespace
+
+std::vector<CommandUsage> usage() {
+  std::vector<CommandUsage> commands;
+  for (const auto& command : all_commands) {
+    Options options;
+    CLI::App app;
+    app.set_help_flag("-h,--help", help_summary);
+    command.add_options(app, options);
+    commands.push_back({std::string(command.name), std::string(command.summary), {}});
+    for (const auto* option : app.get_options()) commands.back().options.push_back(usage_of(*option));
+  }
+  return commands;
+}
+
+int run(const std::vector<std::string>& words, Environment& environment) {
+  Options options;
+  options.line = words;
+  CLI::App app(
+      "Compile a cluster definition into Dockerfiles, container scripts, and Mesos, Marathon and HAProxy "
+      "configuration.",
+      "herdc");
+  app.set_version_flag("--version", fmt::format("herdc {}", pipeline::version()),
+                       "Show the version and exit");
+  app.set_help_flag("-h,--help", help_summary);
+  app.require_subcommand(1);
+  app.failure_message(CLI::FailureMessage::simple);
+  app.footer(
+      "Exit status:\n  0  success\n  1  errors or differences were reported\n  2  invalid usage, or the "
+      "command could not run\n\n"
+      "Run `herdc init` to create a project, and `herdc explain CODE` for help with a diagnostic.");
+  const Command* selected = nullptr;
+  for (const auto& command : all_commands) {
+    auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
+    command.add_options(*subcommand, options);
+    subcommand->callback([&selected, &command] { selected = &command; });
+  }
+  if (words.empty()) {
+    environment.err << app.help();
+    return exit_fatal;
+  }
+  std::vector<std::string> reversed(words.rbegin(), words.rend());
+  try {
+    app.parse(reversed);
+  } catch (const CLI::CallForVersion& version_text) {
+    environment.out << version_text.what() << "\n";
+    return exit_success;
+  } catch (const CLI::CallForHelp&) {
+    const auto chosen = app.get_subcommands();
+    environment.out << (chosen.empty() ? app.help() : chosen.front()->help("herdc"));
+    return exit_success;
+  } catch (const CLI::ParseError& error) {
+    return usage_error(app, error, words, environment);
+  }
+  return selected->run(options, environment);
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "compiler/pipeline/compile.h"
+#include "compiler/platform/environment.h"
+#include "compiler/tools/report/selection.h"
+
+namespace herdc::cli {
+
+using platform::Environment;
+
+/// The entry file that is used if the command line names none.
+inline constexpr const char* default_entry = "cluster.herd";
+
+enum class Color { automatic, always, never };
+
+/// The parsed command line. Comments name the option, or the command that uses a field.
+struct Options {
+  std::vector<std::string> line;  ///< all arguments; part of the build cache key
+  std::string file = default_entry;
+  std::string output;  ///< -o; "" selects `generated` next to the entry file
+  std::optional<pipeline::Phase> print;
+  std::string layers;         ///< --print=layers: NAME.FIELD
+  sema::BuildConfig choices;  ///< --env, --param
+  Limits limits;              ///< --limit
+  Color color = Color::automatic;
+  bool quiet = false;
+  bool locked = false;
+  bool timings = false;
+  std::string format = "text";                           ///< the valid values depend on the command
+  std::string from = "HEAD";                             ///< plan: a git revision or a source directory
+  bool exit_code = false;                                ///< plan
+  bool mutate = false;                                   ///< test
+  int survive = 0;                                       ///< check: the number of simultaneous failures, or 0
+  std::string today;                                     ///< --today, as YYYY-MM-DD, or ""
+  std::string generated_location;                        ///< blame: PATH[:LINE] of a generated file
+  std::string impact;                                    ///< blame: FILE:LINE of a source file
+  std::vector<std::string> codes;                        ///< explain: codes or keywords
+  std::string shell;                                     ///< completion
+  std::vector<std::string> words;                        ///< reference: names; fmt: paths
+  bool markdown = false;                                 ///< reference
+  bool json = false;                                     ///< reference
+  std::string around;                                    ///< graph
+  std::string picture_format;                            ///< graph: "" infers the format from `output`
+  bool everything = false;                               ///< graph
+  bool dry_run = false;                                  ///< fmt: --check
+  bool diff = false;                                     ///< fmt
+  std::string directory = ".";                           ///< init
+  std::vector<std::string> refresh;                      ///< lock
+  std::vector<std::string> directories = {"generated"};  ///< verify
+  std::vector<std::string> files = {default_entry};      ///< check: files and directories
+  bool fix = false;                                      ///< check
+  tools::Selection selection;                            ///< check
+  bool compare = false;                                  ///< build --check
+  bool built = false;                                    ///< lock
+};
+
+inline constexpr int exit_success = 0;
+inline constexpr int exit_findings = 1;
+inline constexpr int exit_fatal = 2;
+
+/// An option or positional argument of a command.
+struct OptionUsage {
+  std::vector<std::string> names;  ///< such as "-q" and "--quiet"; empty for a positional argument
+  std::string value;               ///< the placeholder, such as "DIR"; "" for a flag
+  std::vector<std::string> words;  ///< the allowed values; empty if unrestricted
+  std::string summary;
+};
+
+struct CommandUsage {
+  std::string name;
+  std::string summary;
+  std::vector<OptionUsage> options;
+};
+
+/// Describes all commands and their options, for shell completion and the man page.
+std::vector<CommandUsage> usage();
+
+}  // namespace herdc::cli

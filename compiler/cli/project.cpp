@@ -1,0 +1,155 @@
+#include "compiler/cli/project.h"
+
+#include <fmt/format.h>
+
+#include <ostream>
+
+#include "compiler/base/text.h"
+#include "compiler/cli/commands.h"
+#include "compiler/lower/session.h"
+#include "compiler/output/paths.h"
+#include "compiler/pipeline/compile.h"
+
+namespace herdc::cli {
+namespace {
+
+/// Searches the parent directories for a cluster.herd. Returns its relative path, or "".
+std::string find_above(Environment& environment) {
+  constexpr int most_levels = 20;
+  std::string above;
+  for (int level = 0; level < most_levels; ++level) {
+    above += "../";
+    const auto files = environment.open(above);
+    if (files && (*files)->status(default_entry).kind == FileKind::regular) return above + default_entry;
+  }
+  return "";
+}
+
+}  // namespace
+
+pipeline::PhaseObserver stopwatch(const Options& options, Environment& environment) {
+  if (!options.timings) return {};
+  auto last = std::make_shared<double>(environment.seconds());
+  return [last, &environment](std::string_view phase) {
+    const double now = environment.seconds();
+    environment.err << fmt::format("{:>9.3f} ms  {}\n", (now - *last) * 1000, phase);
+    *last = now;
+  };
+}
+
+bool use_color(const Options& options, const Environment& environment) {
+  if (options.color != Color::automatic) return options.color == Color::always;
+  const auto no_color = environment.variable("NO_COLOR");
+  return environment.terminal && !(no_color && !no_color->empty());
+}
+
+std::optional<Project> open_project(const std::string& file, Environment& environment) {
+  const auto slash = file.rfind('/');
+  Project project;
+  project.root = slash == std::string::npos ? "." : slash == 0 ? "/" : file.substr(0, slash);
+  project.entry = slash == std::string::npos ? file : file.substr(slash + 1);
+  auto files = environment.open(project.root);
+  if (!files) {
+    report_fatal(files.failure().message, environment);
+    return std::nullopt;
+  }
+  project.files = std::move(*files);
+  const auto kind = project.files->status(project.entry).kind;
+  if (kind == FileKind::directory) {
+    const auto inner = join_path(project.entry, default_entry);
+    if (project.files->status(inner).kind != FileKind::missing)
+      return open_project(file + (file.ends_with('/') ? "" : "/") + default_entry, environment);
+    report_fatal(fmt::format("no `{}` found in `{}`", default_entry, file), environment);
+    return std::nullopt;
+  }
+  if (const auto above = kind == FileKind::missing && file == default_entry ? find_above(environment) : "";
+      !above.empty()) {
+    report_fatal(fmt::format("no `{}` found in this directory; did you mean `{}`?", default_entry, above),
+                 environment);
+    return std::nullopt;
+  }
+  return project;
+}
+
+std::string path_in(const Project& project, std::string_view name) {
+  return project.root == "." ? std::string(name) : fmt::format("{}/{}", project.root, name);
+}
+
+pipeline::Inputs inputs_for(const Project& project, const FileSystem& files, const Options& options) {
+  return {files, pipeline::standard_library(), project.entry, options.choices, options.limits};
+}
+
+std::string output_directory(const Project& project, const Options& options) {
+  return options.output.empty() ? path_in(project, "generated") : options.output;
+}
+
+output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster) {
+  output::ManifestFacts facts;
+  facts.herdc_version = pipeline::version();
+  facts.entry = project.entry;
+  for (const auto& declaration : cluster.model.declarations) {
+    if (declaration.name == declaration.path) continue;
+    const auto kind = std::string(schema::info(declaration.kind).name) + " ";
+    facts.emitted_owners.emplace(kind + declaration.path, kind + declaration.name);
+  }
+  for (const auto& [service, numbers] : cluster.model.ordinals)
+    for (const auto& [host, number] : numbers) facts.ordinals[service][host] = number;
+  return facts;
+}
+
+std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
+                                                 Environment& environment, Origins* origins) {
+  auto run = std::make_unique<CompiledProject>();
+  run->root = path_in(project, "");
+  run->sink.set_today(options.today);
+  run->sink.hide(tools::hidden_codes(options.selection));
+  auto inputs = inputs_for(project, *project.files, options);
+  inputs.origins = origins;
+  inputs.selected = tools::enabled_optional_rules(options.selection);
+  run->compilation = pipeline::compile(inputs, options.print.value_or(pipeline::Phase::artifacts), run->sink,
+                                       stopwatch(options, environment));
+  // Recompile without provenance, so that errors look the same as in other commands.
+  if (origins != nullptr && run->sink.has_errors()) return compile_project(project, options, environment);
+  return run;
+}
+
+diagnostics::TextStyle text_style(const Options& options, const Environment& environment, std::string root) {
+  return {use_color(options, environment), 80, std::move(root), options.limits.errors};
+}
+
+int exit_code_of(const CompiledProject& run) {
+  for (const auto& diagnostic : run.sink.sorted())
+    if (diagnostic.code.number == catalog::cannot_read.code.number ||
+        diagnostic.code.number == catalog::unexplained.code.number)
+      return exit_fatal;
+  return run.sink.has_errors() ? exit_findings : exit_success;
+}
+
+int show_diagnostics(const CompiledProject& run, const Options& options, Environment& environment) {
+  const auto list = run.sink.sorted();
+  const auto suppressed = list.empty() && options.quiet ? 0 : run.sink.suppressed_count();
+  environment.err << diagnostics::render_text(list, run.compilation.sources,
+                                              text_style(options, environment, run.root), suppressed);
+  return exit_code_of(run);
+}
+
+int report_fatal(const std::string& message, Environment& environment) {
+  environment.err << fmt::format("herdc: {}\n", printable(message));
+  return exit_fatal;
+}
+
+int print_layers(const Project& project, const Options& options, Environment& environment) {
+  CompiledProject run;
+  std::optional<Result<std::string>> text;
+  const auto finish = [&](sema::Session& session, const pipeline::Compilation& c) {
+    if (!run.sink.has_errors()) text = session.layers(options.layers, c.lowered.project_model());
+  };
+  const auto inputs = inputs_for(project, *project.files, options);
+  run.compilation = pipeline::compile(inputs, pipeline::Phase::model, run.sink, {}, finish);
+  if (!text) return show_diagnostics(run, options, environment);
+  if (!*text) return report_fatal(text->failure().message, environment);
+  environment.out << **text;
+  return exit_success;
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,64 @@
+#pragma once
+
+#include <memory>
+
+#include "compiler/cli/options.h"
+#include "compiler/diagnostics/render_text.h"
+#include "compiler/output/manifest.h"
+#include "compiler/tools/fix/fix_resolver.h"
+
+namespace herdc::cli {
+
+/// An opened project: a root directory and an entry file in it.
+struct Project {
+  std::string root;  ///< "." if the entry file was given without a directory
+  std::string entry;
+  std::unique_ptr<FileSystem> files;
+};
+
+/// Opens the project of `file`, which is an entry file or a directory with a cluster.herd. Prints an error
+/// and returns std::nullopt on failure.
+std::optional<Project> open_project(const std::string& file, Environment& environment);
+
+/// Converts a path in the project to one relative to the working directory.
+std::string path_in(const Project& project, std::string_view name);
+
+/// A compilation together with its diagnostics.
+struct CompiledProject {
+  pipeline::Compilation compilation;
+  DiagnosticSink sink;
+  std::string root = "";  ///< prefix for project paths in messages, such as "east/"
+  tools::FixResolver resolve_fix{compilation.sources};
+};
+/// Compiles `project` as `options` specify. Records provenance in `origins` unless it is null.
+std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
+                                                 Environment& environment, Origins* origins = nullptr);
+
+/// Returns the compiler inputs for `project`, reading from `files`.
+pipeline::Inputs inputs_for(const Project& project, const FileSystem& files, const Options& options);
+/// Returns the directory that holds the generated trees: `--output`, or `generated` in the project.
+std::string output_directory(const Project& project, const Options& options);
+/// Collects what the manifest of `cluster` records in addition to the files.
+output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster);
+
+/// Prints the diagnostics of `run` and returns `exit_code_of(run)`.
+int show_diagnostics(const CompiledProject& run, const Options& options, Environment& environment);
+/// Returns 2 for an unreadable entry file or an internal error, 1 for other errors, and 0 otherwise.
+int exit_code_of(const CompiledProject& run);
+/// Returns the style for diagnostics on the terminal. `root` is the prefix for project paths.
+diagnostics::TextStyle text_style(const Options& options, const Environment& environment,
+                                  std::string root = "");
+
+/// Runs `--print=layers`, which lists the assignments to a field. Returns the exit status.
+int print_layers(const Project& project, const Options& options, Environment& environment);
+
+/// Decides whether to use color, based on `--color`, the terminal and NO_COLOR.
+bool use_color(const Options& options, const Environment& environment);
+
+/// Prints "herdc: MESSAGE" to standard error and returns `exit_fatal`.
+int report_fatal(const std::string& message, Environment& environment);
+
+/// Returns an observer that prints the duration of each phase, starting now. Empty without `--timings`.
+pipeline::PhaseObserver stopwatch(const Options& options, Environment& environment);
+
+}  // namespace herdc::cli

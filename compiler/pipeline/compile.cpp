@@ -1,0 +1,234 @@
+#include "compiler/pipeline/compile.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "compiler/backend/registry.h"
+#include "compiler/base/memory_file_system.h"
+#include "compiler/base/text.h"
+#include "compiler/checks/rules.h"
+#include "compiler/checks/validate.h"
+#include "compiler/lower/session.h"
+#include "compiler/model/instances.h"
+#include "compiler/pipeline/suppressions.h"
+#include "compiler/syntax/dump.h"
+#include "herdc/embedded_standard_library.h"
+
+namespace herdc::pipeline {
+namespace {
+
+constexpr std::uint64_t max_lock_bytes = 64u << 20;
+
+struct PhaseName {
+  Phase phase;
+  std::string_view name;
+};
+constexpr std::array phase_table = {PhaseName{Phase::ast, "ast"}, PhaseName{Phase::program, "program"},
+                                    PhaseName{Phase::model, "model"}, PhaseName{Phase::graph, "graph"},
+                                    PhaseName{Phase::artifacts, "artifacts"}};
+
+sema::Lock read_lock(const Inputs& inputs, SourceMap& sources, DiagnosticSink& sink) {
+  const std::string path(lock_file);
+  if (inputs.project.status(path).kind == FileKind::missing) return {};
+  auto text = inputs.project.read(path, max_lock_bytes);
+  if (!text) {
+    sink.report(catalog::cannot_read, Span{}, text.failure().message);
+    return {.usable = false};
+  }
+  const auto file = sources.add(path, std::move(*text));
+  return sema::parse_lock(sources[file].text, file, sink);
+}
+
+/// Checks the exact number of edges. Evaluation has already stopped if its lower estimate was too high.
+void check_edge_limit(const model::Model& model, const Limits& limits, DiagnosticSink& sink) {
+  if (model.edges.size() <= limits.edges || !model.cluster.valid()) return;
+  sink.report(catalog::too_many_edges, model[model.cluster].span, limits.edges)
+      .with_hint("use `--limit edges=N` to raise the limit");
+}
+
+void check_output_limit(const Cluster& cluster, const Limits& limits, DiagnosticSink& sink) {
+  if (std::max(cluster.images.size, cluster.tree.size) <= limits.output) return;
+  sink.report(catalog::tree_too_large, cluster.model[cluster.model.cluster].span, limits.output)
+      .with_hint("use `--limit output=N` to raise the limit");
+}
+
+/// Runs `step` and adds the component instance to each diagnostic that it reports. This must happen before
+/// the sink is asked for errors, because an instance may suppress a diagnostic in its component.
+void with_instance_notes(const model::Model& model, DiagnosticSink& sink, const std::function<void()>& step) {
+  const auto mark = sink.mark();
+  step();
+  model::name_instances(model, mark, sink);
+}
+
+/// Validates the model and, if it is valid, runs the rules.
+void check(model::Model& model, const Inputs& inputs, DiagnosticSink& sink) {
+  model::index_kinds(model);
+  with_instance_notes(model, sink, [&] {
+    for (const auto id : checks::validate(model, sink)) model.declarations[id].valid = false;
+  });
+  if (sink.has_errors()) return;
+  with_instance_notes(model, sink, [&] {
+    domain::run_rules(checks::rules(), model, inputs.selected, sink);
+    for (const auto& target : backend::all()) domain::run_rules(target.rules, model, inputs.selected, sink);
+  });
+  // Never emit a model that has a gap for which no error was reported.
+  if (const auto span = sink.unexplained())
+    sink.report(catalog::unexplained, *span)
+        .with_hint("nothing was written; please report this bug with the source lines shown");
+}
+
+/// Builds the dependency graph. Returns false if it has a cycle or exceeds the edge limit.
+bool build_graph(Cluster& cluster, const Inputs& inputs, DiagnosticSink& sink) {
+  const auto errors_before = sink.errors();
+  with_instance_notes(cluster.model, sink, [&] {
+    check_edge_limit(cluster.model, inputs.limits, sink);
+    cluster.graph = graph::build(cluster.model, sink);
+  });
+  return sink.errors() == errors_before;
+}
+
+/// Generates the files of `cluster`. After an error, only runs the checks of the generators.
+void emit(Cluster& cluster, const SourceMap& sources, const Inputs& inputs, DiagnosticSink& sink) {
+  const auto& model = cluster.model;
+  if (sink.has_errors()) {
+    image::check(model, sources, sink);
+    backend::check(model, sink);
+    return;
+  }
+  const auto limit = inputs.limits.output;
+  cluster.images = image::build_contexts(model, cluster.graph, sources, sink, limit);
+  if (cluster.images.size <= limit)
+    cluster.tree =
+        backend::emit({model, cluster.graph, cluster.images, sources, cluster.tree.name, limit}, sink);
+  check_output_limit(cluster, inputs.limits, sink);
+}
+
+/// Drops the recorded builds of images whose source has changed from the new herd.lock.
+void drop_outdated_builds(Compilation& c) {
+  auto& trees = c.lowered.lock.builds;
+  for (const auto& cluster : c.clusters) {
+    if (trees.erase(cluster.tree.name) == 0) continue;
+    for (const auto& [id, context] : cluster.images.contexts)
+      if (context.build) trees[cluster.tree.name][cluster.model[id].name] = *context.build;
+  }
+}
+
+std::string dump_graphs(const Compilation& c) {
+  std::string text;
+  for (const auto& cluster : c.clusters) {
+    if (c.clusters.size() > 1) text += fmt::format("cluster {}\n", cluster.tree.name);
+    text += graph::dump(cluster.model, cluster.graph);
+  }
+  return text;
+}
+
+std::string dump_artifacts(const Compilation& c) {
+  std::string text;
+  for (const auto& cluster : c.clusters)
+    for (const auto& line : split(artifact::dump(cluster.tree, c.sources), "\n"))
+      if (!line.empty()) text += path_prefix(c, cluster) + line + "\n";
+  return text;
+}
+
+}  // namespace
+
+Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, const PhaseObserver& observe,
+                    const SessionCallback& finish) {
+  const auto ended = [&](std::string_view phase) {
+    if (observe) observe(phase);
+  };
+  Compilation c;
+
+  c.program = sema::load(inputs.entry, inputs.project, inputs.standard, c.sources, sink, inputs.limits);
+  ended("read, parse, load");
+  if (last <= Phase::program || c.program.files.empty()) return c;
+
+  c.lock = read_lock(inputs, c.sources, sink);
+  const auto session = std::make_shared<sema::Session>(c.program, inputs.choices, c.lock, inputs.project,
+                                                       inputs.standard, c.sources, sink, inputs.limits);
+  c.session = session;
+  if (inputs.origins != nullptr) session->keep_origins(*inputs.origins);
+  c.lowered = session->lower();
+  c.lowered.lock.conflicted = false;  // Differs from `c.lock` after a merge, so the file is rewritten.
+  report_expired_suppressions(sink);
+  ended("resolve, lower");
+
+  for (auto& lowered : c.lowered.clusters) {
+    auto& cluster = c.clusters.emplace_back(Cluster{lowered.model});
+    cluster.tree.name = lowered.tree;
+
+    check(cluster.model, inputs, sink);
+    ended("check");
+
+    const bool acyclic = build_graph(cluster, inputs, sink);
+    ended("graph");
+    if (last <= Phase::graph || !acyclic || !cluster.model.cluster.valid()) continue;
+
+    with_instance_notes(cluster.model, sink, [&] { emit(cluster, c.sources, inputs, sink); });
+    ended("emit");
+  }
+
+  // These reports need the diagnostics of all clusters.
+  report_unknown_codes(c.sources, sink);
+  if (last > Phase::graph && !sink.has_errors()) {
+    session->report_unused_names();
+    report_unused_suppressions(c.sources, sink);
+    drop_outdated_builds(c);
+  }
+  if (finish && c.lowered.project_model().cluster.valid()) finish(*session, c);
+  return c;
+}
+
+std::string path_prefix(const Compilation& compilation, const Cluster& cluster) {
+  return compilation.clusters.size() > 1 ? cluster.tree.name + "/" : "";
+}
+
+std::optional<Phase> find_phase(std::string_view name) {
+  const auto found =
+      std::find_if(phase_table.begin(), phase_table.end(), [&](const auto& row) { return row.name == name; });
+  if (found == phase_table.end()) return std::nullopt;
+  return found->phase;
+}
+
+std::vector<std::string> phase_names() {
+  std::vector<std::string> result;
+  for (const auto& row : phase_table) result.emplace_back(row.name);
+  return result;
+}
+
+std::string print(const Compilation& c, Phase phase) {
+  std::string text;
+  switch (phase) {
+    case Phase::ast:
+      for (const auto& file : c.program.files) text += syntax::dump(file);
+      return text;
+    case Phase::program:
+      return sema::dump(c.program, c.sources);
+    case Phase::model:
+      return sema::dump(c.lowered.project_model());
+    case Phase::graph:
+      return dump_graphs(c);
+    case Phase::artifacts:
+      return dump_artifacts(c);
+  }
+  return text;
+}
+
+std::string_view version() {
+  return HERDC_VERSION;
+}
+
+const FileSystem& standard_library() {
+  static const MemoryFileSystem files = [] {
+    MemoryFileSystem library;
+    for (const auto& file : embedded::standard_library)
+      library.add(std::string(file.path), std::string(file.bytes), file.executable);
+    return library;
+  }();
+  return files;
+}
+
+}  // namespace herdc::pipeline

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/diagnostics/sink.h"
+
+namespace herdc::tools {
+
+/// A source range. The path is relative to the working directory.
+struct Location {
+  std::string path;
+  Position begin;  ///< line 0 means the whole file
+  Position end;    ///< exclusive
+};
+
+/// A diagnostic with resolved locations, independent of the `SourceMap`.
+struct Finding {
+  diagnostics::Code code;
+  bool fails = true;  ///< whether it causes exit status 1
+  Location place;
+  std::string message;
+  std::string label;
+  struct Note {
+    std::optional<Location> place;
+    std::string text;
+  };
+  std::vector<Note> notes;
+  std::vector<std::string> hints;
+  struct Edit {
+    Location place;
+    std::string text;
+  };
+  struct Fix {
+    std::string title;
+    bool safe;
+    std::vector<Edit> edits;
+  };
+  std::vector<Fix> fixes;
+  std::string text;  ///< the rendered diagnostic
+};
+
+/// The results of `herdc check` for all projects.
+struct Report {
+  std::vector<Finding> findings;
+  std::vector<std::string> projects;  ///< the files that were compiled
+  std::size_t suppressed = 0;
+  std::size_t omitted = 0;  ///< findings beyond `--limit errors`
+};
+
+/// Returns "error" or "warning".
+std::string_view level_of(const Finding& finding);
+
+/// Renders one `path:line:column: severity[CODE]: message` line per finding.
+std::string report_lines(const Report& report);
+/// Renders GitHub Actions workflow commands, which annotate the lines of a pull request.
+std::string report_github(const Report& report);
+/// Renders the JSON format described in docs/how-to/ci.md.
+std::string report_json(const Report& report);
+/// Renders SARIF 2.1.0 for code scanning services.
+std::string report_sarif(const Report& report);
+/// Renders JUnit XML with one test case per project and per finding.
+std::string report_junit(const Report& report);
+
+}  // namespace herdc::tools

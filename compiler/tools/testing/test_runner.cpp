@@ -1,0 +1,144 @@
+#include "compiler/tools/testing/test_runner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/diagnostics/render_text.h"
+#include "compiler/pipeline/compile.h"
+
+namespace herdc::tools {
+namespace {
+
+using diagnostics::Diagnostic;
+
+/// Collects the generated files by path. With several clusters, each path starts with the cluster's
+/// directory.
+sema::Emitted emitted_files(const pipeline::Compilation& c) {
+  sema::Emitted files;
+  for (const auto& cluster : c.clusters)
+    for (const auto& [path, file] : cluster.tree.artifacts)
+      files[pipeline::path_prefix(c, cluster) + path] = {file.bytes, file.executable};
+  return files;
+}
+
+/// Returns unexpected errors, and an error for each expected code that was not reported. Ignores warnings.
+std::vector<Diagnostic> compare(const sema::TestBlock& test, const std::vector<Diagnostic>& reported,
+                                DiagnosticSink& sink) {
+  std::set<int> expected, actual;
+  for (const auto& code : test.diagnostics) expected.insert(code.number);
+  const auto mark = sink.mark();
+  std::vector<Diagnostic> wrong;
+  for (const auto& diagnostic : reported) {
+    actual.insert(diagnostic.code.number);
+    if (is_error(diagnostic.code.severity) && !expected.contains(diagnostic.code.number))
+      wrong.push_back(diagnostic);
+  }
+  for (const auto& code : test.diagnostics)
+    if (!actual.contains(code.number))
+      sink.report(catalog::missing_diagnostic, test.span, test.name, diagnostics::code_text(code));
+  for (auto& diagnostic : sink.take_since(mark)) wrong.push_back(std::move(diagnostic));
+  return wrong;
+}
+
+/// A test that expects diagnostics runs even if the project has errors.
+bool could_run(const sema::TestBlock& test, const std::vector<Diagnostic>& reported) {
+  return !test.diagnostics.empty() || std::none_of(reported.begin(), reported.end(),
+                                                   [](const auto& d) { return is_error(d.code.severity); });
+}
+
+void add_errors(const std::vector<Diagnostic>& reported, const SourceMap& sources, std::string& errors) {
+  diagnostics::Quota quota(Limits{}.errors);
+  const auto add = [&](const std::string& text) {
+    if (errors.find(text) == std::string::npos) errors += (errors.empty() ? "" : "\n") + text;
+  };
+  for (const auto& diagnostic : reported)
+    if (is_error(diagnostic.code.severity) && quota.admit(diagnostic))
+      add(diagnostics::render_text(diagnostic, sources, {}));
+  if (quota.omitted() > 0) add(fmt::format("{} more errors not shown; run `herdc check`\n", quota.omitted()));
+}
+
+TestResult result_of(const sema::TestBlock& test, const std::vector<Diagnostic>& wrong,
+                     const SourceMap& sources) {
+  TestResult result{test.name, sources[test.span.file].path, {}, {}, true};
+  for (const auto& diagnostic : wrong) {
+    result.messages.push_back(
+        fmt::format("{}: {}", diagnostics::code_text(diagnostic.code), diagnostic.message));
+    result.details += diagnostics::render_text(diagnostic, sources, {});
+  }
+  return result;
+}
+
+/// Finds the test blocks without evaluating the project.
+std::vector<sema::TestBlock> find_tests(const pipeline::Inputs& inputs) {
+  SourceMap sources;
+  DiagnosticSink ignored;  // the compilation reports these again
+  const auto program =
+      sema::load(inputs.entry, inputs.project, inputs.standard, sources, ignored, inputs.limits);
+  return sema::outline(program, ignored).project->tests;
+}
+
+sema::BuildConfig choices_of(const sema::TestBlock& test, const sema::BuildConfig& given) {
+  auto choices = given;
+  if (test.environment) choices.environment = *test.environment;
+  for (const auto& [name, text] : test.params) {
+    std::erase_if(choices.params, [&name = name](const auto& param) { return param.first == name.text; });
+    choices.params.emplace_back(name.text, text);
+  }
+  std::sort(choices.params.begin(), choices.params.end());
+  return choices;
+}
+
+TestVariant& find_or_add_variant(std::vector<TestVariant>& variants, sema::BuildConfig choices) {
+  const auto known = std::find_if(variants.begin(), variants.end(),
+                                  [&](const TestVariant& t) { return t.choices == choices; });
+  return known != variants.end() ? *known
+                                 : variants.emplace_back(TestVariant{std::move(choices), {}, {}, {}});
+}
+
+/// Compiles one variant and runs its tests.
+void run_variant(TestVariant& variant, const pipeline::Inputs& inputs,
+                 const std::vector<sema::TestBlock>& tests, std::string_view today, TestRun& run) {
+  DiagnosticSink sink;
+  sink.set_today(std::string(today));
+  std::vector<std::vector<Diagnostic>> wrong(variant.tests.size());
+  const auto finish = [&](sema::Session& session, const pipeline::Compilation& c) {
+    const auto files = emitted_files(c);
+    for (const auto& [path, file] : files) variant.files[path] = std::string(file.text);
+    for (std::size_t i = 0; i < variant.tests.size(); ++i)
+      wrong[i] = session.run(session.tests()[variant.tests[i]], c.lowered.project_model(), files);
+  };
+  const auto c = pipeline::compile(inputs, pipeline::Phase::artifacts, sink, {}, finish);
+  variant.reported = sink.sorted();
+  for (std::size_t i = 0; i < variant.tests.size(); ++i) {
+    const auto& test = tests[variant.tests[i]];
+    auto all = compare(test, variant.reported, sink);
+    std::move(wrong[i].begin(), wrong[i].end(), std::back_inserter(all));
+    auto& result = run.results[variant.tests[i]];
+    result = result_of(test, all, c.sources);
+    result.ran = could_run(test, variant.reported);
+    if (result.ran) continue;
+    result.details.clear();
+    add_errors(variant.reported, c.sources, run.errors);
+  }
+}
+
+}  // namespace
+
+TestRun run_tests(const pipeline::Inputs& inputs, const std::string& today, bool plain) {
+  const auto tests = find_tests(inputs);
+  TestRun run;
+  run.results.resize(tests.size());
+  if (plain) find_or_add_variant(run.variants, choices_of({}, inputs.choices));
+  for (std::size_t i = 0; i < tests.size(); ++i)
+    find_or_add_variant(run.variants, choices_of(tests[i], inputs.choices)).tests.push_back(i);
+  for (auto& variant : run.variants) {
+    auto variant_inputs = inputs;
+    variant_inputs.choices = variant.choices;
+    run_variant(variant, variant_inputs, tests, today, run);
+  }
+  return run;
+}
+
+}  // namespace herdc::tools

@@ -1,0 +1,40 @@
+#include <catch2/catch.hpp>
+
+#include <stdexcept>
+#include <vector>
+
+#include "compiler/base/parallel.h"
+
+namespace herdc {
+namespace {
+
+TEST_CASE("parallel loops visit each index exactly once") {
+  for (const std::size_t count : {0, 1, 256, 257, 5000}) {
+    std::vector<int> visits(count);
+    parallel_for(count, [&](std::size_t i) { ++visits[i]; });
+    parallel_for_batches(count, [&](std::size_t begin, std::size_t end) {
+      for (auto i = begin; i < end; ++i) ++visits[i];
+    });
+    CHECK(visits == std::vector<int>(count, 2));
+  }
+}
+
+TEST_CASE("exceptions propagate to the caller") {
+  for (const std::size_t failing : {0, 1, 999}) {
+    const auto body = [&](std::size_t i) {
+      if (i == failing) throw std::runtime_error("failed");
+    };
+    CHECK_THROWS_AS(parallel_for(1000, body), std::runtime_error);
+  }
+  CHECK_THROWS_AS(run_on_new_thread(1u << 20, [] { throw std::runtime_error("failed"); }),
+                  std::runtime_error);
+}
+
+TEST_CASE("work does not run if its thread cannot be created") {
+  bool ran = false;
+  CHECK_FALSE(run_on_new_thread(std::size_t{1} << 60, [&] { ran = true; }));
+  CHECK_FALSE(ran);
+}
+
+}  // namespace
+}  // namespace herdc
