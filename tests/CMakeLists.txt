@@ -12,6 +12,8 @@ foreach(layer base diagnostics syntax format schema model types lower checks gra
     set(library herdc_${layer})
     if(layer MATCHES "^(docker|mesos|marathon|haproxy|runbook)$")
       set(library herdc_backend)
+    elseif(layer STREQUAL checks) # compiles whole clusters
+      set(library herdc_driver)
     endif()
     herdc_unit_test(${layer} SOURCES ${sources} LINK ${library} Threads::Threads)
   endif()

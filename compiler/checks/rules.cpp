@@ -1,58 +1,68 @@
 #include "compiler/checks/rules.h"
 
-#include <array>
-#include <utility>
-
 namespace herdc::checks {
-namespace {
-
-constexpr domain::Rule table[] = {
-    {"host_networking", host_networking},
-    {"stays_down", stays_down},
-    {"unread_variables", unread_variables},
-    {"directories", directories},
-    {"ids_from_names", ids_from_names, catalog::wrong_member.code},
-    {"engine_variables", engine_variables},
-    {"literal_secrets", literal_secrets},
-    {"open_routes", open_routes},
-    {"even_ensembles", even_ensembles},
-    {"quorums", quorums},
-    {"member_numbers", member_numbers},
-    {"member_ports", member_ports},
-    {"member_lists", member_lists},
-    {"joining_members", joining_members},
-    {"racks", racks},
-    {"spoken_for", spoken_for},
-    {"shared_data", shared_data},
-    {"hidden_files", hidden_files},
-    {"kept_data", kept_data},
-    {"replicas", replicas},
-    {"unguarded_disks", unguarded_disks},
-    {"docker_bridge_overlap", docker_bridge_overlap},
-    {"dead_servers", dead_servers, catalog::other_members.code},
-    {"published_everywhere", published_everywhere},
-    {"start_circles", start_circles},
-    {"idle_after", idle_after},
-    {"heaps", heaps},
-    {"directories_in_memory", directories_in_memory},
-    {"own_addresses", own_addresses},
-    {"advertised_addresses", advertised_addresses, catalog::own_address.code},
-    {"told_ports", told_ports},
-    {"config_files", config_files},
-    {"zookeeper_paths", zookeeper_paths},
-    {"service_names", service_names},
-    {"unexpanded_variables", unexpanded_variables},
-    {"spaced_programs", spaced_programs},
-    {"unrunnable_files", unrunnable_files},
-    {"absent_secrets", absent_secrets},
-    {"missing_programs", missing_programs},
-    {"any_disk", any_disk},
-    {"unopened_checks", unopened_checks, catalog::own_address.code},
-};
-
-}  // namespace
 
 std::span<const domain::Rule> rules() {
+  static constexpr domain::Rule table[] = {
+      // Container
+      {"restart-policy", check_restart_policy},
+      {"unread-env", check_unread_env},
+      {"config-directory", check_config_directory},
+      {"reload-signal", check_reload_signal},
+      {"secret-path", check_secret_paths},
+      {"program-name", check_program_names},
+      {"shell-syntax", check_shell_syntax},
+      {"executable-bit", check_executable_bits},
+      {"health-program", check_health_programs},
+      {"startup-cycle", check_startup_cycles},
+      {"ineffective-after", check_ineffective_after},
+      // Network
+      {.name = "closed-port", .run = check_closed_ports, .superseded_by = catalog::member_list_mismatch.code},
+      {"localhost-port", check_localhost_ports},
+      {.name = "advertised-address",
+       .run = check_advertised_addresses,
+       .superseded_by = catalog::wrong_localhost_port.code,
+       .once_per_span = true},
+      {.name = "port-setting", .run = check_port_settings, .once_per_span = true},
+      {.name = "health-port", .run = check_health_ports, .superseded_by = catalog::wrong_localhost_port.code},
+      {"host-name", check_host_names},
+      {"docker-bridge", check_docker_bridge},
+      // Storage
+      {"prepared-directory", check_prepared_directories},
+      {"shared-directory", check_shared_directories},
+      {"hidden-files", check_hidden_files},
+      {"persistent-data", check_persistent_data},
+      {"forgotten-requires-mount", check_forgotten_requires_mount},
+      {"requires-mount", check_requires_mount},
+      {"balanced-state", check_balanced_state},
+      // Ensembles and replicas
+      {"single-host", check_single_host},
+      {"single-instance", check_single_instance},
+      {"single-rack", check_single_rack},
+      {"even-ensemble", check_even_ensembles},
+      {"quorum-rack", check_quorum_racks},
+      {"quorum-size", check_quorum_size},
+      {.name = "unique-id", .run = check_unique_ids, .superseded_by = catalog::inconsistent_member_id.code},
+      {.name = "stable-id", .run = check_stable_ids, .superseded_by = catalog::inconsistent_member_id.code},
+      {"peer-port", check_peer_ports},
+      {.name = "member-list",
+       .run = check_member_lists,
+       .superseded_by = catalog::inconsistent_member_id.code},
+      {"joining-members", check_joining_members},
+      // Security
+      {"host-networking", check_host_networking},
+      {"wildcard-address", check_wildcard_addresses},
+      {"docker-env", check_docker_env},
+      {"open-route", check_open_routes},
+      {"literal-secret", check_literal_secrets},
+      // Capacity
+      {"overcommit", check_overcommit},
+      {"tmpfs-size", check_tmpfs_size},
+      // Specific products
+      {.name = "jvm-heap", .run = check_jvm_heap, .once_per_span = true},
+      {"zookeeper-id", check_zookeeper_ids},
+      {"zookeeper-path", check_zookeeper_paths},
+  };
   return table;
 }
 

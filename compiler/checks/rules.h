@@ -1,62 +1,81 @@
 #pragma once
 
-#include <set>
+#include <span>
 
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/diagnostics/sink.h"
 #include "compiler/domain/rule.h"
-#include "compiler/model/model.h"
 
-/// What a careful operator would object to in a cluster that compiles: warnings and refusals, which `allow`
-/// takes back for one block.
+/// The rules that apply to every platform. They find configurations that compile but are likely to fail in
+/// production. docs/diagnostics/ explains each code.
 namespace herdc::checks {
 
-/// Returns the rules that apply to every platform.
+/// Returns the table of general rules. Run it with `domain::run_rules`.
 std::span<const domain::Rule> rules();
 
-// One rule each, in a file of its name.
-void host_networking(const model::Model& model, DiagnosticSink& sink);
-void stays_down(const model::Model& model, DiagnosticSink& sink);
-void unread_variables(const model::Model& model, DiagnosticSink& sink);
-void directories(const model::Model& model, DiagnosticSink& sink);
-void ids_from_names(const model::Model& model, DiagnosticSink& sink);
-void engine_variables(const model::Model& model, DiagnosticSink& sink);
-void literal_secrets(const model::Model& model, DiagnosticSink& sink);
-void open_routes(const model::Model& model, DiagnosticSink& sink);
-void even_ensembles(const model::Model& model, DiagnosticSink& sink);
-void quorums(const model::Model& model, DiagnosticSink& sink);
-void member_numbers(const model::Model& model, DiagnosticSink& sink);
-void member_ports(const model::Model& model, DiagnosticSink& sink);
-void member_lists(const model::Model& model, DiagnosticSink& sink);
-void joining_members(const model::Model& model, DiagnosticSink& sink);
-void racks(const model::Model& model, DiagnosticSink& sink);
-void spoken_for(const model::Model& model, DiagnosticSink& sink);
-void shared_data(const model::Model& model, DiagnosticSink& sink);
-void hidden_files(const model::Model& model, DiagnosticSink& sink);
-void kept_data(const model::Model& model, DiagnosticSink& sink);
-void replicas(const model::Model& model, DiagnosticSink& sink);
-void unguarded_disks(const model::Model& model, DiagnosticSink& sink);
-void docker_bridge_overlap(const model::Model& model, DiagnosticSink& sink);
-void dead_servers(const model::Model& model, DiagnosticSink& sink);
-void published_everywhere(const model::Model& model, DiagnosticSink& sink);
-void start_circles(const model::Model& model, DiagnosticSink& sink);
-void idle_after(const model::Model& model, DiagnosticSink& sink);
-void heaps(const model::Model& model, DiagnosticSink& sink);
-void directories_in_memory(const model::Model& model, DiagnosticSink& sink);
-void own_addresses(const model::Model& model, DiagnosticSink& sink);
-void advertised_addresses(const model::Model& model, DiagnosticSink& sink);
-void told_ports(const model::Model& model, DiagnosticSink& sink);
-void config_files(const model::Model& model, DiagnosticSink& sink);
-void zookeeper_paths(const model::Model& model, DiagnosticSink& sink);
-void service_names(const model::Model& model, DiagnosticSink& sink);
-void unexpanded_variables(const model::Model& model, DiagnosticSink& sink);
-void spaced_programs(const model::Model& model, DiagnosticSink& sink);
-void unrunnable_files(const model::Model& model, DiagnosticSink& sink);
-void absent_secrets(const model::Model& model, DiagnosticSink& sink);
-void missing_programs(const model::Model& model, DiagnosticSink& sink);
+/// The signature of the functions below, each of which implements one entry of the table.
+using RuleFunction = void(const model::Model& model, DiagnosticSink& sink);
 
-// Optional ones.
-void any_disk(const model::Model& model, DiagnosticSink& sink);
-void unopened_checks(const model::Model& model, DiagnosticSink& sink);
+// container.cpp
+RuleFunction check_restart_policy;
+RuleFunction check_unread_env;
+RuleFunction check_config_directory;
+RuleFunction check_reload_signal;
+RuleFunction check_secret_paths;
+
+// commands.cpp
+RuleFunction check_program_names;
+RuleFunction check_shell_syntax;
+RuleFunction check_executable_bits;
+RuleFunction check_health_programs;
+
+// startup.cpp
+RuleFunction check_startup_cycles;
+RuleFunction check_ineffective_after;
+
+// network.cpp
+RuleFunction check_closed_ports;
+RuleFunction check_localhost_ports;
+RuleFunction check_advertised_addresses;
+RuleFunction check_port_settings;
+RuleFunction check_health_ports;
+RuleFunction check_host_names;
+RuleFunction check_docker_bridge;
+
+// storage.cpp
+RuleFunction check_prepared_directories;
+RuleFunction check_shared_directories;
+RuleFunction check_hidden_files;
+RuleFunction check_persistent_data;
+RuleFunction check_forgotten_requires_mount;
+RuleFunction check_requires_mount;
+RuleFunction check_balanced_state;
+
+// ensemble.cpp
+RuleFunction check_single_host;
+RuleFunction check_single_instance;
+RuleFunction check_single_rack;
+RuleFunction check_even_ensembles;
+RuleFunction check_quorum_racks;
+RuleFunction check_quorum_size;
+RuleFunction check_unique_ids;
+RuleFunction check_stable_ids;
+RuleFunction check_peer_ports;
+RuleFunction check_member_lists;
+RuleFunction check_joining_members;
+
+// security.cpp
+RuleFunction check_host_networking;
+RuleFunction check_wildcard_addresses;
+RuleFunction check_docker_env;
+RuleFunction check_open_routes;
+RuleFunction check_literal_secrets;
+
+// capacity.cpp
+RuleFunction check_overcommit;
+RuleFunction check_tmpfs_size;
+
+// products.cpp
+RuleFunction check_jvm_heap;
+RuleFunction check_zookeeper_ids;
+RuleFunction check_zookeeper_paths;
 
 }  // namespace herdc::checks

@@ -6,21 +6,23 @@
 #include "compiler/base/result.h"
 #include "compiler/model/model.h"
 
-/// What stops when machines and racks are lost.
+/// The failure analysis behind `herdc check --survive`.
 namespace herdc::checks {
 
-/// One loss and all that it takes. Names are sorted.
+/// A set of hosts and racks that fail together, and the effect on the workloads. All names are sorted.
 struct Loss {
   std::vector<std::string> machines;
   std::vector<std::string> racks;
-  std::vector<std::string> lost;         ///< services and apps with no machine left to run on
-  std::vector<std::string> no_majority;  ///< members are left, and too few to decide
-  std::vector<std::string> cut_off;      ///< run, and read where one of those is found
-  bool more_than_its_parts = true;       ///< takes something that no smaller loss inside it takes
+  std::vector<std::string> lost;         ///< services and apps that have no host left
+  std::vector<std::string> no_majority;  ///< ensembles that still have members, but no quorum
+  std::vector<std::string> cut_off;      ///< workloads that still run, but have lost a dependency
+  bool more_than_its_parts = true;       ///< whether it has an effect that none of its subsets has
 };
 
-/// All losses of up to `most` machines and racks to which each of them adds something: any other loss takes
-/// what the largest listed one inside it takes. Fails when they are too many to be listed.
-Result<std::vector<Loss>> losses(const model::Model& model, std::size_t most);
+/// Returns the failures of up to `max_failures` hosts and racks in which every one of them contributes to the
+/// effect, smallest first. Any other failure has the effect of the largest listed one that it contains.
+///
+/// Fails if there are more than 200,000 results.
+Result<std::vector<Loss>> losses(const model::Model& model, std::size_t max_failures);
 
 }  // namespace herdc::checks

@@ -1,12 +1,16 @@
 #pragma once
 
+#include <vector>
+
 #include "compiler/diagnostics/sink.h"
 #include "compiler/model/model.h"
 
 namespace herdc::checks {
 
-/// Phase 5: properties of the model that no single field shows. Of a declaration that is not sound only those
-/// of the fields that it has. Gives the declarations that are wrong.
+/// Checks the constraints that the schema cannot express: value ranges, mutually exclusive fields and unique
+/// addresses. Unlike the rules, it also runs on a model with errors, and then checks the fields that exist.
+///
+/// Returns the declarations that later phases must treat as invalid.
 std::vector<model::DeclId> validate(const model::Model& model, DiagnosticSink& sink);
 
 }  // namespace herdc::checks

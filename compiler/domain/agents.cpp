@@ -6,11 +6,13 @@
 #include <charconv>
 
 #include "compiler/base/text.h"
+#include "compiler/model/views.h"
 
 namespace herdc::domain {
 namespace {
 
-using model::Value;
+using model::AnyView;
+using model::SlavesView;
 
 std::optional<std::uint64_t> parse_range_end(std::string_view text) {
   std::uint64_t value = 0;
@@ -29,36 +31,30 @@ std::vector<FlagEntry> split_entries(std::string_view text) {
 }
 
 /// Reads the `attributes` flag, which is a map or a string in Mesos syntax.
-void read_attributes(const Value& flag, Agent& agent) {
-  if (const auto* map = flag.get<model::Map>()) {
-    for (const auto& [name, value] : *map)
-      agent.attributes[name] = model::scalar_text(model::for_host(value, agent.host)).value_or("");
-  } else if (const auto* text = flag.get<std::string>()) {
-    for (const auto& entry : split_attributes(*text))
-      if (entry.value) agent.attributes[std::string(trim(entry.name))] = trim(*entry.value);
-  }
+void read_attributes(AnyView flag, Agent& agent) {
+  for (const auto& [name, value] : flag.as_map())
+    agent.attributes[name] = value.at(agent.host).text().value_or("");
+  for (const auto& entry : split_attributes(flag.as_string().value_or("")))
+    if (entry.value) agent.attributes[std::string(trim(entry.name))] = trim(*entry.value);
 }
 
 /// Returns the amounts that a `resources` flag gives to the resource `name`, one per role. An amount that is
 /// not a scalar is "". Returns std::nullopt if the flag is a file name or JSON, which are not interpreted.
-std::optional<std::vector<std::string>> resource_amounts(const Value& flag, std::string_view name) {
+std::optional<std::vector<std::string>> resource_amounts(AnyView flag, std::string_view name) {
   std::vector<std::string> amounts;
-  if (const auto* map = flag.get<model::Map>()) {
-    for (const auto& [key, value] : *map)
-      if (resource_name(key) == name) amounts.push_back(model::scalar_text(value).value_or(""));
-    return amounts;
-  }
-  const auto* text = flag.get<std::string>();
-  if (text == nullptr || text->starts_with('/') || text->starts_with("file:")) return std::nullopt;
+  for (const auto& [key, value] : flag.as_map())
+    if (resource_name(key) == name) amounts.push_back(value.text().value_or(""));
+  if (!flag || flag.as_map()) return amounts;
+  const auto text = flag.as_string();
+  if (!text || text->starts_with('/') || text->starts_with("file:")) return std::nullopt;
   if (trim(*text).starts_with('[') && text->find(name) != std::string::npos) return std::nullopt;
   for (const auto& entry : split_resources(*text))
     if (entry.value && trim(resource_name(entry.name)) == name) amounts.push_back(*entry.value);
   return amounts;
 }
 
-std::optional<Ranges> offered_ports(const Value* resources) {
-  const auto amounts =
-      resources == nullptr ? std::vector<std::string>() : resource_amounts(*resources, "ports");
+std::optional<Ranges> offered_ports(AnyView resources) {
+  const auto amounts = resource_amounts(resources, "ports");
   if (!amounts) return std::nullopt;
   if (amounts->empty()) return Ranges{{{31000, 32000}}, ""};  // DEFAULT_PORTS in src/slave/constants.hpp
   Ranges ports;
@@ -70,20 +66,12 @@ std::optional<Ranges> offered_ports(const Value* resources) {
   return ports;
 }
 
-/// Returns whether the `resources` in `flags` may set `mem` on any host.
-bool may_set_memory(const Value& flags) {
-  const auto on_any_host = [](const Value& value, const auto& test) {
-    const auto* table = value.get<model::PerHost>();
-    if (table == nullptr) return test(value);
-    return std::ranges::any_of(table->values, [&](const auto& row) { return test(row.second); });
-  };
-  return on_any_host(flags, [&](const Value& own) {
-    const auto& map = *own.get<model::Map>();
-    return map.contains("resources") && on_any_host(map.at("resources"), [](const Value& resources) {
-             const auto amounts = resource_amounts(resources, "mem");
-             return !amounts || !amounts->empty();
-           });
-  });
+/// Returns whether the `resources` flag may set `mem` on any host of `pool`.
+bool may_set_memory(SlavesView pool) {
+  for (const auto flags : pool.flags().variants())
+    for (const auto resources : flags["resources"].variants())
+      if (const auto amounts = resource_amounts(resources, "mem"); !amounts || !amounts->empty()) return true;
+  return false;
 }
 
 }  // namespace
@@ -92,7 +80,7 @@ Ranges parse_ranges(std::string_view text) {
   Ranges ranges;
   const auto plain = replace_all(text, " ", "");
   if (plain.size() < 2 || plain.front() != '[' || plain.back() != ']')
-    return {{}, "ranges are written [31000-32000,33000-34000]"};
+    return {{}, "expected ranges such as [31000-32000,33000-34000]"};
   for (const auto& part : split(plain.substr(1, plain.size() - 2), ",")) {
     const auto ends = split(part, "-");
     const auto begin = ends.size() == 2 ? parse_range_end(ends[0]) : std::nullopt;
@@ -106,12 +94,12 @@ Ranges parse_ranges(std::string_view text) {
 
 std::string ranges_problem(Ranges ranges) {
   auto& list = ranges.list;
-  if (list.empty()) return "it has no range";
+  if (list.empty()) return "the list of ranges is empty";
   std::sort(list.begin(), list.end());
   for (std::size_t i = 0; i < list.size(); ++i) {
     const auto& [begin, end] = list[i];
-    if (begin > end) return fmt::format("{}-{} ends before it begins", begin, end);
-    if (i > 0 && begin <= list[i - 1].second) return fmt::format("{} is in two of its ranges", begin);
+    if (begin > end) return fmt::format("the range {}-{} ends before it starts", begin, end);
+    if (i > 0 && begin <= list[i - 1].second) return fmt::format("the ranges overlap at {}", begin);
   }
   return "";
 }
@@ -138,35 +126,26 @@ std::vector<Agent> agents_of(const model::Model& model) {
   std::vector<Agent> agents;
   for (const auto pool : model.of_kind(schema::BlockType::slaves))
     for (const auto host : model.hosts_of(pool)) {
-      Agent agent{host, pool, {}, offered_ports(agent_flag(model[pool], "resources", host))};
-      if (const auto* attributes = agent_flag(model[pool], "attributes", host))
-        read_attributes(*attributes, agent);
+      Agent agent{host, pool, {}, offered_ports(AnyView(agent_flag(model[pool], "resources", host)))};
+      read_attributes(AnyView(agent_flag(model[pool], "attributes", host)), agent);
       agents.push_back(std::move(agent));
     }
   return agents;
 }
 
-const Value* agent_flag(const model::Declaration& pool, std::string_view name, model::HostId host) {
-  const auto* flags = pool.find(schema::field::slaves::flags);
-  if (flags == nullptr) return nullptr;
-  const auto& map = *model::for_host(*flags, host).get<model::Map>();
-  const auto found = map.find(name);
-  return found == map.end() ? nullptr : &model::for_host(found->second, host);
+const model::Value* agent_flag(const model::Declaration& pool, std::string_view name, model::HostId host) {
+  return SlavesView(pool).flags().at(host)[name].at(host).raw();
 }
 
 std::optional<model::Bytes> offered_memory(const model::Declaration& pool) {
   constexpr std::int64_t gibibyte = std::int64_t{1} << 30;
-  const auto* memory = pool.find(schema::field::slaves::memory);
-  if (memory == nullptr) return std::nullopt;
-  const auto total = *memory->get<model::Bytes>();
-  const auto* flags = pool.find(schema::field::slaves::flags);
-  if (flags != nullptr && may_set_memory(*flags)) return total;
-  return model::Bytes{total.count >= 2 * gibibyte ? total.count - gibibyte : total.count / 2};
+  const auto total = SlavesView(pool).memory();
+  if (!total || may_set_memory(SlavesView(pool))) return total.optional();
+  return model::Bytes{total->count >= 2 * gibibyte ? total->count - gibibyte : total->count / 2};
 }
 
 bool is_mesos_master(const model::Declaration& service) {
-  const auto* provides = model::find_text(service, schema::field::service::provides);
-  return provides != nullptr && *provides == "mesos-master";
+  return model::as<model::ServiceView>(service).provides() == "mesos-master";
 }
 
 }  // namespace herdc::domain

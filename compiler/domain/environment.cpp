@@ -1,14 +1,13 @@
 #include "compiler/domain/environment.h"
 
 #include "compiler/model/apps.h"
+#include "compiler/model/views.h"
 
 namespace herdc::domain {
 
 const model::Value* env_value(const model::Declaration& workload, std::string_view name) {
-  const bool is_app = workload.kind == schema::BlockType::app;
-  const auto& env = model::map(workload, is_app ? schema::field::app::env : schema::field::service::env);
-  const auto found = env.find(name);
-  return found == env.end() ? model::raw_field(workload, {"env", name}) : &found->second;
+  const auto value = model::as<model::Workload>(workload).env()[name];
+  return value ? value.raw() : model::raw_field(workload, {"env", name});
 }
 
 std::optional<std::int64_t> integer_on(const model::Value& value, model::HostId host) {

@@ -1,28 +1,22 @@
 #include "compiler/domain/marathons.h"
 
+#include "compiler/model/views.h"
+
 namespace herdc::domain {
 
-namespace field = schema::field;
-using model::Declaration;
-using model::DeclId;
-using model::Model;
-
-bool is_marathon(const Declaration& service) {
-  const auto* provides = find_text(service, field::service::provides);
-  return provides != nullptr && *provides == "marathon";
+bool is_marathon(const model::Declaration& service) {
+  return model::as<model::ServiceView>(service).provides() == "marathon";
 }
 
-std::vector<DeclId> marathons_of(const Model& model) {
-  std::vector<DeclId> found;
-  for (const auto id : model.of_kind(schema::BlockType::service))
-    if (is_marathon(model[id])) found.push_back(id);
-  return found;
+std::vector<model::DeclId> marathons_of(const model::Model& model) {
+  auto services = model.of_kind(schema::BlockType::service);
+  std::erase_if(services, [&](model::DeclId id) { return !is_marathon(model[id]); });
+  return services;
 }
 
-DeclId marathon_of(const Model& model, const std::vector<DeclId>& all, DeclId app) {
-  const auto* on = model[app].find(field::app::on);
-  if (on != nullptr) return *on->get<DeclId>();
-  return all.size() == 1 ? all.front() : DeclId{};
+model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
+                          model::DeclId app) {
+  return model::as<model::AppView>(model[app]).on().value_or(all.size() == 1 ? all.front() : model::DeclId{});
 }
 
 }  // namespace herdc::domain

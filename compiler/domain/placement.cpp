@@ -6,6 +6,7 @@
 
 #include "compiler/base/regex.h"
 #include "compiler/base/text.h"
+#include "compiler/model/views.h"
 
 namespace herdc::domain {
 namespace {
@@ -50,15 +51,12 @@ Placement::Placement(const model::Model& model) : agents_(agents_of(model)) {
 }
 
 std::vector<Constraint> constraints_of(const model::Declaration& app) {
-  std::vector<Constraint> result;
-  for (const auto& value : model::list(app, schema::field::app::constraints)) {
-    const auto& words = *value.get<model::List>();
-    const auto word = [&](std::size_t i) {
-      return i < words.size() ? model::scalar_text(words[i]).value_or("") : "";
-    };
-    result.push_back({word(0), to_upper(word(1)), word(2), value.span});
+  std::vector<Constraint> constraints;
+  for (const auto words : model::AppView(app).constraints()) {
+    const auto word = [&](std::size_t index) { return words[index].text().value_or(""); };
+    constraints.push_back({word(0), to_upper(word(1)), word(2), words.span()});
   }
-  return result;
+  return constraints;
 }
 
 const Placement::Match& Placement::match(const std::vector<Constraint>& constraints) {

@@ -14,6 +14,7 @@ set(subjects
     dangerous_values
     docs
     editors
+    ensembles
     evil
     files
     fixes

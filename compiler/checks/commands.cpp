@@ -1,0 +1,302 @@
+// Rules about the commands that a container runs: its entrypoint, its arguments and its health check.
+
+#include "compiler/dockerfile/commands.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <utility>
+
+#include "compiler/checks/queries.h"
+#include "compiler/checks/rules.h"
+#include "compiler/dockerfile/steps.h"
+
+namespace herdc::checks {
+namespace {
+
+using model::HealthView;
+using model::StepView;
+using StringView = model::Typed<std::string>;
+
+// Program names
+
+/// Returns whether the first word of a command is a whole command line, as in `["pg_isready -U postgres"]`.
+bool is_command_line(StringView program) {
+  return program && program->find(' ') != std::string::npos && !program->starts_with('-');
+}
+
+void check_program_name(StringView program, DiagnosticSink& sink) {
+  if (is_command_line(program))
+    sink.report(catalog::space_in_program_name, program.span(), *program)
+        .with_hint("write each argument as a separate list item, such as [\"sleep\", \"60\"]");
+}
+
+/// Checks the first argument if the image has no entrypoint. An entrypoint such as `sh -c` may expect a whole
+/// command line.
+void check_first_argument(const Model& model, Workload workload, DiagnosticSink& sink) {
+  const auto may_have_entrypoint = [](ImageView image) { return image.entrypoint() || image.dockerfile(); };
+  if (std::ranges::none_of(image_chain(model, workload.image()), may_have_entrypoint))
+    check_program_name(workload.args().front().as_string(), sink);
+}
+
+// Shell syntax
+
+/// Returns the first `$NAME`, `${NAME}` or Kubernetes-style `$(NAME)` in `text` for which `is_set(NAME)` is
+/// true, or "" if there is none.
+template <class Predicate>
+std::string_view find_variable_reference(std::string_view text, const Predicate& is_set) {
+  for (auto at = text.find('$'); at != std::string_view::npos; at = text.find('$', at + 1)) {
+    const std::size_t bracket = text.substr(at + 1).starts_with('{') || text.substr(at + 1).starts_with('(');
+    const auto begin = at + 1 + bracket;
+    auto end = begin;
+    while (end < text.size() && (is_letter(text[end]) || is_digit(text[end]) || text[end] == '_')) ++end;
+    if (end > begin && is_set(text.substr(begin, end - begin))) return text.substr(at, end + bracket - at);
+  }
+  return "";
+}
+
+bool looks_like_env_name(std::string_view name) {
+  return name.size() > 1 && is_upper(name.front()) && std::ranges::none_of(name, is_lower);
+}
+
+/// Returns whether `argument` is a shell operator. In `--delimiter |`, it is the value of an option.
+bool is_shell_operator(std::string_view argument, std::string_view previous) {
+  constexpr std::array<std::string_view, 8> operators = {"&&", "||", "|", ">", ">>", "<", "2>&1", "&"};
+  return contains(operators, argument) && !(argument == "|" && previous.starts_with('-'));
+}
+
+/// Returns whether a shell interprets the arguments after this one, as in `sh -c` and `bash -lc`.
+bool is_shell_command_option(std::string_view argument) {
+  return argument.size() < 5 && argument.starts_with('-') && argument.ends_with('c');
+}
+
+bool has_shell_entrypoint(const Model& model, ImageRef reference) {
+  for (const auto image : image_chain(model, reference))
+    if (const auto words = image.entrypoint(); !words.empty())
+      return is_shell_command_option(*words[words.size() - 1]);
+  return false;
+}
+
+void check_argument_syntax(const Model& model, Workload workload, DiagnosticSink& sink) {
+  // The Marathon backend reports `$PORT0` in an app that has no ports.
+  const bool ignores_ports = workload.is_app() && workload.ports().empty();
+  const auto is_set = [&](std::string_view name) {
+    return (looks_like_env_name(name) || env_var(workload, name)) &&
+           !(ignores_ports && name.starts_with("PORT"));
+  };
+  if (has_shell_entrypoint(model, workload.image())) return;
+  std::string previous;
+  for (const auto& [name, text, span] : process_strings(workload)) {
+    if (name != "args" && name != "entrypoint") continue;
+    const bool is_operator = is_shell_operator(text, std::exchange(previous, text));
+    const auto found = is_operator ? std::string_view(text) : find_variable_reference(text, is_set);
+    if (!found.empty())
+      sink.report(catalog::unexpanded_variable, span, found)
+          .with_hint(
+              workload.is_app()
+                  ? "use `cmd`, which runs in a shell; inside a container, the port is the one in `ports`"
+                  : "write the value itself, or run a shell: \"sh\", \"-c\", \"exec …\"");
+    if (is_shell_command_option(text)) return;
+  }
+}
+
+void check_health_syntax(HealthView health, DiagnosticSink& sink) {
+  std::string previous;
+  for (const auto word : health.command()) {
+    if (is_shell_command_option(*word)) return;
+    if (!is_shell_operator(*word, std::exchange(previous, *word))) continue;
+    sink.report(catalog::unexpanded_variable, word.span(), *word)
+        .with_hint("remove it, or run a shell: \"sh\", \"-c\", \"…\"");
+    return;
+  }
+}
+
+// Executable bits
+
+/// Returns the file that `step` copies to `destination`, or null.
+const model::InputFile* file_copied_to(const Model& model, StepView step, const std::string& destination) {
+  if (!step.copy() || !step.to()) return nullptr;
+  for (const auto id : step.copy()->files) {
+    const auto& file = model.files[id];
+    if (*step.to() + file.path.substr(step.copy()->path.size()) == destination) return &file;
+  }
+  return nullptr;
+}
+
+bool may_change_modes(StepView step) {
+  const auto command = step.run().value_or("");
+  return command.find("chmod") != std::string::npos || command.find("install") != std::string::npos;
+}
+
+diagnostics::Fix executable_mode_fix(StepView step) {
+  if (step.mode()) return diagnostics::replacement_fix(step.mode().span(), "\"0755\"");
+  const auto to = step.to().span();
+  return {"add `mode = \"0755\"`", false, {{{to.file, to.end, to.end}, ", mode = \"0755\""}}};
+}
+
+/// Checks the last step that copies `program`, unless a later step may make the file executable.
+void check_executable(const Model& model, ImageView image, StringView program, DiagnosticSink& sink) {
+  if (!program) return;
+  for (auto index = image.steps().size(); index-- > 0;) {
+    const auto step = image.steps()[index];
+    if (may_change_modes(step)) return;
+    const auto* file = file_copied_to(model, step, *program);
+    if (file == nullptr) continue;
+    const auto mode = step.mode();
+    if (mode ? mode == "0755" : file->executable) return;
+    sink.report(catalog::not_executable, mode ? mode.span() : step.copy().span(), *program, file->path)
+        .with_note(program.span(), "the image runs it here")
+        .with_hint(mode ? "use the mode \"0755\" for programs"
+                        : "add `mode = \"0755\"` to the step, or run `chmod +x` on the file")
+        .with_fix(executable_mode_fix(step));
+    return;
+  }
+}
+
+// Programs that health checks run
+
+/// A program that health checks often use and that minimal Debian and Ubuntu images lack.
+struct Tool {
+  std::string_view name;
+  std::string_view package;  ///< the package to suggest
+  std::string_view family;   ///< a substring of every package that provides it; "" matches all packages
+};
+constexpr std::array health_tools = {
+    Tool{"curl", "curl", "curl"},
+    Tool{"wget", "wget", "wget"},
+    Tool{"nc", "netcat-openbsd", "netcat"},
+    Tool{"jq", "jq", "jq"},
+    Tool{"dig", "bind9-dnsutils", "bind9"},
+    Tool{"redis-cli", "redis-tools", "redis"},
+    Tool{"pg_isready", "postgresql-client", "postgresql"},
+    Tool{"psql", "postgresql-client", "postgresql"},
+    Tool{"mysqladmin", "default-mysql-client", ""},
+    Tool{"busybox", "busybox", "busybox"},
+};
+
+/// Returns whether `command` runs a download or mentions a copied file, such as a script or a package list.
+bool may_install_anything(const std::string& command, const std::vector<StepView>& steps) {
+  using Kind = dockerfile::Finding::Kind;
+  for (const auto& finding : dockerfile::Stage().run(dockerfile::shell_words(command)))
+    if (finding.kind == Kind::piped_download || finding.kind == Kind::unchecked_download) return true;
+  return std::ranges::any_of(steps, [&](StepView step) {
+    return step.to() && command.find(dockerfile::base_name(*step.to())) != std::string::npos;
+  });
+}
+
+bool may_install(const Model& model, StepView step, const std::vector<StepView>& steps, const Tool& tool) {
+  if (step.apt())
+    return std::ranges::any_of(step.apt(),
+                               [&](auto name) { return name->find(tool.family) != std::string::npos; });
+  if (const auto command = step.run())
+    return command->find(tool.name) != std::string::npos || may_install_anything(*command, steps);
+  return step.to()->ends_with(tool.name) || std::ranges::any_of(step.copy()->files, [&](auto id) {
+           return model.files[id].path.ends_with(tool.name);
+         });
+}
+
+bool certainly_lacks(const Model& model, ImageRef reference, const Tool& tool) {
+  if (!has_known_contents(model, reference)) return false;
+  std::vector<StepView> steps;
+  for (const auto image : image_chain(model, reference))
+    for (const auto step : image.steps()) steps.push_back(step);
+  return std::ranges::none_of(steps, [&](StepView step) { return may_install(model, step, steps, tool); });
+}
+
+/// Returns a fix that appends the tool's package to the first `apt` step of one of the project's images.
+std::optional<diagnostics::Fix> package_fix(ImageView image, const Tool& tool) {
+  if (!image || image->library) return std::nullopt;
+  for (const auto step : image.steps()) {
+    if (step.apt().empty()) continue;
+    const auto last = step.apt()[step.apt().size() - 1].span();
+    return diagnostics::Fix{fmt::format("install `{}`", tool.package),
+                            false,
+                            {{{last.file, last.end, last.end}, fmt::format(", \"{}\"", tool.package)}}};
+  }
+  return std::nullopt;
+}
+
+/// Returns whether `command` tests for the tool before it runs it, as in `command -v curl && curl …`.
+bool probes_for(std::string_view command, const Tool& tool) {
+  return command.find(fmt::format("command -v {}", tool.name)) != std::string_view::npos ||
+         command.find(fmt::format("which {}", tool.name)) != std::string_view::npos;
+}
+
+/// Returns the tools that a shell command needs, in order. `busybox wget` needs only busybox.
+std::vector<const Tool*> tools_needed_by(std::string_view command) {
+  std::vector<const Tool*> tools;
+  for (const auto& pipeline : dockerfile::split_commands(dockerfile::shell_words(command)))
+    for (const auto& words : pipeline)
+      for (const auto at : dockerfile::programs_of(words))
+        for (const auto& tool : health_tools)
+          if (tool.name == words[at].text && !probes_for(command, tool) &&
+              (at == 0 || dockerfile::base_name(words[at - 1].text) != "busybox"))
+            tools.push_back(&tool);
+  return tools;
+}
+
+void check_tools(const Model& model, const Declaration& owner, ImageRef image, std::string_view command,
+                 Span span, DiagnosticSink& sink) {
+  for (const auto* tool : tools_needed_by(command)) {
+    if (!certainly_lacks(model, image, *tool)) continue;
+    auto& finding = sink.report(catalog::missing_program, span, owner.path, tool->name, model[*image].path);
+    if (auto fix = package_fix(model::as<ImageView>(model, image), *tool))
+      finding.with_hint(fmt::format("install the package `{}` in the image", tool->package))
+          .with_fix(std::move(*fix));
+    else
+      finding.with_hint(fmt::format("build your own image that installs it: `steps = [{{ apt = [\"{}\"] }}]`",
+                                    tool->package));
+  }
+}
+
+void check_tools(const Model& model, const Declaration& owner, ImageRef image, HealthView health,
+                 DiagnosticSink& sink) {
+  if (health)
+    check_tools(model, owner, image, join(health.command().to_vector(), " "), health.command().span(), sink);
+}
+
+}  // namespace
+
+/// Docker does not split the items of a command into words.
+void check_program_names(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model)) {
+    if (service.entrypoint())
+      check_program_name(service.entrypoint().front().as_string(), sink);
+    else
+      check_first_argument(model, service, sink);
+    check_program_name(service.health().command().front(), sink);
+    check_program_name(service.config().validate().front(), sink);
+  }
+  for (const auto app : all<AppView>(model)) check_first_argument(model, app, sink);
+}
+
+/// Arguments reach the program unchanged, so `$NAME` and `&&` have no special meaning.
+void check_shell_syntax(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) check_argument_syntax(model, workload, sink);
+  for (const auto service : all<ServiceView>(model)) check_health_syntax(service.health(), sink);
+  for (const auto image : all<ImageView>(model)) check_health_syntax(image.health(), sink);
+}
+
+/// A copied program without the executable bit fails with "permission denied".
+void check_executable_bits(const Model& model, DiagnosticSink& sink) {
+  for (const auto image : all<ImageView>(model)) {
+    check_executable(model, image, image.entrypoint().front(), sink);
+    check_executable(model, image, image.health().command().front(), sink);
+  }
+}
+
+/// A health check whose program is missing always fails, and only the health log says why.
+void check_health_programs(const Model& model, DiagnosticSink& sink) {
+  for (const auto image : all<ImageView>(model)) {
+    const model::Value self(model.id_of(*image), {});
+    check_tools(model, *image, ImageRef(self), image.health(), sink);
+  }
+  for (const auto service : all<ServiceView>(model))
+    if (!is_command_line(service.health().command().front()))  // `check_program_names` reports that
+      check_tools(model, *service, service.image(), service.health(), sink);
+  for (const auto app : all<AppView>(model))
+    if (const auto command = app.health().command(); command && app.image())
+      check_tools(model, *app, app.image(), *command, command.span(), sink);
+}
+
+}  // namespace herdc::checks

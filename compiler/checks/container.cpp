@@ -1,0 +1,116 @@
+// Rules about the settings of one container: restart policy, environment, configuration files and secrets.
+
+#include <fmt/format.h>
+
+#include "compiler/base/spelling.h"
+#include "compiler/checks/queries.h"
+#include "compiler/checks/rules.h"
+
+namespace herdc::checks {
+namespace {
+
+constexpr std::string_view secrets_directory = "/run/secrets/";
+
+/// Returns the index of the component body that contains `span`, base first. The block's own body is last.
+std::size_t layer_of(const Declaration& declaration, Span span) {
+  const auto& bodies = declaration.made_from;
+  const auto body = std::ranges::find_if(bodies, [&](Span candidate) { return is_inside(span, candidate); });
+  return static_cast<std::size_t>(body - bodies.begin());
+}
+
+std::string_view last_component(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+bool mounts_over_secrets(ServiceView service) {
+  for (const auto& [target, mount] : service.mounts())
+    if (is_within(secrets_directory, target) || is_within(target, "/run/secrets")) return true;
+  return false;
+}
+
+}  // namespace
+
+/// After a reboot, Docker starts only containers whose policy is `always` or `unless-stopped`.
+void check_restart_policy(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model)) {
+    const auto policy = service.restart();
+    if (!policy || !policy->starts_with("on-failure")) continue;
+    sink.report(catalog::no_restart_after_reboot, policy.span(), service->path)
+        .with_note(service->span, "the service is declared here")
+        .with_hint(
+            "Docker applies \"on-failure\" only when the process exits, not when the daemon or the host "
+            "restarts; remove `restart` to use the default, \"always\"")
+        .with_fix(diagnostics::removal_fix(policy.span()));
+  }
+}
+
+/// A variable that is missing from the image's `reads` is probably misspelled.
+void check_unread_env(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) {
+    const auto image = model::as<ImageView>(model, workload.image());
+    if (!image.reads().is_set()) continue;
+    std::vector<std::string> known = {"TZ", "LANG", "LC_ALL", "PATH", "HOME"};  // read by libc and the shell
+    for (const auto name : image.reads()) known.push_back(*name);
+    const auto image_layer = layer_of(*workload, workload.image().span());
+    for (const auto& [name, value] : workload.env()) {
+      if (contains(known, name)) continue;
+      const auto similar = did_you_mean(name, known);
+      // A component below the one that chooses the image may set variables for many different images.
+      if (similar.empty() && layer_of(*workload, value.span()) < image_layer) continue;
+      auto& finding = sink.report(catalog::unread_variable, value.span(), image->path, name)
+                          .with_note(workload->span, "the variable is set for this container")
+                          .with_note(image.reads().span(), "the image lists the variables that it reads here")
+                          .with_hint(similar.text);
+      if (!similar.right.empty())
+        finding.with_fix(diagnostics::replacement_fix(value.key_span(), similar.right));
+    }
+  }
+}
+
+/// Users of `docker cp` write `to = "/etc/web/web.conf"`, but `config.to` names a directory.
+void check_config_directory(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model))
+    for (const auto file : service.config().files()) {
+      const auto to = service.config().to();
+      const auto name = last_component(file->path);
+      if (name != last_component(*to)) continue;
+      const auto parent = to->substr(0, std::max<std::size_t>(to->rfind('/'), 1));
+      sink.report(catalog::file_as_directory, to.span(), name, fmt::format("{}/{}", *to, name))
+          .about(service->span)
+          .with_hint(fmt::format("`to` names a directory; use `{}`", parent))
+          .with_fix(diagnostics::replacement_fix(to.span(), fmt::format("\"{}\"", parent)));
+    }
+}
+
+/// A process cannot catch SIGKILL or SIGSTOP. Source: signal(7).
+void check_reload_signal(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model))
+    if (const auto signal = service.config().reload(); signal == "SIGKILL" || signal == "SIGSTOP")
+      sink.report(catalog::uncatchable_reload_signal, signal.span(), *signal)
+          .about(service->span)
+          .with_hint("many programs reload on SIGHUP; remove `reload` to restart the process instead");
+}
+
+/// A path `/run/secrets/NAME` exists only if the service lists NAME in `secrets`.
+void check_secret_paths(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model))
+    for (const auto& [setting, text, span] : process_strings(service)) {
+      const auto at = text.find(secrets_directory);
+      if (at == std::string::npos || mounts_over_secrets(service)) continue;
+      const auto rest = text.substr(at + secrets_directory.size());
+      const auto name = rest.substr(0, rest.find_first_of(" ,;:/\"'"));
+      std::vector<std::string> listed;
+      for (const auto secret : service.secrets()) listed.push_back(model[*secret].name);
+      if (name.empty() || contains(listed, name)) continue;
+      const bool is_declared = std::ranges::any_of(all<model::SecretView>(model),
+                                                   [&](auto secret) { return secret->name == name; });
+      auto hint = is_declared ? Suggestion("") : did_you_mean(name, listed);
+      listed.push_back(name);
+      if (hint.empty())
+        hint = fmt::format("add the secret to the service: `secrets = [{}]`", join(listed, ", "));
+      sink.report(catalog::absent_secret, span, std::string(secrets_directory) + name, service->path)
+          .with_hint(hint);
+    }
+}
+
+}  // namespace herdc::checks

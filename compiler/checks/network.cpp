@@ -1,0 +1,534 @@
+// Rules about addresses and ports that will not reach the intended server.
+
+#include <fmt/format.h>
+
+#include <array>
+#include <map>
+#include <set>
+#include <unordered_map>
+
+#include "compiler/base/numbered_name.h"
+#include "compiler/base/spelling.h"
+#include "compiler/checks/addresses.h"
+#include "compiler/checks/queries.h"
+#include "compiler/checks/rules.h"
+#include "compiler/diagnostics/replacing.h"
+#include "compiler/model/ports.h"
+
+namespace herdc::checks {
+namespace {
+
+// Ports on which no service listens
+
+using PortSet = std::set<std::int64_t>;
+
+/// The ports that services publish on each host, for hosts where all of them are known.
+class OpenPorts {
+ public:
+  explicit OpenPorts(const Model& model) {
+    std::map<HostId, PortSet> by_host;
+    std::set<HostId> unknown;
+    for (const auto service : all<ServiceView>(model)) {
+      PortSet numbers;
+      for (const auto& [name, port] : service.ports())
+        if (const auto number = published_number(port)) numbers.insert(*number);
+      for (const auto host : service.on()) {
+        by_host[*host].insert(numbers.begin(), numbers.end());
+        if (numbers.empty() && service.network() == "host") unknown.insert(*host);
+      }
+    }
+    for (const auto machines : all<model::MachinesView>(model))  // not agents, whose tasks get dynamic ports
+      for (const auto id : machines.hosts())
+        if (const auto& host = model.hosts[*id]; !unknown.contains(*id))
+          ports_[host.name] = ports_[host.address] = by_host[*id];
+  }
+
+  bool empty() const { return ports_.empty(); }
+
+  /// Returns the open ports of the endpoint's host if they do not include its port, and otherwise nothing. A
+  /// host without any known port may run servers that herdc does not manage.
+  std::vector<std::string> alternatives_to(const Endpoint& endpoint) const {
+    std::vector<std::string> numbers;
+    if (const auto host = ports_.find(endpoint.host);
+        host != ports_.end() && !host->second.contains(endpoint.port))
+      for (const auto port : host->second) numbers.push_back(std::to_string(port));
+    return numbers;
+  }
+
+ private:
+  std::map<std::string, PortSet, std::less<>> ports_;  ///< by host name and by address
+};
+
+diagnostics::Diagnostic& report_closed_port(const Endpoint& endpoint, const std::vector<std::string>& open,
+                                            std::string_view setting, Span span, DiagnosticSink& sink) {
+  auto& finding = sink.report(catalog::closed_port, span, setting, endpoint.text)
+                      .with_hint(fmt::format("ports that are open on that host: {}", enumerate(open)));
+  if (const auto similar = nearest(std::to_string(endpoint.port), open)) {
+    const auto fixed = fmt::format("{}:{}", endpoint.host, *similar);
+    finding.with_hint(
+        diagnostics::replacing(fmt::format("did you mean `{}`?", fixed), std::string(endpoint.text), fixed));
+  }
+  return finding;
+}
+
+void check_route_servers(const OpenPorts& ports, const std::string& name, model::RouteView route,
+                         DiagnosticSink& sink) {
+  for (const auto server : route.servers())
+    for (const auto& endpoint : find_endpoints(*server))
+      if (const auto open = ports.alternatives_to(endpoint); !open.empty())
+        report_closed_port(endpoint, open, name, server.span(), sink)
+            .with_hint("use `to = SERVICE.ports.NAME`, which always matches the service");
+}
+
+/// A proxy on a bridge network has its own loopback interface.
+void check_loopback_route(const std::string& name, PortView target, DiagnosticSink& sink) {
+  const auto address = target.address().uniform();
+  if (!address || !address->starts_with("127.")) return;
+  sink.report(catalog::closed_port, target.span(), name, *address)
+      .with_note(address.span(), "the port is published only on the host's loopback interface")
+      .with_hint("remove `address` to publish the port on the host's address")
+      .with_fix(diagnostics::removal_fix(address.span()));
+}
+
+/// Reports only ports that resemble an open one. Hosts run daemons of their own, and not every colon in a
+/// string is followed by a port.
+void check_mistyped_ports(const OpenPorts& ports, Workload workload, DiagnosticSink& sink) {
+  std::set<std::pair<Span, std::int64_t>> reported;  // a string that differs per host has one span
+  for (const auto& [name, text, span] : process_strings(workload))
+    for (const auto& endpoint : find_endpoints(text)) {
+      const auto open = ports.alternatives_to(endpoint);
+      if (nearest(std::to_string(endpoint.port), open) && reported.emplace(span, endpoint.port).second)
+        report_closed_port(endpoint, open, name, span, sink)
+            .about(workload->span)
+            .with_hint("use `SERVICE.ports.NAME.endpoints`, which always matches the service");
+    }
+}
+
+// Connections to localhost
+
+/// Returns whether `text` contains `number` as a whole word, and not inside a longer number or a digest.
+bool contains_number(std::string_view text, std::string_view number) {
+  const auto is_alphanumeric = [&](std::size_t at) {
+    return at < text.size() && (is_letter(text[at]) || is_digit(text[at]));
+  };
+  for (auto at = text.find(number); at != std::string_view::npos; at = text.find(number, at + 1))
+    if (!is_alphanumeric(at - 1) && !is_alphanumeric(at + number.size())) return true;
+  return false;
+}
+
+/// Returns whether `number` occurs anywhere in `value`, including the contents of the files that it names.
+bool mentions_number(const Model& model, AnyView value, const std::string& number) {
+  const auto search = [&](AnyView part) { return mentions_number(model, part, number); };
+  if (value.varies()) return std::ranges::any_of(value.variants(), search);
+  if (const auto record = value.as<model::Record>())
+    return std::ranges::any_of(record->fields,
+                               [&](const auto& field) { return search(AnyView(field.second)); });
+  if (const auto input = value.as<model::Files>())
+    return std::ranges::any_of(input->files,
+                               [&](auto id) { return contains_number(model.files[id].bytes, number); });
+  for (const auto& [key, entry] : value.as_map())
+    if (search(entry)) return true;
+  return std::ranges::any_of(value.as_list(), search) || contains_number(value.text().value_or(""), number);
+}
+
+/// Returns whether the service or its image mentions `port` outside of `health` and `ports`. If so, the
+/// program is probably configured to listen there.
+bool is_configured_port(const Model& model, ServiceView service, std::int64_t port) {
+  std::vector<const Declaration*> declarations{&*service};
+  for (const auto image : image_chain(model, service.image())) declarations.push_back(&*image);
+  for (const auto* declaration : declarations)
+    for (const auto& entry : declaration->fields)
+      if (entry.field != schema::field::service::health && entry.field != schema::field::service::ports &&
+          mentions_number(model, AnyView(entry.value), std::to_string(port)))
+        return true;
+  return false;
+}
+
+/// Returns the port of `service` whose `listen` or `host_port`, as selected by `field`, is `number`.
+PortView find_port(ServiceView service, model::Typed<std::int64_t> (PortView::*field)() const,
+                   std::int64_t number) {
+  for (const auto& [name, port] : service.ports())
+    if ((port.*field)() == number) return port;
+  return {};
+}
+
+class LocalhostCheck {
+ public:
+  LocalhostCheck(const Model& model, DiagnosticSink& sink)
+      : model_(model), services_(all<ServiceView>(model)), sink_(sink) {}
+
+  void run() {
+    for (const auto service : services_)
+      if (service.network() == "bridge") check(service);
+  }
+
+ private:
+  void check(ServiceView service) {
+    // A bare `localhost:PORT` may be a listen address. A URL scheme, or a variable that is named after the
+    // owner of the port, shows that the process connects to it.
+    for (const auto& [name, text, span] : process_strings(service)) {
+      const auto number = model::own_port_in(text);
+      if (number && (text.find("://") != std::string::npos || is_named_after_owner(name, *number)))
+        check_declared_port(service, *number, span);
+    }
+    for (const auto& [number, word] : model::asked_ports(*service))
+      if (!is_configured_port(model_, service, number) && !check_declared_port(service, number, word->span) &&
+          has_known_contents(model_, service.image()))
+        check_moved_port(service, number, word->span);
+  }
+
+  /// Matches CACHE_ADDR to a service `cache` or `shop-cache` that listens on `number`, and DB_ADDR to any.
+  bool is_named_after_owner(std::string_view variable, std::int64_t number) const {
+    const auto subject = replace_all(to_lower(variable.substr(0, variable.rfind('_'))), "_", "-");
+    return std::ranges::any_of(services_, [&](ServiceView owner) {
+      return find_port(owner, &PortView::listen, number) &&
+             (subject.ends_with("db") ||
+              ("-" + owner->name + "-").find("-" + subject + "-") != std::string::npos);
+    });
+  }
+
+  /// Reports a port that exists only outside the container. Returns whether any service declares the port.
+  bool check_declared_port(ServiceView service, std::int64_t number, Span span) {
+    constexpr const char* published = "that port is published on the host, not inside the container";
+    if (find_port(service, &PortView::listen, number)) return true;
+    if (const auto own = find_port(service, &PortView::host_port, number)) {
+      if (own.listen()) report_own_port(service, number, span, own, published);
+      return true;
+    }
+    for (const auto owner : services_)
+      for (const auto field : {&PortView::host_port, &PortView::listen})
+        if (const auto port = find_port(owner, field, number)) {
+          sink_.report(catalog::wrong_localhost_port, span, service->path, number)
+              .about(service->span)
+              .with_note(port.span(), published)
+              .with_hint(fmt::format("use `{0}.ports.{1}.endpoints` to reach `{0}`", owner->path, port->key));
+          return true;
+        }
+    return false;
+  }
+
+  /// A program may have an unpublished port for health checks, usually above its HTTP port. A number just
+  /// below the HTTP port, or one that resembles it, is more likely outdated or mistyped.
+  void check_moved_port(ServiceView service, std::int64_t number, Span span) {
+    constexpr std::array<std::string_view, 5> http_names = {"http", "https", "web", "api", "ui"};
+    constexpr std::int64_t max_distance = 20;
+    for (const auto& [name, port] : service.ports()) {
+      if (!port.listen() || !contains(http_names, name)) continue;
+      const auto listen = *port.listen();
+      const bool mistyped = nearest(std::to_string(number), {std::to_string(listen)}).has_value();
+      if (number < listen && (listen - number <= max_distance || mistyped))
+        return report_own_port(service, number, span, port, "the service listens on this port");
+    }
+  }
+
+  void report_own_port(ServiceView service, std::int64_t number, Span span, PortView port, const char* note) {
+    const auto listen = std::to_string(*port.listen());
+    sink_.report(catalog::wrong_localhost_port, span, service->path, number)
+        .about(service->span)
+        .with_note(port.span(), note)
+        .with_hint(diagnostics::replacing("inside the container, use port " + listen, std::to_string(number),
+                                          listen));
+  }
+
+  const Model& model_;
+  const std::vector<ServiceView> services_;
+  DiagnosticSink& sink_;
+};
+
+// Advertised addresses
+
+/// Matches KAFKA_ADVERTISED_LISTENERS, --advertise-address and advertisedAddress, but not ADVERTISER_DB.
+bool is_advertise_setting(std::string_view name) {
+  constexpr std::string_view word = "advertise";
+  const auto at = to_lower(name).find(word);
+  if (at == std::string::npos) return false;
+  auto rest = name.substr(at + word.size());
+  if (rest.starts_with('d') || rest.starts_with('D')) rest.remove_prefix(1);
+  return rest.empty() || !is_letter(rest.front()) || (is_lower(name[at + 1]) && is_upper(rest.front()));
+}
+
+/// Returns "localhost" for "http://localhost:2379". Returns "" for other hosts and for networks (0.0.0.0/0).
+std::string_view local_host_in(std::string_view address) {
+  for (const std::string_view name : {"localhost", "127.0.0.1", "0.0.0.0"}) {
+    const auto at = address.find(name);
+    if (at == std::string_view::npos || (at > 0 && is_host_character(address[at - 1]))) continue;
+    const auto rest = address.substr(at + name.size());
+    const bool is_network = rest.size() > 1 && rest[0] == '/' && is_digit(rest[1]);
+    if (rest.empty() || (!is_host_character(rest[0]) && !is_network)) return name;
+  }
+  return "";
+}
+
+/// Applies `local_host_in` to a comma-separated list. Returns "" if any entry is reachable from other hosts.
+std::string_view only_local_host_in(std::string_view list) {
+  for (const auto& entry : split(list, ","))
+    if (local_host_in(entry).empty()) return "";
+  return local_host_in(list);
+}
+
+/// Returns the local address that `string` advertises, or "". `option` carries an option that still needs its
+/// value from one argument to the next.
+std::string_view advertised_local_host(const ProcessString& string, std::string& option) {
+  if (is_advertise_setting(string.name)) return only_local_host_in(string.text);
+  for (const auto& word : split(string.text, " ")) {
+    const bool is_option = word.starts_with('-');
+    const bool advertised = (!is_option && is_advertise_setting(option)) ||
+                            is_advertise_setting(word.substr(0, word.find("://")));
+    option = is_option && word.find('=') == std::string::npos ? word : "";
+    if (const auto found = advertised ? only_local_host_in(word) : ""; !found.empty()) return found;
+  }
+  return "";
+}
+
+// The PORT variable and the --port option
+
+/// A value of a variable or an option, without the `--option=` in front of it.
+struct SettingValue {
+  std::optional<std::string> text;  ///< absent if the value differs per host
+  Span span;
+};
+
+void add_option_values(model::ListView<AnyView> words, std::string_view option,
+                       std::vector<SettingValue>& values) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const auto word = words[i].as_string().value_or("");
+    if (word == option && words[i + 1]) values.push_back({words[i + 1].text(), words[i + 1].span()});
+    if (word.starts_with(std::string(option) + "="))
+      values.push_back({word.substr(option.size() + 1), words[i].span()});
+  }
+}
+
+/// Returns the values of exactly this variable and these options. A longer name may mean another port.
+std::vector<SettingValue> setting_values(Workload workload, std::string_view variable,
+                                         std::initializer_list<std::string_view> options) {
+  std::vector<SettingValue> values;
+  if (const auto value = env_var(workload, variable)) values.push_back({value.text(), value.span()});
+  for (const auto& words : {model::as<ServiceView>(*workload).entrypoint(), workload.args()})
+    for (const auto option : options) add_option_values(words, option, values);
+  return values;
+}
+
+/// Returns whether a specific host is configured as well, so that the port belongs to a remote server.
+bool is_client(Workload workload) {
+  constexpr std::array<std::string_view, 5> wildcards = {"", "0.0.0.0", "::", "[::]", "*"};
+  return std::ranges::any_of(
+      setting_values(workload, "HOST", {"--host", "--hostname", "-h"}),
+      [&](const auto& host) { return !host.text || !contains(wildcards, *host.text); });
+}
+
+void check_port_setting(const Model& model, Workload workload, DiagnosticSink& sink) {
+  std::vector<std::int64_t> declared;
+  for (const auto& [name, port] : workload.ports())
+    if (port.listen()) declared.push_back(*port.listen());
+  for (const auto& [text, span] : setting_values(workload, "PORT", {"--port"})) {
+    const auto number = parse_integer(text.value_or("")).value_or(0);
+    if (number == 0 || contains(declared, number) || is_client(workload)) continue;  // 0 disables the port
+    Suggestion hint(fmt::format("if the port is correct, declare it with `listen = {}` in `ports`", number));
+    if (declared.size() == 1 && !is_set_by_image(model, workload, span))
+      hint = diagnostics::replacing(hint.text, std::to_string(number), std::to_string(declared.front()));
+    sink.report(catalog::port_mismatch, span, workload->path, number)
+        .about(workload->span)
+        .with_note(workload.ports().span(), "the ports are declared here")
+        .with_hint(hint);
+  }
+}
+
+// Names that do not resolve
+
+/// Returns whether a variable such as `DB_HOST` or `SERVERS` holds host names. `WEB_SERVER` and
+/// `MESSAGE_BROKER` do not count, because they may select a product instead.
+bool expects_host_name(std::string_view variable) {
+  constexpr std::string_view suffixes[] = {"host",      "hosts",   "hostname", "servers",  "addr",
+                                           "addresses", "address", "brokers",  "endpoint", "endpoints"};
+  return contains(suffixes, split(to_lower(variable), "_").back());
+}
+
+bool has_port_number(Workload workload, std::int64_t number) {
+  for (const auto& [name, port] : workload.ports())
+    if (port.listen() == number || port.host_port() == number || port.service() == number) return true;
+  return false;
+}
+
+/// Returns whether the name between `before` and `after` is used as a host: in `db:5432` with one of the
+/// target's ports, or in a URL such as `postgres://user@db/shop`.
+bool is_host_position(std::string_view before, std::string_view after, Workload target) {
+  const auto authority = after.substr(0, after.find_first_of("/?#"));
+  if (before.ends_with("://")) return authority.find('@') == std::string_view::npos;  // otherwise a user name
+  if (before.ends_with('@') && before.find("://") != std::string_view::npos) return true;
+  if (!after.starts_with(':') || before.ends_with('/')) return false;
+  const auto port = parse_integer(after.substr(1, after.find_first_not_of("0123456789", 1) - 1));
+  return port && has_port_number(target, *port);
+}
+
+/// Returns the words of `text` that could be names of declarations. They point into `text`.
+std::vector<std::string_view> name_candidates(std::string_view text) {
+  const auto is_name_character = [](char c) { return is_host_character(c) || c == '_'; };
+  std::vector<std::string_view> words;
+  for (auto at = text.begin(); (at = std::find_if(at, text.end(), is_name_character)) != text.end();) {
+    const auto end = std::find_if_not(at, text.end(), is_name_character);
+    words.emplace_back(at, end);
+    at = end;
+  }
+  return words;
+}
+
+/// Returns the name of the port whose number occurs in `text`, or else that of the first port.
+std::string port_mentioned_in(std::string_view text, Workload target) {
+  for (const auto& [name, port] : target.ports())
+    for (const auto number : {port.listen(), port.host_port()})
+      if (number && text.find(fmt::format(":{}", *number)) != std::string_view::npos) return name;
+  return (*target.ports().begin()).first;
+}
+
+std::string address_hint(Workload target, std::string_view text) {
+  if (target.is_app())
+    return "tasks move between agents; add a `proxy` with a `route` to get a stable address";
+  if (target.ports().empty()) return fmt::format("use `{}.hosts` to get its host names", target->path);
+  return fmt::format("use `{}.ports.{}.endpoints` to get its address on each host", target->path,
+                     port_mentioned_in(text, target));
+}
+
+class HostNameCheck {
+ public:
+  HostNameCheck(const Model& model, DiagnosticSink& sink) : sink_(sink) {
+    for (const auto& host : model.hosts) {
+      hosts_.insert(host.name);
+      auto& last = last_host_[without_number(host.name)];
+      if (last.empty() || natural_less(last, host.name)) last = host.name;
+    }
+    for (const auto workload : all<Workload>(model))
+      if (!hosts_.contains(workload->name)) workloads_[workload->name].push_back(workload);
+  }
+
+  void check(Workload workload) {
+    for (const auto& string : process_strings(workload)) {
+      check_host_numbers(workload, string);
+      for (const auto word : name_candidates(string.text))
+        if (const auto targets = workloads_.find(word); targets != workloads_.end())
+          for (const auto target : targets->second) check_workload_name(workload, string, word, target);
+    }
+  }
+
+ private:
+  /// Reports `ops4:2181` if the hosts are `ops1` to `ops3`.
+  void check_host_numbers(Workload workload, const ProcessString& string) {
+    for (const auto& endpoint : find_endpoints(string.text)) {
+      const auto series = last_host_.find(without_number(endpoint.host));
+      if (series == last_host_.end() || hosts_.contains(endpoint.host)) continue;
+      if (const auto& [prefix, last] = *series; prefix != endpoint.host && prefix != last)
+        sink_
+            .report(catalog::unresolvable_name, string.span, endpoint.host,
+                    fmt::format("it is named like `{}`, but there is no such host", last))
+            .about(workload->span);
+    }
+  }
+
+  void check_workload_name(Workload workload, const ProcessString& string, std::string_view word,
+                           Workload target) {
+    const std::string_view text = string.text;
+    const auto at = static_cast<std::size_t>(word.data() - text.data());
+    const bool is_host = word == text
+                             ? expects_host_name(string.name) && &*workload != &*target
+                             : is_host_position(text.substr(0, at), text.substr(at + word.size()), target);
+    if (!is_host) return;
+    const auto* reason =
+        target.is_app() ? "it is an app name, not a host name" : "it is a service name, not a host name";
+    sink_.report(catalog::unresolvable_name, string.span, target->name, reason)
+        .with_note(target->span, fmt::format("`{}` is declared here", target->name))
+        .with_hint(address_hint(target, text));
+  }
+
+  DiagnosticSink& sink_;
+  std::set<std::string_view> hosts_;
+  std::map<std::string_view, std::string_view> last_host_;  ///< "ops" → "ops3"
+  std::unordered_map<std::string_view, std::vector<Workload>> workloads_;
+};
+
+bool is_in_docker_bridge(std::string_view address) {
+  return address.starts_with("172.17.");
+}
+
+}  // namespace
+
+/// A hard-coded `HOST:PORT` on one of the cluster's hosts should match a port that a service publishes.
+void check_closed_ports(const Model& model, DiagnosticSink& sink) {
+  const OpenPorts ports(model);
+  for (const auto proxy : all<ProxyView>(model))
+    for (const auto& [name, route] : proxy.route()) {
+      if (proxy.network() != "host") check_loopback_route(name, route.to(), sink);
+      check_route_servers(ports, name, route, sink);
+    }
+  if (ports.empty()) return;
+  for (const auto workload : all<Workload>(model)) check_mistyped_ports(ports, workload, sink);
+}
+
+/// On a bridge network, `localhost` is the container and not its host.
+void check_localhost_ports(const Model& model, DiagnosticSink& sink) {
+  LocalhostCheck(model, sink).run();
+}
+
+/// A client that receives `localhost` as a server's address connects to its own host.
+void check_advertised_addresses(const Model& model, DiagnosticSink& sink) {
+  constexpr const char* address = "\\(host.address)";
+  for (const auto service : all<ServiceView>(model)) {
+    if (service.on().size() < 2) continue;
+    const auto effective = with_image_defaults(model, service);
+    std::string option;
+    for (const auto& string : process_strings(Workload(effective))) {
+      const std::string found(advertised_local_host(string, option));
+      if (found.empty()) continue;
+      sink.report(catalog::advertised_localhost, string.span, service->path, found)
+          .about(service->span)
+          .with_hint(is_set_by_image(model, service, string.span)
+                         ? fmt::format("override the value in the service, using `{}`", address)
+                         : diagnostics::replacing(fmt::format("use `{}`, the address of each host", address),
+                                                  found, address));
+    }
+  }
+}
+
+/// If the process listens on a port that `ports` does not declare, the published port leads nowhere.
+void check_port_settings(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model))
+    if (workload.ports()) check_port_setting(model, Workload(with_image_defaults(model, workload)), sink);
+}
+
+/// Optional: a health check may use only the ports in `ports`.
+void check_health_ports(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model))
+    for (const auto& [number, word] : model::asked_ports(*service))
+      if (!find_port(service, &PortView::listen, number))
+        sink.report(catalog::undeclared_health_port, word->span, service->path, number)
+            .about(service->span)
+            .with_hint("check one of the declared ports, or add this one to `ports`");
+}
+
+/// Docker Compose resolves service names, but nothing does that across hosts.
+void check_host_names(const Model& model, DiagnosticSink& sink) {
+  HostNameCheck names(model, sink);
+  for (const auto workload : all<Workload>(model)) names.check(workload);
+}
+
+/// Reports the first host or route server in 172.17.0.0/16 if the cluster also has a host outside it.
+///
+/// Docker assigns that network to `docker0` unless the host is attached to it, so the other hosts send
+/// packets for these addresses to their own bridge. Source: Docker Engine manual, "Networking overview".
+void check_docker_bridge(const Model& model, DiagnosticSink& sink) {
+  const auto outside = std::find_if(model.hosts.begin(), model.hosts.end(), [](const auto& host) {
+    return !host.address.empty() && !is_in_docker_bridge(host.address);
+  });
+  if (outside == model.hosts.end()) return;
+  const auto report = [&](const std::string& address, Span span) {
+    sink.report(catalog::docker_bridge_overlap, span, address)
+        .with_note(outside->span, "on `" + outside->name + "`, Docker will route that address to `docker0`")
+        .with_hint("set `bip` in /etc/docker/daemon.json to an unused network, then suppress this warning");
+  };
+  for (const auto& host : model.hosts)
+    if (is_in_docker_bridge(host.address)) return report(host.address, host.span);
+  for (const auto proxy : all<ProxyView>(model))
+    for (const auto& [name, route] : proxy.route())
+      for (const auto server : route.servers())
+        if (is_in_docker_bridge(*server)) return report(*server, server.span());
+}
+
+}  // namespace herdc::checks

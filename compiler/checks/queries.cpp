@@ -1,0 +1,123 @@
+#include "compiler/checks/queries.h"
+
+#include <fmt/format.h>
+
+#include "compiler/domain/environment.h"
+#include "compiler/model/apps.h"
+#include "compiler/model/images.h"
+
+namespace herdc::checks {
+namespace {
+
+void collect_strings(std::string_view name, AnyView value, HostId host, std::vector<ProcessString>& strings) {
+  if (host.valid()) value = value.at(host);
+  if (const auto text = value.as_string()) return strings.push_back({std::string(name), *text, text.span()});
+  if (value.varies())
+    for (const auto own : value.variants()) collect_strings(name, own, host, strings);
+  for (const auto item : value.as_list()) collect_strings(name, item, host, strings);
+  for (const auto& [key, item] : value.as_map()) collect_strings(key, item, host, strings);
+}
+
+/// Returns the field that replaces the image's entrypoint: `entrypoint` of a service or `cmd` of an app.
+AnyView own_command(Workload workload) {
+  return AnyView(workload.is_app() ? AppView(*workload).cmd().raw()
+                                   : ServiceView(*workload).entrypoint().raw());
+}
+
+/// Returns a list field of the nearest image that sets it.
+template <class Accessor>
+model::List inherited_list(const std::vector<ImageView>& images, Accessor field) {
+  for (const auto image : images)
+    if (const auto list = (image.*field)()) return list.items();
+  return {};
+}
+
+void replace_field(Declaration& declaration, std::string_view name, model::Value value) {
+  const auto id = *schema::find_field(declaration.kind, name);
+  std::erase_if(declaration.fields, [&](const auto& entry) { return entry.field == id; });
+  declaration.fields.push_back({id, std::move(value)});
+}
+
+}  // namespace
+
+std::vector<ProcessString> process_strings(Workload workload, HostId host) {
+  std::vector<ProcessString> strings;
+  for (const auto& [name, value] : workload.env()) collect_strings(name, value, host, strings);
+  collect_strings(workload.is_app() ? "cmd" : "entrypoint", own_command(workload), host, strings);
+  collect_strings("args", AnyView(workload.args().raw()), host, strings);
+  for (const auto& [name, value] : model::raw_variables(*workload))
+    collect_strings(name, AnyView(value), host, strings);
+  return strings;
+}
+
+AnyView env_var(Workload workload, std::string_view name) {
+  return AnyView(domain::env_value(*workload, name));
+}
+
+Declaration with_image_defaults(const Model& model, Workload workload) {
+  auto merged = *workload;
+  auto images = image_chain(model, workload.image());
+  std::erase_if(images, [](ImageView image) { return image->library; });
+  if (images.empty()) return merged;
+  auto env = workload.env().items();
+  for (const auto image : images) env.insert(image.env().items().begin(), image.env().items().end());
+  auto args = workload.args().items();
+  if (!own_command(workload)) {
+    if (args.empty()) args = inherited_list(images, &ImageView::command);
+    const auto entrypoint = inherited_list(images, &ImageView::entrypoint);
+    args.insert(args.begin(), entrypoint.begin(), entrypoint.end());
+  }
+  replace_field(merged, "env", model::make_shared_value(std::move(env), {}));
+  replace_field(merged, "args", model::make_shared_value(std::move(args), {}));
+  return merged;
+}
+
+bool is_set_by_image(const Model& model, Workload workload, Span span) {
+  for (const auto image : image_chain(model, workload.image()))
+    for (const auto& entry : image->fields)
+      if (is_inside(span, entry.value.span)) return true;
+  return false;
+}
+
+std::vector<ImageView> image_chain(const Model& model, ImageRef image) {
+  std::vector<ImageView> images;
+  for (const auto* declaration : model::with_bases(model, image.raw())) images.emplace_back(*declaration);
+  return images;
+}
+
+bool has_known_contents(const Model& model, ImageRef image) {
+  const auto images = image_chain(model, image);
+  const auto base = model::as<model::BaseView>(model, images.empty() ? image : images.back().base());
+  const auto repository = base.repository().value_or("");
+  const auto name = repository.substr(repository.rfind('/') + 1);
+  return name == "debian" || name == "ubuntu";
+}
+
+const model::InputFile* dockerfile_of(const Model& model, ImageView image) {
+  const auto context = image.dockerfile();
+  if (!context) return nullptr;
+  for (const auto id : context->files)
+    if (model.files[id].path == context->path) return &model.files[id];
+  return nullptr;
+}
+
+std::int64_t instance_count(Workload workload) {
+  return workload.is_app() ? *AppView(*workload).instances() : std::ssize(ServiceView(*workload).on());
+}
+
+std::optional<std::int64_t> published_number(PortView port) {
+  return (port.host_port() ? port.host_port() : port.listen()).optional();
+}
+
+bool is_within(std::string_view path, std::string_view directory) {
+  return path == directory || directory == "/" ||
+         (path.size() > directory.size() && path.starts_with(directory) && path[directory.size()] == '/');
+}
+
+std::string quoted_names(const Model& model, const std::vector<HostId>& hosts) {
+  std::vector<std::string> names;
+  for (const auto host : hosts) names.push_back(fmt::format("`{}`", model.hosts[host].name));
+  return enumerate(names);
+}
+
+}  // namespace herdc::checks

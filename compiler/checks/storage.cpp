@@ -1,0 +1,259 @@
+// Rules about volumes, mounts and persistent data.
+
+#include <fmt/format.h>
+
+#include <array>
+#include <set>
+
+#include "compiler/checks/queries.h"
+#include "compiler/checks/rules.h"
+#include "compiler/dockerfile/parse.h"
+#include "compiler/model/mounts.h"
+#include "compiler/model/replication.h"
+
+namespace herdc::checks {
+namespace {
+
+using model::Mounted;
+using PathView = model::Typed<std::string>;
+
+// Directories that prepare.sh creates
+
+/// Returns the entry of `directories` that is a parent or a child of `path`. The result is absent if there is
+/// none, or if `path` itself is listed.
+PathView similar_directory(model::MachinesView machines, const std::string& path) {
+  PathView similar;
+  for (const auto directory : machines.directories()) {
+    if (directory == path) return {};
+    if (path.starts_with(*directory + "/") || directory->starts_with(path + "/")) similar = directory;
+  }
+  return similar;
+}
+
+void check_prepared_directory(const Model& model, DeclId service, PathView path,
+                              const std::set<std::string>& volume_paths, DiagnosticSink& sink) {
+  std::set<DeclId> groups;
+  for (const auto host : model.hosts_of(service)) groups.insert(model.hosts[host].machines);
+  for (const auto id : groups) {
+    const auto machines = model::as<model::MachinesView>(model[id]);
+    // A list without any volume's path has only parent directories, such as the mount point of a disk.
+    if (std::ranges::none_of(machines.directories(),
+                             [&](PathView entry) { return volume_paths.contains(*entry); }))
+      continue;
+    if (const auto similar = similar_directory(machines, *path))
+      sink.report(catalog::unprepared_directory, path.span(), *path, machines->path)
+          .with_note(similar.span(), fmt::format("`{}` is created instead", *similar))
+          .with_hint("use the prepared directory; otherwise the data may end up on another disk")
+          .with_fix(diagnostics::replacement_fix(path.span(), fmt::format("\"{}\"", *similar)));
+  }
+}
+
+// Directories with two writers
+
+Span host_path_span(const Model& model, const Mounted& mount) {
+  return VolumeView(model[mount.volume]).host_path().span();
+}
+
+bool writes_overlap(const Mounted& one, const Mounted& other) {
+  if (one.read_only || other.read_only || one.path.empty() || other.path.empty()) return false;
+  if (one.service == other.service) return one.path == other.path;
+  return is_within(one.path, other.path) || is_within(other.path, one.path);
+}
+
+void report_overlap(const Model& model, const Mounted& first, const Mounted& second, DiagnosticSink& sink) {
+  const bool same_volume = first.volume == second.volume;
+  const auto span_of = [&](const Mounted& mount) {
+    return same_volume ? mount.span : host_path_span(model, mount);
+  };
+  const auto &service = model[first.service].path, &volume = model[first.volume].path;
+  if (first.service != second.service) {
+    const auto& inner = first.path.size() < second.path.size() ? second.path : first.path;
+    sink.report(catalog::shared_data, span_of(second), service, model[second.service].path, inner)
+        .with_note(span_of(first), fmt::format("`{}` writes here", service))
+        .with_hint("give each service its own volume, or mount it with `{ volume = …, read_only = true }`");
+  } else if (same_volume) {
+    sink.report(catalog::mounted_twice, second.span, service, volume)
+        .with_note(first.span, fmt::format("it is also mounted at `{}`", first.container))
+        .with_hint("both paths refer to the same directory; give each mount its own volume");
+  } else {
+    sink.report(catalog::shared_data, span_of(second), volume, model[second.volume].path, first.path)
+        .with_note(span_of(first),
+                   fmt::format("`{}` has the same path, and `{}` mounts both", volume, service))
+        .with_hint("give each volume its own directory");
+  }
+}
+
+// Mounts that hide files of the image
+
+/// Returns a path of the image that a mount at `target` hides. A tmpfs counts as hiding only the entrypoint,
+/// because other files that were copied there may have been needed only during the build.
+PathView hidden_path(const Model& model, ImageRef reference, const std::string& target, bool is_tmpfs) {
+  for (const auto image : image_chain(model, reference)) {
+    for (const auto step : image.steps())
+      if (!is_tmpfs && step.to() && is_within(*step.to(), target)) return step.to();
+    if (const auto program = image.entrypoint().front(); program && is_within(*program, target))
+      return program;
+  }
+  return {};
+}
+
+void check_mount_target(const Model& model, Workload workload, const std::string& target, Span span,
+                        bool is_tmpfs, DiagnosticSink& sink) {
+  constexpr std::string_view system_directories[] = {"/bin",     "/sbin",    "/lib",      "/lib64", "/usr",
+                                                     "/usr/bin", "/usr/lib", "/usr/sbin", "/etc"};
+  const auto hidden = hidden_path(model, workload.image(), target, is_tmpfs);
+  if (!hidden && !contains(system_directories, target)) return;
+  auto& finding =
+      sink.report(catalog::hidden_files, span, target, hidden ? "`" + *hidden + "`" : "system files");
+  if (hidden) finding.with_note(hidden.span(), "the image uses that path here");
+  finding.with_note(workload->span, "the mount belongs to this container")
+      .with_hint("mount it at a dedicated directory, such as /data")
+      .with_fix(diagnostics::removal_fix(span));
+}
+
+// Persistent data
+
+/// A directory whose data must outlive the container, and the span where the image declares that.
+struct DataDirectory {
+  std::string path;
+  Span span;
+};
+
+/// Adds the paths of the `VOLUME` instructions in the last stage, in both shell form and JSON form.
+void add_dockerfile_volumes(const model::InputFile& file, std::vector<DataDirectory>& directories) {
+  for (const auto& instruction : dockerfile::last_stage(file.bytes)) {
+    if (instruction.keyword != "VOLUME") continue;
+    for (const auto& word : instruction.words) {
+      const Span span{file.source, static_cast<std::uint32_t>(word.range.begin),
+                      static_cast<std::uint32_t>(word.range.end)};
+      for (const auto& item : split(replace_all(replace_all(word.text, "[", ","), "]", ","), ",")) {
+        const auto path = replace_all(item, "\"", "");
+        if (path.starts_with('/') && path.find('$') == std::string::npos) directories.push_back({path, span});
+      }
+    }
+  }
+}
+
+/// Returns the data directories of an image. `keeps` overrides the images below it, even if it is empty.
+std::vector<DataDirectory> data_directories(const Model& model, ImageRef reference) {
+  std::vector<DataDirectory> directories;
+  for (const auto image : image_chain(model, reference)) {
+    for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
+    if (image.keeps()) break;
+    if (const auto* file = dockerfile_of(model, image)) add_dockerfile_volumes(*file, directories);
+  }
+  return directories;
+}
+
+}  // namespace
+
+/// If `directories` lists the paths of volumes, a volume just above or below an entry is probably a typo.
+void check_prepared_directories(const Model& model, DiagnosticSink& sink) {
+  std::set<std::string> volume_paths;
+  for (const auto volume : all<VolumeView>(model))
+    if (const auto path = volume.host_path().uniform()) volume_paths.insert(*path);
+  for (const auto& edge : model.edges) {
+    if (edge.kind != model::EdgeKind::mounts || model[edge.from].kind != schema::BlockType::service) continue;
+    if (const auto path = VolumeView(model[edge.to]).host_path().uniform())
+      check_prepared_directory(model, edge.from, path, volume_paths, sink);
+  }
+}
+
+/// Two writers that do not know about each other can corrupt a directory.
+void check_shared_directories(const Model& model, DiagnosticSink& sink) {
+  std::set<std::pair<DeclId, DeclId>> reported;
+  for (const auto& mounts : model::mounted_by_host(model))
+    for (std::size_t i = 0; i < mounts.size(); ++i)
+      for (std::size_t k = 0; k < i; ++k) {
+        const auto &one = mounts[k], &other = mounts[i];
+        if (!writes_overlap(one, other) || !reported.emplace(one.service, other.service).second) continue;
+        const bool in_source_order = host_path_span(model, one) < host_path_span(model, other) ||
+                                     (one.volume == other.volume && one.span < other.span);
+        report_overlap(model, in_source_order ? one : other, in_source_order ? other : one, sink);
+      }
+}
+
+/// A mount replaces everything that the image has below its target.
+void check_hidden_files(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) {
+    for (const auto& [target, mount] : workload.mounts())
+      check_mount_target(model, workload, target, mount.key_span(), false, sink);
+    for (const auto& [target, tmpfs] : workload.tmpfs())
+      check_mount_target(model, workload, target, tmpfs.key_span(), true, sink);
+  }
+}
+
+/// Data outside of volumes is lost whenever the container is replaced.
+void check_persistent_data(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) {
+    const auto mounts = workload.mounts();
+    auto lost = data_directories(model, workload.image());
+    for (const auto& mount : mounts)
+      std::erase_if(lost, [&](const auto& directory) { return is_within(directory.path, mount.first); });
+    if (lost.empty()) continue;
+    std::vector<std::string> paths;
+    for (const auto& directory : lost) paths.push_back(fmt::format("`{}`", directory.path));
+    sink.report(catalog::lost_data, mounts.empty() ? workload->span : mounts.span(), workload->path,
+                enumerate(paths))
+        .with_note(lost.front().span, "the image declares its data directory here")
+        .with_hint(fmt::format("mount a volume: `mounts {{ \"{}\" = … }}`", lost.front().path));
+  }
+}
+
+/// If one volume requires a disk to be mounted, the other volumes on that disk should as well.
+void check_forgotten_requires_mount(const Model& model, DiagnosticSink& sink) {
+  const auto by_host = model::mounted_by_host(model);
+  std::set<DeclId> reported;
+  for (std::uint32_t host = 0; host < by_host.size(); ++host) {
+    std::vector<PathView> disks;
+    for (const auto& mount : by_host[host])
+      if (const auto disk = VolumeView(model[mount.volume]).requires_mount().at(HostId{host}))
+        disks.push_back(disk);
+    for (const auto& mount : by_host[host])
+      for (const auto disk : disks) {
+        const VolumeView volume(model[mount.volume]);
+        if (volume.requires_mount() || !is_within(mount.path, *disk) || !reported.insert(mount.volume).second)
+          continue;
+        const auto field = fmt::format("requires_mount = \"{}\"", *disk);
+        sink.report(catalog::forgotten_requires_mount, volume.host_path().span(), volume->path, *disk)
+            .with_note(disk.span(), "another volume on the same disk requires it")
+            .with_hint(fmt::format("add `{}` to this volume", field))
+            .with_fix(diagnostics::insertion_fix(volume->span, field));
+      }
+  }
+}
+
+/// Optional: every host directory must name its disk.
+void check_requires_mount(const Model& model, DiagnosticSink& sink) {
+  std::set<DeclId> reported;
+  for (const auto& mounts : model::mounted_by_host(model))
+    for (const auto& mount : mounts) {
+      const VolumeView volume(model[mount.volume]);
+      if (volume.host_path().is_set() && !volume.requires_mount() && reported.insert(mount.volume).second)
+        sink.report(catalog::no_requires_mount, volume.host_path().span(), volume->path)
+            .with_hint(
+                "add a mount point, such as `requires_mount = \"/disk/ssd\"`, so that no data is written to "
+                "the "
+                "root disk while that disk is not mounted");
+    }
+}
+
+/// A route over instances that each store their own data gives inconsistent answers.
+void check_balanced_state(const Model& model, DiagnosticSink& sink) {
+  for (const auto proxy : all<ProxyView>(model))
+    for (const auto& [name, route] : proxy.route()) {
+      if (!route.to() || route.only()) continue;
+      const auto target = model::as<Workload>(model[route.to()->owner]);
+      if (!target || instance_count(target) <= 1 ||
+          model::replication_of(model, *target).mode != model::Replication::Mode::unknown ||
+          data_directories(model, target.image()).empty())
+        continue;
+      sink.report(catalog::unknown_replication, route.to().span(), name, instance_count(target), target->path)
+          .with_note(target->span, "its image keeps data, and `replication` is not set")
+          .with_hint(
+              "run one instance, or set `replication` to \"replicated\" or \"stateless\" if any instance "
+              "can answer any request");
+    }
+}
+
+}  // namespace herdc::checks
