@@ -13,7 +13,7 @@ foreach(layer base diagnostics syntax format schema model types lower checks gra
     if(layer MATCHES "^(docker|mesos|marathon|haproxy|runbook)$")
       set(library herdc_backend)
     elseif(layer STREQUAL checks) # compiles whole clusters
-      set(library herdc_driver)
+      set(library herdc_pipeline)
     endif()
     herdc_unit_test(${layer} SOURCES ${sources} LINK ${library} Threads::Threads)
   endif()

@@ -7,9 +7,9 @@
 #include "compiler/base/memory_file_system.h"
 #include "compiler/checks/rules.h"
 #include "compiler/diagnostics/render_text.h"
-#include "compiler/driver/phases.h"
+#include "compiler/pipeline/compile.h"
 
-namespace herdc::driver {
+namespace herdc::pipeline {
 namespace {
 
 std::vector<domain::Rule> every_rule() {
@@ -24,7 +24,7 @@ std::string findings_of(const std::vector<domain::Rule>& rules, const Compilatio
   std::set<int> selected;
   for (const auto& code : diagnostics::all_codes()) selected.insert(code.number);
   DiagnosticSink sink;
-  for (const auto& cluster : outputs(compilation)) domain::run_rules(rules, cluster.model, selected, sink);
+  for (const auto& cluster : compilation.clusters) domain::run_rules(rules, cluster.model, selected, sink);
   return diagnostics::render_text(sink.sorted(), compilation.sources, {});
 }
 
@@ -85,4 +85,4 @@ service zookeeper from std.zookeeper.server {
 }
 
 }  // namespace
-}  // namespace herdc::driver
+}  // namespace herdc::pipeline
