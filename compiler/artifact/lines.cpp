@@ -7,8 +7,8 @@ namespace herdc::artifact {
 namespace {
 
 std::size_t line_count(std::string_view bytes) {
-  const auto feeds = static_cast<std::size_t>(std::count(bytes.begin(), bytes.end(), '\n'));
-  return feeds + (bytes.empty() || bytes.back() == '\n' ? 0 : 1);
+  const auto newlines = static_cast<std::size_t>(std::count(bytes.begin(), bytes.end(), '\n'));
+  return newlines + (bytes.empty() || bytes.back() == '\n' ? 0 : 1);
 }
 
 }  // namespace
@@ -16,7 +16,7 @@ std::size_t line_count(std::string_view bytes) {
 Lines& Lines::add(std::string_view text, std::span<const Span> origins) {
   bytes_ += text;
   end_line(origins);
-  for (auto feed = text.find('\n'); feed != std::string_view::npos; feed = text.find('\n', feed + 1))
+  for (auto newline = text.find('\n'); newline != std::string_view::npos; newline = text.find('\n', newline + 1))
     origins_.add(origins, fallback_);
   return *this;
 }
@@ -29,12 +29,12 @@ void Lines::start_over(Span fallback) {
 
 Lines& Lines::append(const Lines& other, std::span<const Span> also) {
   bytes_ += other.bytes_;
-  std::vector<Span> places;
+  std::vector<Span> spans;
   for (std::size_t line = 0; line < other.origins_.size(); ++line) {
     const auto own = other.origins_[line];
-    places.assign(own.begin(), own.end());
-    places.insert(places.end(), also.begin(), also.end());
-    origins_.add(places);
+    spans.assign(own.begin(), own.end());
+    spans.insert(spans.end(), also.begin(), also.end());
+    origins_.add(spans);
   }
   return *this;
 }
@@ -44,7 +44,7 @@ Artifact Lines::finish(std::string path, std::string owner, bool executable) con
 }
 
 Artifact Lines::finish(std::string path, std::string owner, bool executable) && {
-  bytes_.shrink_to_fit();  // it grew by doubling, and a tree has thousands
+  bytes_.shrink_to_fit();  // The spare capacity adds up over thousands of files.
   return {std::move(path), std::move(owner), executable, std::move(bytes_), std::move(origins_)};
 }
 

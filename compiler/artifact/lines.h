@@ -9,31 +9,31 @@
 
 namespace herdc::artifact {
 
-/// Writes a text line by line, each with the source places it comes from. Text that holds line feeds becomes
-/// several lines of the same origin.
+/// A builder for a generated file that records the source spans of each line.
 class Lines {
  public:
   explicit Lines(Span fallback) : fallback_(fallback) {}
 
   Lines& add(std::string_view text) { return add(text, std::span<const Span>{}); }
   Lines& add(std::string_view text, Span origin) { return add(text, std::span<const Span>{&origin, 1}); }
-  /// Unknown places are left out; when none remains the line belongs to the fallback.
+  /// Appends `text` and a newline. If `text` has several lines, they share the origins. Unknown spans are
+  /// dropped; if none is left, the line is attributed to the fallback span.
   Lines& add(std::string_view text, std::span<const Span> origins);
   Lines& add(std::string_view text, std::initializer_list<Span> origins) {
     return add(text, std::span<const Span>{origins.begin(), origins.size()});
   }
-  /// The same without a copy, for hundreds of thousands of lines: a text without a line feed is appended to
-  /// what `open_line` gives, and `end_line` ends it.
+  /// Returns the buffer, so that a line can be formatted in place. Append no newline, then call `end_line`.
   std::string& open_line() { return bytes_; }
   void end_line(std::span<const Span> origins) {
     bytes_ += '\n';
     origins_.add(origins, fallback_);
   }
-  /// For the next text, in the same memory: one of thousands does not grow piece by piece.
+  /// Clears the builder but keeps its memory for the next file.
   void start_over(Span fallback);
-  /// Its lines come from `also`, too.
+  /// Appends the lines of `other` and adds `also` to the origins of each.
   Lines& append(const Lines& other, std::span<const Span> also = {});
 
+  /// Returns the finished file; see `Artifact` for the parameters.
   Artifact finish(std::string path, std::string owner, bool executable) const&;
   Artifact finish(std::string path, std::string owner, bool executable) &&;
 
@@ -43,7 +43,8 @@ class Lines {
   LineOrigins origins_;
 };
 
-/// A file taken over byte for byte: line n comes from line n of `source`, and from where the file is `named`.
+/// Copies the source file `source` unchanged. Each line is attributed to its line in `source` and to `named`,
+/// the expression that names the file.
 Artifact copy(std::string path, std::string owner, bool executable, const SourceMap& sources, FileId source,
               Span named);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/base/assert.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
 
@@ -14,7 +15,7 @@ bool is_plain(char c) {
   return is_letter(c) || is_digit(c) || std::string_view("_./:@%+=-").find(c) != std::string_view::npos;
 }
 
-bool is_shown_as_it_is(std::string_view value) {
+bool is_printable_utf8(std::string_view value) {
   for (std::size_t at = 0; at < value.size();) {
     const auto decoded = utf8::decode(value, at);
     if (decoded.size == 0 || !utf8::is_safe_to_show(decoded.code_point)) return false;
@@ -33,13 +34,13 @@ std::string escaped(std::string_view bytes) {
   return text;
 }
 
-/// The sequence at `at` as it stands inside `$'…'`.
+/// Escapes the UTF-8 sequence at `at` for use inside `$'…'`.
 std::string ansi_c(std::string_view value, std::size_t at, std::size_t size) {
   const auto bytes = value.substr(at, std::max<std::size_t>(size, 1));
   if (bytes == "\n") return "\\n";
   if (bytes == "\t") return "\\t";
   if (bytes == "'" || bytes == "\\") return "\\" + std::string(bytes);
-  return size > 0 && is_shown_as_it_is(bytes) ? std::string(bytes) : escaped(bytes);
+  return size > 0 && is_printable_utf8(bytes) ? std::string(bytes) : escaped(bytes);
 }
 
 std::string ansi_c(std::string_view value) {
@@ -57,11 +58,12 @@ std::string ansi_c(std::string_view value) {
 ShellWord ShellWord::literal(std::string_view value) {
   if (!value.empty() && std::all_of(value.begin(), value.end(), is_plain))
     return ShellWord(std::string(value));
-  if (!is_shown_as_it_is(value)) return ShellWord(ansi_c(value));
+  if (!is_printable_utf8(value)) return ShellWord(ansi_c(value));
   return ShellWord("'" + replace_all(value, "'", "'\\''") + "'");
 }
 
 ShellWord ShellWord::variable(std::string_view name) {
+  HERDC_ASSERT(std::ranges::all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_'; }), "a shell variable must have a name that needs no quoting");
   return ShellWord("\"$" + std::string(name) + "\"");
 }
 

@@ -6,17 +6,16 @@
 
 namespace herdc::artifact {
 
-/// Linux takes no longer argument, its NUL included.
+/// The maximum length of a program argument in bytes. Source: Linux, `MAX_ARG_STRLEN` minus the final NUL.
 inline constexpr std::size_t longest_argument = 131071;
 
-/// A piece of a bash script that is one word, or part of one. The only way from data into a script: it is
-/// quoted here, whatever it holds.
+/// A safely quoted Bash word or part of a word. All data enters generated scripts through this class.
 class ShellWord {
  public:
-  /// Exactly these bytes (no NUL). Plain text stays as it is, other text stands in single quotes; bytes that
-  /// a terminal would not show as they are become `$'…'` with escapes, so that reading the script is safe.
+  /// Quotes `value`, which must not contain NUL. Plain strings are left as they are, and others get single
+  /// quotes. Unprintable bytes are escaped with `$'…'`, so that viewing the script in a terminal is safe.
   static ShellWord literal(std::string_view value);
-  /// `"$name"`; `name` is one of ours: letters, digits and `_`.
+  /// Returns `"$name"`. `name` must consist of letters, digits and `_`.
   static ShellWord variable(std::string_view name);
 
   ShellWord& operator+=(const ShellWord& other) { return text_ += other.text_, *this; }
@@ -28,7 +27,7 @@ class ShellWord {
   std::string text_;
 };
 
-/// Text for a comment: one line, printable.
+/// Converts `text` to one printable line for use in a comment.
 std::string comment_text(std::string_view text);
 
 }  // namespace herdc::artifact

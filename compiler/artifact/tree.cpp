@@ -30,29 +30,29 @@ bool is_device_name(std::string_view component) {
   return found != names.end() && (numbered == (found - names.begin() >= 4));
 }
 
-std::string component_problem(std::string_view component) {
+std::string validate_component(std::string_view component) {
   if (component.empty()) return "it has an empty component";
-  if (component == "." || component == "..") return fmt::format("`{}` is not a name", component);
+  if (component == "." || component == "..") return fmt::format("`{}` is not a file name", component);
   if (component.size() > max_component)
     return fmt::format("a component is longer than {} bytes", max_component);
-  // The one that begins a flag without a value: `?no-strict` in a directory that mesos-init-wrapper reads.
+  // mesos-init-wrapper marks a flag without a value by a leading `?`, as in the file `?no-strict`.
   const auto name = component.substr(component.starts_with('?') ? 1 : 0);
   if (name.empty() || !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c); }))
-    return fmt::format("`{}` has characters other than letters, digits and `. _ + -`", component);
-  if (component.front() == '-') return fmt::format("`{}` begins with a dash", component);
-  if (component.back() == '.') return fmt::format("`{}` ends in a dot", component);
-  if (is_git_metadata(component)) return fmt::format("`{}` belongs to git", component);
+    return fmt::format("`{}` contains characters other than letters, digits and `. _ + -`", component);
+  if (component.front() == '-') return fmt::format("`{}` starts with a dash", component);
+  if (component.back() == '.') return fmt::format("`{}` ends with a dot", component);
+  if (is_git_metadata(component)) return fmt::format("`{}` is reserved by Git", component);
   if (is_device_name(component)) return fmt::format("`{}` is a device name on Windows", component);
   return "";
 }
 
-std::string place_list(std::span<const Span> origins, const SourceMap& sources) {
-  std::vector<std::string> places;
+std::string format_origins(std::span<const Span> origins, const SourceMap& sources) {
+  std::vector<std::string> locations;
   for (const auto& span : origins) {
-    auto place = sources.place(span);
-    if (std::find(places.begin(), places.end(), place) == places.end()) places.push_back(std::move(place));
+    auto location = sources.place(span);
+    if (std::find(locations.begin(), locations.end(), location) == locations.end()) locations.push_back(std::move(location));
   }
-  return join(places, ", ");
+  return join(locations, ", ");
 }
 
 }  // namespace
@@ -71,30 +71,30 @@ void Tree::add(Artifact file) {
 std::string path_problem(std::string_view path) {
   if (path.size() > max_path) return fmt::format("it is longer than {} bytes", max_path);
   for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/')) {
-    if (auto problem = component_problem(path.substr(0, slash)); !problem.empty()) return problem;
+    if (auto problem = validate_component(path.substr(0, slash)); !problem.empty()) return problem;
     path.remove_prefix(slash + 1);
   }
-  return component_problem(path);
+  return validate_component(path);
 }
 
 std::vector<std::string> collisions(const std::vector<std::string_view>& paths) {
   std::unordered_map<std::string, std::string_view> by_lower_case(paths.size());
   std::vector<std::string> problems;
   for (const auto path : paths) {
-    const auto [known, fresh] = by_lower_case.emplace(to_lower(path), path);
-    if (!fresh) problems.push_back(fmt::format("`{}` and `{}` differ only in case", known->second, path));
+    const auto [known, is_new] = by_lower_case.emplace(to_lower(path), path);
+    if (!is_new) problems.push_back(fmt::format("`{}` and `{}` differ only in case", known->second, path));
   }
-  std::string_view free;  // a directory that no file is in the way of: neighbours lie in the same one
+  std::string_view checked_parent;  // The last directory without a collision. Adjacent paths often share it.
   for (const auto path : paths) {
     const auto parent = path.substr(0, path.rfind('/') + 1);
-    if (parent == free) continue;
+    if (parent == checked_parent) continue;
     const auto before = problems.size();
     for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1)) {
       const auto directory = by_lower_case.find(to_lower(path.substr(0, slash)));
       if (directory != by_lower_case.end())
-        problems.push_back(fmt::format("`{}` is a file, and a directory of `{}`", directory->second, path));
+        problems.push_back(fmt::format("`{}` is both a file and a parent directory of `{}`", directory->second, path));
     }
-    if (problems.size() == before) free = parent;
+    if (problems.size() == before) checked_parent = parent;
   }
   return problems;
 }
@@ -103,7 +103,7 @@ std::string dump(const Tree& tree, const SourceMap& sources) {
   std::string text;
   for (const auto& [path, artifact] : tree.artifacts)
     for (std::size_t i = 0; i < artifact.origins.size(); ++i)
-      text += fmt::format("{}:{} <- {}\n", path, i + 1, place_list(artifact.origins[i], sources));
+      text += fmt::format("{}:{} <- {}\n", path, i + 1, format_origins(artifact.origins[i], sources));
   return text;
 }
 

@@ -11,21 +11,21 @@
 
 namespace herdc::artifact {
 
-/// One generated file. Every line of `bytes` knows the source places that it comes from.
+/// A generated file and the source spans that each of its lines comes from.
 struct Artifact {
-  std::string path;  ///< relative to the tree, with `/`; see valid_path
+  std::string path;  ///< Relative to the tree and separated by `/`; see `validate_path`.
   std::string
-      owner;  ///< "service zookeeper": the declaration that wants this file; "cluster x" for shared ones
+      owner;  ///< The declaration that produces it: "service zookeeper", or "cluster x" if shared.
   bool executable = false;
   std::string bytes;
   LineOrigins origins;
 };
 
-/// Phase 7's result: the whole output in memory, sorted by path.
+/// The generated directory of one cluster, held in memory and sorted by path.
 struct Tree {
-  std::string name;  ///< directory below the output directory: the cluster's name
+  std::string name;  ///< The cluster's name, which is the subdirectory of the output directory.
   std::map<std::string, Artifact> artifacts;
-  std::size_t size = 0;  ///< bytes of all files passed to `add`
+  std::size_t size = 0;  ///< Total bytes of all files passed to `add`.
   std::size_t max_size = std::numeric_limits<std::size_t>::max();
 
   /// Adds or replaces a file. Once `max_size` is exceeded, files are counted but not stored.
@@ -33,16 +33,17 @@ struct Tree {
   bool is_too_large() const { return size > max_size; }
 };
 
-/// Why `path` must not be written below a tree, or "" when it may: components of `[A-Za-z0-9._+-]` that do
-/// not begin with `-` or are `.`, `..`, git metadata, `git~…`, a Windows device name, or longer than 255
-/// bytes.
+/// Checks that `path` is safe to write below a tree on any file system. Returns the reason if not, else "".
+///
+/// Components must match `[A-Za-z0-9._+-]+`, have at most 255 bytes, and neither start with `-` nor end with
+/// `.`. Git metadata and Windows device names are rejected.
 std::string path_problem(std::string_view path);
 
-/// Paths that cannot stand beside each other: equal but for case, or a file where another path has a
-/// directory. One sentence per pair.
+/// Finds paths that cannot coexist, because they differ only in case or because one is a file and a parent
+/// directory of another. Returns one message per pair.
 std::vector<std::string> collisions(const std::vector<std::string_view>& paths);
 
-/// `--print=artifacts`: `path:line <- file:line`, further places after a comma, for every line of every file.
+/// Formats the origins of every line for `--print=artifacts`, as `path:line <- file:line, file:line`.
 std::string dump(const Tree& tree, const SourceMap& sources);
 
 }  // namespace herdc::artifact

@@ -5,7 +5,7 @@
 namespace herdc::dockerfile {
 namespace {
 
-/// Which quotes a text is in after each of its characters.
+/// Tracks the open quotes while a string is read character by character.
 class Quotes {
  public:
   void read(char c) {
@@ -26,7 +26,7 @@ class Quotes {
   bool escaped_ = false;
 };
 
-/// Cuts words into pipelines of commands.
+/// Splits words into pipelines of commands.
 class Splitter {
  public:
   std::vector<Pipeline> run(const std::vector<std::string>& words) {
@@ -70,7 +70,7 @@ class Splitter {
     }
   }
 
-  // `2>&1` and `&>file` part no commands.
+  // The `&` in `2>&1` and `&>file` does not separate commands.
   static bool is_redirection(std::string_view text, std::size_t at) {
     return (at > 0 && text[at - 1] == '>') || text.substr(at + 1).starts_with('>');
   }
@@ -112,8 +112,7 @@ bool is_assignment(std::string_view word) {
                      [](char c) { return is_letter(c) || is_digit(c) || c == '_'; });
 }
 
-/// Behind the `-c` of `bash -o pipefail -c`, where the command goes on that the shell at `shell` is given;
-/// the end when it is given none.
+/// Returns the index after the `-c` of the shell at index `shell`, or `command.size()` if there is no `-c`.
 std::size_t inner_command(const Command& command, std::size_t shell) {
   for (auto at = shell + 1; at < command.size() && command[at].text.starts_with('-'); ++at) {
     const std::string_view flag = command[at].text;
@@ -123,14 +122,14 @@ std::size_t inner_command(const Command& command, std::size_t shell) {
   return command.size();
 }
 
-/// Looks for a program from `at` on; `each` is told of the wrappers in front of it.
+/// Finds the program at or after `at`, and calls `each` for every wrapper before it.
 template <class Each>
 std::size_t find_program(const Command& command, std::size_t at, Each each) {
   bool wrapped = false;
   for (; at < command.size() && command[at].text != substitution; ++at) {
     const std::string_view word = command[at].text;
     if (is_one_of(wrappers, base_name(word))) {
-      // `command -v x` only says where x is.
+      // `command -v x` locates x without running it.
       if (word == "command" && at + 1 < command.size() && to_lower(command[at + 1].text) == "-v")
         return command.size();
       each(at);
@@ -144,7 +143,7 @@ std::size_t find_program(const Command& command, std::size_t at, Each each) {
   return command.size();
 }
 
-/// Follows `sh -c '…'` inwards; `each` is told of every wrapper, and every shell on the way.
+/// Descends into `sh -c '…'`, and calls `each` for every wrapper and shell that it passes.
 template <class Each>
 std::size_t find_inner_program(const Command& command, std::size_t at, Each each) {
   for (auto program = find_program(command, at, each);;) {
@@ -156,8 +155,8 @@ std::size_t find_inner_program(const Command& command, std::size_t at, Each each
   }
 }
 
-/// Whether the end of a line behind this word ends no command.
-bool goes_on(std::string_view word) {
+/// Returns whether a command continues on the next line after `word`.
+bool continues_command(std::string_view word) {
   return word == ";" || word.ends_with("|") || word.ends_with("&&") || word.ends_with('\\');
 }
 
@@ -173,7 +172,7 @@ std::vector<std::string> shell_words(std::string_view text) {
   for (const char c : text) {
     if (c == '\n') {
       end_word();
-      if (words.size() > 1 && !goes_on(words[words.size() - 2])) {
+      if (words.size() > 1 && !continues_command(words[words.size() - 2])) {
         words.back() += ';';  // empty until now
         words.emplace_back();
       }

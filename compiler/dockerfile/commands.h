@@ -7,23 +7,23 @@
 #include <string_view>
 #include <vector>
 
-/// Shell text as commands, as far as it can be seen without running it. Not a shell's parser: quotes count
-/// for nothing, so that what is handed to `sh -c '…'` is seen, too.
+/// A rough, static analysis of shell commands. It ignores quotes on purpose, so that it also sees the
+/// commands inside `sh -c '…'`.
 namespace herdc::dockerfile {
 
-inline constexpr std::string_view substitution = "$(";  ///< also for `<(…)` and backticks
+inline constexpr std::string_view substitution = "$(";  ///< The token for `$(`, `<(` and a backtick.
 
 struct Token {
   std::string text;
-  std::size_t word;  ///< which of the words holds it
+  std::size_t word;  ///< Index of the input word that contains the token.
 };
 using Command = std::vector<Token>;
 using Pipeline = std::vector<Command>;
 
-/// Shell text cut at blanks; a line's end that ends a command is the word `;`. Comments are left out.
+/// Splits a shell script at whitespace and drops comments. A newline that ends a command becomes `;`.
 std::vector<std::string> shell_words(std::string_view text);
 
-/// Pipelines of commands.
+/// Groups the result of `shell_words` into pipelines of commands.
 std::vector<Pipeline> split_commands(const std::vector<std::string>& words);
 
 template <std::size_t n>
@@ -34,19 +34,21 @@ bool is_one_of(const std::array<std::string_view, n>& list, std::string_view wor
 inline constexpr std::array<std::string_view, 6> shells = {"sh", "bash", "dash", "ash", "ksh", "zsh"};
 inline constexpr std::array<std::string_view, 3> evaluators = {"eval", "source", "."};
 
-/// python, python3, python3.11, perl, ruby, node, php.
+/// Returns whether `name` is an interpreter other than a shell: python (any version), perl, ruby, node or php.
 bool is_other_interpreter(std::string_view name);
+/// Returns whether `name` is a program that downloads files, such as curl.
 bool is_fetcher(std::string_view name);
 
+/// Returns the last component of `path`.
 std::string_view base_name(std::string_view path);
 
-/// Where the program stands that a command runs, from `at` on; the end when there is none.
+/// Returns the index of the program at or after `at`, skipping assignments and wrappers such as `sudo`.
+/// Returns `command.size()` if there is none.
 std::size_t program_at(const Command& command, std::size_t at);
-/// The same, where `sh -c 'x'` runs x.
+/// Works like `program_at`, but returns the index of `x` for `sh -c 'x'`.
 std::size_t inner_program_at(const Command& command, std::size_t at);
 
-/// Where the programs stand that a command runs, itself and in substitutions: of `sudo sh -c 'a $(b)'` sudo,
-/// sh, a and b.
+/// Returns the indices of all programs that a command runs: sudo, sh, a and b for `sudo sh -c 'a $(b)'`.
 std::vector<std::size_t> programs_of(const Command& command);
 
 }  // namespace herdc::dockerfile

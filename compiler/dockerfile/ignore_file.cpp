@@ -6,7 +6,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
-#include "compiler/dockerfile/spaces.h"
+#include "compiler/dockerfile/arguments.h"
 
 namespace herdc::dockerfile {
 namespace {

@@ -8,44 +8,44 @@
 #include <optional>
 
 #include "compiler/base/text.h"
-#include "compiler/dockerfile/add.h"
-#include "compiler/dockerfile/spaces.h"
+#include "compiler/dockerfile/arguments.h"
+#include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/validate.h"
 
 namespace herdc::dockerfile {
 namespace {
 
-bool is_blank(char c) {
+bool is_line_space(char c) {
   return c == ' ' || c == '\t' || c == '\r' || c == '\v' || c == '\f';
 }
 
-std::size_t skip_blanks(std::string_view text, std::size_t at, std::size_t end) {
-  while (at < end && is_blank(text[at])) ++at;
+std::size_t skip_spaces(std::string_view text, std::size_t at, std::size_t end) {
+  while (at < end && is_line_space(text[at])) ++at;
   return at;
 }
 
-/// The end of the text of a line, without blanks.
+/// Returns the end of `line` without trailing whitespace.
 std::size_t trimmed_end(std::string_view text, Range line) {
   auto end = line.end;
-  while (end > line.begin && is_blank(text[end - 1])) --end;
+  while (end > line.begin && is_line_space(text[end - 1])) --end;
   return end;
 }
 
-/// The line at `at` without its line feed.
+/// Returns the line that starts at `at`, without its newline.
 Range line_at(std::string_view text, std::size_t at) {
   return {at, std::min(text.find('\n', at), text.size())};
 }
 
 bool is_comment(std::string_view text, Range line) {
-  const auto first = skip_blanks(text, line.begin, line.end);
+  const auto first = skip_spaces(text, line.begin, line.end);
   return first < line.end && text[first] == '#';
 }
 
 bool is_empty(std::string_view text, Range line) {
-  return skip_blanks(text, line.begin, line.end) == line.end;
+  return skip_spaces(text, line.begin, line.end) == line.end;
 }
 
-/// An instruction with its continuation lines joined; `at[i]` is where byte i of `text` stands in the file.
+/// An instruction with its continuation lines joined. `at[i]` is the file offset of byte i of `text`.
 struct Joined {
   std::string text;
   std::vector<std::size_t> at;
@@ -83,10 +83,10 @@ Range range_of(const Joined& joined, std::string_view part) {
 /// Splits at ASCII whitespace. The results are views into `text`.
 std::vector<std::string_view> split_words(std::string_view text) {
   std::vector<std::string_view> words;
-  for (auto at = skip_blanks(text, 0, text.size()); at < text.size();
-       at = skip_blanks(text, at, text.size())) {
+  for (auto at = skip_spaces(text, 0, text.size()); at < text.size();
+       at = skip_spaces(text, at, text.size())) {
     const auto begin = at;
-    while (at < text.size() && !is_blank(text[at])) ++at;
+    while (at < text.size() && !is_line_space(text[at])) ++at;
     words.push_back(text.substr(begin, at - begin));
   }
   return words;
@@ -121,7 +121,7 @@ class Parser {
   }
 
  private:
-  // docker looks for directives until the first line that is none.
+  // Docker stops looking for directives at the first line that is not one.
   void read_directives() {
     if (text_.starts_with("\xef\xbb\xbf")) at_ = 3;
     if (text_.substr(at_).starts_with("#!")) at_ = std::min(line_at(text_, at_).end + 1, text_.size());
@@ -138,7 +138,7 @@ class Parser {
     comment.remove_prefix(comment.find('#') + 1);
     const auto equals = comment.find('=');
     if (equals == std::string_view::npos) return "";
-    const auto begin = skip_blanks(comment, 0, equals);
+    const auto begin = skip_spaces(comment, 0, equals);
     const auto name = to_lower(comment.substr(begin, trimmed_end(comment, {begin, equals}) - begin));
     constexpr std::array known = {"syntax", "escape", "check"};
     return std::find(known.begin(), known.end(), name) == known.end() ? "" : name;
@@ -152,7 +152,7 @@ class Parser {
       const auto line = without_unicode_indent(line_at(text_, at_));
       at_ = line.end + 1;
       if (is_comment(text_, line) || is_empty(text_, line)) {
-        more = !joined.text.empty();  // docker skips such lines inside an instruction
+        more = !joined.text.empty();  // Docker skips such lines inside an instruction.
         continue;
       }
       more = add_line(joined, line);
@@ -163,7 +163,7 @@ class Parser {
 
   /// Reports and skips non-ASCII spaces at the start of a line. Docker skips them, but other builders do not.
   Range without_unicode_indent(Range line) {
-    auto end = skip_blanks(text_, line.begin, line.end);
+    auto end = skip_spaces(text_, line.begin, line.end);
     if (end == line.end || space_size(text_, end) == 0) return line;
     report_unicode_space(text_.substr(end), {end, end + space_size(text_, end)});
     while (end < line.end && space_size(text_, end) > 0) end += space_size(text_, end);
@@ -192,7 +192,7 @@ class Parser {
     }
   }
 
-  /// Whether the next line goes on.
+  /// Appends `line` and returns whether the instruction continues on the next line.
   bool add_line(Joined& joined, Range line) {
     const auto end = trimmed_end(text_, line);
     if (text_[end - 1] != '\\') {
@@ -200,7 +200,7 @@ class Parser {
       return false;
     }
     if (end - line.begin >= 2 && text_[end - 2] == '\\')
-      file_.doubts.push_back({Doubt::Kind::double_backslash, {end - 2, end}});
+      file_.ambiguities.push_back({Ambiguity::Kind::double_backslash, {end - 2, end}});
     append(joined, text_, {line.begin, end - 1});
     return true;
   }
@@ -220,7 +220,7 @@ class Parser {
     for (; word != words.end() && word->starts_with("--"); ++word) {
       instruction.flags.push_back(located(*word));
       if (word->find_first_of("\"'\\") != std::string_view::npos)
-        file_.doubts.push_back({Doubt::Kind::quoted_flag, range_of(joined, *word)});
+        file_.ambiguities.push_back({Ambiguity::Kind::quoted_flag, range_of(joined, *word)});
       for (const auto source : flag_sources(instruction.keyword, *word))
         if (!source.empty()) instruction.sources.push_back(located(source));
     }
@@ -236,7 +236,7 @@ class Parser {
     for (std::size_t i = 0; i < words.size(); ++i) {
       const auto terminator = heredoc_terminator(words[i], i + 1 < words.size() ? words[i + 1] : "");
       if (!terminator) continue;
-      file_.doubts.push_back({Doubt::Kind::heredoc, range_of(joined, words[i])});
+      file_.ambiguities.push_back({Ambiguity::Kind::heredoc, range_of(joined, words[i])});
       skip_heredoc(*terminator);
     }
   }
@@ -246,7 +246,7 @@ class Parser {
     for (auto at = at_; at < text_.size() && !unterminated_heredoc_;) {
       const auto line = line_at(text_, at);
       at = line.end + 1;
-      const auto end = trimmed_end(text_, line), begin = skip_blanks(text_, line.begin, end);
+      const auto end = trimmed_end(text_, line), begin = skip_spaces(text_, line.begin, end);
       if (text_.substr(begin, end - begin) != terminator) continue;
       at_ = at;
       return;
@@ -260,21 +260,21 @@ class Parser {
   File file_;
 };
 
-/// The stages so far, by number and by name.
+/// The stages seen so far, which can be referenced by index or by name.
 class Stages {
  public:
-  bool knows(std::string_view reference) const {
+  bool contains(std::string_view reference) const {
     const auto name = to_lower(reference);
     if (std::find(names_.begin(), names_.end(), name) != names_.end()) return true;
     const bool number = !name.empty() && name.size() < 6 && std::all_of(name.begin(), name.end(), is_digit);
-    // The last stage is the one that asks: it is not an earlier one.
+    // The last stage contains the reference, so it is not an earlier stage.
     return number && !names_.empty() && std::stoul(name) < names_.size() - 1;
   }
-  bool knows_name(std::string_view reference) const {
+  bool contains_name(std::string_view reference) const {
     const auto name = to_lower(reference);
     return !name.empty() && std::find(names_.begin(), names_.end(), name) != names_.end();
   }
-  bool names_itself(std::string_view reference) const {
+  bool is_current(std::string_view reference) const {
     return !names_.empty() && !names_.back().empty() && names_.back() == to_lower(reference);
   }
   void add(const Instruction& from) {
@@ -310,14 +310,14 @@ std::vector<Reference> references(const File& file) {
   for (const auto& instruction : file.instructions) {
     if (instruction.keyword == "FROM" && !instruction.words.empty()) {
       const auto& word = instruction.words[0];
-      found.push_back({word.text, word.range, true, stages.knows_name(word.text)});
+      found.push_back({word.text, word.range, true, stages.contains_name(word.text)});
       stages.add(instruction);
     }
     for (const auto& source : instruction.sources) {
       // Only COPY accepts the index of a stage. In a mount, a number is the name of an image.
       const bool stage =
-          instruction.keyword == "COPY" ? stages.knows(source.text) : stages.knows_name(source.text);
-      found.push_back({source.text, source.range, false, stage && !stages.names_itself(source.text)});
+          instruction.keyword == "COPY" ? stages.contains(source.text) : stages.contains_name(source.text);
+      found.push_back({source.text, source.range, false, stage && !stages.is_current(source.text)});
     }
   }
   return found;

@@ -5,12 +5,11 @@
 #include <string_view>
 #include <vector>
 
-/// Dockerfiles as docker's own parsers see them, as far as it matters for what an image is made from. Where
-/// the parsers of different docker versions would read different things, `Doubt` says so: the same text must
-/// not be two images.
+/// A Dockerfile parser that covers the constructs which determine the inputs of an image. Constructs that
+/// Docker versions parse differently are reported as an `Ambiguity`, so that one file always means one image.
 namespace herdc::dockerfile {
 
-/// A half-open range of bytes of the file.
+/// A half-open range of byte offsets in the file.
 struct Range {
   std::size_t begin = 0;
   std::size_t end = 0;
@@ -22,34 +21,34 @@ struct Word {
 };
 
 struct Instruction {
-  std::string keyword;      ///< upper case
-  std::vector<Word> flags;  ///< "--from=x", before the first other word
-  std::vector<Word> words;  ///< the rest, cut at blanks
+  std::string keyword;      ///< In uppercase.
+  std::vector<Word> flags;  ///< Leading options, such as "--from=x".
+  std::vector<Word> words;  ///< The remaining arguments, split at whitespace.
   Range range;
   Range keyword_range;
   Word arguments;             ///< All of `words`, with the original spacing.
   std::vector<Word> sources;  ///< The values of `COPY --from=` and of `from=` in `RUN --mount`.
 };
 
-/// Something that herdc does not understand, or that builders reject.
+/// A construct that builders reject or that herdc does not understand.
 struct SyntaxError {
   std::string message;
   Range range;
   std::string hint;
 };
 
-/// A line in the head of the file that changes how the rest is read: `# syntax=…`, `# escape=…`, `# check=…`.
+/// A parser directive at the top of the file: `# syntax=…`, `# escape=…` or `# check=…`.
 struct Directive {
   std::string name;
   Range range;
 };
 
-/// A place that docker versions read differently.
-struct Doubt {
+/// A construct that different versions of Docker parse differently.
+struct Ambiguity {
   enum class Kind {
-    double_backslash,  ///< a line that ends in `\\`: a continuation or not
-    heredoc,           ///< `<<EOF`: several lines, or a word
-    quoted_flag,       ///< quotes or `\` in a flag
+    double_backslash,  ///< A line that ends in `\\` may or may not continue.
+    heredoc,           ///< `<<EOF` may start a here-document or be an ordinary word.
+    quoted_flag,       ///< A flag contains quotes or a backslash.
   } kind;
   Range range;
 };
@@ -57,25 +56,26 @@ struct Doubt {
 struct File {
   std::vector<Directive> directives;
   std::vector<Instruction> instructions;
-  std::vector<Doubt> doubts;
+  std::vector<Ambiguity> ambiguities;
   std::vector<SyntaxError> errors;
 };
+/// Parses a Dockerfile. Syntax errors are collected in the result, and parsing continues after them.
 File parse(std::string_view text);
-/// What an image is made by: the instructions behind the last FROM.
+/// Returns the instructions of the final stage, which follow the last FROM.
 std::vector<Instruction> last_stage(std::string_view text);
 
-/// What an instruction takes files from.
+/// An image or a stage that an instruction takes files from.
 struct Reference {
   std::string text;
-  Range range;            ///< of the reference alone
-  bool is_from = false;   ///< the FROM of a stage; otherwise `COPY --from` or `RUN --mount=…,from=…`
-  bool is_stage = false;  ///< names an earlier stage of the file
+  Range range;
+  bool is_from = false;   ///< False for `COPY --from` and `RUN --mount=…,from=…`.
+  bool is_stage = false;  ///< True if it names an earlier stage of the file.
 };
-/// In the order of the file.
+/// Returns all references in file order.
 std::vector<Reference> references(const File& file);
 std::vector<Reference> references(std::string_view text);
 
-/// `name@sha256:<64 hex digits>`, with or without a tag before the `@`.
+/// Returns whether `reference` has the form `name[:tag]@sha256:<64 hex digits>`.
 bool is_pinned(std::string_view reference);
 
 }  // namespace herdc::dockerfile

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-/// Heuristics that recognise passwords, tokens and private keys in plain text.
+/// Heuristics that recognize passwords, tokens and private keys in plain text.
 namespace herdc::dockerfile {
 
 /// Returns whether the setting `name` has a literal secret as its `value`.
@@ -20,7 +20,7 @@ bool has_url_password(std::string_view text);
 
 /// Searches a shell command, a list of options, a URL or JSON for a setting that `looks_like_secret`.
 ///
-/// Recognises `NAME=value`, `--name value` and `"name": "value"`. Returns the first such name as it is
+/// Recognizes `NAME=value`, `--name value` and `"name": "value"`. Returns the first such name as it is
 /// written.
 std::optional<std::string> find_embedded_secret(std::string_view text);
 
@@ -33,5 +33,14 @@ std::optional<std::string> find_secret(std::string_view name, std::string_view t
 
 /// Returns `argument` if it is a long option whose value is the next argument, and an empty string otherwise.
 std::string_view pending_option(std::string_view argument);
+
+
+
+/// Classifies a file that is likely to contain secrets.
+///
+/// Returns "a private key", which is recognized by `bytes`, or "an environment file", which is recognized by
+/// the last component of `path`. Returns std::nullopt for any other file, including templates such as
+/// `.env.example`.
+std::optional<std::string_view> secret_file_kind(std::string_view path, std::string_view bytes);
 
 }  // namespace herdc::dockerfile

@@ -1,38 +1,53 @@
 #pragma once
 
+#include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace herdc::dockerfile {
 
-/// What a careful reader objects to in a step.
+/// A questionable operation in a RUN step.
 struct Finding {
   enum class Kind {
-    piped_download,      ///< `by` fetches what `what` runs: `curl … | sh`, or an interpreter's own fetching
-    unchecked_download,  ///< `what` is a file that `by` fetched, run before any checksum is compared
-    unpinned_package,    ///< `what` is installed by `by` without a version
-    sudo,                ///< `what` is run
-    docker,              ///< `what` is run
-    unpacking,           ///< `what` unpacks archives
+    piped_download,      ///< The interpreter `subject` runs what `tool` downloads, as in `curl … | sh`.
+    unchecked_download,  ///< The file `subject`, downloaded by `tool`, is run before any checksum is verified.
+    unpinned_package,    ///< `tool` installs the package `subject` without a version.
+    sudo,                ///< `subject` is sudo or doas.
+    docker,              ///< `subject` is a container engine.
+    unpacking,           ///< `subject` extracts an archive.
   } kind;
-  std::string what;
-  std::string by;
-  std::size_t word = 0;  ///< where, among the words of the step
+  std::string subject;
+  std::string tool;
+  std::size_t word = 0;  ///< Index of the offending word in the step.
 };
 
-/// The steps of one stage, one after the other: what one has fetched another may run.
+/// An analysis of the RUN steps of one stage. It remembers downloads, because a later step may run them.
 class Stage {
  public:
-  /// `words` are those of a shell command, cut at blanks.
+  /// Analyzes the next step. `words` is its shell command, split at whitespace.
   std::vector<Finding> run(const std::vector<std::string>& words);
 
  private:
-  std::map<std::string, std::string, std::less<>> fetched_;  ///< unchecked: name of the file → fetcher
+  std::map<std::string, std::string, std::less<>> fetched_;  ///< Maps each unverified file to the program that downloaded it.
 };
 
-/// Whether a program that unpacks takes an archive of this kind ("tar", "gzip", "zip", …).
+/// Returns whether the extractor `program` can read an archive of this format ("tar", "gzip", "zip", …).
 bool unpacks(std::string_view program, std::string_view kind);
+
+
+
+/// A shell command that runs a download directly: `curl … | sh` or `sh -c "$(wget …)"`.
+struct Download {
+  std::string fetcher;      ///< "curl"
+  std::string interpreter;  ///< "sh"
+  std::size_t word = 0;     ///< Index of the word that contains the fetcher.
+};
+
+/// Returns the first piped download in a shell command that is split at whitespace.
+/// Downloads that are written to a file first are found by `Stage` instead.
+std::optional<Download> piped_download(const std::vector<std::string>& words);
 
 }  // namespace herdc::dockerfile

@@ -11,7 +11,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 
 namespace herdc::dockerfile {
 namespace {
@@ -93,7 +93,7 @@ MaybeError check_instruction_flags(const Instruction& instruction, const Instruc
   }
   std::set<std::string> seen;
   for (const auto& flag : instruction.flags) {
-    if (flag.text.find_first_of("\"'\\") != std::string::npos) continue;  // Reported as a `Doubt`.
+    if (flag.text.find_first_of("\"'\\") != std::string::npos) continue;  // Reported as an `Ambiguity`.
     const auto name = before_equals(flag.text);
     if (!has_name(names, name))
       return SyntaxError{fmt::format("unknown flag `{}` for {}", name, rule.keyword), flag.range,

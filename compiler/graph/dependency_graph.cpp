@@ -21,15 +21,15 @@ using model::Model;
 
 using Boost = boost::adjacency_list<boost::setS, boost::vecS, boost::directedS>;
 
-/// One kind of edges over some declarations. Vertices follow the emitted names, and so do the arcs of each,
-/// so that ties do too. An arc leads from a declaration to one that it needs.
-struct Part {
+/// The edges of one kind between a set of declarations. An arc leads from a declaration to its dependency.
+/// Vertices and arcs are sorted by emitted name, which makes the topological order deterministic.
+struct Subgraph {
   std::vector<DeclId> vertices;
   std::map<DeclId, std::size_t> index;
   std::map<std::pair<std::size_t, std::size_t>, const Edge*> arcs;
   Boost graph;
 
-  Part(std::vector<DeclId> sorted, const std::vector<Edge>& edges, EdgeKind kind)
+  Subgraph(std::vector<DeclId> sorted, const std::vector<Edge>& edges, EdgeKind kind)
       : vertices(std::move(sorted)), graph(vertices.size()) {
     for (std::size_t i = 0; i < vertices.size(); ++i) index.emplace_hint(index.end(), vertices[i], i);
     for (const auto& edge : edges)
@@ -44,43 +44,43 @@ struct Part {
   }
 };
 
-/// The shortest way from `start` back to itself inside its component.
-std::vector<const Edge*> shortest_cycle(const Part& part, std::size_t start,
+/// Returns the shortest cycle through `start` within its strongly connected component.
+std::vector<const Edge*> shortest_cycle(const Subgraph& subgraph, std::size_t start,
                                         const std::vector<int>& component) {
   std::map<std::size_t, std::size_t> came_from;
-  std::deque<std::size_t> open{start};
-  while (!open.empty()) {
-    const auto at = open.front();
-    open.pop_front();
-    for (const auto next : boost::make_iterator_range(adjacent_vertices(at, part.graph))) {
+  std::deque<std::size_t> queue{start};
+  while (!queue.empty()) {
+    const auto at = queue.front();
+    queue.pop_front();
+    for (const auto next : boost::make_iterator_range(adjacent_vertices(at, subgraph.graph))) {
       if (component[next] != component[start] || came_from.contains(next)) continue;
       came_from[next] = at;
       if (next == start)
-        open.clear();
+        queue.clear();
       else
-        open.push_back(next);
+        queue.push_back(next);
       if (next == start) break;
     }
     if (came_from.contains(start)) break;
   }
   std::vector<const Edge*> cycle;
   for (auto at = start; cycle.empty() || at != start; at = came_from[at])
-    cycle.push_back(part.arcs.at({came_from[at], at}));
+    cycle.push_back(subgraph.arcs.at({came_from[at], at}));
   std::reverse(cycle.begin(), cycle.end());
-  // An order that somebody asked for is easier to give up than a value.
-  const auto asked =
+  // Start at an `after` edge if there is one, because it is easier to remove than the use of a value.
+  const auto explicit_edge =
       std::find_if(cycle.begin(), cycle.end(), [](const auto* edge) { return edge->named_in_after; });
-  if (asked != cycle.end()) std::rotate(cycle.begin(), asked, cycle.end());
+  if (explicit_edge != cycle.end()) std::rotate(cycle.begin(), explicit_edge, cycle.end());
   return cycle;
 }
 
-std::string_view way_out_of(const std::vector<const model::Edge*>& cycle) {
-  if (cycle.size() == 1) return "leave it out: nothing waits for itself";
+std::string_view cycle_hint(const std::vector<const model::Edge*>& cycle) {
+  if (cycle.size() == 1) return "remove this dependency: a declaration cannot depend on itself";
   const auto named =
       std::count_if(cycle.begin(), cycle.end(), [](const auto* e) { return e->named_in_after; });
-  if (named == static_cast<std::ptrdiff_t>(cycle.size())) return "leave one of them out of `after`";
-  if (named > 0) return "leave it out of `after`, or read the value of the other as `unordered(x)`";
-  return "`unordered(x)` reads a value without waiting for the other service to start";
+  if (named == static_cast<std::ptrdiff_t>(cycle.size())) return "remove one of these entries from `after`";
+  if (named > 0) return "remove the entry from `after`, or read the other service's value with `unordered(x)`";
+  return "use `unordered(x)` to read a value without waiting for the other service to start";
 }
 
 void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, DiagnosticSink& sink) {
@@ -91,25 +91,25 @@ void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, Dia
   for (const auto* edge : cycle)
     diagnostic.with_note(
         edge->span,
-        fmt::format("`{}` needs `{}` here{}", model[edge->from].path, model[edge->to].path,
-                    edge->through.valid() ? fmt::format(", by way of `{}`", model[edge->through].path) : ""));
-  if (cycle.front()->kind == EdgeKind::starts) diagnostic.with_hint(std::string(way_out_of(cycle)));
+        fmt::format("`{}` depends on `{}` here{}", model[edge->from].path, model[edge->to].path,
+                    edge->through.valid() ? fmt::format(", through `{}`", model[edge->through].path) : ""));
+  if (cycle.front()->kind == EdgeKind::starts) diagnostic.with_hint(std::string(cycle_hint(cycle)));
   if (cycle.front()->named_in_after) diagnostic.with_fix(diagnostics::removal_fix(cycle.front()->span));
 }
 
-/// One report per group of declarations that depend on each other.
-bool report_cycles(const Model& model, const Part& part, DiagnosticSink& sink) {
-  std::vector<int> component(part.vertices.size());
+/// Reports one cycle per strongly connected component. Returns whether there was any.
+bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink& sink) {
+  std::vector<int> component(subgraph.vertices.size());
   if (component.empty()) return false;
   boost::strong_components(
-      part.graph, boost::make_iterator_property_map(component.begin(), get(boost::vertex_index, part.graph)));
+      subgraph.graph, boost::make_iterator_property_map(component.begin(), get(boost::vertex_index, subgraph.graph)));
   std::map<int, std::vector<std::size_t>> groups;
   for (std::size_t i = 0; i < component.size(); ++i) groups[component[i]].push_back(i);
   bool found = false;
   for (const auto& [id, members] : groups) {
     const auto start = members.front();  // the first by name
-    if (members.size() == 1 && !part.arcs.contains({start, start})) continue;
-    report_cycle(model, shortest_cycle(part, start, component), sink);
+    if (members.size() == 1 && !subgraph.arcs.contains({start, start})) continue;
+    report_cycle(model, shortest_cycle(subgraph, start, component), sink);
     found = true;
   }
   return found;
@@ -117,64 +117,64 @@ bool report_cycles(const Model& model, const Part& part, DiagnosticSink& sink) {
 
 std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind,
                           DiagnosticSink& sink) {
-  const Part part(std::move(vertices), model.edges, kind);
-  if (part.arcs.empty()) return part.vertices;
-  if (report_cycles(model, part, sink)) return {};
+  const Subgraph subgraph(std::move(vertices), model.edges, kind);
+  if (subgraph.arcs.empty()) return subgraph.vertices;
+  if (report_cycles(model, subgraph, sink)) return {};
   std::vector<std::size_t> sorted;
-  boost::topological_sort(part.graph, std::back_inserter(sorted));  // needed ones come first
+  boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
   std::vector<DeclId> result;
-  for (const auto vertex : sorted) result.push_back(part.vertices[vertex]);
+  for (const auto vertex : sorted) result.push_back(subgraph.vertices[vertex]);
   return result;
 }
 
-/// What is not sound may read what nobody meant.
-std::vector<DeclId> sound(const Model& model, schema::BlockType kind) {
+/// Skips invalid declarations, because their edges are unreliable.
+std::vector<DeclId> valid_declarations(const Model& model, schema::BlockType kind) {
   auto ids = model.of_kind(kind);
   std::erase_if(ids, [&](DeclId id) { return !model[id].valid; });
   return ids;
 }
 
-using Needs = std::multimap<DeclId, const Edge*>;  // by what is needed
+using Dependents = std::multimap<DeclId, const Edge*>;  // keyed by the dependency
 
-/// Who needs it, be it by way of others, and what says so. The nearest ones, or a long chain would take the
-/// square of its length.
-void add_who_needs(const Model& model, DeclId id, const Needs& needs, std::vector<Span>& places) {
-  constexpr std::size_t most = 32;
+/// Adds the spans of the direct and indirect dependents of `id`. Only the nearest ones are added, because a
+/// long chain would otherwise take quadratic time.
+void add_dependent_spans(const Model& model, DeclId id, const Dependents& dependents, std::vector<Span>& spans) {
+  constexpr std::size_t max_edges = 32;
   std::vector found{id};
   for (std::size_t i = 0, edges = 0; i < found.size(); ++i)
-    for (auto need = needs.lower_bound(found[i]); need != needs.end() && need->first == found[i]; ++need) {
-      if (++edges > most) return;
-      const auto& edge = *need->second;
-      places.push_back(edge.span);
+    for (auto entry = dependents.lower_bound(found[i]); entry != dependents.end() && entry->first == found[i]; ++entry) {
+      if (++edges > max_edges) return;
+      const auto& edge = *entry->second;
+      spans.push_back(edge.span);
       if (std::ranges::count(found, edge.from) > 0) continue;
       found.push_back(edge.from);
-      places.push_back(model[edge.from].span);
+      spans.push_back(model[edge.from].span);
     }
 }
 
-std::map<DeclId, std::vector<Span>> waits_of(const Model& model) {
-  std::map<DeclId, std::vector<Span>> waits;
-  Needs needs;
+std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
+  std::map<DeclId, std::vector<Span>> order_origins;
+  Dependents dependents;
   for (const auto& edge : model.edges) {
     const bool images = edge.kind == EdgeKind::builds && model[edge.from].kind == model[edge.to].kind;
     if (edge.kind != EdgeKind::starts && !images) continue;
-    waits[edge.from].push_back(edge.span);
-    needs.emplace(edge.to, &edge);
+    order_origins[edge.from].push_back(edge.span);
+    dependents.emplace(edge.to, &edge);
   }
-  for (auto need = needs.begin(); need != needs.end(); need = needs.upper_bound(need->first))
-    add_who_needs(model, need->first, needs, waits[need->first]);
-  return waits;
+  for (auto entry = dependents.begin(); entry != dependents.end(); entry = dependents.upper_bound(entry->first))
+    add_dependent_spans(model, entry->first, dependents, order_origins[entry->first]);
+  return order_origins;
 }
 
 }  // namespace
 
 DependencyGraph build(const Model& model, DiagnosticSink& sink) {
   DependencyGraph graph;
-  graph.build_order = order(model, sound(model, schema::BlockType::image), EdgeKind::builds, sink);
-  graph.start_order = order(model, sound(model, schema::BlockType::service), EdgeKind::starts, sink);
-  graph.launch_order = order(model, sound(model, schema::BlockType::app), EdgeKind::starts, sink);
+  graph.build_order = order(model, valid_declarations(model, schema::BlockType::image), EdgeKind::builds, sink);
+  graph.start_order = order(model, valid_declarations(model, schema::BlockType::service), EdgeKind::starts, sink);
+  graph.launch_order = order(model, valid_declarations(model, schema::BlockType::app), EdgeKind::starts, sink);
   graph.edges = model.edges;
-  graph.waits = waits_of(model);
+  graph.order_origins = order_origins_of(model);
   return graph;
 }
 

@@ -7,29 +7,30 @@
 
 namespace herdc::graph {
 
-/// The orders that generated scripts follow. Ties are broken by the emitted names: what the source calls a
-/// declaration, and where it has it, does not show.
+/// The orders in which generated scripts build, start and deploy. Ties are broken by emitted name, so the
+/// result does not depend on the order of declarations in the source.
 struct DependencyGraph {
-  std::vector<model::DeclId> build_order;   ///< images, each after what it is built on
-  std::vector<model::DeclId> start_order;   ///< services, each after those it starts after
-  std::vector<model::DeclId> launch_order;  ///< apps, each after those it is deployed after
-  std::vector<model::Edge> edges;           ///< all of them, as in the model
-  /// What has a say in its place in one of the orders: what it waits for, and who waits for it, since that
-  /// one has it come earlier.
-  std::map<model::DeclId, std::vector<Span>> waits;
+  std::vector<model::DeclId> build_order;   ///< Images, each after its base.
+  std::vector<model::DeclId> start_order;   ///< Services, each after its dependencies.
+  std::vector<model::DeclId> launch_order;  ///< Apps, each after its dependencies.
+  std::vector<model::Edge> edges;           ///< A copy of `Model::edges`.
+  /// The spans that influence a declaration's position in its order: those of its dependencies and dependents.
+  std::map<model::DeclId, std::vector<Span>> order_origins;
 
+  /// Returns the entry of `order_origins` for `id`, or an empty list.
   const std::vector<Span>& places_of_waits(model::DeclId id) const {
     static const std::vector<Span> none;
-    const auto found = waits.find(id);
-    return found == waits.end() ? none : found->second;
+    const auto found = order_origins.find(id);
+    return found == order_origins.end() ? none : found->second;
   }
 };
 
-/// Phase 6, of the sound declarations. `builds` and `starts` must be free of cycles: one is reported whole,
-/// with every step and its place.
+/// Sorts the valid declarations topologically along their `builds` and `starts` edges.
+///
+/// Reports each cycle with a note for every edge. An order that contains a cycle is left empty.
 DependencyGraph build(const model::Model& model, DiagnosticSink& sink);
 
-/// `--print=graph`
+/// Formats the orders and edges for `--print=graph`.
 std::string dump(const model::Model& model, const DependencyGraph& graph);
 
 }  // namespace herdc::graph

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "compiler/base/text.h"
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 
 namespace herdc::image {
 namespace {

@@ -8,7 +8,7 @@
 #include "compiler/base/git_names.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/parse.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/dockerfile/steps.h"
@@ -38,7 +38,7 @@ class Check {
     check_text();
     const auto parsed = dockerfile::parse(text_);
     for (const auto& directive : parsed.directives) refuse_directive(directive);
-    for (const auto& doubt : parsed.doubts) refuse_doubt(doubt);
+    for (const auto& ambiguity : parsed.ambiguities) report_ambiguity(ambiguity);
     // After a directive, the rest of the file may be in a syntax that herdc does not parse.
     if (parsed.directives.empty())
       for (const auto& error : parsed.errors)
@@ -62,17 +62,17 @@ class Check {
         .with_hint("leave the line out: no frontend but docker's own reads this file");
   }
 
-  void refuse_doubt(const dockerfile::Doubt& doubt) {
-    switch (doubt.kind) {
-      case dockerfile::Doubt::Kind::double_backslash:
-        sink_.report(catalog::dockerfile_doubt, span(doubt.range), "a line that ends in two backslashes");
+  void report_ambiguity(const dockerfile::Ambiguity& ambiguity) {
+    switch (ambiguity.kind) {
+      case dockerfile::Ambiguity::Kind::double_backslash:
+        sink_.report(catalog::dockerfile_doubt, span(ambiguity.range), "a line that ends in two backslashes");
         return;
-      case dockerfile::Doubt::Kind::heredoc:
-        sink_.report(catalog::dockerfile_doubt, span(doubt.range), "a here-document")
+      case dockerfile::Ambiguity::Kind::heredoc:
+        sink_.report(catalog::dockerfile_doubt, span(ambiguity.range), "a here-document")
             .with_hint("put the text into a file beside the Dockerfile and COPY it");
         return;
-      case dockerfile::Doubt::Kind::quoted_flag:
-        sink_.report(catalog::dockerfile_doubt, span(doubt.range), "a flag with quotes or backslashes");
+      case dockerfile::Ambiguity::Kind::quoted_flag:
+        sink_.report(catalog::dockerfile_doubt, span(ambiguity.range), "a flag with quotes or backslashes");
     }
   }
 
@@ -155,7 +155,7 @@ class Check {
     const bool unpacks = instruction.keyword == "ADD";
     for (const auto& source : dockerfile::add_sources(instruction))
       for (const auto& [path, kind] : packed_files()) {
-        const bool itself = dockerfile::names_file(source.text, path);
+        const bool itself = dockerfile::matches_pattern(source.text, path);
         const Packed packed{span(source.range), path, kind};
         if (itself && unpacks && kind != "zip" && kind != "cpio")
           report_archive(packed, around_.image, sink_);
@@ -167,7 +167,7 @@ class Check {
 
   static bool lies_below(const std::string& path, const std::string& pattern) {
     for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
-      if (dockerfile::names_file(pattern, path.substr(0, slash))) return true;
+      if (dockerfile::matches_pattern(pattern, path.substr(0, slash))) return true;
     return false;
   }
 

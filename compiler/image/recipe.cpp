@@ -6,7 +6,7 @@
 #include <set>
 
 #include "compiler/base/text.h"
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/commands.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/image/dockerfile_words.h"

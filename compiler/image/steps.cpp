@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "compiler/dockerfile/secret_files.h"
+#include "compiler/dockerfile/secrets.h"
 #include "compiler/model/refusals.h"
 
 namespace herdc::image {
@@ -20,10 +20,10 @@ Diagnostic& with_image(Diagnostic& diagnostic, Span image) {
 }
 
 void report_download(const Finding& finding, Span span, Span image, DiagnosticSink& sink) {
-  with_image(sink.report(catalog::piped_download, span, finding.what, finding.by), image)
+  with_image(sink.report(catalog::piped_download, span, finding.subject, finding.tool), image)
       .with_hint("fetch it once, put it beside the source, and COPY and run that file")
       .with_hint(
-          fmt::format("or let `{}` write a file, and run it only after `sha256sum --check`", finding.by));
+          fmt::format("or let `{}` write a file, and run it only after `sha256sum --check`", finding.tool));
 }
 
 void report_one(const Finding& finding, Span span, Span image, DiagnosticSink& sink) {
@@ -31,23 +31,23 @@ void report_one(const Finding& finding, Span span, Span image, DiagnosticSink& s
     case Finding::Kind::piped_download:
       return report_download(finding, span, image, sink);
     case Finding::Kind::unchecked_download:
-      with_image(sink.report(catalog::unchecked_download, span, finding.what, finding.by), image)
+      with_image(sink.report(catalog::unchecked_download, span, finding.subject, finding.tool), image)
           .with_hint("compare its checksum first: `echo 'DIGEST  FILE' | sha256sum --check &&`")
           .with_hint("or fetch it once, put it beside the source, and COPY and run that file");
       return;
     case Finding::Kind::unpinned_package:
-      with_image(sink.report(catalog::unpinned_package, span, finding.what), image)
+      with_image(sink.report(catalog::unpinned_package, span, finding.subject), image)
           .with_hint(fmt::format("write `{}=VERSION`; `apt-cache policy {}` in the base says which",
-                                 finding.what, finding.what));
+                                 finding.subject, finding.subject));
       return;
     case Finding::Kind::sudo:
-      with_image(sink.report(catalog::sudo_in_step, span, finding.what), image)
+      with_image(sink.report(catalog::sudo_in_step, span, finding.subject), image)
           .with_hint(fmt::format("leave `{}` out, and write `USER root` above where another user was set",
-                                 finding.what))
-          .with_fix({fmt::format("leave `{}` out", finding.what), false, {{span, "", finding.what}}});
+                                 finding.subject))
+          .with_fix({fmt::format("leave `{}` out", finding.subject), false, {{span, "", finding.subject}}});
       return;
     case Finding::Kind::docker:
-      with_image(sink.report(catalog::docker_in_step, span, finding.what), image)
+      with_image(sink.report(catalog::docker_in_step, span, finding.subject), image)
           .with_hint(
               "declare an `image` for what is made there, and take files out of it by `COPY --from=NAME`");
       return;
@@ -65,7 +65,7 @@ void report_step(const std::vector<Finding>& findings, const PlaceOf& place, Spa
     if (finding.kind != Finding::Kind::unpacking) continue;
     std::vector<Packed> others;
     for (auto& archive : std::exchange(packed, {})) {
-      if (dockerfile::unpacks(finding.what, archive.kind))
+      if (dockerfile::unpacks(finding.subject, archive.kind))
         report_archive(archive, image, sink);
       else
         others.push_back(std::move(archive));

@@ -9,20 +9,20 @@ struct Point {
   int x = 0, y = 0;
 };
 
-/// From one box to another. Long ones that look alike join on their way to the same box.
+/// An edge between two boxes. Long edges with the same style and target are merged.
 struct Arc {
   std::size_t from, to;
-  int look = 0;
+  int style = 0;
 };
 
-/// Starts below a box (or above, when it leads up), and alternately crosses the space between two rows and
-/// goes straight through a row.
+/// The route of an arc. Its segments alternate between crossing the gap between two rows and passing
+/// vertically through a row.
 struct Line {
   std::vector<Point> points;
-  bool joins = false;  ///< ends in another line, which leads on
+  bool joins = false;  ///< Ends in another line instead of at a box.
 };
 
-/// Where boxes of one size stand, and how lines get from one to another without touching a third.
+/// The positions of equally sized boxes, and routes between them that avoid all other boxes.
 struct Layout {
   int width = 0, height = 0;
   std::vector<Point> boxes;  ///< upper left corners
@@ -32,12 +32,14 @@ struct Layout {
 struct Sizes {
   int box_width, box_height;
   int gap;      ///< between two boxes of a row
-  int between;  ///< between two rows
-  int in_row;   ///< most boxes of a row
+  int row_gap;  ///< between two rows
+  int max_per_row;   ///< maximum number of boxes per row
 };
 
-/// Rows of boxes, each above those that its arcs lead to, as far as there are no circles. Whole numbers only,
-/// so that it is the same on every machine. Wider than `width` only when a row has that many lines.
+/// Computes a layered layout (Sugiyama's method) in which arcs point downward, except those that close a cycle.
+///
+/// All coordinates are integer pixels, so the result is the same on every platform. It exceeds `width` only if
+/// too many lines pass through one row.
 Layout arrange(std::size_t boxes, const std::vector<Arc>& arcs, const Sizes& sizes, int width);
 
 }  // namespace herdc::picture

@@ -7,7 +7,7 @@
 
 #include "compiler/model/model.h"
 
-/// What `herdc graph` draws: the model as boxes, lines and shares, before anybody decides how that looks.
+/// The format-independent content of `herdc graph`: dependencies, and the resources allocated on each machine.
 namespace herdc::picture {
 
 struct Resources {
@@ -17,51 +17,55 @@ struct Resources {
   auto operator<=>(const Resources&) const = default;
 };
 
-/// Why one box needs another.
-enum class Need {
+/// Adds or scales resources. The result saturates instead of overflowing.
+Resources operator+(const Resources& left, const Resources& right);
+Resources operator*(std::int64_t times, const Resources& each);
+
+/// The reason why one node depends on another.
+enum class Dependency {
   builds,
-  starts,  ///< after it
-  relies,  ///< the same for a service without a machine where both run: nobody waits
+  starts,  ///< The dependent waits for the dependency to start.
+  relies,  ///< `after` names a service on other hosts only, so nothing waits.
   mounts,
   routes,
   reads,
 };
-std::string_view to_text(Need need);
+std::string_view to_text(Dependency need);
 
-/// One declaration of the graph of needs, or several that are connected alike.
+/// A declaration in the dependency graph, or several declarations that `fold` has merged.
 struct Node {
-  schema::BlockType kind;          ///< `route` for a server that no declaration stands for
-  std::vector<std::string> names;  ///< as the source calls them, inside of their cluster
-  std::int64_t copies =
-      0;            ///< containers of a service, tasks of an app, machines of a pool; 0 of what does not run
-  Resources asked;  ///< by all copies together
-  bool elsewhere = false;  ///< declared in another cluster, or nowhere
-  bool chosen = false;     ///< by --around
+  schema::BlockType kind;          ///< `route` stands for an external server.
+  std::vector<std::string> names;  ///< Source paths, relative to the cluster.
+  std::int64_t instances =
+      0;            ///< Containers of a service, tasks of an app, or hosts of a pool; otherwise 0.
+  Resources requested;  ///< The sum over all instances.
+  bool external = false;  ///< Declared in another cluster, or not declared at all.
+  bool selected = false;     ///< Selected by `--around`.
 };
 
 struct Edge {
-  std::size_t from;  ///< needs `to`
+  std::size_t from;  ///< Depends on `to`.
   std::size_t to;
-  Need kind;
-  bool partly = false;  ///< not each of those that `from` joins does
+  Dependency kind;
+  bool partial = false;  ///< Applies to only some of the declarations merged into `from`.
 
   auto operator<=>(const Edge&) const = default;
 };
 
 struct Container {
   std::string service;
-  Resources asked;
+  Resources requested;
 
   auto operator<=>(const Container&) const = default;
 };
 
-/// One machine, or several that run the same.
+/// A machine, or several machines that run the same containers.
 struct Machine {
   std::vector<std::string> names;
-  std::string address;  ///< of one; "" when it has none
+  std::string address;  ///< Empty if the machine has none.
   std::vector<Container> containers;
-  std::size_t left_out = 0;  ///< containers that --around leaves out; `asked` has them
-  Resources asked;
+  std::size_t hidden = 0;  ///< Containers hidden by `--around`; they still count in `requested`.
+  Resources requested;
 };
 
 /// The machines of one declaration.
@@ -69,33 +73,35 @@ struct Group {
   std::string name;
   schema::BlockType kind;       ///< machines or slaves
   std::int64_t size = 0;        ///< number of machines
-  std::optional<Decimal> cpus;  ///< of each
+  std::optional<Decimal> cpus;  ///< Per machine.
   std::optional<model::Bytes> memory;
-  std::vector<Machine> machines;    ///< of slaves only those with containers: Mesos places the others' tasks
-  std::vector<std::string> agents;  ///< names of the others
+  std::vector<Machine> machines;    ///< In an agent pool, only the hosts that run services.
+  std::vector<std::string> agents;  ///< The remaining hosts of an agent pool.
 };
 
 struct Picture {
   std::string cluster;
-  std::string environment;  ///< "" when none was chosen
+  std::string environment;  ///< Empty if no environment was selected.
   std::vector<Group> groups;
   std::vector<Node> nodes;
-  std::vector<Edge> edges;  ///< sorted, each once
-  Resources apps;           ///< what all apps ask for
+  std::vector<Edge> edges;  ///< Sorted and unique.
+  Resources apps;           ///< The sum over all apps.
 };
 
-/// What runs: services, proxies, apps and slaves. `everything` adds images, bases, volumes and secrets.
+/// Builds the picture of the services, proxies, apps and agent pools of a valid model.
+/// If `everything` is set, images, bases, volumes and secrets are included too.
 Picture make(const model::Model& model, bool everything);
 
-/// Only what `name` needs and what needs it, over any number of steps, and where that runs. `name` is a
-/// declaration, also as `east.zookeeper` of several clusters, or one machine. False when the picture has
-/// nothing of that name.
+/// Reduces the picture to `name`, its transitive dependencies and dependents, and their machines.
+///
+/// `name` is a host or a declaration, optionally qualified by its cluster (`east.zookeeper`). Returns false if
+/// the picture contains no such name.
 bool keep_around(Picture& picture, const std::string& name);
 
-/// What `keep_around` knows, for a message about another name.
+/// Returns the names that `keep_around` accepts, for suggestions.
 std::vector<std::string> names(const Picture& picture);
 
-/// Joins declarations that are connected alike, and machines that run the same, where there are many.
+/// Shrinks a large picture by merging declarations with similar edges and machines with the same containers.
 void fold(Picture& picture);
 
 }  // namespace herdc::picture

@@ -5,47 +5,50 @@
 #include <vector>
 
 #include "compiler/picture/layout.h"
-#include "compiler/picture/words.h"
+#include "compiler/picture/labels.h"
 
-/// The parts of write_svg.cpp: each draws one block at a place and says how much room it took.
+/// The building blocks of the SVG format.
 namespace herdc::picture::svg {
 
-/// Text between tags and in attributes.
+/// Escapes `text` for element content and attribute values.
 std::string escaped(std::string_view text);
 
-/// Sizes of letters, in pixels.
+/// Font sizes in pixels.
 enum class Font { heading = 20, name = 13, small = 11 };
 
-/// Room that a line takes at most, in whatever font the reader has: measured with the widest usual one.
+/// Returns an upper bound on the width of `text` in pixels, based on the widest common font.
 int width_of(std::string_view text, Font font);
-/// The beginning of the text that surely fits, with `…` when it is not all.
+/// Shortens `text` to at most `width` pixels by replacing its middle with `…`.
 std::string fitted(std::string_view text, Font font, int width);
 
-/// The same for names with commas between them: as many whole ones as fit.
+/// Shortens a comma-separated list to at most `width` pixels, keeping as many whole names as possible.
 std::string fitted_names(std::string_view names, Font font, int width);
 
-/// What is shown on pointing at a box: the names of all that it stands for, as far as one can read them.
+/// Returns the escaped tooltip for a box, which lists its names up to a limit.
 std::string tooltip(const std::vector<std::string>& names);
 
-/// One line of text; `look` is a class of the style sheet, `y` where the letters stand.
-std::string line(Point place, std::string_view look, std::string_view text);
+/// Returns a text element with its baseline at `origin`. `style` is a CSS class.
+std::string line(Point origin, std::string_view style, std::string_view text);
 
+/// SVG markup and its size in pixels.
 struct Block {
   std::string text;
   int width = 0, height = 0;
 };
-Block needs(const Picture& picture, Point place, int width);
-/// Each machine with all that runs on it, or small ones where there are many.
-Block machines(const Section& section, Point place, int width);
+/// Draws the dependency graph.
+Block dependencies(const Picture& picture, Point origin, int width);
+/// Draws each machine with its containers, or as a compact tile if there are many machines.
+Block machines(const Section& section, Point origin, int width);
+/// Draws a compact box: the name, an abbreviated list of services and two short bars.
 std::string tile(const Box& box, Point corner, int width);
 constexpr int tile_height = 80;
 
-/// A bar that is filled as far as it is spoken for; red when that is more than all.
-std::string bar(Point left, int width, const Box::Share& share);
+/// Draws a utilization bar, which is red above 100%.
+std::string bar(Point left, int width, const Box::Usage& usage);
 std::string frame(Point corner, int width, int height);
-/// One sample for each kind of line that is there, ending at `right`.
+/// Draws a legend for the kinds of edge in the picture, ending at `right`.
 std::string legend(const Picture& picture, Point right);
 
-extern const std::string_view style;
+extern const std::string_view style_sheet;
 
 }  // namespace herdc::picture::svg

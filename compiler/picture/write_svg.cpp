@@ -12,7 +12,7 @@ using namespace svg;
 
 constexpr int margin = 32, content = 896;
 
-/// Blocks under each other; a wide one makes the page wider.
+/// A page of vertically stacked blocks, which grows to the width of the widest.
 struct Page {
   std::string text;
   int width = content;
@@ -29,7 +29,7 @@ void add_section(Page& page, const Section& section) {
   page.y += 14;
   page.text += fmt::format(
       "<text x=\"{}\" y=\"{}\" class=\"name\">{}<tspan dx=\"10\" class=\"small\">{}</tspan></text>\n", margin,
-      page.y, escaped(fitted(section.title, Font::name, content / 2)), section.about);
+      page.y, escaped(fitted(section.title, Font::name, content / 2)), section.subtitle);
   page.y += 12;
   page.add(machines(section, {margin, page.y}, content));
   page.y += 20;
@@ -38,10 +38,10 @@ void add_section(Page& page, const Section& section) {
 void add_cluster(Page& page, const Picture& picture) {
   page.y += 16;
   page.text += line({margin, page.y}, "heading", fitted(title(picture), Font::heading, content));
-  page.y += 24;  // all six kinds would not fit beside it
+  page.y += 24;  // The legend would not fit beside the heading.
   page.text += legend(picture, {margin + content, page.y});
   page.y += 28;
-  page.add(needs(picture, {margin, page.y}, content));
+  page.add(dependencies(picture, {margin, page.y}, content));
   page.y += 36;
   for (const auto& section : sections(picture)) add_section(page, section);
   page.y += 12;
@@ -71,12 +71,12 @@ std::string write_svg(const Pictures& pictures) {
   return fmt::format(
       "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 {0} {1}\" "
       "role=\"graphics-document\">\n"
-      "<title>{2}: what needs what, and where it runs</title>\n<style>\n{3}</style>\n{4}"
+      "<title>{2}: dependencies and placement</title>\n<style>\n{3}</style>\n{4}"
       "<rect width=\"{0}\" height=\"{1}\" class=\"page\"/>\n{5}</svg>\n",
-      width, height, escaped(names), style, markers(), page.text);
+      width, height, escaped(names), style_sheet, markers(), page.text);
 }
 
-const std::string_view svg::style =
+const std::string_view svg::style_sheet =
     R"(text { font-family: system-ui, "Segoe UI", "Helvetica Neue", Arial, sans-serif; fill: #1f2328 }
 .heading { font-size: 20px; font-weight: 600 }
 .name { font-size: 13px; font-weight: 600 }

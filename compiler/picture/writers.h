@@ -5,8 +5,8 @@
 
 #include "compiler/picture/picture.h"
 
-/// One function a format; each escapes what names may hold for the program that reads it. Several clusters
-/// come one after the other in one document.
+/// The output formats of `herdc graph`. Each function escapes names for its format and returns one document
+/// that contains all clusters.
 namespace herdc::picture {
 
 using Pictures = std::vector<Picture>;

@@ -2,9 +2,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/commands.h"
-#include "compiler/dockerfile/downloads.h"
+#include "compiler/dockerfile/steps.h"
 #include "compiler/dockerfile/parse.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/dockerfile/steps.h"
@@ -28,7 +28,7 @@ TEST_CASE("instructions are joined over continuation lines, comments and empty l
   CHECK(file.instructions[1].keyword == "RUN");
   REQUIRE(file.instructions[1].words.size() == 3);
   CHECK(file.instructions[1].words[1].text == "x");
-  CHECK(file.doubts.empty());
+  CHECK(file.ambiguities.empty());
 }
 
 TEST_CASE("references are what comes from outside the file") {
@@ -67,10 +67,10 @@ TEST_CASE("a pinned reference has a name and a whole digest") {
 }
 
 TEST_CASE("what docker versions read differently is a doubt") {
-  CHECK(parse("FROM a\nRUN echo \\\\\nFROM evil\n").doubts.size() == 1);
-  CHECK(parse("FROM a\nRUN <<EOF\nFROM evil\nEOF\n").doubts.size() == 1);
-  CHECK(parse("FROM a\nCOPY --fr\"om\"=evil a b\n").doubts.size() == 1);
-  CHECK(parse("FROM a\nRUN echo $((1<<2)) && cat <<<\"x\"\n").doubts.empty());
+  CHECK(parse("FROM a\nRUN echo \\\\\nFROM evil\n").ambiguities.size() == 1);
+  CHECK(parse("FROM a\nRUN <<EOF\nFROM evil\nEOF\n").ambiguities.size() == 1);
+  CHECK(parse("FROM a\nCOPY --fr\"om\"=evil a b\n").ambiguities.size() == 1);
+  CHECK(parse("FROM a\nRUN echo $((1<<2)) && cat <<<\"x\"\n").ambiguities.empty());
 }
 
 std::string download(std::string_view command) {
@@ -125,7 +125,7 @@ std::string objections(std::string_view steps) {
     if (instruction.keyword != "RUN") continue;
     std::vector<std::string> words;
     for (const auto& word : run_words(instruction)) words.push_back(word.text);
-    for (const auto& finding : stage.run(words)) text += finding.what + " ";
+    for (const auto& finding : stage.run(words)) text += finding.subject + " ";
   }
   return text;
 }
@@ -260,14 +260,14 @@ TEST_CASE("the sources of ADD are paths in the context") {
   CHECK(sources("[\"a\", \"./b\", \"/\"]") == "a b ");
   CHECK(sources("[\"\\u0061\", \"/\"]") == "a ");
   CHECK(sources("a") == "");
-  CHECK(names_file("a.tar", "a.tar"));
-  CHECK(names_file("*.tar*", "a.tar.gz"));
-  CHECK(names_file("d/?[a-c]*", "d/xb"));
-  CHECK_FALSE(names_file("*", "d/a"));
-  CHECK_FALSE(names_file("d/?", "d/"));
-  CHECK_FALSE(names_file("*.tar", "a.tar.gz"));
-  CHECK_FALSE(names_file("", "a"));
-  CHECK_FALSE(names_file(std::string(40, '*') + "b", std::string(4000, 'a')));
+  CHECK(matches_pattern("a.tar", "a.tar"));
+  CHECK(matches_pattern("*.tar*", "a.tar.gz"));
+  CHECK(matches_pattern("d/?[a-c]*", "d/xb"));
+  CHECK_FALSE(matches_pattern("*", "d/a"));
+  CHECK_FALSE(matches_pattern("d/?", "d/"));
+  CHECK_FALSE(matches_pattern("*.tar", "a.tar.gz"));
+  CHECK_FALSE(matches_pattern("", "a"));
+  CHECK_FALSE(matches_pattern(std::string(40, '*') + "b", std::string(4000, 'a')));
 }
 
 TEST_CASE("archives are known by their bytes") {

@@ -1,13 +1,13 @@
 #include <catch2/catch.hpp>
 
 #include "compiler/picture/layout.h"
-#include "compiler/picture/resources.h"
+#include "compiler/picture/labels.h"
 #include "compiler/picture/svg.h"
 
 namespace herdc::picture {
 namespace {
 
-constexpr Sizes sizes{.box_width = 100, .box_height = 40, .gap = 20, .between = 60, .in_row = 3};
+constexpr Sizes sizes{.box_width = 100, .box_height = 40, .gap = 20, .row_gap = 60, .max_per_row = 3};
 
 TEST_CASE("amounts are short, and sums that do not fit are the most there is") {
   CHECK(to_text(model::Bytes{(std::int64_t{17} << 30) / 4}) == "4.25 GiB");
@@ -58,7 +58,7 @@ TEST_CASE("no row has more boxes than it may, and boxes stay on the page") {
   const auto layout = arrange(12, arcs, sizes, 400);
   std::map<int, int> rows;
   for (const auto& box : layout.boxes) {
-    CHECK(++rows[box.y] <= sizes.in_row);
+    CHECK(++rows[box.y] <= sizes.max_per_row);
     CHECK(box.x >= 0);
     CHECK(box.x + sizes.box_width <= layout.width);
     CHECK(box.y + sizes.box_height <= layout.height);
@@ -66,8 +66,8 @@ TEST_CASE("no row has more boxes than it may, and boxes stay on the page") {
 }
 
 TEST_CASE("long lines to one box join when they look alike") {
-  const auto joining = [](int look) {
-    const auto layout = arrange(5, {{0, 1}, {1, 2}, {0, 2}, {3, 1}, {3, 2, look}}, sizes, 600);
+  const auto joining = [](int style) {
+    const auto layout = arrange(5, {{0, 1}, {1, 2}, {0, 2}, {3, 1}, {3, 2, style}}, sizes, 600);
     return std::count_if(layout.lines.begin(), layout.lines.end(),
                          [](const Line& line) { return line.joins; });
   };

@@ -1,4 +1,4 @@
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 
 #include <algorithm>
 #include <array>
@@ -6,19 +6,19 @@
 #include "compiler/base/json.h"
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/commands.h"
-#include "compiler/dockerfile/spaces.h"
+#include "compiler/dockerfile/arguments.h"
 
 namespace herdc::dockerfile {
 namespace {
 
-/// How much of a pattern stands for one character: "?", "a", or "[…]".
-std::size_t length_of_one(std::string_view pattern) {
+/// Returns the length of the first pattern element: 1 for "?" or "a", more for "[…]".
+std::size_t element_length(std::string_view pattern) {
   const auto close = pattern[0] == '[' ? pattern.find(']', 2) : std::string_view::npos;
   return close == std::string_view::npos ? 1 : close + 1;
 }
 
-/// One part of a path. The last `*` is the only one that has to be tried again.
-bool names_part(std::string_view pattern, std::string_view part) {
+/// Matches one path component. Only the last `*` needs backtracking.
+bool matches_component(std::string_view pattern, std::string_view part) {
   std::string_view after_star, tried;
   bool star = false;
   while (!part.empty()) {
@@ -29,7 +29,7 @@ bool names_part(std::string_view pattern, std::string_view part) {
       tried = part;
       continue;
     }
-    const auto length = pattern.empty() ? 0 : length_of_one(pattern);
+    const auto length = pattern.empty() ? 0 : element_length(pattern);
     if (length > 1 || (length == 1 && (pattern[0] == '?' || pattern[0] == part[0]))) {
       pattern.remove_prefix(length);
       part.remove_prefix(1);
@@ -48,7 +48,7 @@ constexpr std::size_t tar_block = 512;
 constexpr std::size_t checksum_begin = 148;
 constexpr std::size_t checksum_end = 156;
 
-/// A tar header carries the sum of its own bytes, with blanks in the place of the sum.
+/// Verifies the checksum of a tar header, which is computed with spaces in the checksum field.
 bool is_tar(std::string_view bytes) {
   if (bytes.size() < tar_block) return false;
   std::size_t sum = 0, written = 0;
@@ -66,7 +66,7 @@ struct Magic {
   std::string_view bytes;
 };
 using namespace std::string_view_literals;
-constexpr std::array packers = {
+constexpr std::array compression_formats = {
     Magic{"gzip", "\x1f\x8b\x08"sv},
     Magic{"bzip2", "BZh"sv},
     Magic{"xz",
@@ -174,22 +174,22 @@ std::vector<Assignment> assignments(const Instruction& instruction) {
   const auto& words = instruction.words;
   std::vector<Assignment> found;
   if (words.empty()) return found;
-  const bool one = instruction.keyword != "ARG" && words[0].text.find('=') == std::string::npos;
+  const bool legacy_form = instruction.keyword != "ARG" && words[0].text.find('=') == std::string::npos;
   Quoting quoting;
-  bool goes_on = false;
+  bool in_quotes = false;
   for (const auto& word : words) {
     const auto equals = word.text.find('=');
     const auto text = without_quotes(word.text);
-    if (goes_on || (one && !found.empty())) {
+    if (in_quotes || (legacy_form && !found.empty())) {
       found.back().value += (found.back().value.empty() ? "" : " ") + text;
-    } else if (one || equals == std::string::npos) {
+    } else if (legacy_form || equals == std::string::npos) {
       found.push_back({text, "", word.range});
     } else {
       found.push_back({without_quotes(word.text.substr(0, equals)),
                        without_quotes(word.text.substr(equals + 1)), word.range});
     }
     for (const char c : word.text) quoting.is_literal(c);
-    goes_on = quoting.is_literal(' ');
+    in_quotes = quoting.is_literal(' ');
   }
   return found;
 }
@@ -200,14 +200,14 @@ std::vector<Word> add_sources(const Instruction& add) {
   return sources;
 }
 
-bool names_file(std::string_view source, std::string_view path) {
+bool matches_pattern(std::string_view source, std::string_view path) {
   const auto patterns = split(source, "/"), parts = split(path, "/");
   return std::equal(patterns.begin(), patterns.end(), parts.begin(), parts.end(),
-                    [](const auto& pattern, const auto& part) { return names_part(pattern, part); });
+                    [](const auto& pattern, const auto& part) { return matches_component(pattern, part); });
 }
 
 std::optional<std::string_view> archive_kind(std::string_view bytes) {
-  for (const auto& packer : packers)
+  for (const auto& packer : compression_formats)
     if (bytes.starts_with(packer.bytes)) return packer.name;
   if (is_tar(bytes)) return "tar";
   return std::nullopt;

@@ -1,0 +1,88 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "compiler/base/utf8.h"
+#include "compiler/dockerfile/parse.h"
+
+/// Decoding of the arguments of Dockerfile instructions.
+namespace herdc::dockerfile {
+
+/// Tracks quotes and backslashes while an instruction is read from left to right.
+class Quoting {
+ public:
+  /// Consumes the next byte and returns whether it is quoted or escaped.
+  bool is_literal(char c);
+  bool is_closed() const { return quote_ == 0; }
+
+ private:
+  char quote_ = 0;
+  bool escaped_ = false;
+};
+
+struct QuotedWords {
+  std::vector<std::string_view> words;  ///< Views into the input, including quotes.
+  bool closed;                          ///< False if the last quote is not closed.
+};
+/// Splits `text` at ASCII whitespace that is neither quoted nor escaped.
+QuotedWords split_quoted(std::string_view text);
+
+/// Decodes arguments of the form `["a", "b"]`. Returns std::nullopt for anything but an array of strings.
+std::optional<std::vector<std::string>> json_arguments(const Instruction& instruction);
+
+/// Returns the sources of ADD or COPY with JSON escapes, quotes and backslashes resolved.
+std::vector<Word> written_sources(const Instruction& instruction);
+
+/// Returns the sources of ADD or COPY as normalized paths in the context. They may contain wildcards.
+std::vector<Word> add_sources(const Instruction& add);
+
+/// Returns the first source of ADD or COPY that escapes the context through `..`, if any.
+std::optional<Word> outside_source(const Instruction& instruction);
+
+/// Returns the command of RUN, split at whitespace. In the exec form, all words share one range.
+std::vector<Word> run_words(const Instruction& run);
+
+/// A `NAME=value` pair of ENV, LABEL or ARG, without quotes. A missing value is empty.
+struct Assignment {
+  std::string name;
+  std::string value;
+  Range range;
+};
+/// Returns the pairs that ENV, LABEL or ARG assigns. Also accepts the legacy form `ENV NAME value`.
+std::vector<Assignment> assignments(const Instruction& instruction);
+
+/// Normalizes a source path: "./x" and "/x" become "x", and `..` stops at the root of the context.
+std::string path_in_context(std::string_view source);
+
+/// Removes all quotes and backslashes from `word`.
+std::string without_quotes(std::string_view word);
+
+/// Returns whether the wildcard pattern `source` matches `path`.
+///
+/// `*`, `?` and `[…]` never match `/`. A character class is approximated as matching any one character.
+bool matches_pattern(std::string_view source, std::string_view path);
+
+/// Returns the format ("tar", "gzip", …) if `bytes` start an archive that ADD would unpack.
+std::optional<std::string_view> archive_kind(std::string_view bytes);
+
+/// Works like `archive_kind`, but also recognizes "zip" and "cpio", which a RUN step can unpack.
+std::optional<std::string_view> packed_kind(std::string_view bytes);
+
+
+
+/// Returns the size in bytes of the whitespace character at `at`, or 0 if there is none.
+/// Source: Go's `unicode.IsSpace`, which Docker uses to trim lines of Dockerfiles and ignore files.
+inline std::size_t space_size(std::string_view text, std::size_t at) {
+  if (at >= text.size()) return 0;
+  if (static_cast<unsigned char>(text[at]) < 0x80)
+    return text[at] == ' ' || (text[at] >= 9 && text[at] <= 13);
+  const auto [c, size] = utf8::decode(text, at);
+  const bool space = c == 0x85 || c == 0xA0 || c == 0x1680 || (c >= 0x2000 && c <= 0x200A) || c == 0x2028 ||
+                     c == 0x2029 || c == 0x202F || c == 0x205F || c == 0x3000;
+  return space ? size : 0;
+}
+
+}  // namespace herdc::dockerfile
