@@ -1,14 +1,14 @@
 #include <catch2/catch.hpp>
 
 #include "compiler/backend/docker/backend.h"
-#include "compiler/backend/docker/decide.h"
+#include "compiler/backend/docker/container.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::test {
 namespace {
 
 struct Services : Farm {
-  docker::Container container(DeclId service) { return docker::decide(model, images(), service, sink); }
+  docker::Container container(DeclId service) { return docker::build_container(model, images(), service, sink); }
   std::vector<std::string> flags(DeclId service) {
     std::vector<std::string> words;
     for (const auto& word : container(service).flags) words.push_back(word.text.text());

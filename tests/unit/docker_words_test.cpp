@@ -4,7 +4,7 @@
 #include <memory>
 #include <random>
 
-#include "compiler/backend/docker/shell_words.h"
+#include "compiler/backend/docker/container.h"
 #include "compiler/image/limits.h"
 
 namespace herdc::docker {

@@ -4,17 +4,21 @@
 
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/backend/registry.h"
+#include "compiler/model/views.h"
 
 namespace herdc::docker {
 
-/// Images as build contexts; services as run scripts; machines as a script that prepares them.
+/// Generates the build contexts of images, the scripts of services and the setup scripts of machines.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+/// Reports the errors that `emit` would report, for use when other errors prevent it from running.
 void check(const model::Model& model, DiagnosticSink& sink);
 
 /// What the scripts bring about, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
-/// Everything that has hosts of its own, in the order of the scripts.
+/// Returns all `machines` declarations and then all agent pools, each sorted by name.
 std::vector<model::DeclId> groups(const model::Model& model);
+/// Returns the `directories` of a `machines` declaration or an agent pool.
+model::ListView<model::Typed<std::string>> directories_of(const model::Declaration& group);
 
 namespace honoured {
 namespace field = schema::field;

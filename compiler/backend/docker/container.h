@@ -5,27 +5,31 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/docker/shell_words.h"
+#include "compiler/artifact/shell_words.h"
+#include "compiler/diagnostics/sink.h"
+#include "compiler/image/contexts.h"
 #include "compiler/model/model.h"
 #include "compiler/source/span.h"
 
 namespace herdc::docker {
 
-/// A word that docker gets on every host of a service.
+using artifact::ShellWord;
+
+/// An argument of `docker create`. It may refer to variables of the host table.
 struct Word {
   ShellWord text;
   std::vector<Span> origins;
 };
 
-/// One row of the script's table: what is different on this host.
+/// A row of the script's host table, which holds the values that differ between hosts.
 struct Row {
   std::string host;
   std::string address;
-  std::vector<std::pair<std::string, std::string>> columns;  ///< variable and value
+  std::vector<std::pair<std::string, std::string>> columns;  ///< Pairs of variable name and value.
   std::vector<Span> origins;
 };
 
-/// A directory of the host that must be there.
+/// A host directory that the script creates if it is missing.
 struct Directory {
   ShellWord path;
   std::string owner;                  ///< "uid:gid"
@@ -34,58 +38,58 @@ struct Directory {
   std::vector<Span> origins;
 };
 
-/// Configuration that the script copies from the tree and the process reads again on a signal.
+/// Configuration files that the script installs from the generated directory and the process reloads.
 struct ReloadedFiles {
-  std::vector<std::string> files;     ///< of the tree
-  std::string directory;              ///< in the container
-  std::vector<std::string> validate;  ///< program and arguments; may be empty, as may all below
-  std::vector<std::string> verify;    ///< the same, run in the container after the signal
-  std::string signal;
+  std::vector<std::string> files;     ///< Paths in the generated directory.
+  std::string directory;              ///< The path in the container.
+  std::vector<std::string> validate;  ///< The command that validates the files; may be empty.
+  std::vector<std::string> verify;    ///< The command that confirms the reload; may be empty.
+  std::string signal;  ///< Empty if a change restarts the container.
   Span span;
 };
 
-/// A file of the project that goes into the tree as it is.
+/// A project file that is copied unchanged into the generated directory.
 struct CopiedFile {
-  std::string path;  ///< in the tree
+  std::string path;  ///< The path in the generated directory.
   bool executable = false;
   FileId source;
   Span named;
 };
 
-/// A file of the host that the container reads as /run/secrets/NAME.
+/// A host file that the container reads as /run/secrets/NAME.
 struct SecretFile {
   std::string name;
   ShellWord path;
   std::vector<Span> origins;
 };
 
-/// The program that says when a running container may be replaced.
+/// The rolling-update gate, which must pass before a running container is replaced.
 struct Gate {
   std::string image;
-  std::optional<model::Build> build;  ///< what was built of it
+  std::optional<model::Build> build;  ///< The build recorded in herd.lock.
   std::vector<Word> words;
-  std::vector<Word> members;  ///< the program that changes who belongs to the ensemble; may be empty
+  std::vector<Word> members;  ///< The command that changes the ensemble's membership; may be empty.
   Span span;
-  Span image_place;  ///< what names its image
+  Span image_span;
 };
 
-/// The containers of one service: everything that its script says, decided.
+/// The complete definition of a service's containers, from which its script is rendered.
 struct Container {
   std::string cluster;
   std::string service;
   std::string image;
-  std::optional<model::Build> build;  ///< what was built of it
-  Span cluster_place;
-  Span place;        ///< the service
-  Span image_place;  ///< what names the image
-  Span hosts_place;  ///< what says where it runs
-  Span ports_place;
-  Span network_place;  ///< unknown when nobody wrote one
-  Span ready_place;
+  std::optional<model::Build> build;  ///< The build recorded in herd.lock.
+  Span cluster_span;
+  Span span;
+  Span image_span;
+  Span hosts_span;
+  Span ports_span;
+  Span network_span;  ///< Unknown if `network` is not set.
+  Span ready_span;
   std::vector<Row> rows;
-  std::vector<std::string> left;    ///< hosts that it ran on earlier
-  std::string ready_port;           ///< "" when nothing is published
-  std::int64_t settle_seconds = 3;  ///< how long it has to stay up
+  std::vector<std::string> former_hosts;    ///< Hosts that must stop the service.
+  std::string ready_port;           ///< The TCP port to wait for; empty if there is none.
+  std::int64_t settle_seconds = 3;  ///< How long a new container must keep running.
   std::vector<Directory> directories;
   std::optional<ReloadedFiles> configuration;
   std::vector<CopiedFile> copies;
@@ -94,5 +98,15 @@ struct Container {
   std::vector<Word> flags;
   std::vector<Word> args;
 };
+
+/// Computes the arguments of `docker create` for each host of `service`, which must be valid.
+/// Reports every setting that Docker cannot express.
+Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service, DiagnosticSink& sink);
+
+/// Reports services that publish the same port on the same host, where the second would fail to start.
+void check_port_conflicts(const model::Model& model, DiagnosticSink& sink);
+
+/// Quotes a field of `--mount` if it contains `,` or `"`. Docker parses that flag as CSV (RFC 4180).
+std::string csv_field(std::string_view field);
 
 }  // namespace herdc::docker

@@ -10,97 +10,98 @@
 
 namespace herdc::docker {
 
-/// The text of compiler/backend/docker/scripts/NAME.sh, which does not depend on any model.
-std::string_view script_part(std::string_view name);
-
-/// core/lib.sh.
+/// Renders core/lib.sh, the functions that all service scripts share.
 artifact::Lines library(Span cluster);
 
-/// images/lib.sh.
+/// Renders images/lib.sh, the functions that the image scripts share.
 artifact::Lines images_library(Span cluster);
 
-/// document → text of core/SERVICE.sh.
+/// Renders core/SERVICE.sh.
 artifact::Lines service_script(const Container& container);
-/// document → text of core/SERVICE-members.sh; only where the service has such a program.
+/// Renders core/SERVICE-members.sh. The container must have a gate with a `members` command.
 artifact::Lines members_script(const Container& container);
 
-/// One line of a script's table of hosts.
+/// A host in a script's host table.
 struct HostAddress {
   std::string name;
   std::string address;
   Span span;
 };
 
-/// core/GROUP-up.sh.
-struct GroupUp {
+/// The services that run on one group of machines.
+struct GroupServices {
   struct Service {
     std::string name;
     std::vector<std::string> hosts;
     std::vector<Span> origins;
-    Span on;  ///< what says on which hosts
+    Span on;  ///< The service's `on` field.
   };
   std::string cluster;
-  Span cluster_place;
+  Span cluster_span;
   std::string group;
-  Span place;
+  Span span;
   std::vector<HostAddress> hosts;
-  std::vector<Service> services;  ///< in the order in which they start
-  /// A path whose file system has to be mounted.
+  std::vector<Service> services;  ///< In start order.
+  /// A path whose file system must be mounted before the services start.
   struct Disk {
     std::string path;
     std::vector<Span> origins;
   };
   std::vector<Disk> disks;
 };
-artifact::Lines group_script(const GroupUp& group);
+/// Renders core/GROUP-up.sh, which starts all services of a host.
+artifact::Lines group_script(const GroupServices& group);
 
-/// machines/GROUP/herd-CLUSTER-GROUP.service: runs core/GROUP-up.sh at boot.
-artifact::Lines boot_unit(const GroupUp& group);
-std::string boot_unit_name(const GroupUp& group);
-/// What brings its only service to the group, which has no such unit without one. Nothing when there are
-/// more.
-std::vector<Span> places_of_only_service(const GroupUp& group);
+/// Renders the systemd unit that runs core/GROUP-up.sh at boot.
+artifact::Lines boot_unit(const GroupServices& group);
+/// Returns the file name of that unit: herd-CLUSTER-GROUP.service.
+std::string boot_unit_name(const GroupServices& group);
+/// Returns the origins of the group's only service, without which there would be no boot unit.
+/// The result is empty if the group has several services.
+std::vector<Span> origins_of_only_service(const GroupServices& group);
 
-/// machines/GROUP/prepare.sh.
-struct Preparation {
+/// The one-time setup of a group of machines.
+struct HostSetup {
   std::string cluster;
-  Span cluster_place;
-  std::string domain;  ///< "" when the cluster has none
-  Span domain_place;
+  Span cluster_span;
+  std::string domain;  ///< Empty if the cluster has none.
+  Span domain_span;
   std::string group;
-  Span place;
-  std::vector<HostAddress> hosts;     ///< the group's
-  std::vector<HostAddress> machines;  ///< the whole cluster's, as far as they have addresses
+  Span span;
+  std::vector<HostAddress> hosts;     ///< The hosts of the group.
+  std::vector<HostAddress> machines;  ///< All hosts of the cluster that have an address.
   struct Directory {
     std::string path;
     Span span;
   };
   std::vector<Directory> directories;
-  std::string boot_unit;  ///< name of the unit beside the script; "" when the group runs no services
-  std::vector<Span> boot_places = {};  ///< what it is there for
+  std::string boot_unit;  ///< The unit's file name; empty if the group runs no services.
+  std::vector<Span> boot_origins = {};  ///< The origins of the unit.
 };
-artifact::Lines prepare_script(const Preparation& preparation);
+/// Renders machines/GROUP/prepare.sh.
+artifact::Lines prepare_script(const HostSetup& host_setup);
 
-/// images/build.sh.
+/// The images of a cluster.
 struct ImageBuilds {
   struct Image {
     std::string directory;
     std::string reference;
-    std::string dockerfile;  ///< "" for an image of others
+    std::string dockerfile;  ///< Empty for a base.
     std::vector<Span> origins;
-    std::optional<model::Build> build = {};  ///< what was built of it
-    bool again = false;                      ///< no step of an earlier build is taken over
+    std::optional<model::Build> build = {};  ///< The build recorded in herd.lock.
+    bool no_cache = false;                      ///< Build without the layer cache.
   };
   std::string cluster;
-  std::string registry;  ///< "" when the cluster has none
-  Span registry_place;
-  Span place;
-  std::vector<Image> bases;   ///< `directory` unused
-  std::vector<Image> images;  ///< in the order in which they are built
+  std::string registry;  ///< Empty if the cluster has none.
+  Span registry_span;
+  Span span;
+  std::vector<Image> bases;   ///< `directory` is empty.
+  std::vector<Image> images;  ///< In build order.
 };
+/// Renders images/build.sh.
 artifact::Lines build_script(const ImageBuilds& builds);
 
-/// images/gc.sh.
+/// Renders images/gc.sh, which removes unused images from a host.
 artifact::Lines image_removal_script(const ImageBuilds& builds);
 
 }  // namespace herdc::docker

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "compiler/backend/docker/backend.h"
-#include "compiler/backend/docker/decide.h"
+#include "compiler/backend/docker/container.h"
 #include "compiler/base/text.h"
 
 namespace herdc::docker {
@@ -59,7 +59,7 @@ class Flags {
   }
 
   void add_at(const Row& row, std::vector<Property>& properties) const {
-    if (!has_network_) properties.push_back({"network", "bridge", Effect::replace, container_.place});
+    if (!has_network_) properties.push_back({"network", "bridge", Effect::replace, container_.span});
     for (const auto* word : single_)
       properties.push_back(property_of_flag(text_at(*word, row), word->origins));
     for (const auto& [name, words] : lists_)
@@ -73,7 +73,7 @@ class Flags {
     backend::Lines list;
     for (const auto* word : lists_.at(name))
       list.add(property_of_flag(text_at(*word, row), {}).value, word->origins);
-    const auto first = list.text.empty() ? container_.network_place : origin_of(list.origins[0]);
+    const auto first = list.text.empty() ? container_.network_span : origin_of(list.origins[0]);
     return backend::property(name, std::move(list), Effect::replace, first);
   }
 
@@ -85,11 +85,11 @@ class Flags {
 };
 
 void add_image(const Container& container, std::vector<Property>& properties) {
-  properties.push_back({"image", container.image, Effect::replace, container.image_place});
+  properties.push_back({"image", container.image, Effect::replace, container.image_span});
   properties.push_back({"image-id",
                         container.build ? container.build->id : "",
                         Effect::replace,
-                        container.image_place,
+                        container.image_span,
                         {},
                         true});
 }
@@ -133,7 +133,7 @@ void add_ways(const Container& container, std::vector<Property>& properties) {
     add("roll.gate", joined(container.gate->words), container.gate->span);
     add("roll.members", joined(container.gate->members), container.gate->span);
   }
-  add("ready", std::to_string(container.settle_seconds) + " s", container.ready_place);
+  add("ready", std::to_string(container.settle_seconds) + " s", container.ready_span);
   for (const auto& directory : container.directories) {
     auto text = directory.owner + " " + directory.mode;
     for (const auto& note : directory.notes) text += " " + note.text();
@@ -179,7 +179,7 @@ void add_service(const Container& container, const backend::Compared& compared, 
   const Flags flags(container);
   for (const auto& row : container.rows) {
     Resource resource{"service",       container.service,          row.host,
-                      container.place, container.gate.has_value(), {}};
+                      container.span, container.gate.has_value(), {}};
     if (changed) resource.properties = properties_at(container, flags, row, compared.tree);
     state.push_back(std::move(resource));
   }
@@ -190,14 +190,14 @@ void add_members(const Container& container, backend::State& state) {
   if (!container.gate || container.gate->members.empty()) return;
   backend::Lines hosts;
   for (const auto& row : container.rows)
-    hosts.add(row.host, std::array{container.hosts_place, origin_of(row.origins)});
+    hosts.add(row.host, std::array{container.hosts_span, origin_of(row.origins)});
   state.push_back(
       {"members of",
        container.service,
        "",
-       container.place,
+       container.span,
        false,
-       {backend::property("hosts", std::move(hosts), Effect::update_in_place, container.hosts_place)}});
+       {backend::property("hosts", std::move(hosts), Effect::update_in_place, container.hosts_span)}});
 }
 
 /// Each image is pushed to it and pulled from it.
@@ -304,7 +304,7 @@ void state(const backend::Input& input, const backend::Compared& compared, backe
   const auto& model = input.model;
   DiagnosticSink told;  // when they were emitted
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    const auto container = decide(model, input.images, id, told);
+    const auto container = build_container(model, input.images, id, told);
     add_service(container, compared, state);
     add_members(container, state);
   }

@@ -1,0 +1,271 @@
+#include "compiler/backend/docker/container.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/backend/docker/container_builder.h"
+#include "compiler/base/assert.h"
+#include "compiler/base/text.h"
+#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/limits.h"
+#include "compiler/image/run_options.h"
+#include "compiler/model/made_for_hosts.h"
+
+namespace herdc::docker {
+
+ContainerBuilder::ContainerBuilder(const model::Model& model, model::DeclId service, DiagnosticSink& sink)
+    : model_(model), id_(service), hosts_(model.hosts_of(service)), sink_(sink) {
+  const auto per_host = model::made_for_hosts(model[service]);
+  for (const auto id : this->service().on()) {
+    const auto& host = model_.hosts[*id];
+    auto& row = container.rows.emplace_back(Row{host.name, host.address, {}, {host.span, id.span()}});
+    row.origins.insert(row.origins.end(), per_host.begin(), per_host.end());
+  }
+}
+
+void ContainerBuilder::flag(std::string_view name, const ShellWord& value, std::vector<Span> origins) {
+  container.flags.push_back({ShellWord::literal(fmt::format("--{}=", name)) + value, std::move(origins)});
+}
+
+void ContainerBuilder::flag(std::string_view name, std::string_view value, std::vector<Span> origins) {
+  HERDC_ASSERT(!origins.empty(), "every flag must have an origin");
+  check_argument(value, fmt::format("`{}`", name), origins.front(), name.size() + 3);
+  flag(name, ShellWord::literal(value), std::move(origins));
+}
+
+ShellWord ContainerBuilder::word(model::View value, const std::string& column, std::string_view subject,
+                                 std::size_t overhead, const ValueFormatter& format) {
+  const auto checked_text = [&](const model::Value& own, Span span) {
+    auto text = format ? format(own) : model::word(model_, own);
+    check_argument(text, subject, span, overhead);
+    return text;
+  };
+  const model::AnyView any(value);
+  if (!any.varies()) return ShellWord::literal(checked_text(*any, any.span()));
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const auto span = any.at(hosts_[i]).span();
+    container.rows[i].columns.emplace_back(column, checked_text(model::for_host(*any, hosts_[i]), span));
+    container.rows[i].origins.push_back(span);
+  }
+  return ShellWord::variable(column);
+}
+
+void ContainerBuilder::check_argument(std::string_view value, std::string_view subject, Span span,
+                                      std::size_t overhead) {
+  if (value.find('\0') != std::string_view::npos)
+    sink_.report(catalog::nul_byte, span, subject)
+        .with_fix({"remove the NUL byte", false, {{span, "", "\\u{0}"}}});
+  if (value.size() + overhead > artifact::longest_argument)
+    sink_.report(catalog::argument_too_long, span, subject, value.size())
+        .with_label(fmt::format("the limit here is {} bytes", artifact::longest_argument - overhead));
+}
+
+namespace {
+
+constexpr std::string_view hostname_variable = "HOSTNAME";
+
+/// Returns the hosts that no longer run the service. They are known because herd.lock keeps their ordinals.
+std::vector<std::string> former_hosts_of(const model::Model& model, const Container& container) {
+  std::vector<std::string> hosts;
+  const auto ordinals = model.ordinals.find(container.service);
+  if (ordinals == model.ordinals.end()) return hosts;
+  for (const auto& [host, ordinal] : ordinals->second)
+    if (std::ranges::count(container.rows, host, &Row::host) == 0) hosts.push_back(host);
+  return hosts;
+}
+
+/// Returns the reference of an image or base and its recorded build. The reference is empty if the image
+/// has errors.
+std::pair<std::string, std::optional<model::Build>> resolve_image(const image::Contexts& images,
+                                                                  model::DeclId id) {
+  const auto reference = images.references.find(id);
+  const auto context = images.contexts.find(id);
+  return {reference == images.references.end() ? "" : reference->second,
+          context == images.contexts.end() ? std::nullopt : context->second.build};
+}
+
+void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
+  const auto& cluster = builder.model()[builder.model().cluster];
+  const auto service = builder.service();
+  auto& container = builder.container;
+  container.cluster = cluster.name;
+  container.cluster_span = cluster.span;
+  container.service = service->name;
+  std::tie(container.image, container.build) = resolve_image(images, *service.image());
+  container.span = service->span;
+  container.image_span = service.image().span();
+  container.hosts_span = service.on().span();
+  container.ports_span = service.ports().span();
+  if (service.network().is_set()) container.network_span = service.network().span();
+  container.ready_span = service.ready().span();
+  // The service of a proxy has no `ready`, because its image has a health check.
+  if (service.ready()) container.settle_seconds = service.ready()->milliseconds / 1000;
+  container.former_hosts = former_hosts_of(builder.model(), container);
+}
+
+void check_workdir(const ContainerBuilder& builder) {
+  const auto path = builder.service().workdir();
+  if (path && image::is_kernel_directory(*path))
+    builder.sink()
+        .report(catalog::kernel_directory, path.span(), *path)
+        .with_fix(diagnostics::removal_fix(path.span()));
+}
+
+void add_run_options(ContainerBuilder& builder, const std::vector<image::RunOption>& options) {
+  for (const auto& option : options) {
+    auto origins = option.also;
+    origins.insert(origins.begin(), option.span);
+    builder.flag(option.name, option.value, std::move(origins));
+  }
+}
+
+void add_runtime_flags(ContainerBuilder& builder) {
+  const auto service = builder.service();
+  const auto add_scalar = [&](std::string_view flag, model::View value) {
+    if (value) builder.flag(flag, model::AnyView(value).text().value_or(""), {value.span()});
+  };
+  const auto memory = service.memory();
+  add_scalar("restart", service.restart());
+  builder.flag("memory", image::docker_size(*memory), {memory.span()});
+  builder.flag("memory-swap", image::memory_with_swap(service),
+               {service.swap() ? service.swap().span() : memory.span(), memory.span()});
+  add_scalar("cpus", service.cpus());
+  add_scalar("pids-limit", service.pids());
+  if (const auto timeout = service.stop_timeout())
+    builder.flag("stop-timeout", std::to_string(timeout->milliseconds / 1000), {timeout.span()});
+  add_scalar("stop-signal", service.stop_signal());
+  add_scalar("user", service.user());
+  add_scalar("workdir", service.workdir());
+  builder.flag("security-opt", "no-new-privileges", {service->span});
+  add_run_options(builder, image::run_options(builder.model(), service, builder.sink()));
+  add_run_options(builder, image::log_options(service.log()));
+}
+
+/// Returns the variables that herdc sets if the image lists them in `reads`: HOSTNAME, and PORT_NAME for each
+/// port, which is named as in a Marathon task.
+model::Map implicit_variables(const ContainerBuilder& builder) {
+  const auto hosts_span = builder.service().on().span();
+  model::PerHost names;
+  for (const auto host : builder.hosts()) names.values.emplace_back(host, model::Value{host, hosts_span});
+  model::Map variables{{std::string(hostname_variable), model::make_shared_value(std::move(names), hosts_span)}};
+  for (const auto& [name, port] : builder.service().ports())
+    if (port.listen()) variables.emplace("PORT_" + to_upper(replace_all(name, "-", "_")), *port.listen().raw());
+  return variables;
+}
+
+void add_env(ContainerBuilder& builder) {
+  const auto service = builder.service();
+  const auto reads = model::as<model::ImageView>(builder.model(), service.image()).reads();
+  auto variables = service.env().items();
+  auto implicit = implicit_variables(builder);
+  for (const auto name : reads)
+    if (const auto found = implicit.find(*name); found != implicit.end()) {
+      found->second.key = name.span();
+      variables.insert(*found);
+    }
+  for (const auto& [key, value] : variables) {
+    const auto text = builder.word(model::View(value), "env_" + key, "`" + key + "`", key.size() + 8);
+    std::vector origins{value.span};
+    if (!service.env().contains(key)) origins.insert(origins.end(), {value.key, service.image().span()});
+    builder.flag("env", ShellWord::literal(key + "=") + text, std::move(origins));
+  }
+  // The image and its `reads` decide whether the host table has a column for HOSTNAME.
+  if (service.env().contains(hostname_variable)) return;
+  for (auto& row : builder.container.rows)
+    row.origins.insert(row.origins.end(), {service.image().span(), reads ? reads.span() : Span{}});
+}
+
+void add_labels(ContainerBuilder& builder) {
+  std::size_t number = 0;
+  for (const auto& [key, value] : builder.service().labels()) {
+    const auto text = builder.word(value, fmt::format("label_{}", ++number), "`" + key + "`", key.size() + 10);
+    builder.flag("label", ShellWord::literal(key + "=") + text, {value.span()});
+  }
+}
+
+void add_health_check(ContainerBuilder& builder) {
+  const auto health = builder.service().health();
+  if (!health) return;
+  // Docker passes `--health-cmd` to the container's /bin/sh, so each word is quoted for that shell.
+  std::vector<std::string> words;
+  for (const auto word : health.command()) words.push_back(image::posix_word(*word));
+  builder.flag("health-cmd", join(words, " "), {health.span()});
+  builder.flag("health-interval", image::docker_duration(*health.interval()), {health.span()});
+  builder.flag("health-timeout", image::docker_duration(*health.timeout()), {health.span()});
+  builder.flag("health-start-period", image::docker_duration(*health.start_period()), {health.span()});
+  builder.flag("health-retries", std::to_string(*health.retries()), {health.span()});
+}
+
+// `--entrypoint` takes only the program. The rest of `entrypoint` goes before the `args`.
+void add_command(ContainerBuilder& builder) {
+  const auto entrypoint = builder.service().entrypoint();
+  std::size_t number = 0;
+  const auto word = [&](model::AnyView value) {
+    return builder.word(value, fmt::format("arg_{}", ++number), "this argument", 16);
+  };
+  if (entrypoint && entrypoint.empty())
+    builder.sink()
+        .report(catalog::empty_command, entrypoint.span())
+        .with_fix(diagnostics::removal_fix(entrypoint.span()));
+  if (const auto program = entrypoint.front()) builder.flag("entrypoint", word(program), {program.span()});
+  for (std::size_t i = 1; i < entrypoint.size(); ++i)
+    builder.container.args.push_back({word(entrypoint[i]), {entrypoint[i].span()}});
+  for (const auto arg : builder.service().args()) builder.container.args.push_back({word(arg), {arg.span()}});
+}
+
+void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images) {
+  const auto update = builder.service().rolling_update();
+  if (!update) return;
+  const auto words = [&](model::ListView<model::AnyView> list) {
+    std::vector<Word> result;
+    for (const auto value : list)
+      result.push_back({builder.word(value, "gate", "this argument", 16), {value.span()}});
+    return result;
+  };
+  const auto image = update.image() ? update.image() : builder.service().image();
+  auto [reference, build] = resolve_image(images, *image);
+  builder.container.gate = Gate{std::move(reference),    std::move(build), words(update.gate()),
+                                words(update.members()), update.span(),    image.span()};
+}
+
+bool uses_column(const Row& row, const ShellWord& word) {
+  return std::ranges::any_of(row.columns, [&](const auto& column) {
+    return word.text().find(ShellWord::variable(column.first).text()) != std::string::npos;
+  });
+}
+
+/// Adds `on` to the origins of each word that refers to the host table. With other hosts the value might not
+/// vary, and the word would then be a literal.
+void attribute_columns_to_hosts(Container& container) {
+  if (container.rows.empty()) return;
+  const auto& row = container.rows.front();
+  for (auto* words : {&container.flags, &container.args})
+    for (auto& word : *words)
+      if (uses_column(row, word.text)) word.origins.push_back(container.hosts_span);
+  for (auto& directory : container.directories)
+    if (uses_column(row, directory.path)) directory.origins.push_back(container.hosts_span);
+}
+
+}  // namespace
+
+Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service,
+                          DiagnosticSink& sink) {
+  ContainerBuilder builder(model, service, sink);
+  image::check_limits(builder.service(), sink);
+  check_workdir(builder);
+  add_identity(builder, images);
+  // The flags appear in the script in this order.
+  add_runtime_flags(builder);
+  add_networking(builder);
+  add_storage(builder);
+  add_env(builder);
+  add_labels(builder);
+  add_health_check(builder);
+  add_command(builder);
+  add_rolling_update(builder, images);
+  attribute_columns_to_hosts(builder.container);
+  return std::move(builder.container);
+}
+
+}  // namespace herdc::docker

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/backend/docker/container.h"
+#include "compiler/model/views.h"
+
+namespace herdc::docker {
+
+/// Formats the value that a field has on one host.
+using ValueFormatter = std::function<std::string(const model::Value&)>;
+
+/// A `Container` under construction. All arguments are added through this class, which reports values that
+/// cannot be passed to a program: those with a NUL byte and those that are too long.
+class ContainerBuilder {
+ public:
+  ContainerBuilder(const model::Model& model, model::DeclId service, DiagnosticSink& sink);
+
+  const model::Model& model() const { return model_; }
+  model::DeclId id() const { return id_; }
+  model::ServiceView service() const { return model::ServiceView(model_[id_]); }
+  const std::vector<model::HostId>& hosts() const { return hosts_; }
+  DiagnosticSink& sink() const { return sink_; }
+
+  /// Adds the flag `--name=value`. The first of `origins` is the span for diagnostics.
+  void flag(std::string_view name, const ShellWord& value, std::vector<Span> origins);
+  void flag(std::string_view name, std::string_view value, std::vector<Span> origins);
+
+  /// Converts `value`, which must exist, to a shell word. A value that varies by host is added to the host
+  /// table as the variable `column`, and the word refers to that variable.
+  ///
+  /// `subject` names the value in diagnostics. `overhead` is the number of other bytes in the same argument.
+  /// Without `format`, the value is formatted as in string interpolation.
+  ShellWord word(model::View value, const std::string& column, std::string_view subject, std::size_t overhead,
+                 const ValueFormatter& format = {});
+
+  Container container;
+
+ private:
+  void check_argument(std::string_view value, std::string_view subject, Span span, std::size_t overhead);
+
+  const model::Model& model_;
+  const model::DeclId id_;
+  const std::vector<model::HostId> hosts_;
+  DiagnosticSink& sink_;
+};
+
+/// Adds the flags for host names, the network mode and published ports.
+void add_networking(ContainerBuilder& builder);
+
+/// Adds the mounts for volumes, configuration files and secrets.
+void add_storage(ContainerBuilder& builder);
+
+}  // namespace herdc::docker

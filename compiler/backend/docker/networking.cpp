@@ -1,0 +1,193 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "compiler/backend/docker/container_builder.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_haproxy.h"
+#include "compiler/model/ports.h"
+
+namespace herdc::docker {
+namespace {
+
+using model::PortView;
+
+void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, Span origin,
+                         std::set<model::HostId>& added) {
+  for (const auto id : model::hosts_field(builder.model()[declaration])) {
+    if (!added.insert(*id).second) continue;
+    const auto& host = builder.model().hosts[*id];
+    builder.flag("add-host", host.name + ":" + host.address,
+                 {origin, host.span, id.span(), builder.container.network_span});
+  }
+}
+
+/// Lets the container resolve, without DNS, the hosts of its own service and of everything that it depends on.
+void add_host_entries(ContainerBuilder& builder) {
+  auto& flags = builder.container.flags;
+  const auto first = static_cast<std::ptrdiff_t>(flags.size());
+  std::set<model::HostId> added;
+  add_host_entries_of(builder, builder.id(), builder.container.hosts_span, added);
+  // Services come first: hosts are usually reached through a service, which is then the better origin.
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::machines})
+    for (const auto& edge : builder.model().edges)
+      if (edge.from == builder.id() && builder.model()[edge.to].kind == kind)
+        add_host_entries_of(builder, edge.to, edge.span, added);
+  // A different order would count as a different container definition.
+  std::sort(flags.begin() + first, flags.end(), [](const Word& left, const Word& right) {
+    return natural_less(left.text.text(), right.text.text());
+  });
+}
+
+std::int64_t published_number(PortView port) {
+  return port.host_port().value_or(*port.listen());
+}
+
+// The default is the host's own address, so that a port is never published on all interfaces by accident.
+void publish(ContainerBuilder& builder, PortView port, std::size_t number) {
+  const auto address = port.address()
+                           ? builder.word(port.address(), fmt::format("publish_{}", number), "`address`", 64)
+                           : ShellWord::variable("address");
+  const auto rest = fmt::format(":{}:{}/{}", published_number(port), *port.listen(), *port.protocol());
+  std::vector origins{port.span()};
+  if (port.address()) origins.push_back(port.address().span());
+  origins.push_back(builder.container.network_span);
+  builder.flag("publish", address + ShellWord::literal(rest), std::move(origins));
+}
+
+void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
+  const auto& network = *builder.service().network();
+  if (network == "none") {
+    builder.sink()
+        .report(catalog::ports_need_bridge, port.span(), network, "does not support ports")
+        .with_hint("remove the port, or use another network mode");
+    return;
+  }
+  if (builder.container.ready_port.empty() && port.protocol() == "tcp" && !port.address())
+    builder.container.ready_port = std::to_string(published_number(port));
+  if (network == "bridge") return publish(builder, port, number);
+  const bool remapped = published_number(port) != *port.listen();
+  if (!remapped && !port.address()) return;
+  builder.sink()
+      .report(catalog::ports_need_bridge, port.span(), network,
+              fmt::format("cannot {}: the process opens port {} directly on the host",
+                          remapped ? "remap a port" : "bind a port to an address", *port.listen()))
+      .with_hint(fmt::format("remove `{}`, or use the `bridge` network", remapped ? "host_port" : "address"))
+      .with_fix(diagnostics::replacement_fix(port.span(), std::to_string(*port.listen())));
+}
+
+/// Reports the port fields that only Marathon reads.
+void check_app_only_fields(DiagnosticSink& sink, const std::string& name, PortView port) {
+  if (port.service())
+    sink.report(catalog::port_of_app, port.service().span(), name, "a service port")
+        .with_hint("use `host_port` to choose the port on the host")
+        .with_fix(diagnostics::replacement_fix(port.service().key_span(), "host_port"));
+  if (port.labels())
+    sink.report(catalog::port_of_app, port.labels().key_span(), name, "labels")
+        .with_hint("remove them, or move them to the service's `labels`");
+}
+
+void report_missing_listen(DiagnosticSink& sink, const std::string& name, PortView port) {
+  auto& diagnostic = sink.report(catalog::port_without_number, port.span(), name);
+  if (port.host_port())
+    diagnostic.with_fix(diagnostics::replacement_fix(port.span(), std::to_string(*port.host_port())));
+}
+
+/// The host ports that services have published so far.
+class PortClaims {
+ public:
+  PortClaims(const model::Model& model, DiagnosticSink& sink) : model_(model), sink_(sink) {
+    for (const auto proxy : model::all<model::ProxyView>(model)) proxy_paths_.insert(proxy->path);
+  }
+
+  void add_service(model::DeclId id) {
+    const model::ServiceView service(model_[id]);
+    for (const auto& [name, port] : service.ports())
+      for (const auto host : service.on()) {
+        const auto taken = model::taken_port(model_, service, *port.raw(), *host);
+        // Report a conflict once, not on every host.
+        if (!taken || !add(*host, {&*service, *taken, port.span()})) break;
+      }
+  }
+
+ private:
+  struct Claim {
+    const model::Declaration* service;
+    model::TakenPort port;
+    Span span;
+
+    /// Returns whether the port is set in the service's file, and not by a component in another file.
+    bool is_local() const { return span.file == service->span.file; }
+  };
+
+  bool is_proxy(const Claim& claim) const { return proxy_paths_.contains(claim.service->path); }
+
+  std::string title(const Claim& claim) const {
+    return fmt::format("{} `{}`", is_proxy(claim) ? "proxy" : "service", claim.service->name);
+  }
+
+  /// Records `claim`. Returns false after reporting a conflict.
+  bool add(model::HostId host, const Claim& claim) {
+    auto& claims = claims_[{host, claim.port.number}];
+    for (const auto& earlier : claims) {
+      if (!model::meet(earlier.port, claim.port)) continue;
+      // A component's default port is usually right, so point at the other one.
+      if (claim.is_local() || !earlier.is_local())
+        report(host, claim, earlier);
+      else
+        report(host, earlier, claim);
+      return false;
+    }
+    claims.push_back(claim);
+    return true;
+  }
+
+  void report(model::HostId host, const Claim& here, const Claim& there) {
+    // If both ports come from components, the user has to change one of the services instead.
+    const bool at_services = !here.is_local() && !there.is_local();
+    const auto& port = here.port;
+    auto& diagnostic =
+        sink_
+            .report(catalog::port_taken, at_services ? here.service->span : here.span,
+                    fmt::format("{}/{}", port.number, port.protocol), model_.hosts[host].name)
+            .with_label("published by " + title(here))
+            .with_note(at_services ? there.service->span : there.span, "also published by " + title(there))
+            .with_hint(is_proxy(here) ? "give one of them a different `port` (`tls.port` for HTTPS)"
+                                      : "give one of them a different `host_port`");
+    if (here.service->span == there.service->span && !is_proxy(here) && port.protocol == "tcp")
+      diagnostic.with_hint(fmt::format("if one of them is a UDP port, write `\"{}/udp\"`", port.number));
+  }
+
+  const model::Model& model_;
+  DiagnosticSink& sink_;
+  std::set<std::string_view> proxy_paths_;  ///< The service that runs a proxy has the same path.
+  std::map<std::pair<model::HostId, std::int64_t>, std::vector<Claim>> claims_;
+};
+
+}  // namespace
+
+void add_networking(ContainerBuilder& builder) {
+  const auto network = builder.service().network();
+  if (network == "bridge")
+    add_host_entries(builder);
+  else
+    builder.flag("network", *network, {network.span()});
+  std::size_t number = 0;
+  for (const auto& [name, port] : builder.service().ports()) {
+    ++number;
+    check_app_only_fields(builder.sink(), name, port);
+    if (port.listen())
+      add_port(builder, port, number);
+    else
+      report_missing_listen(builder.sink(), name, port);
+  }
+}
+
+void check_port_conflicts(const model::Model& model, DiagnosticSink& sink) {
+  PortClaims claims(model, sink);
+  for (const auto id : model::sound_of_kind(model, schema::BlockType::service)) claims.add_service(id);
+}
+
+}  // namespace herdc::docker

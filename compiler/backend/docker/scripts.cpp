@@ -1,0 +1,410 @@
+#include "compiler/backend/docker/scripts.h"
+
+#include <fmt/format.h>
+#include <herdc/embedded_docker_scripts.h>
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/base/assert.h"
+#include "compiler/base/text.h"
+#include "compiler/image/contexts.h"
+
+namespace herdc::docker {
+namespace {
+
+/// Returns the contents of scripts/NAME.sh.
+std::string_view script_part(std::string_view name) {
+  const auto& files = embedded::docker_scripts;
+  const auto path = std::string(name) + ".sh";
+  const auto file = std::find_if(files.begin(), files.end(), [&](const auto& f) { return f.path == path; });
+  HERDC_ASSERT(file != files.end(), "the script fragment " + path + " must be embedded");
+  // Skip the first line, a shellcheck directive that the enclosing script makes redundant.
+  return file->bytes.substr(file->bytes.find('\n') + 1);
+}
+
+
+
+std::string literal(std::string_view text) {
+  return ShellWord::literal(text).text();
+}
+
+/// Adds the lines that every script starts with. `about` describes the script.
+void add_head(artifact::Lines& lines, const std::string& about, std::initializer_list<Span> spans) {
+  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
+  lines.add("# " + artifact::comment_text(about), spans);
+  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared functions");
+  lines.add("# shellcheck disable=SC2016 # a `$` in single quotes is literal on purpose");
+  lines.add("set -euo pipefail");
+}
+
+void add_library(artifact::Lines& lines) {
+  lines.add("# shellcheck source=/dev/null # lib.sh is checked separately");
+  lines.add(". \"$(dirname -- \"${BASH_SOURCE[0]}\")/lib.sh\"");
+}
+
+void add_part(artifact::Lines& lines, std::string_view name) {
+  auto text = script_part(name);
+  while (text.ends_with('\n')) text.remove_suffix(1);
+  lines.add(text);
+}
+
+/// Adds the function `at_host NAME`, which sets the variables of one host.
+void add_rows(artifact::Lines& lines, const std::vector<Row>& rows) {
+  lines.add("at_host() {").add("  case $1 in");
+  for (const auto& row : rows) {
+    auto text = "    " + literal(row.host) + ") address=" + literal(row.address);
+    for (const auto& [name, value] : row.columns) text += " " + name + "=" + literal(value);
+    lines.add(text + " ;;", row.origins);
+  }
+  lines.add("    *) return 1 ;;").add("  esac").add("}");
+}
+
+void add_table(artifact::Lines& lines, const std::vector<HostAddress>& hosts) {
+  std::vector<Row> rows;
+  for (const auto& host : hosts) rows.push_back({host.name, host.address, {}, {host.span}});
+  add_rows(lines, rows);
+}
+
+
+
+/// The default of scripts/containers.sh.
+const auto default_settle_seconds = Container{}.settle_seconds;
+
+std::string literals(const std::vector<std::string>& texts) {
+  std::vector<std::string> words;
+  for (const auto& text : texts) words.push_back(literal(text));
+  return "(" + join(words, " ") + ")";
+}
+
+/// Adds PREFIX_id and PREFIX_digest, which identify the recorded build of an image.
+void add_build(artifact::Lines& lines, const std::string& prefix, const std::optional<model::Build>& build,
+               std::initializer_list<Span> spans) {
+  if (!build) return;
+  lines.add(prefix + "_id=" + build->id, spans);
+  if (!build->digest.empty()) lines.add(prefix + "_digest=" + build->digest, spans);
+}
+
+void add_names(artifact::Lines& lines, const Container& container) {
+  std::vector<std::string> hosts;
+  for (const auto& row : container.rows) hosts.push_back(row.host);
+  lines.add("cluster=" + literal(container.cluster), container.cluster_span);
+  lines.add("service=" + literal(container.service), container.span);
+  lines.add("image=" + literal(container.image), container.image_span);
+  add_build(lines, "recorded", container.build, {container.image_span});
+  lines.add("hosts=" + literals(hosts), container.hosts_span);
+  if (!container.former_hosts.empty())
+    lines.add("left=" + literals(container.former_hosts), {container.hosts_span, container.cluster_span});
+  if (!container.ready_port.empty())
+    lines.add("ready_port=" + container.ready_port, {container.ports_span, container.network_span});
+  if (container.settle_seconds != default_settle_seconds)
+    lines.add(fmt::format("settle_seconds={}", container.settle_seconds), container.ready_span);
+}
+
+void add_configuration(artifact::Lines& lines, const ReloadedFiles& configuration) {
+  const auto add = [&](const std::string& name, const std::string& value) {
+    lines.add(name + "=" + value, configuration.span);
+  };
+  lines.add("", configuration.span);
+  lines.add("# Configuration files. Changing them does not replace the container.", configuration.span);
+  add("config_files", literals(configuration.files));
+  add("config_directory", literal(configuration.directory));
+  if (!configuration.validate.empty()) add("config_validate", literals(configuration.validate));
+  if (!configuration.verify.empty()) add("config_verify", literals(configuration.verify));
+  if (!configuration.signal.empty()) add("config_reload", literal(configuration.signal));
+}
+
+void add_secrets(artifact::Lines& lines, const std::vector<SecretFile>& secrets) {
+  std::vector<std::string> names;
+  std::vector<Span> origins;
+  for (const auto& secret : secrets) {
+    names.push_back(secret.name);
+    origins.insert(origins.end(), secret.origins.begin(), secret.origins.end());
+  }
+  lines.add("", origins).add("# Host files that the container reads as /run/secrets/NAME.", origins);
+  lines.add("secret_names=" + literals(names), origins);
+  lines.add("secret_files=(", origins);
+  for (const auto& secret : secrets) lines.add("  " + secret.path.text(), secret.origins);
+  lines.add(")", origins);
+}
+
+void add_program(artifact::Lines& lines, std::string_view name, const std::vector<Word>& words, Span span) {
+  lines.add(fmt::format("{}=(", name), span);
+  for (const auto& word : words) lines.add("  " + word.text.text(), word.origins);
+  lines.add(")", span);
+}
+
+void add_gate(artifact::Lines& lines, const Gate& gate) {
+  lines.add("", gate.span).add("# Rolling-update gate, which must pass before a running container is replaced.", gate.span);
+  lines.add("gate_image=" + literal(gate.image), {gate.image_span, gate.span});
+  add_build(lines, "gate", gate.build, {gate.image_span, gate.span});
+  add_program(lines, "gate", gate.words, gate.span);
+}
+
+void add_table(artifact::Lines& lines, const Container& container) {
+  lines.add("").add("# Per-host values.");
+  add_rows(lines, container.rows);
+}
+
+void add_directories(artifact::Lines& lines, const Container& container) {
+  lines.add("").add("# Directories to create if missing. Existing ones are not changed.").add("directories() {");
+  for (const auto& d : container.directories) {
+    auto line = fmt::format("  directory {} {} {}", d.path.text(), d.owner, d.mode);
+    for (const auto& note : d.notes) line += " " + note.text();
+    lines.add(line, d.origins);
+  }
+  if (container.directories.empty()) lines.add("  return 0");
+  lines.add("}");
+}
+
+void add_words(artifact::Lines& lines, std::string_view name, const std::vector<Word>& words) {
+  lines.add(fmt::format("  {}=(", name), words.front().origins);
+  for (const auto& word : words) lines.add("    " + word.text.text(), word.origins);
+  lines.add("  )", words.front().origins);
+}
+
+}  // namespace
+
+artifact::Lines service_script(const Container& container) {
+  artifact::Lines lines(container.span);
+  add_head(lines,
+           fmt::format("Manages service {} of cluster {}. Run it on each of the service's hosts. See --help.",
+                       container.service, container.cluster),
+           {container.span, container.cluster_span});
+  add_library(lines);
+  lines.add("");
+  add_names(lines, container);
+  if (container.configuration) add_configuration(lines, *container.configuration);
+  if (!container.secrets.empty()) add_secrets(lines, container.secrets);
+  if (container.gate) add_gate(lines, *container.gate);
+  add_table(lines, container);
+  add_directories(lines, container);
+  lines.add("").add("# Arguments for `docker create`.").add("definition() {");
+  add_words(lines, "flags", container.flags);
+  if (!container.args.empty()) add_words(lines, "args", container.args);
+  lines.add("}").add("").add("service_main \"$@\"");
+  return lines;
+}
+
+artifact::Lines members_script(const Container& container) {
+  artifact::Lines lines(container.span);
+  add_head(lines,
+           fmt::format("Manages the members of ensemble {} in cluster {}. Run it on one of them. See --help.",
+                       container.service, container.cluster),
+           {container.span, container.cluster_span});
+  add_library(lines);
+  lines.add("");
+  add_names(lines, container);
+  add_program(lines, "members", container.gate->members, container.gate->span);
+  add_table(lines, container);
+  lines.add("").add("members_main \"$@\"");
+  return artifact::Lines(container.span).append(lines, std::array{container.gate->span});
+}
+
+
+namespace {
+
+void add_parts(artifact::Lines& lines, std::initializer_list<std::string_view> names) {
+  for (const auto name : names) {
+    lines.add("");
+    add_part(lines, name);
+  }
+}
+
+/// Returns a line of /etc/hosts. The fully qualified name comes first, so that `hostname -f` finds it.
+std::string hosts_line(const HostAddress& machine, const std::string& domain) {
+  const auto full = domain.empty() ? "" : machine.name + "." + domain + " ";
+  return machine.address + " " + full + machine.name;
+}
+
+void add_images(artifact::Lines& lines, std::string_view name,
+                const std::vector<ImageBuilds::Image>& images) {
+  lines.add(fmt::format("{}=(", name));
+  for (const auto& image : images) {
+    auto row = image.directory.empty() ? image.reference : image.directory + " " + image.reference;
+    if (!image.dockerfile.empty() && image.dockerfile != image::usual_dockerfile)
+      row += " " + image.dockerfile;
+    lines.add("  " + literal(row), image.origins);
+  }
+  lines.add(")");
+}
+
+/// Adds the image IDs and registry digests that herd.lock records, if there are any.
+void add_recorded(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
+  const bool any =
+      std::any_of(images.begin(), images.end(), [](const auto& i) { return i.build.has_value(); });
+  if (!any) return;
+  lines.add("").add("# Builds recorded in herd.lock: image ID and registry digest.");
+  lines.add("recorded=(");
+  for (const auto& image : images)
+    if (image.build) {
+      const auto& build = *image.build;
+      const auto digest = build.digest.empty() ? "" : " " + build.digest;
+      lines.add(fmt::format("  [{}]={}", literal(image.directory), literal(build.id + digest)),
+                image.origins);
+    }
+  lines.add(")");
+}
+
+/// Lists the images that `herdc lock --refresh` has marked for a rebuild.
+void add_uncached(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
+  std::vector<std::string> names;
+  for (const auto& image : images)
+    if (image.no_cache) names.push_back(literal(image.directory));
+  if (names.empty()) return;
+  lines.add("").add("# Images to rebuild without the layer cache, to get newer packages.");
+  lines.add("again=(" + join(names, " ") + ")");
+}
+
+/// Renders a lib.sh from the given fragments.
+artifact::Lines shared_lines(Span cluster, std::initializer_list<std::string_view> parts) {
+  artifact::Lines lines(cluster);
+  lines.add(image::banner)
+      .add("#")
+      .add("# Functions shared by the scripts in this directory. Do not run this file directly.");
+  lines.add("# shellcheck shell=bash");
+  lines.add("# shellcheck disable=SC2034 # not every script uses every name");
+  add_parts(lines, parts);
+  return lines;
+}
+
+}  // namespace
+
+artifact::Lines library(Span cluster) {
+  return shared_lines(cluster, {"talk", "host", "image", "volumes", "containers", "start", "roll", "leave",
+                                "inputs", "commands", "members", "group"});
+}
+
+artifact::Lines images_library(Span cluster) {
+  return shared_lines(cluster, {"talk", "image", "build", "gc"});
+}
+
+artifact::Lines group_script(const GroupServices& group) {
+  artifact::Lines lines(group.span);
+  add_head(lines,
+           fmt::format("Manages all services on a host of group {} in cluster {}. See --help.", group.group,
+                       group.cluster),
+           {group.span, group.cluster_span});
+  add_library(lines);
+  lines.add("").add("cluster=" + literal(group.cluster), {group.span, group.cluster_span});
+  lines.add("group=" + literal(group.group));
+  lines.add("").add("# Each service and its hosts, in start order.").add("services=(");
+  for (const auto& service : group.services)
+    lines.add("  " + literal(service.name + " " + join(service.hosts, " ")), service.origins);
+  lines.add(")").add("");
+  add_table(lines, group.hosts);
+  lines.add("").add("group_main \"$@\"");
+  return lines;
+}
+
+artifact::Lines prepare_script(const HostSetup& host_setup) {
+  artifact::Lines lines(host_setup.span);
+  add_head(lines,
+           fmt::format("Prepares a host of group {} to run the containers of cluster {}. See --help.",
+                       host_setup.group, host_setup.cluster),
+           {host_setup.span, host_setup.cluster_span});
+  lines.add("").add("cluster=" + literal(host_setup.cluster),
+                    {host_setup.span, host_setup.cluster_span});
+  lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
+  for (const auto& machine : host_setup.machines)
+    lines.add("  " + literal(hosts_line(machine, host_setup.domain)),
+              {machine.span, host_setup.domain_span});
+  lines.add(")");
+  lines.add("").add("directories=(");
+  for (const auto& directory : host_setup.directories)
+    lines.add("  " + literal(directory.path), directory.span);
+  lines.add(")").add("");
+  add_table(lines, host_setup.hosts);
+  add_parts(lines, {"talk", "host", "daemon", "clock", "boot", "prepare"});
+  std::vector spans{host_setup.span, host_setup.cluster_span};
+  spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
+  if (!host_setup.boot_unit.empty())
+    lines.add("", spans).add("boot_unit=" + literal(host_setup.boot_unit), spans);
+  lines.add("").add("prepare_main \"$@\"");
+  return lines;
+}
+
+artifact::Lines build_script(const ImageBuilds& builds) {
+  artifact::Lines lines(builds.span);
+  add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", builds.cluster),
+           {builds.span});
+  add_library(lines);
+  lines.add("").add("cluster=" + literal(builds.cluster));
+  lines.add("registry=" + literal(builds.registry), builds.registry_span);
+  lines.add("").add("# Third-party images, pinned by digest.");
+  add_images(lines, "bases", builds.bases);
+  lines.add("").add("# Directory, reference and (if it has a custom name) Dockerfile of each image,");
+  lines.add("# in build order.");
+  add_images(lines, "images", builds.images);
+  add_recorded(lines, builds.images);
+  add_uncached(lines, builds.images);
+  lines.add("").add("build_main \"$@\"");
+  return lines;
+}
+
+artifact::Lines image_removal_script(const ImageBuilds& builds) {
+  artifact::Lines lines(builds.span);
+  add_head(lines,
+           fmt::format("Removes unused images of cluster {} from this host. See --help.",
+                       builds.cluster),
+           {builds.span});
+  add_library(lines);
+  lines.add("").add("cluster=" + literal(builds.cluster));
+  lines.add("").add("# The current images of this cluster: reference and, if recorded, image ID.");
+  lines.add("images=(");
+  for (const auto& image : builds.images) {
+    const auto id = image.build ? " " + image.build->id : "";
+    lines.add("  " + literal(image.reference + id), image.origins);
+  }
+  lines.add(")");
+  lines.add("").add("gc_main \"$@\"");
+  return lines;
+}
+
+
+namespace {
+
+/// Quotes a path for a space-separated list in a unit file. Source: systemd.syntax(7) and systemd.unit(5).
+std::string unit_word(const std::string& path) {
+  if (path.find_first_of(" \"'\\%;") == std::string::npos) return path;
+  const auto escaped = replace_all(replace_all(replace_all(path, "\\", "\\\\"), "\"", "\\\""), "%", "%%");
+  return "\"" + escaped + "\"";
+}
+
+}  // namespace
+
+std::string boot_unit_name(const GroupServices& group) {
+  return fmt::format("herd-{}-{}.service", group.cluster, group.group);
+}
+
+std::vector<Span> origins_of_only_service(const GroupServices& group) {
+  if (group.services.size() != 1) return {};
+  const auto& service = group.services.front();
+  return {service.origins.front(), service.on};
+}
+
+// The file name contains the cluster's name, so every line is attributed to the cluster too.
+artifact::Lines boot_unit(const GroupServices& group) {
+  artifact::Lines lines(group.span);
+  lines.add(image::banner);
+  lines.add("[Unit]");
+  lines.add(fmt::format("Description=Services of cluster {} on the machines {}", group.cluster, group.group));
+  lines.add("Wants=docker.service network-online.target");
+  lines.add("After=docker.service network-online.target");
+  lines.add("StartLimitIntervalSec=0");
+  for (const auto& [path, origins] : group.disks) lines.add("RequiresMountsFor=" + unit_word(path), origins);
+  lines.add("").add("[Service]").add("Type=oneshot");
+  lines.add(fmt::format("ExecStart=/var/lib/herd/tree/{}/core/{}-up.sh", group.cluster, group.group));
+  lines.add("# Status 3 means that the services are running but waiting for other hosts.").add("SuccessExitStatus=3");
+  // systemd accepts `Restart` in a oneshot unit since version 244.
+  lines.add(
+      "# Retry while a precondition is missing (2), such as the host's address, but not a failed deployment "
+      "(1).");
+  lines.add("Restart=on-failure").add("RestartSec=10").add("RestartPreventExitStatus=1");
+  lines.add("").add("[Install]").add("WantedBy=multi-user.target");
+  auto spans = origins_of_only_service(group);
+  spans.insert(spans.begin(), group.cluster_span);
+  return artifact::Lines(group.span).append(lines, spans);
+}
+
+}  // namespace herdc::docker

@@ -1,0 +1,259 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/artifact/tree.h"
+#include "compiler/backend/docker/container_builder.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_haproxy.h"
+#include "compiler/diagnostics/catalog_rules.h"
+#include "compiler/image/data_owner.h"
+#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/steps.h"
+
+namespace herdc::docker {
+namespace {
+
+using model::MountView;
+using model::VolumeView;
+
+constexpr std::string_view secrets_directory = "/run/secrets";
+
+/// Returns the value of `--mount` for a bind mount.
+std::string bind_mount(const std::string& source, std::string_view target, bool read_only) {
+  return "type=bind," + csv_field("source=" + source) + "," + csv_field("target=" + std::string(target)) +
+         (read_only ? ",readonly" : "");
+}
+
+void check_mount_target(DiagnosticSink& sink, const std::string& target, Span span) {
+  if (target == "/") sink.report(catalog::mount_over_root, span).with_fix(diagnostics::removal_fix(span));
+  if (image::is_kernel_directory(target)) sink.report(catalog::kernel_directory, span, target);
+}
+
+/// Returns whether `service` mounts the host path of `volume` for writing. Adds the span of each mount of
+/// that path to `origins`.
+bool writes_to(const model::Model& model, model::ServiceView service, VolumeView volume,
+               std::vector<Span>& origins) {
+  bool writes = false;
+  for (const auto& [target, mount] : service.mounts()) {
+    const auto path = model::as<VolumeView>(model, mount.volume()).host_path();
+    if (!path || !model::same(*path.raw(), *volume.host_path().raw())) continue;
+    origins.push_back(mount.span());
+    writes |= !mount.read_only().is_true();
+  }
+  return writes;
+}
+
+/// Returns the comma-separated names of the services that write to the volume's directory, or "" if there are
+/// fewer than two. The script accepts the marker file of any of them.
+std::string shared_writers(const model::Model& model, VolumeView volume, std::vector<Span>& origins) {
+  std::vector<std::string> names;
+  std::vector<Span> name_spans;
+  for (const auto service : model::all<model::ServiceView>(model)) {
+    if (!writes_to(model, service, volume, origins)) continue;
+    names.push_back(service->name);
+    name_spans.push_back(service.name().span());
+  }
+  if (names.size() < 2) return "";
+  origins.insert(origins.end(), name_spans.begin(), name_spans.end());
+  return join(names, ",");
+}
+
+/// Checks that `requires_mount` contains the volume's directory. Any other mount point protects nothing.
+void check_required_mount(const ContainerBuilder& builder, VolumeView volume) {
+  const auto mount_point = volume.requires_mount();
+  for (const auto host : builder.hosts()) {
+    const auto& path = *volume.host_path().at(host);
+    const auto& parent = *mount_point.at(host);
+    if (path == parent || path.starts_with(parent == "/" ? parent : parent + "/")) continue;
+    builder.sink()
+        .report(catalog::not_on_mount, mount_point.span(), path, parent)
+        .with_note(volume.host_path().span(), "the directory is set here")
+        .with_hint("set `requires_mount` to the directory or one of its parents, as shown by `findmnt`")
+        .with_fix(diagnostics::removal_fix(mount_point.span()));
+    return;
+  }
+}
+
+/// Checks that the service's user can use a directory with mode 0750 that belongs to the volume's `owner`.
+void check_access(const ContainerBuilder& builder, VolumeView volume, MountView mount) {
+  const auto& owner = *volume.owner();
+  const auto user = image::data_owner(builder.model(), builder.service());
+  const auto uid = [](std::string_view text) { return text.substr(0, text.find(':')); };
+  const auto gid = [](std::string_view text) { return text.substr(text.find(':') + 1); };
+  const bool has_full_access = user.empty() || uid(user) == "0" || uid(user) == uid(owner);
+  if (has_full_access || (gid(user) == gid(owner) && mount.read_only().is_true())) return;
+  builder.sink()
+      .report(catalog::closed_directory, mount.span(), builder.service()->name, user, volume->name, owner)
+      .with_note(volume.owner().span(), "the owner is set here")
+      .with_hint("remove `owner` to give the directory to the user that the service runs as");
+}
+
+/// Adds the host directory of a volume. If its owner is known, other users get no access.
+void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount, std::size_t number) {
+  const auto& model = builder.model();
+  const auto path = volume.host_path();
+  const auto owner = volume.owner() ? *volume.owner() : image::data_owner(model, builder.service());
+  Directory directory{builder.word(path, fmt::format("path_{}", number), "the path", 16),
+                      owner.empty() ? "0:0" : owner,
+                      owner.empty() ? "0755" : "0750",
+                      {},
+                      {path.span(), mount.span()}};
+  if (volume.owner()) {
+    check_access(builder, volume, mount);
+    directory.origins.push_back(volume.owner().span());
+  } else {
+    for (const auto span : image::places_of_owner(model, builder.service())) directory.origins.push_back(span);
+  }
+  if (const auto mount_point = volume.requires_mount()) {
+    check_required_mount(builder, volume);
+    directory.notes.push_back(ShellWord::literal("mounted=") +
+                              builder.word(mount_point, fmt::format("disk_{}", number), "the path", 16));
+    directory.origins.push_back(mount_point.span());
+  }
+  if (mount.read_only().is_true())
+    directory.notes.push_back(ShellWord::literal("read-only"));
+  else if (const auto names = shared_writers(model, volume, directory.origins); !names.empty())
+    directory.notes.push_back(ShellWord::literal("shared=" + names));
+  builder.container.directories.push_back(std::move(directory));
+}
+
+void add_volume(ContainerBuilder& builder, const std::string& target, MountView mount, std::size_t number) {
+  const VolumeView volume(builder.model()[*mount.volume()]);
+  const auto path = volume.host_path();
+  if (!path) {
+    builder.sink()
+        .report(catalog::volume_of_mesos, mount.span(), volume->name)
+        .with_note(volume.size().span(), "`size` makes it a Mesos persistent volume")
+        .with_hint("use a volume with `host_path` for a service");
+    return;
+  }
+  const bool read_only = mount.read_only().is_true();
+  // Monitoring agents mount the host's /sys read-only. Docker allows no mount over /proc.
+  const bool views_sys = read_only && (target == "/sys" || target.starts_with("/sys/"));
+  if (!views_sys) check_mount_target(builder.sink(), target, mount.span());
+  const auto text =
+      builder.word(path, fmt::format("mount_{}", number), "the path", 16, [&](const model::Value& source) {
+        return bind_mount(model::word(builder.model(), source), target, read_only);
+      });
+  if (path.varies())
+    for (auto& row : builder.container.rows) row.origins.push_back(mount.span());
+  builder.flag("mount", text, {mount.span(), path.span()});
+  add_directory(builder, volume, mount, number);
+}
+
+/// Warns if data is written by a user that is given by name. Packages assign any free UID, so the data may
+/// belong to a different user after the next build of the image.
+void check_writing_user(const ContainerBuilder& builder) {
+  const auto service = builder.service();
+  const auto user = image::process_user(builder.model(), service);
+  if (!user || image::is_numeric_user(user->text) || user->text == "root") return;
+  // Several services can share the image that sets the user.
+  if (builder.sink().find(catalog::user_by_name.code, user->span) != nullptr) return;
+  for (const auto& [target, mount] : service.mounts()) {
+    if (mount.read_only().is_true()) continue;
+    builder.sink()
+        .report(catalog::user_by_name, user->span, service->name, user->text)
+        .with_note(mount.span(), "the service writes to this volume")
+        .with_hint(
+            "create the user with a fixed UID in a build step (`useradd --uid 2181 …`) and use the numbers: "
+            "\"2181:2181\"");
+    return;
+  }
+}
+
+/// Mounts the directory in which scripts/inputs.sh keeps the service's files of this `kind`. Mounting the
+/// directory instead of each file lets the script replace a file atomically.
+void mount_managed_directory(ContainerBuilder& builder, std::string_view kind, std::string_view target,
+                             std::vector<Span> origins) {
+  const auto service = builder.service();
+  builder.flag("mount", bind_mount(fmt::format("/var/lib/herd/{}/{}", kind, service->name), target, true),
+               std::move(origins));
+  if (const auto volume = service.mounts()[target])
+    builder.sink().report(catalog::mount_over_inputs, volume.span(), target, service->name);
+}
+
+/// Copies a configuration file to core/SERVICE/FILE in the generated directory.
+void add_config_file(ContainerBuilder& builder, model::Typed<model::Files> named) {
+  const auto& file = builder.model().files[named->files.front()];
+  if (file.path != named->path) {
+    builder.sink()
+        .report(catalog::config_file, named.span(), named->path, "it is a directory")
+        .with_hint("list the files individually: `files = [\"conf/a.conf\", \"conf/b.conf\"]`");
+    return;
+  }
+  image::report_secret_files(builder.model(), named, builder.service(), builder.sink());
+  const auto name = named->path.substr(named->path.rfind('/') + 1);
+  auto path = "core/" + builder.service()->name + "/" + name;
+  auto& copies = builder.container.copies;
+  auto problem = artifact::path_problem(name);
+  if (std::ranges::any_of(copies, [&](const auto& other) { return to_lower(other.path) == to_lower(path); }))
+    problem = "another file has the same name";
+  if (!problem.empty())
+    builder.sink().report(catalog::config_file, named.span(), named->path, problem);
+  else
+    copies.push_back({std::move(path), file.executable, file.source, named.span()});
+}
+
+std::optional<ReloadedFiles> configuration_of(ContainerBuilder& builder) {
+  const auto& model = builder.model();
+  // The files of a proxy are generated by another backend, so only their names are known here.
+  if (const auto found = model.configurations.find(builder.id()); found != model.configurations.end()) {
+    const auto& [files, directory, validate, verify, signal] = found->second;
+    const model::ProxyView proxy(model[model.proxies.at(builder.id())]);
+    return ReloadedFiles{files, directory, validate, verify, signal, proxy.route().span()};
+  }
+  const auto config = builder.service().config();
+  if (!config) return std::nullopt;
+  for (const auto file : config.files()) add_config_file(builder, file);
+  std::vector<std::string> files;
+  for (const auto& copy : builder.container.copies) files.push_back(copy.path);
+  return ReloadedFiles{files, *config.to(), config.validate().to_vector(), {}, config.reload().value_or(""),
+                       config.span()};
+}
+
+void add_config_mount(ContainerBuilder& builder) {
+  const auto& configuration = builder.container.configuration = configuration_of(builder);
+  if (!configuration) return;
+  check_mount_target(builder.sink(), configuration->directory, configuration->span);
+  mount_managed_directory(builder, "config", configuration->directory, {configuration->span});
+}
+
+void add_secrets_mount(ContainerBuilder& builder) {
+  const auto secrets = builder.service().secrets();
+  for (const auto reference : secrets) {
+    const model::SecretView secret(builder.model()[*reference]);
+    if (const auto file = secret.file())
+      builder.container.secrets.push_back(
+          {secret->name, builder.word(file, "secret", "the path", 16), {reference.span(), file.span()}});
+    else
+      builder.sink()
+          .report(catalog::secret_of_marathon, reference.span(), secret->path)
+          .with_note(secret->span, "the secret is declared here")
+          .with_hint("services and proxies need a file on their hosts: `secret NAME { file = \"…\" }`");
+  }
+  // A container with a configuration always gets the mount, so that adding `auth` to a route does not replace
+  // the container.
+  const auto& configuration = builder.container.configuration;
+  if (secrets.empty() && !configuration) return;
+  std::vector origins{secrets.span()};
+  if (configuration) origins.push_back(configuration->span);
+  mount_managed_directory(builder, "secrets", secrets_directory, std::move(origins));
+}
+
+}  // namespace
+
+std::string csv_field(std::string_view field) {
+  if (field.find_first_of(",\"") == std::string_view::npos) return std::string(field);
+  return "\"" + replace_all(field, "\"", "\"\"") + "\"";
+}
+
+void add_storage(ContainerBuilder& builder) {
+  check_writing_user(builder);
+  std::size_t number = 0;
+  for (const auto& [target, mount] : builder.service().mounts()) add_volume(builder, target, mount, ++number);
+  add_config_mount(builder);
+  add_secrets_mount(builder);
+}
+
+}  // namespace herdc::docker
