@@ -12,20 +12,20 @@
 #include "compiler/image/recipe.h"
 #include "compiler/image/steps.h"
 #include "compiler/model/refusals.h"
+#include "compiler/model/views.h"
 
 namespace herdc::image {
 namespace {
 
-namespace field = schema::field;
 using artifact::Artifact;
 using model::Declaration;
 using model::DeclId;
 
 constexpr std::size_t tag_digits = 32;
 
-class Builder {
+class ContextBuilder {
  public:
-  Builder(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink)
+  ContextBuilder(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink)
       : model_(model), sources_(sources), sink_(sink) {}
 
   Contexts run(const std::vector<DeclId>& order, std::size_t max_size) {
@@ -35,8 +35,8 @@ class Builder {
     return std::move(result_);
   }
 
-  /// Every base and image counts as there: what is wrong with one is not the fault of those built on it.
-  void try_all() {
+  /// Checks each image on its own. Parents get placeholder references, so that their errors do not cascade.
+  void check_all() {
     for (const auto kind : {schema::BlockType::base, schema::BlockType::image})
       for (const auto id : model_.of_kind(kind)) result_.references[id] = model_[id].name;
     for (const auto id : sound_of_kind(model_, schema::BlockType::image)) {
@@ -49,8 +49,8 @@ class Builder {
  private:
   void add_base(DeclId id) {
     const auto digest = model_.base_digests.find(id);
-    if (digest == model_.base_digests.end()) return;  // reported where the lock is read
-    result_.references[id] = model::text(model_[id], field::base::repository) + "@" + digest->second;
+    if (digest == model_.base_digests.end()) return;  // Reported when herd.lock is read.
+    result_.references[id] = *model::BaseView(model_[id]).repository() + "@" + digest->second;
   }
 
   void add_image(DeclId id) {
@@ -60,8 +60,8 @@ class Builder {
     if (context.files.empty()) return;
     check_paths(image, context);
     const auto rebuilds = model_.rebuilds.find(image.name);
-    context.again = rebuilds != model_.rebuilds.end();
-    context.digest = digest_of(context, context.again ? rebuilds->second : 0);
+    context.no_cache = rebuilds != model_.rebuilds.end();
+    context.digest = digest_of(context, context.no_cache ? rebuilds->second : 0);
     context.reference = reference_of(image, context.digest);
     const auto build = model_.builds.find(image.name);
     if (build != model_.builds.end() && build->second.reference == context.reference)
@@ -72,9 +72,9 @@ class Builder {
   }
 
   std::vector<Artifact> files_of(DeclId id) {
-    const bool own = model_[id].find(field::image::dockerfile) != nullptr;
+    const bool is_user_written = model::ImageView(model_[id]).dockerfile().exists();
     const auto mark = sink_.mark();
-    auto files = own ? own_context(model_[id]) : generated_context(id);
+    auto files = is_user_written ? user_context(model_[id]) : generated_context(id);
     model::attach_owner(model_[id], mark, sink_);
     return files;
   }
@@ -83,69 +83,69 @@ class Builder {
 
   std::vector<Artifact> generated_context(DeclId id) {
     const auto& image = model_[id];
-    const auto from = result_.references.find(model::reference(image, field::image::base));
-    if (from == result_.references.end()) return {};  // what it is built on has been reported
+    const auto from = result_.references.find(*model::ImageView(image).base());
+    if (from == result_.references.end()) return {};  // The error in the parent has been reported.
     const auto recipe = image::recipe(model_, id, from->second, sink_);
     artifact::Lines lines(image.span);
     lines.add(banner);
     for (const auto& instruction : recipe.instructions)
       lines.add(std::string(instruction.keyword) + " " + instruction.rest, instruction.origins);
-    std::vector<Artifact> files = {lines.finish(std::string(usual_dockerfile), owner_of(image), false)};
+    std::vector<Artifact> files = {lines.finish(std::string(default_dockerfile), owner_of(image), false)};
     for (const auto& file : recipe.files)
       files.push_back(artifact::copy(file.path, owner_of(image), file.executable, sources_,
                                      model_.files[file.file].source, file.named));
     return files;
   }
 
-  std::vector<Artifact> own_context(const Declaration& image) {
-    const auto& dockerfile = *image.find(field::image::dockerfile);
-    const auto& named = *dockerfile.get<model::Files>();
+  std::vector<Artifact> user_context(const Declaration& image) {
+    const auto dockerfile = model::ImageView(image).dockerfile();
+    const auto& named = *dockerfile;
     report_secret_files(model_, dockerfile, image, sink_);
     const auto directory = named.path.substr(0, named.path.rfind('/') + 1);
     const auto path_in_context = [&](const model::InputFile& file) {
       return file.path.substr(directory.size());
     };
-    Surroundings around{image.span, image.name, {}, registries(), [&](const std::string& name) {
+    Surroundings surroundings{image.span, image.name, {}, registries(), [&](const std::string& name) {
                           return reference_named(name);
                         }};
     for (const auto id : named.files)
-      around.context[path_in_context(model_.files[id])] = sources_[model_.files[id].source].text;
+      surroundings.context[path_in_context(model_.files[id])] = sources_[model_.files[id].source].text;
     std::vector<Artifact> files;
     for (const auto id : named.files) {
       const auto& file = model_.files[id];
       const auto path = path_in_context(file);
       if (file.path == named.path)
-        files.insert(files.begin(), rewritten_dockerfile(image, path, around, file.source));
+        files.insert(files.begin(), rewritten_dockerfile(image, path, surroundings, file.source));
       else
         files.push_back(
-            artifact::copy(path, owner_of(image), file.executable, sources_, file.source, dockerfile.span));
+            artifact::copy(path, owner_of(image), file.executable, sources_, file.source, dockerfile.span()));
     }
     return files;
   }
 
-  /// It keeps its name: a `Dockerfile` beside `Dockerfile.dev` is a file of the context like any other.
-  Artifact rewritten_dockerfile(const Declaration& image, const std::string& path, const Surroundings& around,
+  /// Rewrites a user-written Dockerfile. It keeps its name, because the context may contain other Dockerfiles.
+  Artifact rewritten_dockerfile(const Declaration& image, const std::string& path, const Surroundings& surroundings,
                                 FileId source) {
     artifact::Lines lines(Span{source, 0, 0});
     lines.add(banner, image.span);
-    lines.append(own_dockerfile(sources_, source, around, sink_));
+    lines.append(own_dockerfile(sources_, source, surroundings, sink_));
     return lines.finish(path, owner_of(image), false);
   }
 
-  /// Those that bases and the cluster name.
+  /// Returns the registries of the cluster and of all declared bases.
   std::set<std::string> registries() const {
     std::set<std::string> found;
     for (const auto& [id, reference] : result_.references) found.insert(registry_of(reference));
-    if (const auto* registry = model::find_text(model_[model_.cluster], field::cluster::registry))
+    if (const auto registry = model::as<model::ClusterView>(model_[model_.cluster]).registry())
       found.insert(*registry);
     return found;
   }
 
-  /// What stands for a base or image that a Dockerfile calls by its path in the source, or else by its name.
+  /// Returns the reference of the base or image whose source path, or else whose emitted name, is `name`.
   std::optional<std::string> reference_named(const std::string& name) const {
-    for (const auto word : {&Declaration::path, &Declaration::name})
+    for (const auto member : {&Declaration::path, &Declaration::name})
       for (const auto& [id, reference] : result_.references)
-        if (model_[id].*word == name) return reference;
+        if (model_[id].*member == name) return reference;
     return std::nullopt;
   }
 
@@ -153,20 +153,20 @@ class Builder {
     std::set<std::string> seen;
     for (const auto& file : context.files) {
       auto problem = artifact::path_problem(file.path);
-      if (problem.empty() && !seen.insert(to_lower(file.path)).second) problem = "another file has that name";
+      if (problem.empty() && !seen.insert(to_lower(file.path)).second) problem = "another file has the same name";
       if (!problem.empty())
         sink_.report(catalog::bad_context_file, image.span, file.path, image.name, problem);
     }
   }
 
-  // The banner is left out: another herdc that words it differently must not make another image. Which file
-  // is the Dockerfile counts: one context with two of them is two images. So is one that is built again for
-  // newer packages, and a child's FROM names its tag: all that is built on it is built again, too.
+  // The banner is not hashed, so that rewording it changes no tag. The name of the Dockerfile is hashed,
+  // because one context can contain several. So is the rebuild count, which changes the tag and thereby
+  // rebuilds all derived images too.
   static std::string digest_of(const Context& context, std::int64_t rebuilds) {
     std::map<std::string, const Artifact*> sorted;
     for (const auto& file : context.files) sorted[file.path] = &file;
     std::string canonical = "herd-context-1";
-    if (context.dockerfile() != usual_dockerfile) canonical += " " + context.dockerfile();
+    if (context.dockerfile() != default_dockerfile) canonical += " " + context.dockerfile();
     if (rebuilds > 0) canonical += fmt::format("\nrebuild {}", rebuilds);
     for (const auto& [path, file] : sorted) {
       std::string_view bytes = file->bytes;
@@ -178,9 +178,8 @@ class Builder {
   }
 
   std::string reference_of(const Declaration& image, const std::string& digest) const {
-    const auto& cluster = model_[model_.cluster];
-    const auto* registry = model::find_text(cluster, field::cluster::registry);
-    return (registry == nullptr ? cluster.name : *registry) + "/" + image.name + ":" +
+    const model::ClusterView cluster(model_[model_.cluster]);
+    return cluster.registry().value_or(cluster->name) + "/" + image.name + ":" +
            digest.substr(0, tag_digits);
   }
 
@@ -194,11 +193,11 @@ class Builder {
 
 Contexts build_contexts(const model::Model& model, const graph::DependencyGraph& graph,
                         const SourceMap& sources, DiagnosticSink& sink, std::size_t max_size) {
-  return Builder(model, sources, sink).run(graph.build_order, max_size);
+  return ContextBuilder(model, sources, sink).run(graph.build_order, max_size);
 }
 
 void check(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink) {
-  Builder(model, sources, sink).try_all();
+  ContextBuilder(model, sources, sink).check_all();
 }
 
 }  // namespace herdc::image

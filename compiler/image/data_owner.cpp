@@ -4,11 +4,11 @@
 
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/parse.h"
+#include "compiler/model/views.h"
 
 namespace herdc::image {
 namespace {
 
-namespace field = schema::field;
 using model::Declaration;
 using model::Model;
 
@@ -16,7 +16,7 @@ bool is_number(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), is_digit);
 }
 
-/// The last USER of a Dockerfile of the user's own, if its last stage has one.
+/// Returns the last USER in the final stage of a user-written Dockerfile, if any.
 std::optional<ProcessUser> last_user(const Model& model, const model::Files& named) {
   std::optional<ProcessUser> found;
   for (const auto id : named.files) {
@@ -32,11 +32,18 @@ std::optional<ProcessUser> last_user(const Model& model, const model::Files& nam
   return found;
 }
 
-std::optional<ProcessUser> own_user(const Model& model, const Declaration& image) {
-  if (const auto* user = model::find_text(image, field::image::user))
-    return ProcessUser{*user, model::place(image, field::image::user)};
-  const auto* own = image.find(field::image::dockerfile);
-  return own == nullptr ? std::nullopt : last_user(model, *own->get<model::Files>());
+/// Finds the user of a workload, and adds each image reference that it follows to `references`.
+std::optional<ProcessUser> find_user(const Model& model, model::Workload workload, std::vector<Span>& references) {
+  if (const auto user = workload.user()) return ProcessUser{*user, user.span()};
+  for (auto reference = workload.image(); reference;) {
+    references.push_back(reference.span());
+    const auto image = model::as<model::ImageView>(model, reference);
+    if (const auto user = image.user()) return ProcessUser{*user, user.span()};
+    if (image.dockerfile())
+      if (auto user = last_user(model, *image.dockerfile())) return user;
+    reference = image.base();
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -47,33 +54,14 @@ bool is_numeric_user(std::string_view user) {
 }
 
 std::optional<ProcessUser> process_user(const Model& model, const Declaration& declaration) {
-  const bool app = declaration.kind == schema::BlockType::app;
-  const auto user_field = app ? field::app::user : field::service::user;
-  if (const auto* user = model::find_text(declaration, user_field))
-    return ProcessUser{*user, model::place(declaration, user_field)};
-  auto id = model::reference(declaration, app ? field::app::image : field::service::image);
-  while (model[id].kind == schema::BlockType::image) {
-    if (auto user = own_user(model, model[id])) return user;
-    const auto* base = model[id].find(field::image::base);
-    if (base == nullptr) break;
-    id = *base->get<model::DeclId>();
-  }
-  return std::nullopt;
+  std::vector<Span> references;
+  return find_user(model, model::Workload(declaration), references);
 }
 
-std::vector<Span> places_of_owner(const Model& model, const Declaration& declaration) {
-  std::vector<Span> places;
-  const bool app = declaration.kind == schema::BlockType::app;
-  const bool says = model::find_text(declaration, app ? field::app::user : field::service::user) != nullptr;
-  const auto* image = says ? nullptr : declaration.find(app ? field::app::image : field::service::image);
-  while (image != nullptr) {
-    places.push_back(image->span);
-    const auto& named = model[*image->get<model::DeclId>()];
-    const bool last = named.kind != schema::BlockType::image || own_user(model, named);
-    image = last ? nullptr : named.find(field::image::base);
-  }
-  if (const auto user = process_user(model, declaration)) places.push_back(user->span);
-  return places;
+std::vector<Span> data_owner_origins(const Model& model, const Declaration& declaration) {
+  std::vector<Span> spans;
+  if (const auto user = find_user(model, model::Workload(declaration), spans)) spans.push_back(user->span);
+  return spans;
 }
 
 std::string data_owner(const Model& model, const Declaration& declaration) {

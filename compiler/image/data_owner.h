@@ -8,23 +8,23 @@
 
 namespace herdc::image {
 
-/// The user that runs a process, as it is written: a name or a number, perhaps with a group.
+/// The user of a process as it is written: a name or a UID, optionally followed by `:` and a group.
 struct ProcessUser {
   std::string text;
   Span span;
 };
 
-/// That of a service or an app: the service's own, or that of its image or of an image below it. Nothing when
-/// nobody says one: then it is the base's, which is root as a rule.
+/// Returns the user of a service or an app: its own `user`, or else that of the nearest image that sets one.
+/// Returns std::nullopt if none does. The base image then decides, which usually means root.
 std::optional<ProcessUser> process_user(const model::Model& model, const model::Declaration& declaration);
 
-/// The same as "uid:gid"; "" when it is known by name only, or not at all.
+/// Returns `process_user` as "uid:gid", or "" if the user is unknown or given by name.
 std::string data_owner(const model::Model& model, const model::Declaration& declaration);
 
-/// What says whose data it writes: the user, and before it what leads to the image that has it.
-std::vector<Span> places_of_owner(const model::Model& model, const model::Declaration& declaration);
+/// Returns the spans that determine `data_owner`: the chain of image references, and then the user.
+std::vector<Span> data_owner_origins(const model::Model& model, const model::Declaration& declaration);
 
-/// Whether a user is written as a number, so that every build of an image means the same one.
+/// Returns whether `user` is "uid" or "uid:gid", and thus the same in every build of an image.
 bool is_numeric_user(std::string_view user);
 
 }  // namespace herdc::image

@@ -42,8 +42,8 @@ std::string json_text(std::string_view value) {
   return text + '"';
 }
 
-/// Whether docker hands `command` to the shell byte for byte when it stands behind `RUN `: no line of its
-/// own, no continuation, not taken for a flag, an exec form or a heredoc, no blanks that would be cut off.
+/// Returns whether `RUN command` reaches the shell byte for byte. It must not contain a newline or a
+/// here-document, look like a flag or the exec form, end in a backslash, or have spaces at either end.
 bool survives_shell_form(std::string_view command) {
   if (command.empty() || std::any_of(command.begin(), command.end(), is_control)) return false;
   if (command.front() == ' ' || command.back() == ' ' || command.back() == '\\') return false;
@@ -52,9 +52,9 @@ bool survives_shell_form(std::string_view command) {
 
 }  // namespace
 
-std::optional<std::string> dockerfile_word_problem(std::string_view value) {
+std::optional<std::string> validate_dockerfile_word(std::string_view value) {
   for (char c : value) {
-    if (c == '\n') return "a line feed";
+    if (c == '\n') return "a newline";
     if (is_control(c) && c != '\t') return fmt::format("the control character {:#04x}", static_cast<int>(c));
   }
   return std::nullopt;

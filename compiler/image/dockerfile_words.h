@@ -7,33 +7,34 @@
 
 #include "compiler/model/value.h"
 
-/// The only writers of data into Dockerfiles. Each was compared with what a real docker build made of it.
+/// Quoting for Dockerfiles. All data enters a generated Dockerfile through these functions, and the
+/// integration tests compare each of them with a real `docker build`.
 namespace herdc::image {
 
-/// A physical line that is longer is dropped by one builder and refused by another.
+/// The maximum line length in bytes. Depending on the builder, a longer line is dropped or rejected.
 inline constexpr std::size_t longest_dockerfile_line = 65535;
 
-/// A word of ENV, LABEL, WORKDIR and COPY, where `$`, quotes and `\` mean something.
-/// Plain words stay as they are. `value` must be representable.
+/// Quotes `value` for ENV, LABEL, WORKDIR and COPY, where `$`, quotes and `\` are special.
+/// Plain words are not quoted. `value` must pass `validate_dockerfile_word`.
 std::string dockerfile_word(std::string_view value);
-/// What keeps `value` from being such a word ("a line feed"); nothing when it can be one.
-std::optional<std::string> dockerfile_word_problem(std::string_view value);
+/// Returns a description of the first character that cannot be quoted ("a newline"), if there is one.
+std::optional<std::string> validate_dockerfile_word(std::string_view value);
 
-/// `["a", "b"]`: the form of ENTRYPOINT, CMD, HEALTHCHECK CMD, COPY and RUN that takes any text but NUL.
+/// Formats `words` in the exec form `["a", "b"]`, which can hold any character except NUL.
 std::string exec_form(const std::vector<std::string>& words);
 
-/// What RUN executes with `/bin/sh -c`: as it is when both docker's parsers hand exactly this text to the
-/// shell, otherwise as an exec form of that shell.
+/// Formats a shell command for RUN. Uses the shell form if both of Docker's parsers pass the command on
+/// unchanged, and otherwise the exec form with `/bin/sh -c`.
 std::string run_form(std::string_view command);
 
-/// A word of a POSIX shell command.
+/// Quotes `value` as one word for a POSIX shell.
 std::string posix_word(std::string_view value);
 
-/// Below /proc and /sys: there a working directory has been a way out of the container, and a mount hides
-/// what the kernel says.
+/// Returns whether `path` is in /proc or /sys. A working directory there has allowed container escapes
+/// (CVE-2024-21626), and a mount there hides kernel state.
 bool is_kernel_directory(std::string_view path);
 
-/// Docker's spelling: "10s", "1500ms".
+/// Formats a duration for Docker: "10s", "1500ms".
 std::string docker_duration(model::Duration duration);
 
 }  // namespace herdc::image

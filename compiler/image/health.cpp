@@ -8,7 +8,7 @@
 namespace herdc::image {
 namespace {
 
-/// Of `HEALTHCHECK CMD …`, in both of its forms; `HEALTHCHECK NONE` takes away what there was.
+/// Returns the command of `HEALTHCHECK CMD` in shell or exec form, or "" for `HEALTHCHECK NONE`.
 std::string command_of(dockerfile::Instruction check) {
   if (check.words.size() < 2) return "";
   auto& arguments = check.arguments.text;
@@ -19,10 +19,10 @@ std::string command_of(dockerfile::Instruction check) {
   return join(words, " ");
 }
 
-std::string command_below(const Contexts& images, const std::string& reference);
+std::string inherited_command(const Contexts& images, const std::string& reference);
 
 std::string command_in(const Contexts& images, const Context& context) {
-  std::map<std::string, std::string> stages;  // by name
+  std::map<std::string, std::string> stages;  // The command of each named stage.
   std::string command, name;
   for (const auto& instruction : dockerfile::parse(context.files.front().bytes).instructions) {
     const auto& words = instruction.words;
@@ -30,13 +30,13 @@ std::string command_in(const Contexts& images, const Context& context) {
     if (instruction.keyword != "FROM" || words.empty()) continue;
     stages[name] = command;
     const auto stage = stages.find(to_lower(words[0].text));
-    command = stage != stages.end() ? stage->second : command_below(images, words[0].text);
+    command = stage != stages.end() ? stage->second : inherited_command(images, words[0].text);
     name = words.size() == 3 ? to_lower(words[2].text) : "";
   }
   return command;
 }
 
-std::string command_below(const Contexts& images, const std::string& reference) {
+std::string inherited_command(const Contexts& images, const std::string& reference) {
   const auto found = std::find_if(images.contexts.begin(), images.contexts.end(),
                                   [&](const auto& row) { return row.second.reference == reference; });
   return found == images.contexts.end() ? "" : command_in(images, found->second);

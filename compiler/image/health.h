@@ -6,8 +6,8 @@
 
 namespace herdc::image {
 
-/// The command by which docker asks a container whether it works, as the image has it or one that it is built
-/// on; "" when none does. What a base has is not known.
+/// Returns the HEALTHCHECK command of an image or its nearest ancestor, or "" if there is none.
+/// The health check of a third-party base is not known.
 std::string health_command(const Contexts& images, model::DeclId image);
 
 }  // namespace herdc::image

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/views.h"
+
 namespace herdc::image {
 namespace {
-
-namespace field = schema::field;
 
 struct Unit {
   std::int64_t bytes;
@@ -16,67 +16,22 @@ struct Unit {
 };
 constexpr std::array units = {Unit{1 << 30, "g"}, Unit{1 << 20, "m"}, Unit{1 << 10, "k"}, Unit{1, "b"}};
 
-/// Bytes, milliseconds, a count, or millionths of a number.
-std::int64_t amount(const model::Value& value) {
-  if (const auto* bytes = value.get<model::Bytes>()) return bytes->count;
-  if (const auto* duration = value.get<model::Duration>()) return duration->milliseconds;
-  if (const auto* number = value.get<Decimal>()) return number->millionths();
-  return *value.get<std::int64_t>();
+/// Returns a value as an integer in its smallest unit, and as it is shown in diagnostics.
+std::pair<std::int64_t, std::string> measure(model::Bytes size) {
+  return {size.count, docker_size(size)};
+}
+std::pair<std::int64_t, std::string> measure(model::Duration duration) {
+  return {duration.milliseconds, fmt::format("{} ms", duration.milliseconds)};
+}
+std::pair<std::int64_t, std::string> measure(Decimal number) {
+  return {number.millionths(), number.to_text()};
+}
+std::pair<std::int64_t, std::string> measure(std::int64_t count) {
+  return {count, std::to_string(count)};
 }
 
-std::string shown(const model::Value& value) {
-  if (const auto* bytes = value.get<model::Bytes>()) return docker_size(*bytes);
-  if (const auto* duration = value.get<model::Duration>())
-    return fmt::format("{} ms", duration->milliseconds);
-  return model::scalar_text(value).value_or("");
-}
-
-/// Docker takes other values for an error, or for "no limit".
-struct Range {
-  schema::FieldId field;
-  std::int64_t least;
-  std::int64_t most;
-  std::string_view words;
-};
 constexpr std::int64_t day = 86'400'000;
-constexpr std::int64_t largest = std::int64_t{1} << 50;
-constexpr std::array ranges = {
-    Range{field::service::cpus, 10'000, 4096 * Decimal::scale, "from 0.01 to 4096"},
-    Range{field::service::pids, 1, 1 << 22, "from 1 to 4194304"},
-    Range{field::service::stop_timeout, 0, day, "up to a day"},
-    Range{field::service::shm_size, 4096, largest, "from 4k to 1048576g"},
-    Range{field::service::swap, 0, largest, "up to 1048576g"},
-    Range{field::app::pids, 1, 1 << 22, "from 1 to 4194304"},
-    Range{field::app::stop_timeout, 0, day, "up to a day"},
-    Range{field::app::shm_size, 4096, largest, "from 4k to 1048576g"},
-    Range{field::app::swap, 0, largest, "up to 1048576g"},
-};
-constexpr std::array health_ranges = {
-    Range{field::health::interval, 1, day, "from 1 ms to a day"},
-    Range{field::health::timeout, 1, day, "from 1 ms to a day"},
-    Range{field::health::grace, 0, day, "up to a day"},
-    Range{field::health::retries, 1, 1000, "from 1 to 1000"},
-};
-constexpr std::array log_ranges = {
-    Range{field::log::max_size, 1 << 10, std::int64_t{1} << 40, "from 1k to 1024g"},
-    Range{field::log::files, 1, 1000, "from 1 to 1000"},
-};
-
-void check(const Range& range, const model::Value* value, Span fallback, DiagnosticSink& sink) {
-  if (value == nullptr || (amount(*value) >= range.least && amount(*value) <= range.most)) return;
-  sink.report(catalog::engine_limit, value->span.known() ? value->span : fallback,
-              schema::info(range.field).name, shown(*value), range.words)
-      .with_fix(diagnostics::removal_fix(value->span));
-}
-
-template <class Ranges>
-void check_record(const Ranges& ranges, const model::Declaration& declaration, schema::FieldId id,
-                  DiagnosticSink& sink) {
-  const auto* record = model::record(declaration, id);
-  if (record == nullptr) return;
-  for (const auto& range : ranges)
-    check(range, record->find(range.field), model::place(declaration, id), sink);
-}
+constexpr std::int64_t largest_size = std::int64_t{1} << 50;
 
 }  // namespace
 
@@ -88,17 +43,29 @@ std::string docker_size(model::Bytes size) {
 }
 
 void check_limits(const model::Declaration& declaration, DiagnosticSink& sink) {
-  const bool app = declaration.kind == schema::BlockType::app;
-  for (const auto& range : ranges) check(range, declaration.find(range.field), declaration.span, sink);
-  check_record(log_ranges, declaration, app ? field::app::log : field::service::log, sink);
-  if (!app) check_record(health_ranges, declaration, field::service::health, sink);
-  const auto stop_field = app ? field::app::stop_timeout : field::service::stop_timeout;
-  const auto* stop = declaration.find(stop_field);
-  if (stop != nullptr && stop->get<model::Duration>()->milliseconds % 1000 != 0)
-    sink.report(catalog::not_whole_seconds, model::place(declaration, stop_field), "stop_timeout",
-                stop->get<model::Duration>()->milliseconds)
-        .with_fix(diagnostics::replacement_fix(
-            stop->span, fmt::format("{}s", stop->get<model::Duration>()->milliseconds / 1000 + 1)));
+  // Docker rejects values outside these ranges, or treats them as unlimited.
+  const auto check = [&](std::string_view name, auto field, std::int64_t min, std::int64_t max, std::string_view range) {
+    if (!field) return;
+    const auto [amount, text] = measure(*field);
+    if (amount >= min && amount <= max) return;
+    sink.report(catalog::engine_limit, field.span(), name, text, range).with_fix(diagnostics::removal_fix(field.span()));
+  };
+  const model::Workload workload(declaration);
+  const auto service = model::as<model::ServiceView>(declaration);
+  check("cpus", service.cpus(), 10'000, 4096 * Decimal::scale, "from 0.01 to 4096");
+  check("pids", workload.pids(), 1, 1 << 22, "from 1 to 4194304");
+  check("stop_timeout", workload.stop_timeout(), 0, day, "up to a day");
+  check("shm_size", workload.shm_size(), 4096, largest_size, "from 4k to 1048576g");
+  check("swap", workload.swap(), 0, largest_size, "up to 1048576g");
+  check("max_size", workload.log().max_size(), 1 << 10, std::int64_t{1} << 40, "from 1k to 1024g");
+  check("files", workload.log().files(), 1, 1000, "from 1 to 1000");
+  check("interval", service.health().interval(), 1, day, "from 1 ms to a day");
+  check("timeout", service.health().timeout(), 1, day, "from 1 ms to a day");
+  check("start_period", service.health().start_period(), 0, day, "up to a day");
+  check("retries", service.health().retries(), 1, 1000, "from 1 to 1000");
+  if (const auto stop = workload.stop_timeout(); stop && stop->milliseconds % 1000 != 0)
+    sink.report(catalog::not_whole_seconds, stop.span(), "stop_timeout", stop->milliseconds)
+        .with_fix(diagnostics::replacement_fix(stop.span(), fmt::format("{}s", stop->milliseconds / 1000 + 1)));
 }
 
 }  // namespace herdc::image

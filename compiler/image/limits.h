@@ -7,11 +7,10 @@
 
 namespace herdc::image {
 
-/// Docker's spelling of a size, exactly: "2g", "1536m", "100b".
+/// Formats a size for Docker without rounding: "2g", "1536m", "100b".
 std::string docker_size(model::Bytes size);
 
-/// What the language can say of a service or an app and docker cannot: its own least and most values, and
-/// whole seconds.
+/// Reports the values of a service or an app that are outside Docker's ranges or are not whole seconds.
 void check_limits(const model::Declaration& declaration, DiagnosticSink& sink);
 
 }  // namespace herdc::image

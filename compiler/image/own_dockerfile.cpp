@@ -18,26 +18,26 @@
 namespace herdc::image {
 namespace {
 
-constexpr std::string_view usual_registry = "docker.io";
+constexpr std::string_view default_registry = "docker.io";
 
 struct Replacement {
   dockerfile::Range range;
   std::string text;
 };
 
-class Check {
+class DockerfileChecker {
  public:
-  Check(const SourceMap& sources, FileId file, const Surroundings& surroundings, DiagnosticSink& sink)
+  DockerfileChecker(const SourceMap& sources, FileId file, const Surroundings& surroundings, DiagnosticSink& sink)
       : text_(sources[file].text),
         file_(file),
-        standard_(sources[file].path.starts_with(standard_prefix)),
-        around_(surroundings),
+        in_stdlib_(sources[file].path.starts_with(standard_prefix)),
+        surroundings_(surroundings),
         sink_(sink) {}
 
   std::vector<Replacement> run() {
     check_text();
     const auto parsed = dockerfile::parse(text_);
-    for (const auto& directive : parsed.directives) refuse_directive(directive);
+    for (const auto& directive : parsed.directives) report_directive(directive);
     for (const auto& ambiguity : parsed.ambiguities) report_ambiguity(ambiguity);
     // After a directive, the rest of the file may be in a syntax that herdc does not parse.
     if (parsed.directives.empty())
@@ -57,9 +57,9 @@ class Check {
     return {file_, static_cast<std::uint32_t>(range.begin), static_cast<std::uint32_t>(range.end)};
   }
 
-  void refuse_directive(const dockerfile::Directive& directive) {
+  void report_directive(const dockerfile::Directive& directive) {
     sink_.report(catalog::dockerfile_directive, span(directive.range), directive.name)
-        .with_hint("leave the line out: no frontend but docker's own reads this file");
+        .with_hint("remove this line; herdc supports only Docker's default Dockerfile syntax");
   }
 
   void report_ambiguity(const dockerfile::Ambiguity& ambiguity) {
@@ -69,25 +69,25 @@ class Check {
         return;
       case dockerfile::Ambiguity::Kind::heredoc:
         sink_.report(catalog::dockerfile_doubt, span(ambiguity.range), "a here-document")
-            .with_hint("put the text into a file beside the Dockerfile and COPY it");
+            .with_hint("move the content to a file next to the Dockerfile and COPY it");
         return;
       case dockerfile::Ambiguity::Kind::quoted_flag:
         sink_.report(catalog::dockerfile_doubt, span(ambiguity.range), "a flag with quotes or backslashes");
     }
   }
 
-  /// Builders keep the wrong bytes of a label or leave them out, and an editor does not show them.
+  /// Reports the first invalid or invisible character. Builders corrupt or drop these, and editors hide them.
   void check_text() {
     for (std::size_t at = text_.starts_with("\xef\xbb\xbf") ? 3 : 0; at < text_.size();) {
       const auto decoded = utf8::decode(text_, at);
       const auto size = std::max<std::size_t>(decoded.size, 1);
       const bool line_end = text_.substr(at).starts_with("\r\n");
-      const bool fits = decoded.size > 0 && (text_[at] == '\n' || text_[at] == '\t' || line_end ||
+      const bool is_valid = decoded.size > 0 && (text_[at] == '\n' || text_[at] == '\t' || line_end ||
                                              utf8::is_safe_to_show(decoded.code_point));
-      if (!fits) {
+      if (!is_valid) {
         const auto byte = static_cast<unsigned char>(text_[at]);
         sink_.report(catalog::dockerfile_text, span({at, at + size}),
-                     decoded.size == 0 ? fmt::format("the byte {:#04x}, which is no UTF-8", byte)
+                     decoded.size == 0 ? fmt::format("the byte {:#04x}, which is not valid UTF-8", byte)
                                        : fmt::format("the character U+{:04X}",
                                                      static_cast<std::uint32_t>(decoded.code_point)));
         return;
@@ -111,7 +111,7 @@ class Check {
     if (keyword == "USER") check_user(instruction);
   }
 
-  /// What an earlier stage has fetched or holds packed, this one begins with.
+  /// Starts a stage. It inherits the unverified downloads and archives of the stage that it is built on.
   void enter_stage(const dockerfile::Instruction& from) {
     const auto& words = from.words;
     if (words.empty()) return;
@@ -126,46 +126,46 @@ class Check {
     std::vector<std::string> words;
     for (const auto& word : run_words) words.push_back(word.text);
     auto findings = state_.steps.run(words);
-    // A user of the standard library cannot mend it: its versions are those of its pinned base.
-    if (standard_)
+    // Users cannot edit the standard library, whose package versions follow its pinned base.
+    if (in_stdlib_)
       std::erase_if(findings,
                     [](const auto& f) { return f.kind == dockerfile::Finding::Kind::unpinned_package; });
     report_step(
-        findings, [&](std::size_t word) { return span(run_words[word].range); }, around_.image, state_.packed,
+        findings, [&](std::size_t word) { return span(run_words[word].range); }, surroundings_.image, state_.packed,
         sink_);
-    remember();
+    save_stage();
   }
 
-  void remember() {
+  void save_stage() {
     if (!name_.empty()) stages_[name_] = state_;
   }
 
   void check_sources(const dockerfile::Instruction& instruction) {
     if (!instruction.sources.empty()) return;
     if (const auto outside = dockerfile::outside_source(instruction))
-      sink_.report(catalog::bad_context_file, span(outside->range), outside->text, around_.name,
-                   "it lies outside the Dockerfile's directory");
+      sink_.report(catalog::bad_context_file, span(outside->range), outside->text, surroundings_.name,
+                   "it is outside the Dockerfile's directory");
     for (const auto& source : dockerfile::add_sources(instruction))
       if (is_git_metadata(source.text.substr(0, source.text.find('/'))) ||
           is_git_metadata(source.text.substr(source.text.rfind('/') + 1)))
         sink_
-            .report(catalog::bad_context_file, span(source.range), source.text, around_.name,
+            .report(catalog::bad_context_file, span(source.range), source.text, surroundings_.name,
                     "git metadata is excluded from build contexts")
             .with_hint("store the file under another name, and rename it in the destination of COPY");
     const bool unpacks = instruction.keyword == "ADD";
     for (const auto& source : dockerfile::add_sources(instruction))
       for (const auto& [path, kind] : packed_files()) {
-        const bool itself = dockerfile::matches_pattern(source.text, path);
+        const bool is_named = dockerfile::matches_pattern(source.text, path);
         const Packed packed{span(source.range), path, kind};
-        if (itself && unpacks && kind != "zip" && kind != "cpio")
-          report_archive(packed, around_.image, sink_);
-        else if (itself || source.text.empty() || lies_below(path, source.text))
+        if (is_named && unpacks && kind != "zip" && kind != "cpio")
+          report_archive(packed, surroundings_.image, sink_);
+        else if (is_named || source.text.empty() || is_below(path, source.text))
           state_.packed.push_back(packed);
       }
-    remember();
+    save_stage();
   }
 
-  static bool lies_below(const std::string& path, const std::string& pattern) {
+  static bool is_below(const std::string& path, const std::string& pattern) {
     for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
       if (dockerfile::matches_pattern(pattern, path.substr(0, slash))) return true;
     return false;
@@ -174,7 +174,7 @@ class Check {
   const std::map<std::string, std::string_view>& packed_files() {
     if (!packed_files_) {
       packed_files_.emplace();
-      for (const auto& [path, bytes] : around_.context)
+      for (const auto& [path, bytes] : surroundings_.context)
         if (const auto kind = dockerfile::packed_kind(bytes)) (*packed_files_)[path] = *kind;
     }
     return *packed_files_;
@@ -184,13 +184,13 @@ class Check {
     for (const auto& assignment : dockerfile::assignments(label))
       if (assignment.name.starts_with("org.herdc."))
         sink_.report(catalog::reserved_label, span(assignment.range), assignment.name)
-            .with_hint("herdc writes the labels below `org.herdc.`; choose another prefix");
+            .with_hint("use a prefix other than `org.herdc.`");
   }
 
   void check_variables(const dockerfile::Instruction& instruction) {
     for (const auto& assignment : dockerfile::assignments(instruction))
       if (const auto name = dockerfile::find_secret(assignment.name, assignment.value, instruction.keyword))
-        report_secret(*name, span(assignment.range), around_.image, sink_);
+        report_secret(*name, span(assignment.range), surroundings_.image, sink_);
   }
 
   void check_command_for_secrets(const dockerfile::Instruction& instruction) {
@@ -199,33 +199,33 @@ class Check {
     for (const auto* separator : {"\", \"", "\",\""})  // between the words of the exec form
       command = replace_all(command, separator, " ");
     if (const auto name = dockerfile::find_secret("", command, instruction.keyword))
-      report_secret(*name, span(instruction.range), around_.image, sink_);
+      report_secret(*name, span(instruction.range), surroundings_.image, sink_);
   }
 
   void check_workdir(const dockerfile::Instruction& workdir) {
     if (workdir.words.empty()) return;
-    const auto place = span({workdir.words.front().range.begin, workdir.words.back().range.end});
+    const auto range_span = span({workdir.words.front().range.begin, workdir.words.back().range.end});
     const auto path = dockerfile::without_quotes(workdir.words[0].text);
     if (path.starts_with('$')) return;
     if (!path.starts_with('/')) {
-      sink_.report(catalog::relative_workdir, place, path).with_hint("begin it with `/`");
+      sink_.report(catalog::relative_workdir, range_span, path).with_hint("use an absolute path");
     } else if (is_kernel_directory("/" + dockerfile::path_in_context(path))) {
-      sink_.report(catalog::kernel_directory, place, path);
+      sink_.report(catalog::kernel_directory, range_span, path);
     }
   }
 
   void check_user(const dockerfile::Instruction& user) {
     if (user.words.empty()) return;
-    const auto place = span({user.words.front().range.begin, user.words.back().range.end});
+    const auto range_span = span({user.words.front().range.begin, user.words.back().range.end});
     std::string text;
     for (const auto& word : user.words)
       text += (text.empty() ? "" : " ") + dockerfile::without_quotes(word.text);
-    const bool fits = std::all_of(text.begin(), text.end(), [](char c) {
+    const bool is_valid = std::all_of(text.begin(), text.end(), [](char c) {
       return is_letter(c) || is_digit(c) || std::string_view("_.-:${}").find(c) != std::string_view::npos;
     });
-    if (text.empty() || !fits || text.front() == '-' || std::count(text.begin(), text.end(), ':') > 1)
-      sink_.report(catalog::dockerfile_user, place, text)
-          .with_hint("write a name or a number, with a group behind a colon: `USER 2181:2181`");
+    if (text.empty() || !is_valid || text.front() == '-' || std::count(text.begin(), text.end(), ':') > 1)
+      sink_.report(catalog::dockerfile_user, range_span, text)
+          .with_hint("write a name or a UID, optionally followed by a colon and a group: `USER 2181:2181`");
   }
 
   void check_add(const dockerfile::Instruction& add) {
@@ -236,7 +236,7 @@ class Check {
     for (const auto& source : dockerfile::written_sources(add))
       if (is_remote(source.text))
         sink_.report(catalog::dockerfile_remote_add, span(source.range), source.text)
-            .with_hint("put the file beside the Dockerfile, or say `--checksum=sha256:…`");
+            .with_hint("add `--checksum=sha256:…`, or put the file next to the Dockerfile");
   }
 
   static bool is_remote(std::string_view source) {
@@ -255,33 +255,33 @@ class Check {
           .with_hint("write the name of a declared `base` or `image`");
       return;
     }
-    const auto declared = around_.lookup(name);
-    if (!declared) return refuse(reference);
+    const auto declared = surroundings_.lookup(name);
+    if (!declared) return report_unpinned(reference);
     if (text_.substr(reference.range.begin, name.size()) != name) {
-      sink_.report(catalog::dockerfile_doubt, span(reference.range), "a name that goes on in the next line");
+      sink_.report(catalog::dockerfile_doubt, span(reference.range), "a name that continues on the next line");
       return;
     }
     replacements_.push_back({reference.range, *declared});
   }
 
-  /// A digest says what it is, but not that anybody here chose where it comes from.
+  /// Checks the registry of a pinned reference. A digest fixes the content, but not who supplies it.
   void check_registry(const dockerfile::Reference& reference) {
     const auto registry = registry_of(reference.text);
-    if (registry == usual_registry || around_.registries.contains(registry)) return;
+    if (registry == default_registry || surroundings_.registries.contains(registry)) return;
     sink_.report(catalog::foreign_registry, span(reference.range), registry)
-        .with_note(around_.image, "in the Dockerfile of this image")
+        .with_note(surroundings_.image, "in the Dockerfile of this image")
         .with_hint(
             "declare `base NAME { repository = …, tag = … }`, write FROM NAME here, and run `herdc lock`");
   }
 
-  void refuse(const dockerfile::Reference& reference) {
+  void report_unpinned(const dockerfile::Reference& reference) {
     sink_.report(catalog::unknown_from, span(reference.range), reference.text)
-        .with_label("what stands behind this name can change from one build to the next")
+        .with_label("this name can refer to a different image in each build")
         .with_hint(
             "declare `base NAME { repository = …, tag = … }`, write FROM NAME here, and run `herdc lock`");
   }
 
-  /// What a stage holds after its instructions so far.
+  /// The state of a stage after the instructions seen so far.
   struct State {
     dockerfile::Stage steps;
     std::vector<Packed> packed;
@@ -289,17 +289,17 @@ class Check {
 
   std::string_view text_;
   FileId file_;
-  bool standard_;
-  const Surroundings& around_;
+  bool in_stdlib_;
+  const Surroundings& surroundings_;
   DiagnosticSink& sink_;
   State state_;
-  std::string name_;  ///< of the stage
+  std::string name_;  ///< The name of the current stage.
   std::map<std::string, State> stages_;
   std::optional<std::map<std::string, std::string_view>> packed_files_;
   std::vector<Replacement> replacements_;
 };
 
-/// The bytes of one line of the file with its replacements.
+/// Returns one line of the file with the replacements applied.
 std::string rewritten(std::string_view text, dockerfile::Range line,
                       const std::vector<Replacement>& replacements) {
   std::string result;
@@ -321,12 +321,12 @@ std::string registry_of(std::string_view reference) {
   const auto slash = reference.find('/');
   const auto first = slash == std::string_view::npos ? std::string_view() : reference.substr(0, slash);
   const bool registry = first == "localhost" || first.find_first_of(".:") != std::string_view::npos;
-  return std::string(registry ? first : usual_registry);
+  return std::string(registry ? first : default_registry);
 }
 
 artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surroundings& surroundings,
                                DiagnosticSink& sink) {
-  const auto replacements = Check(sources, file, surroundings, sink).run();
+  const auto replacements = DockerfileChecker(sources, file, surroundings, sink).run();
   const std::string_view text = sources[file].text;
   artifact::Lines lines(Span{file, 0, 0});
   auto next = replacements.begin();
@@ -337,7 +337,7 @@ artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surr
     const Span origin{file, static_cast<std::uint32_t>(line.begin), static_cast<std::uint32_t>(line.end)};
     const auto emitted = rewritten(text, line, {first, next});
     if (emitted.size() > longest_dockerfile_line)
-      sink.report(catalog::dockerfile_line_too_long, origin, "this text", emitted.size());
+      sink.report(catalog::dockerfile_line_too_long, origin, "this instruction", emitted.size());
     lines.add(emitted, origin);
     at = line.end + 1;
   }

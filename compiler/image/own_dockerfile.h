@@ -13,27 +13,29 @@
 
 namespace herdc::image {
 
-/// The reference that stands for a declared base or image in FROM; nothing for a name that is not declared.
+/// Maps the name of a declared base or image to its reference, and any other name to std::nullopt.
 using Lookup = std::function<std::optional<std::string>(const std::string& name)>;
 
-/// The bytes of the files of a build context, by their path in it.
+/// The contents of the files in a build context, by path.
 using ContextFiles = std::map<std::string, std::string_view>;
 
-/// The registry in a reference: "docker.io" where it names none.
+/// Returns the registry of an image reference, which defaults to "docker.io".
 std::string registry_of(std::string_view reference);
 
-/// What a Dockerfile of the user's own stands in.
+/// The image declaration and the project that a user-written Dockerfile belongs to.
 struct Surroundings {
-  Span image;  ///< the place of the image that names it
+  Span image;  ///< The span of the declaration.
   std::string name;
   ContextFiles context;
-  std::set<std::string> registries;  ///< that the project names
+  std::set<std::string> registries;  ///< The registries that the project declares.
   Lookup lookup;
 };
 
-/// Holds a Dockerfile of the user's own against the rule that every image ends in a Dockerfile of this
-/// project or in a digest: what it takes from outside is `scratch`, an earlier stage, `name@sha256:…` or a
-/// declared name, which is replaced; and no archive is unpacked. Every line comes from its line in `file`.
+/// Checks a user-written Dockerfile, and returns it with declared names replaced by pinned references.
+///
+/// Every image must trace back to a Dockerfile in this project or to a digest. A source must therefore be
+/// `scratch`, an earlier stage, `name@sha256:…` or a declared name, and no archive may be unpacked. Each line
+/// of the result is attributed to its line in `file`.
 artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surroundings& surroundings,
                                DiagnosticSink& sink);
 

@@ -9,28 +9,29 @@
 
 namespace herdc::image {
 
-/// One line of a Dockerfile; `rest` is already in the words of its instruction.
+/// An instruction of a generated Dockerfile. `rest` holds its arguments, already quoted.
 struct Instruction {
   std::string_view keyword;
   std::string rest;
   std::vector<Span> origins;
 };
 
-/// A file that COPY takes from the context.
+/// A project file that is added to the build context for a COPY.
 struct CopiedFile {
-  std::string path;  ///< in the context
+  std::string path;  ///< The path in the context.
   model::InputFileId file;
   bool executable = false;
   Span named;
 };
 
-/// What an image without a Dockerfile of its own is made from.
+/// The instructions and files of an image that is built from `steps`.
 struct Recipe {
   std::vector<Instruction> instructions;
   std::vector<CopiedFile> files;
 };
 
-/// `from` is the reference of the image that it is built on.
+/// Translates the fields of a valid image without a `dockerfile`. `from` is the reference of its base.
+/// Reports values that a Dockerfile cannot express, secrets and unsafe steps.
 Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, DiagnosticSink& sink);
 
 }  // namespace herdc::image

@@ -13,68 +13,37 @@
 namespace herdc::image {
 namespace {
 
-namespace field = schema::field;
-using model::Record;
-using model::Value;
-using schema::FieldId;
-
-/// The same fields of the two kinds.
-struct Fields {
-  FieldId ulimits, shm_size, capabilities, read_only, tmpfs, init, sysctls, swap, memory, mounts, network;
-};
-constexpr Fields of_service = {
-    field::service::ulimits,   field::service::shm_size, field::service::capabilities,
-    field::service::read_only, field::service::tmpfs,    field::service::init,
-    field::service::sysctls,   field::service::swap,     field::service::memory,
-    field::service::mounts,    field::service::network};
-constexpr Fields of_app = {field::app::ulimits,   field::app::shm_size, field::app::capabilities,
-                           field::app::read_only, field::app::tmpfs,    field::app::init,
-                           field::app::sysctls,   field::app::swap,     field::app::memory,
-                           field::app::mounts,    field::app::network};
-
-const Fields& fields_of(const model::Declaration& declaration) {
-  return declaration.kind == schema::BlockType::app ? of_app : of_service;
-}
-
 constexpr std::int64_t unlimited = std::numeric_limits<std::int64_t>::max();
 
-std::int64_t limit(const Value& value) {
-  if (const auto* count = value.get<std::int64_t>()) return *count;
-  const auto* bytes = value.get<model::Bytes>();
-  return bytes == nullptr ? unlimited : bytes->count;
+std::int64_t limit(model::AnyView value) {
+  if (const auto bytes = value.as<model::Bytes>()) return bytes->count;
+  return value.as<std::int64_t>().value_or(unlimited);
 }
 
-std::string spell_limit(std::int64_t limit) {
+std::string format_limit(std::int64_t limit) {
   return limit == unlimited ? "-1" : std::to_string(limit);
 }
 
-/// The kernel takes no `b` behind the size of a file system.
+/// Formats the size of a tmpfs. The kernel does not accept the suffix `b`.
 std::string tmpfs_size(model::Bytes size) {
   auto text = docker_size(size);
   if (text.ends_with('b')) text.pop_back();
   return text;
 }
 
-bool contains(const model::List& list, const Value& value) {
-  return std::any_of(list.begin(), list.end(), [&](const Value& item) { return model::same(item, value); });
-}
-
-class Options {
+class RunOptionBuilder {
  public:
-  Options(const model::Model& model, const model::Declaration& declaration, DiagnosticSink& sink)
-      : model_(model), declaration_(declaration), fields_(fields_of(declaration)), sink_(sink) {}
+  RunOptionBuilder(const model::Model& model, model::Workload workload, DiagnosticSink& sink) : model_(model), workload_(workload), sink_(sink) {}
 
-  std::vector<RunOption> all() && {
+  std::vector<RunOption> build() && {
     add_ulimits();
-    if (const auto* size = declaration_.find(fields_.shm_size))
-      add("shm-size", docker_size(*size->get<model::Bytes>()), model::place(declaration_, fields_.shm_size));
+    if (const auto size = workload_.shm_size()) add("shm-size", docker_size(*size), size.span());
     add_capabilities();
-    // No engine has another default, as it may for `init`: writing out `false` replaces no container.
-    if (const auto* value = declaration_.find(fields_.read_only); value != nullptr && *value->get<bool>())
-      add_truth("read-only", fields_.read_only);
-    for (const auto& [path, value] : model::map(declaration_, fields_.tmpfs)) add_tmpfs(path, value);
-    add_truth("init", fields_.init);
-    for (const auto& [name, value] : model::map(declaration_, fields_.sysctls)) add_sysctl(name, value);
+    // Unlike `init`, this is off by default in every engine. Omitting `false` avoids replacing a container.
+    if (workload_.read_only().is_true()) add_bool("read-only", workload_.read_only());
+    for (const auto& [path, tmpfs] : workload_.tmpfs()) add_tmpfs(path, tmpfs);
+    add_bool("init", workload_.init());
+    for (const auto& [name, value] : workload_.sysctls()) add_sysctl(name, value);
     return std::move(options_);
   }
 
@@ -83,91 +52,73 @@ class Options {
     options_.push_back({std::move(name), std::move(value), span});
   }
 
-  diagnostics::Diagnostic& refuse(Span span, std::string_view why) {
-    return sink_.report(catalog::engine_rule, span, why);
+  diagnostics::Diagnostic& report(Span span, std::string_view reason) {
+    return sink_.report(catalog::engine_rule, span, reason);
   }
 
-  void add_truth(std::string name, FieldId id) {
-    if (const auto* value = declaration_.find(id))
-      add(std::move(name), *value->get<bool>() ? "true" : "false", model::place(declaration_, id));
+  void add_bool(std::string name, model::Typed<bool> value) {
+    if (value.exists()) add(std::move(name), *value ? "true" : "false", value.span());
   }
 
   void add_ulimits() {
-    const auto* ulimits = model::record(declaration_, fields_.ulimits);
-    if (ulimits == nullptr) return;
-    for (const auto& [id, value] : ulimits->fields) {
-      const auto& pair = value.get<Record>()->fields;  // `hard`, and `soft` when it is written
-      const auto hard = limit(pair.front().second), soft = limit(pair.back().second);
+    if (!workload_.ulimits()) return;
+    for (const auto& [id, value] : workload_.ulimits()->fields) {
+      const auto& limits = *model::RecordView(value);  // `hard`, followed by `soft` if it is set
+      const auto hard = limit(model::AnyView(limits.fields.front().second));
+      const auto soft = limit(model::AnyView(limits.fields.back().second));
       const std::string name(schema::info(id).name);
-      if (soft > hard) refuse(value.span, fmt::format("the soft limit of `{}` is above its hard one", name));
-      add("ulimit", name + "=" + (soft == hard ? "" : spell_limit(soft) + ":") + spell_limit(hard),
-          value.span);
+      if (soft > hard) report(value.span, fmt::format("the soft limit of `{}` exceeds its hard limit", name));
+      add("ulimit", name + "=" + (soft == hard ? "" : format_limit(soft) + ":") + format_limit(hard), value.span);
     }
   }
 
   void add_capabilities() {
-    const auto* capabilities = model::record(declaration_, fields_.capabilities);
-    if (capabilities == nullptr) return;
-    const model::List none;
-    const auto list = [&](FieldId id) -> const model::List& {
-      const auto* found = capabilities->find(id);
-      return found == nullptr ? none : *found->get<model::List>();
-    };
-    const auto& added = list(field::capabilities::add);
-    for (const auto& name : list(field::capabilities::drop)) {
-      if (contains(added, name))
-        refuse(name.span, fmt::format("`{}` is added and dropped", *name.get<std::string>()));
-      add("cap-drop", *name.get<std::string>(), name.span);
+    const auto added = workload_.capabilities().add();
+    for (const auto name : workload_.capabilities().drop()) {
+      if (std::ranges::any_of(added, [&](auto other) { return other == *name; }))
+        report(name.span(), fmt::format("capability `{}` is both added and dropped", *name));
+      add("cap-drop", *name, name.span());
     }
-    for (const auto& name : added) add("cap-add", *name.get<std::string>(), name.span);
+    for (const auto name : added) add("cap-add", *name, name.span());
   }
 
-  void add_tmpfs(const std::string& path, const Value& value) {
-    check_place(path, value.span);
-    const auto& tmpfs = *value.get<Record>();
-    const auto size = *tmpfs.find(field::tmpfs::size)->get<model::Bytes>();
+  void add_tmpfs(const std::string& path, model::TmpfsView tmpfs) {
+    check_tmpfs_path(path, tmpfs.span());
+    const auto size = *tmpfs.size();
     if (size.count < 4096)
-      sink_.report(catalog::engine_limit, value.span, "size", docker_size(size), "from 4k on; 0 is no bound");
+      sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(size), "of at least 4k (0 means unlimited)");
     auto text = path + ":size=" + tmpfs_size(size);
-    const auto owner = data_owner(model_, declaration_);
+    const auto owner = data_owner(model_, workload_);
     if (const auto colon = owner.find(':'); !owner.empty() && owner != "0:0")
       text += ",uid=" + owner.substr(0, colon) + ",gid=" + owner.substr(colon + 1);
-    if (const auto* exec = tmpfs.find(field::tmpfs::exec); exec != nullptr && *exec->get<bool>())
-      text += ",exec";
-    add("tmpfs", std::move(text), value.span);
-    options_.back().also = places_of_owner(model_, declaration_);
+    if (tmpfs.exec().is_true()) text += ",exec";
+    add("tmpfs", std::move(text), tmpfs.span());
+    options_.back().also = data_owner_origins(model_, workload_);
   }
 
-  void check_place(const std::string& path, Span span) {
-    const auto& mounts = model::map(declaration_, fields_.mounts);
-    const auto taken = mounts.find(path);
+  void check_tmpfs_path(const std::string& path, Span span) {
     if (path == "/") sink_.report(catalog::mount_over_root, span);
     if (is_kernel_directory(path)) sink_.report(catalog::kernel_directory, span, path);
-    if (path.find(':') != std::string::npos) refuse(span, "a path of `tmpfs` ends where docker sees a `:`");
-    if (taken != mounts.end())
-      refuse(span, fmt::format("`{}` is the place of two things", path))
-          .with_note(taken->second.span, "the other one");
+    if (path.find(':') != std::string::npos) report(span, "a `tmpfs` path cannot contain `:`");
+    if (const auto mount = workload_.mounts()[path])
+      report(span, fmt::format("`{}` is used as a mount point twice", path)).with_note(mount.span(), "also mounted here");
   }
 
-  void add_sysctl(const std::string& name, const Value& value) {
-    const auto* network = model::find_text(declaration_, fields_.network);
-    if (network != nullptr && *network == "host" && name.starts_with("net."))
-      refuse(value.span,
-             fmt::format("`{}` belongs to the network, and with `network = \"host\"` that is the machine's",
-                         name))
-          .with_hint("set it on the machine, in /etc/sysctl.d, or take the network `bridge`")
-          .with_fix(diagnostics::removal_fix(value.span));
-    add("sysctl", name + "=" + model::scalar_text(value).value_or(""), value.span);
+  void add_sysctl(const std::string& name, model::AnyView value) {
+    if (workload_.network() == "host" && name.starts_with("net."))
+      report(value.span(), fmt::format("the network parameter `{}` cannot be set with `network = \"host\"`", name))
+          .with_hint("set it on the host in /etc/sysctl.d, or use the `bridge` network")
+          .with_fix(diagnostics::removal_fix(value.span()));
+    add("sysctl", name + "=" + value.text().value_or(""), value.span());
   }
 
   const model::Model& model_;
-  const model::Declaration& declaration_;
-  const Fields& fields_;
+  model::Workload workload_;
   DiagnosticSink& sink_;
   std::vector<RunOption> options_;
 };
 
-// What an empty `log` block would say.
+// The defaults of the `log` record in blocks.def.
 constexpr model::Bytes log_size{10 << 20};
 constexpr std::int64_t log_files = 3;
 
@@ -175,24 +126,19 @@ constexpr std::int64_t log_files = 3;
 
 std::vector<RunOption> run_options(const model::Model& model, const model::Declaration& declaration,
                                    DiagnosticSink& sink) {
-  return Options(model, declaration, sink).all();
+  return RunOptionBuilder(model, model::Workload(declaration), sink).build();
 }
 
-std::vector<RunOption> log_options(const model::Record* log, Span span) {
-  const auto* size = log == nullptr ? nullptr : log->find(field::log::max_size);
-  const auto* files = log == nullptr ? nullptr : log->find(field::log::files);
-  const auto most = size == nullptr ? log_size : *size->get<model::Bytes>();
-  const auto count = files == nullptr ? log_files : *files->get<std::int64_t>();
-  return {{"log-opt", "max-size=" + docker_size(most), span},
-          {"log-opt", fmt::format("max-file={}", count), span}};
+std::vector<RunOption> log_options(model::LogView log) {
+  return {{"log-opt", "max-size=" + docker_size(log.max_size().value_or(log_size)), log.span()},
+          {"log-opt", fmt::format("max-file={}", log.files().value_or(log_files)), log.span()}};
 }
 
 std::string memory_with_swap(const model::Declaration& declaration) {
-  const auto& fields = fields_of(declaration);
-  const auto* swap = declaration.find(fields.swap);
-  const auto memory = static_cast<std::uint64_t>(model::bytes(declaration, fields.memory).count);
-  const auto more = swap == nullptr ? 0 : static_cast<std::uint64_t>(swap->get<model::Bytes>()->count);
-  return docker_size({static_cast<std::int64_t>(memory + more)});
+  const model::Workload workload(declaration);
+  const auto memory = static_cast<std::uint64_t>(workload.memory()->count);
+  const auto swap = static_cast<std::uint64_t>(workload.swap().value_or({}).count);
+  return docker_size({static_cast<std::int64_t>(memory + swap)});
 }
 
 }  // namespace herdc::image

@@ -4,29 +4,29 @@
 #include <vector>
 
 #include "compiler/diagnostics/sink.h"
-#include "compiler/model/model.h"
+#include "compiler/model/views.h"
 
-/// What services and apps are given by the same fields: as options of `docker run`, which the docker client
-/// takes from a service's script and from Mesos.
+/// The `docker run` options for the fields that services and apps share. Service scripts and Mesos both pass
+/// them to the Docker client.
 namespace herdc::image {
 
-/// `--name=value`
+/// The option `--name=value`.
 struct RunOption {
   std::string name;
   std::string value;
   Span span;
-  std::vector<Span> also = {};  ///< other places that the value is made from
+  std::vector<Span> also = {};  ///< Further origins of the value.
 };
 
-/// From `ulimits`, `shm_size`, `capabilities`, `read_only`, `tmpfs`, `init` and `sysctls`; reports what
-/// docker refuses, or silently takes for something else.
+/// Translates `ulimits`, `shm_size`, `capabilities`, `read_only`, `tmpfs`, `init` and `sysctls` of a service
+/// or an app. Reports values that Docker rejects or silently misinterprets.
 std::vector<RunOption> run_options(const model::Model& model, const model::Declaration& declaration,
                                    DiagnosticSink& sink);
 
-/// From a `log` block, or from none: a container always has a bound for what it prints.
-std::vector<RunOption> log_options(const model::Record* log, Span span);
+/// Translates `log`. An absent record gives the default limits, so that a log never grows without bound.
+std::vector<RunOption> log_options(model::LogView log);
 
-/// `memory` and the `swap` on top of it, as docker counts: one sum.
+/// Returns the value of `--memory-swap`, which is the sum of `memory` and `swap`.
 std::string memory_with_swap(const model::Declaration& declaration);
 
 }  // namespace herdc::image

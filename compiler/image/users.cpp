@@ -20,8 +20,8 @@ void add_users(const model::Model& model, DeclId image, std::set<DeclId>& seen, 
   }
 }
 
-/// What the project declares itself is always built, unless another cluster may be the one that it is for.
-bool goes_unused(const model::Model& model, DeclId image) {
+/// Returns whether `image` is generated only when it is used. A project with one cluster builds all of its images.
+bool is_on_demand(const model::Model& model, DeclId image) {
   const auto clusters = std::count_if(model.declarations.begin(), model.declarations.end(),
                                       [](const auto& d) { return d.kind == schema::BlockType::cluster; });
   return model[image].library || clusters > 1;
@@ -38,14 +38,14 @@ Users users_of(const model::Model& model, DeclId image) {
 
 std::vector<Span> places_of_only_user(const model::Model& model, DeclId image) {
   const auto users = users_of(model, image);
-  if (users.empty() || !goes_unused(model, image)) return {};
-  const auto& [user, place] = *users.begin();
-  const auto is_there = [&](const auto& other) {  // a component may name it for many
-    return other.second.file == place.file && other.second.begin == place.begin;
+  if (users.empty() || !is_on_demand(model, image)) return {};
+  const auto& [user, reference] = *users.begin();
+  const auto same_reference = [&](const auto& other) {  // One reference in a component can serve many instances.
+    return other.second.file == reference.file && other.second.begin == reference.begin;
   };
-  if (!std::all_of(users.begin(), users.end(), is_there)) return {};
-  if (users.size() > 1) return {place};
-  return {place, model[user].span};
+  if (!std::all_of(users.begin(), users.end(), same_reference)) return {};
+  if (users.size() > 1) return {reference};
+  return {reference, model[user].span};
 }
 
 }  // namespace herdc::image

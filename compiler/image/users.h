@@ -7,13 +7,13 @@
 
 namespace herdc::image {
 
-/// Each with the place that names the image.
+/// The declarations that use an image, each with the span of its reference.
 using Users = std::map<model::DeclId, Span>;
-/// The project's own declarations that use it, by way of other images of the library, too.
+/// Returns the project's declarations that use `image`, directly or through library images.
 Users users_of(const model::Model& model, model::DeclId image);
 
-/// An image that is in the tree only because somebody uses it: the one place that names it, and the one
-/// declaration that does. Nothing when there are several, because then none of them decides.
+/// Returns the spans of the only reference to `image` and of its declaration, if the image is generated only
+/// because of that reference. The result is empty otherwise.
 std::vector<Span> places_of_only_user(const model::Model& model, model::DeclId image);
 
 }  // namespace herdc::image

@@ -2,14 +2,10 @@
 
 #include <algorithm>
 
+#include "compiler/base/assert.h"
+
 namespace herdc::model {
 namespace {
-
-bool same_maps(const Map& left, const Map& right) {
-  return std::equal(left.begin(), left.end(), right.begin(), right.end(), [](const auto& l, const auto& r) {
-    return l.first == r.first && same(l.second, r.second);
-  });
-}
 
 template <class Pairs>
 bool same_pairs(const Pairs& left, const Pairs& right) {
@@ -30,7 +26,7 @@ struct SameData {
     return std::equal(left->begin(), left->end(), other.begin(), other.end(), same);
   }
   bool operator()(const Value::Shared<Map>& left) const {
-    return same_maps(*left, *std::get<Value::Shared<Map>>(right));
+    return same_pairs(*left, *std::get<Value::Shared<Map>>(right));
   }
   bool operator()(const Value::Shared<Record>& left) const {
     const auto& other = *std::get<Value::Shared<Record>>(right);
@@ -63,9 +59,16 @@ const Value* Record::find(schema::FieldId field) const {
   return nullptr;
 }
 
+const Value* PerHost::find(HostId host) const {
+  for (const auto& [id, value] : values)
+    if (id == host) return &value;
+  return nullptr;
+}
+
 const Value& PerHost::at(HostId host) const {
-  return std::find_if(values.begin(), values.end(), [&](const auto& entry) { return entry.first == host; })
-      ->second;
+  const auto* value = find(host);
+  HERDC_ASSERT(value != nullptr, "a per-host value must cover the host that reads it");
+  return *value;
 }
 
 std::vector<const Map::value_type*> in_written_order(const Map& map) {

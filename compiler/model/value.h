@@ -57,6 +57,9 @@ struct Files {
 /// One value for each host of the service, in the order of its `on`; not all of them are equal.
 struct PerHost {
   std::vector<std::pair<HostId, Value>> values;
+  /// Returns the value for `host`, or null if it is not one of the hosts.
+  const Value* find(HostId host) const;
+  /// Returns the value for `host`, which must be one of the hosts.
   const Value& at(HostId host) const;
 };
 

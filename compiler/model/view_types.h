@@ -188,8 +188,8 @@ class PerHostView : public View {
 
   /// Returns whether the hosts have different values.
   bool varies() const { return exists() && raw()->template get<PerHost>() != nullptr; }
-  /// Returns the value on `host`, which must be one of the declaration's hosts if the value varies.
-  Element at(HostId host) const { return Element(child(exists() ? &for_host(*raw(), host) : nullptr)); }
+  /// Returns the value on `host`. It is absent if the value varies and was not evaluated for that host.
+  Element at(HostId host) const { return Element(child(varies() ? checked<PerHost>().find(host) : raw())); }
   /// Returns the value that all hosts share, which is absent if the value varies.
   Element uniform() const { return Element(child(varies() ? nullptr : raw())); }
   /// Returns the existing values: one per host if the value varies, and otherwise at most one.

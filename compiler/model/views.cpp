@@ -53,4 +53,9 @@ View DeclarationView::member(schema::FieldId of_service, schema::FieldId of_app)
   return member(is_app ? of_app : of_service);
 }
 
+ListView<Typed<HostId>> host_list(const Declaration& declaration) {
+  const auto field = schema::hosts_field(declaration.kind);
+  return ListView<Typed<HostId>>(field ? declaration.find(*field) : nullptr);
+}
+
 }  // namespace herdc::model

@@ -16,7 +16,7 @@ using model::PortView;
 
 void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, Span origin,
                          std::set<model::HostId>& added) {
-  for (const auto id : model::hosts_field(builder.model()[declaration])) {
+  for (const auto id : model::host_list(builder.model()[declaration])) {
     if (!added.insert(*id).second) continue;
     const auto& host = builder.model().hosts[*id];
     builder.flag("add-host", host.name + ":" + host.address,

@@ -222,7 +222,7 @@ void add_images(artifact::Lines& lines, std::string_view name,
   lines.add(fmt::format("{}=(", name));
   for (const auto& image : images) {
     auto row = image.directory.empty() ? image.reference : image.directory + " " + image.reference;
-    if (!image.dockerfile.empty() && image.dockerfile != image::usual_dockerfile)
+    if (!image.dockerfile.empty() && image.dockerfile != image::default_dockerfile)
       row += " " + image.dockerfile;
     lines.add("  " + literal(row), image.origins);
   }

@@ -103,7 +103,7 @@ void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount
     check_access(builder, volume, mount);
     directory.origins.push_back(volume.owner().span());
   } else {
-    for (const auto span : image::places_of_owner(model, builder.service())) directory.origins.push_back(span);
+    for (const auto span : image::data_owner_origins(model, builder.service())) directory.origins.push_back(span);
   }
   if (const auto mount_point = volume.requires_mount()) {
     check_required_mount(builder, volume);
