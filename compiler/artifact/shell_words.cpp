@@ -63,7 +63,8 @@ ShellWord ShellWord::literal(std::string_view value) {
 }
 
 ShellWord ShellWord::variable(std::string_view name) {
-  HERDC_ASSERT(std::ranges::all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_'; }), "a shell variable must have a name that needs no quoting");
+  HERDC_ASSERT(std::ranges::all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_'; }),
+               "a shell variable must have a name that needs no quoting");
   return ShellWord("\"$" + std::string(name) + "\"");
 }
 

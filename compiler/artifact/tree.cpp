@@ -50,7 +50,8 @@ std::string format_origins(std::span<const Span> origins, const SourceMap& sourc
   std::vector<std::string> locations;
   for (const auto& span : origins) {
     auto location = sources.place(span);
-    if (std::find(locations.begin(), locations.end(), location) == locations.end()) locations.push_back(std::move(location));
+    if (std::find(locations.begin(), locations.end(), location) == locations.end())
+      locations.push_back(std::move(location));
   }
   return join(locations, ", ");
 }
@@ -92,7 +93,8 @@ std::vector<std::string> collisions(const std::vector<std::string_view>& paths) 
     for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1)) {
       const auto directory = by_lower_case.find(to_lower(path.substr(0, slash)));
       if (directory != by_lower_case.end())
-        problems.push_back(fmt::format("`{}` is both a file and a parent directory of `{}`", directory->second, path));
+        problems.push_back(
+            fmt::format("`{}` is both a file and a parent directory of `{}`", directory->second, path));
     }
     if (problems.size() == before) checked_parent = parent;
   }

@@ -13,9 +13,8 @@ namespace herdc::artifact {
 
 /// A generated file and the source spans that each of its lines comes from.
 struct Artifact {
-  std::string path;  ///< Relative to the tree and separated by `/`; see `validate_path`.
-  std::string
-      owner;  ///< The declaration that produces it: "service zookeeper", or "cluster x" if shared.
+  std::string path;   ///< Relative to the tree and separated by `/`; see `validate_path`.
+  std::string owner;  ///< The declaration that produces it: "service zookeeper", or "cluster x" if shared.
   bool executable = false;
   std::string bytes;
   LineOrigins origins;

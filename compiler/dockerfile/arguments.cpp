@@ -5,8 +5,8 @@
 
 #include "compiler/base/json.h"
 #include "compiler/base/text.h"
-#include "compiler/dockerfile/commands.h"
 #include "compiler/dockerfile/arguments.h"
+#include "compiler/dockerfile/commands.h"
 
 namespace herdc::dockerfile {
 namespace {

@@ -71,8 +71,6 @@ std::optional<std::string_view> archive_kind(std::string_view bytes);
 /// Works like `archive_kind`, but also recognizes "zip" and "cpio", which a RUN step can unpack.
 std::optional<std::string_view> packed_kind(std::string_view bytes);
 
-
-
 /// Returns the size in bytes of the whitespace character at `at`, or 0 if there is none.
 /// Source: Go's `unicode.IsSpace`, which Docker uses to trim lines of Dockerfiles and ignore files.
 inline std::size_t space_size(std::string_view text, std::size_t at) {

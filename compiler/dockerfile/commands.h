@@ -34,7 +34,8 @@ bool is_one_of(const std::array<std::string_view, n>& list, std::string_view wor
 inline constexpr std::array<std::string_view, 6> shells = {"sh", "bash", "dash", "ash", "ksh", "zsh"};
 inline constexpr std::array<std::string_view, 3> evaluators = {"eval", "source", "."};
 
-/// Returns whether `name` is an interpreter other than a shell: python (any version), perl, ruby, node or php.
+/// Returns whether `name` is an interpreter other than a shell: python (any version), perl, ruby, node or
+/// php.
 bool is_other_interpreter(std::string_view name);
 /// Returns whether `name` is a program that downloads files, such as curl.
 bool is_fetcher(std::string_view name);

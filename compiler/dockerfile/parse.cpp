@@ -9,7 +9,6 @@
 
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/arguments.h"
-#include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/validate.h"
 
 namespace herdc::dockerfile {

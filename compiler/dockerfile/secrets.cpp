@@ -221,7 +221,6 @@ std::string_view pending_option(std::string_view argument) {
                                                                                    : std::string_view();
 }
 
-
 namespace {
 
 /// Finds a header such as `-----BEGIN RSA PRIVATE KEY-----` (RFC 7468, RFC 4880) that is followed by data,

@@ -34,8 +34,6 @@ std::optional<std::string> find_secret(std::string_view name, std::string_view t
 /// Returns `argument` if it is a long option whose value is the next argument, and an empty string otherwise.
 std::string_view pending_option(std::string_view argument);
 
-
-
 /// Classifies a file that is likely to contain secrets.
 ///
 /// Returns "a private key", which is recognized by `bytes`, or "an environment file", which is recognized by

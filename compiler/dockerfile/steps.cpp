@@ -84,15 +84,14 @@ std::optional<Download> piped_download(const std::vector<std::string>& words) {
   return std::nullopt;
 }
 
-
 namespace {
 
 constexpr std::array<std::string_view, 2> privilege_tools = {"sudo", "doas"};
 constexpr std::array<std::string_view, 5> engines = {"docker", "podman", "buildah", "nerdctl",
                                                      "docker-compose"};
 constexpr std::array<std::string_view, 3> installers = {"apt-get", "apt", "aptitude"};
-constexpr std::array<std::string_view, 7> checksum_tools = {"sha224sum", "sha256sum", "sha384sum", "sha512sum",
-                                                  "shasum",    "b2sum",     "b3sum"};
+constexpr std::array<std::string_view, 7> checksum_tools = {
+    "sha224sum", "sha256sum", "sha384sum", "sha512sum", "shasum", "b2sum", "b3sum"};
 constexpr std::array<std::string_view, 4> verifiers = {"gpgv", "cosign", "minisign", "signify"};
 // Programs other than shells and interpreters that run or install the file that they receive.
 constexpr std::array<std::string_view, 9> runners = {"dpkg", "rpm",  "apt-get", "apt", "yum",
@@ -236,15 +235,14 @@ constexpr std::array<std::string_view, 17> download_apis = {
     "urllib",     "urlopen",   "http.client", "httpx",     "requests.",        "LWP",
     "HTTP::Tiny", "open-uri",  "Net::HTTP",   "URI.open",  "URI.parse",        "fetch(",
     "http.get",   "https.get", "socket",      "curl_exec", "file_get_contents"};
-constexpr std::array<std::string_view, 12> execution_apis = {"exec",     "eval",       "system",    "popen",
-                                                      "Popen",    "spawn",      "Function(", "runpy",
-                                                      "compile(", "subprocess", "load(",     "__import__("};
+constexpr std::array<std::string_view, 12> execution_apis = {
+    "exec",      "eval",  "system",   "popen",      "Popen", "spawn",
+    "Function(", "runpy", "compile(", "subprocess", "load(", "__import__("};
 
 /// Finds an inline script that downloads and executes code: `python3 -c "…exec(urlopen(…).read())"`.
 std::optional<Finding> fetching_program(const std::vector<std::string>& words) {
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
-    const auto name =
-        words[i].substr(words[i].find_last_of("\"'(;&|`/") + 1);  // npos + 1 is 0
+    const auto name = words[i].substr(words[i].find_last_of("\"'(;&|`/") + 1);  // npos + 1 is 0
     if (!is_other_interpreter(name)) continue;
     std::string rest;
     for (auto at = i + 1; at < words.size(); ++at) rest += " " + words[at];

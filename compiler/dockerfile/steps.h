@@ -13,7 +13,8 @@ namespace herdc::dockerfile {
 struct Finding {
   enum class Kind {
     piped_download,      ///< The interpreter `subject` runs what `tool` downloads, as in `curl … | sh`.
-    unchecked_download,  ///< The file `subject`, downloaded by `tool`, is run before any checksum is verified.
+    unchecked_download,  ///< The file `subject`, downloaded by `tool`, is run before any checksum is
+                         ///< verified.
     unpinned_package,    ///< `tool` installs the package `subject` without a version.
     sudo,                ///< `subject` is sudo or doas.
     docker,              ///< `subject` is a container engine.
@@ -31,13 +32,12 @@ class Stage {
   std::vector<Finding> run(const std::vector<std::string>& words);
 
  private:
-  std::map<std::string, std::string, std::less<>> fetched_;  ///< Maps each unverified file to the program that downloaded it.
+  std::map<std::string, std::string, std::less<>>
+      fetched_;  ///< Maps each unverified file to the program that downloaded it.
 };
 
 /// Returns whether the extractor `program` can read an archive of this format ("tar", "gzip", "zip", …).
 bool unpacks(std::string_view program, std::string_view kind);
-
-
 
 /// A shell command that runs a download directly: `curl … | sh` or `sh -c "$(wget …)"`.
 struct Download {

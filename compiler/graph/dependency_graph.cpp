@@ -79,7 +79,8 @@ std::string_view cycle_hint(const std::vector<const model::Edge*>& cycle) {
   const auto named =
       std::count_if(cycle.begin(), cycle.end(), [](const auto* e) { return e->named_in_after; });
   if (named == static_cast<std::ptrdiff_t>(cycle.size())) return "remove one of these entries from `after`";
-  if (named > 0) return "remove the entry from `after`, or read the other service's value with `unordered(x)`";
+  if (named > 0)
+    return "remove the entry from `after`, or read the other service's value with `unordered(x)`";
   return "use `unordered(x)` to read a value without waiting for the other service to start";
 }
 
@@ -101,8 +102,8 @@ void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, Dia
 bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink& sink) {
   std::vector<int> component(subgraph.vertices.size());
   if (component.empty()) return false;
-  boost::strong_components(
-      subgraph.graph, boost::make_iterator_property_map(component.begin(), get(boost::vertex_index, subgraph.graph)));
+  boost::strong_components(subgraph.graph, boost::make_iterator_property_map(
+                                               component.begin(), get(boost::vertex_index, subgraph.graph)));
   std::map<int, std::vector<std::size_t>> groups;
   for (std::size_t i = 0; i < component.size(); ++i) groups[component[i]].push_back(i);
   bool found = false;
@@ -138,11 +139,13 @@ using Dependents = std::multimap<DeclId, const Edge*>;  // keyed by the dependen
 
 /// Adds the spans of the direct and indirect dependents of `id`. Only the nearest ones are added, because a
 /// long chain would otherwise take quadratic time.
-void add_dependent_spans(const Model& model, DeclId id, const Dependents& dependents, std::vector<Span>& spans) {
+void add_dependent_spans(const Model& model, DeclId id, const Dependents& dependents,
+                         std::vector<Span>& spans) {
   constexpr std::size_t max_edges = 32;
   std::vector found{id};
   for (std::size_t i = 0, edges = 0; i < found.size(); ++i)
-    for (auto entry = dependents.lower_bound(found[i]); entry != dependents.end() && entry->first == found[i]; ++entry) {
+    for (auto entry = dependents.lower_bound(found[i]); entry != dependents.end() && entry->first == found[i];
+         ++entry) {
       if (++edges > max_edges) return;
       const auto& edge = *entry->second;
       spans.push_back(edge.span);
@@ -161,7 +164,8 @@ std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
     order_origins[edge.from].push_back(edge.span);
     dependents.emplace(edge.to, &edge);
   }
-  for (auto entry = dependents.begin(); entry != dependents.end(); entry = dependents.upper_bound(entry->first))
+  for (auto entry = dependents.begin(); entry != dependents.end();
+       entry = dependents.upper_bound(entry->first))
     add_dependent_spans(model, entry->first, dependents, order_origins[entry->first]);
   return order_origins;
 }
@@ -170,9 +174,12 @@ std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
 
 DependencyGraph build(const Model& model, DiagnosticSink& sink) {
   DependencyGraph graph;
-  graph.build_order = order(model, valid_declarations(model, schema::BlockType::image), EdgeKind::builds, sink);
-  graph.start_order = order(model, valid_declarations(model, schema::BlockType::service), EdgeKind::starts, sink);
-  graph.launch_order = order(model, valid_declarations(model, schema::BlockType::app), EdgeKind::starts, sink);
+  graph.build_order =
+      order(model, valid_declarations(model, schema::BlockType::image), EdgeKind::builds, sink);
+  graph.start_order =
+      order(model, valid_declarations(model, schema::BlockType::service), EdgeKind::starts, sink);
+  graph.launch_order =
+      order(model, valid_declarations(model, schema::BlockType::app), EdgeKind::starts, sink);
   graph.edges = model.edges;
   graph.order_origins = order_origins_of(model);
   return graph;

@@ -14,7 +14,8 @@ struct DependencyGraph {
   std::vector<model::DeclId> start_order;   ///< Services, each after its dependencies.
   std::vector<model::DeclId> launch_order;  ///< Apps, each after its dependencies.
   std::vector<model::Edge> edges;           ///< A copy of `Model::edges`.
-  /// The spans that influence a declaration's position in its order: those of its dependencies and dependents.
+  /// The spans that influence a declaration's position in its order: those of its dependencies and
+  /// dependents.
   std::map<model::DeclId, std::vector<Span>> order_origins;
 
   /// Returns the entry of `order_origins` for `id`, or an empty list.

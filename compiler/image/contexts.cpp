@@ -106,8 +106,8 @@ class ContextBuilder {
       return file.path.substr(directory.size());
     };
     Surroundings surroundings{image.span, image.name, {}, registries(), [&](const std::string& name) {
-                          return reference_named(name);
-                        }};
+                                return reference_named(name);
+                              }};
     for (const auto id : named.files)
       surroundings.context[path_in_context(model_.files[id])] = sources_[model_.files[id].source].text;
     std::vector<Artifact> files;
@@ -123,9 +123,10 @@ class ContextBuilder {
     return files;
   }
 
-  /// Rewrites a user-written Dockerfile. It keeps its name, because the context may contain other Dockerfiles.
-  Artifact rewritten_dockerfile(const Declaration& image, const std::string& path, const Surroundings& surroundings,
-                                FileId source) {
+  /// Rewrites a user-written Dockerfile. It keeps its name, because the context may contain other
+  /// Dockerfiles.
+  Artifact rewritten_dockerfile(const Declaration& image, const std::string& path,
+                                const Surroundings& surroundings, FileId source) {
     artifact::Lines lines(Span{source, 0, 0});
     lines.add(banner, image.span);
     lines.append(own_dockerfile(sources_, source, surroundings, sink_));
@@ -153,7 +154,8 @@ class ContextBuilder {
     std::set<std::string> seen;
     for (const auto& file : context.files) {
       auto problem = artifact::path_problem(file.path);
-      if (problem.empty() && !seen.insert(to_lower(file.path)).second) problem = "another file has the same name";
+      if (problem.empty() && !seen.insert(to_lower(file.path)).second)
+        problem = "another file has the same name";
       if (!problem.empty())
         sink_.report(catalog::bad_context_file, image.span, file.path, image.name, problem);
     }
@@ -179,8 +181,7 @@ class ContextBuilder {
 
   std::string reference_of(const Declaration& image, const std::string& digest) const {
     const model::ClusterView cluster(model_[model_.cluster]);
-    return cluster.registry().value_or(cluster->name) + "/" + image.name + ":" +
-           digest.substr(0, tag_digits);
+    return cluster.registry().value_or(cluster->name) + "/" + image.name + ":" + digest.substr(0, tag_digits);
   }
 
   const model::Model& model_;

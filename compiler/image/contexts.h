@@ -25,10 +25,10 @@ inline constexpr std::string_view default_dockerfile = "Dockerfile";
 /// The build context of one image.
 struct Context {
   std::vector<artifact::Artifact> files;  ///< Relative to images/NAME/. The Dockerfile comes first.
-  std::string digest;     ///< The SHA-256 of the path, mode and contents of every file.
-  std::string reference;  ///< "REGISTRY/NAME:TAG", where TAG is the first 32 digits of `digest`.
+  std::string digest;                     ///< The SHA-256 of the path, mode and contents of every file.
+  std::string reference;              ///< "REGISTRY/NAME:TAG", where TAG is the first 32 digits of `digest`.
   std::optional<model::Build> build;  ///< The build of this exact content, if herd.lock records one.
-  bool no_cache = false;                 ///< Set if `herdc lock --refresh` has requested a rebuild.
+  bool no_cache = false;              ///< Set if `herdc lock --refresh` has requested a rebuild.
 
   /// Returns the path of the Dockerfile in the context. A user-written one keeps its name.
   const std::string& dockerfile() const { return files.front().path; }

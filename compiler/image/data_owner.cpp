@@ -33,7 +33,8 @@ std::optional<ProcessUser> last_user(const Model& model, const model::Files& nam
 }
 
 /// Finds the user of a workload, and adds each image reference that it follows to `references`.
-std::optional<ProcessUser> find_user(const Model& model, model::Workload workload, std::vector<Span>& references) {
+std::optional<ProcessUser> find_user(const Model& model, model::Workload workload,
+                                     std::vector<Span>& references) {
   if (const auto user = workload.user()) return ProcessUser{*user, user.span()};
   for (auto reference = workload.image(); reference;) {
     references.push_back(reference.span());

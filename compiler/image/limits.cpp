@@ -44,11 +44,13 @@ std::string docker_size(model::Bytes size) {
 
 void check_limits(const model::Declaration& declaration, DiagnosticSink& sink) {
   // Docker rejects values outside these ranges, or treats them as unlimited.
-  const auto check = [&](std::string_view name, auto field, std::int64_t min, std::int64_t max, std::string_view range) {
+  const auto check = [&](std::string_view name, auto field, std::int64_t min, std::int64_t max,
+                         std::string_view range) {
     if (!field) return;
     const auto [amount, text] = measure(*field);
     if (amount >= min && amount <= max) return;
-    sink.report(catalog::engine_limit, field.span(), name, text, range).with_fix(diagnostics::removal_fix(field.span()));
+    sink.report(catalog::engine_limit, field.span(), name, text, range)
+        .with_fix(diagnostics::removal_fix(field.span()));
   };
   const model::Workload workload(declaration);
   const auto service = model::as<model::ServiceView>(declaration);
@@ -65,7 +67,8 @@ void check_limits(const model::Declaration& declaration, DiagnosticSink& sink) {
   check("retries", service.health().retries(), 1, 1000, "from 1 to 1000");
   if (const auto stop = workload.stop_timeout(); stop && stop->milliseconds % 1000 != 0)
     sink.report(catalog::not_whole_seconds, stop.span(), "stop_timeout", stop->milliseconds)
-        .with_fix(diagnostics::replacement_fix(stop.span(), fmt::format("{}s", stop->milliseconds / 1000 + 1)));
+        .with_fix(
+            diagnostics::replacement_fix(stop.span(), fmt::format("{}s", stop->milliseconds / 1000 + 1)));
 }
 
 }  // namespace herdc::image

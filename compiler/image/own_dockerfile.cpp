@@ -27,7 +27,8 @@ struct Replacement {
 
 class DockerfileChecker {
  public:
-  DockerfileChecker(const SourceMap& sources, FileId file, const Surroundings& surroundings, DiagnosticSink& sink)
+  DockerfileChecker(const SourceMap& sources, FileId file, const Surroundings& surroundings,
+                    DiagnosticSink& sink)
       : text_(sources[file].text),
         file_(file),
         in_stdlib_(sources[file].path.starts_with(standard_prefix)),
@@ -83,7 +84,7 @@ class DockerfileChecker {
       const auto size = std::max<std::size_t>(decoded.size, 1);
       const bool line_end = text_.substr(at).starts_with("\r\n");
       const bool is_valid = decoded.size > 0 && (text_[at] == '\n' || text_[at] == '\t' || line_end ||
-                                             utf8::is_safe_to_show(decoded.code_point));
+                                                 utf8::is_safe_to_show(decoded.code_point));
       if (!is_valid) {
         const auto byte = static_cast<unsigned char>(text_[at]);
         sink_.report(catalog::dockerfile_text, span({at, at + size}),
@@ -131,8 +132,8 @@ class DockerfileChecker {
       std::erase_if(findings,
                     [](const auto& f) { return f.kind == dockerfile::Finding::Kind::unpinned_package; });
     report_step(
-        findings, [&](std::size_t word) { return span(run_words[word].range); }, surroundings_.image, state_.packed,
-        sink_);
+        findings, [&](std::size_t word) { return span(run_words[word].range); }, surroundings_.image,
+        state_.packed, sink_);
     save_stage();
   }
 
@@ -258,7 +259,8 @@ class DockerfileChecker {
     const auto declared = surroundings_.lookup(name);
     if (!declared) return report_unpinned(reference);
     if (text_.substr(reference.range.begin, name.size()) != name) {
-      sink_.report(catalog::dockerfile_doubt, span(reference.range), "a name that continues on the next line");
+      sink_.report(catalog::dockerfile_doubt, span(reference.range),
+                   "a name that continues on the next line");
       return;
     }
     replacements_.push_back({reference.range, *declared});

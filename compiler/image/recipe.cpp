@@ -75,14 +75,16 @@ class RecipeBuilder {
     const auto path = image_.workdir();
     if (!path) return;
     if (is_kernel_directory(*path))
-      sink_.report(catalog::kernel_directory, path.span(), *path).with_fix(diagnostics::removal_fix(path.span()));
+      sink_.report(catalog::kernel_directory, path.span(), *path)
+          .with_fix(diagnostics::removal_fix(path.span()));
     add("WORKDIR", word(*path, "the path", path.span()), {path.span()});
   }
 
   /// Checks a command and returns its exec form. An empty command is reported at `span`.
   std::string exec(Strings command, Span span) {
     for (const auto argument : command)
-      if (argument->find('\0') != std::string::npos) sink_.report(catalog::nul_byte, argument.span(), "this argument");
+      if (argument->find('\0') != std::string::npos)
+        sink_.report(catalog::nul_byte, argument.span(), "this argument");
     for (std::size_t i = 0; i < command.size(); ++i)
       check_secret(i == 0 ? "" : dockerfile::pending_option(*command[i - 1]), *command[i], command[i].span());
     if (command.empty()) sink_.report(catalog::empty_command, span);
@@ -96,7 +98,12 @@ class RecipeBuilder {
   void add_health() {
     const auto health = image_.health();
     if (!health) return;
-    add("HEALTHCHECK", fmt::format("--interval={} --timeout={} --start-period={} --retries={} CMD {}", docker_duration(*health.interval()), docker_duration(*health.timeout()), docker_duration(*health.start_period()), *health.retries(), exec(health.command(), health.span())), {health.span()});
+    add("HEALTHCHECK",
+        fmt::format("--interval={} --timeout={} --start-period={} --retries={} CMD {}",
+                    docker_duration(*health.interval()), docker_duration(*health.timeout()),
+                    docker_duration(*health.start_period()), *health.retries(),
+                    exec(health.command(), health.span())),
+        {health.span()});
   }
 
   // Steps always run as root, so an inherited user is reset before them and restored afterward.
@@ -111,11 +118,13 @@ class RecipeBuilder {
       if (steps[i].run()) add_run(steps[i].run());
       if (steps[i].copy()) add_copy(steps[i], i + 1);
     }
-    if (user && (!inherited || !steps.empty())) add("USER", word(*user, "the user", origin), {origin, user.span()});
+    if (user && (!inherited || !steps.empty()))
+      add("USER", word(*user, "the user", origin), {origin, user.span()});
   }
 
   void add_apt(Strings packages) {
-    std::string text = "apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends";
+    std::string text =
+        "apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends";
     for (const auto package : packages) text += ' ' + posix_word(*package);
     add("RUN", text + " && rm -rf /var/lib/apt/lists/*", {packages.span()});
   }
@@ -124,7 +133,9 @@ class RecipeBuilder {
     const auto span = command.span();
     check_secret("", *command, span);
     if (command->find('\0') != std::string::npos) sink_.report(catalog::nul_byte, span, "this command");
-    report_step(steps_.run(dockerfile::shell_words(*command)), [&](std::size_t) { return span; }, image_->span, packed_, sink_);
+    report_step(
+        steps_.run(dockerfile::shell_words(*command)), [&](std::size_t) { return span; }, image_->span,
+        packed_, sink_);
     add("RUN", run_form(*command), {span});
   }
 
@@ -140,13 +151,15 @@ class RecipeBuilder {
       const auto path = single ? name : name + file.path.substr(copy->path.size());
       // Files in the context have mode 0644 or 0755, because Git does not preserve other bits.
       recipe_.files.push_back({path, id, mode ? mode == "0755" : file.executable, copy.span()});
-      if (const auto kind = dockerfile::packed_kind(file.bytes)) packed_.push_back({copy.span(), file.path, *kind});
+      if (const auto kind = dockerfile::packed_kind(file.bytes))
+        packed_.push_back({copy.span(), file.path, *kind});
     }
     const auto target = word(*step.to(), "the path", step.to().span());
     add("COPY", exec_form({single ? name : name + "/", target}), {copy.span(), step.to().span()});
   }
 
-  /// Returns the path in the context for a copied file or directory, which is its own name unless that is taken.
+  /// Returns the path in the context for a copied file or directory, which is its own name unless that is
+  /// taken.
   std::string context_name(const std::string& name, std::size_t number) {
     const bool taken = name == "Dockerfile" || name == ".dockerignore" || name == "Dockerfile.dockerignore" ||
                        !taken_.insert(name).second;

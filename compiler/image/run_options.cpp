@@ -33,7 +33,8 @@ std::string tmpfs_size(model::Bytes size) {
 
 class RunOptionBuilder {
  public:
-  RunOptionBuilder(const model::Model& model, model::Workload workload, DiagnosticSink& sink) : model_(model), workload_(workload), sink_(sink) {}
+  RunOptionBuilder(const model::Model& model, model::Workload workload, DiagnosticSink& sink)
+      : model_(model), workload_(workload), sink_(sink) {}
 
   std::vector<RunOption> build() && {
     add_ulimits();
@@ -68,7 +69,8 @@ class RunOptionBuilder {
       const auto soft = limit(model::AnyView(limits.fields.back().second));
       const std::string name(schema::info(id).name);
       if (soft > hard) report(value.span, fmt::format("the soft limit of `{}` exceeds its hard limit", name));
-      add("ulimit", name + "=" + (soft == hard ? "" : format_limit(soft) + ":") + format_limit(hard), value.span);
+      add("ulimit", name + "=" + (soft == hard ? "" : format_limit(soft) + ":") + format_limit(hard),
+          value.span);
     }
   }
 
@@ -86,7 +88,8 @@ class RunOptionBuilder {
     check_tmpfs_path(path, tmpfs.span());
     const auto size = *tmpfs.size();
     if (size.count < 4096)
-      sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(size), "of at least 4k (0 means unlimited)");
+      sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(size),
+                   "of at least 4k (0 means unlimited)");
     auto text = path + ":size=" + tmpfs_size(size);
     const auto owner = data_owner(model_, workload_);
     if (const auto colon = owner.find(':'); !owner.empty() && owner != "0:0")
@@ -101,12 +104,14 @@ class RunOptionBuilder {
     if (is_kernel_directory(path)) sink_.report(catalog::kernel_directory, span, path);
     if (path.find(':') != std::string::npos) report(span, "a `tmpfs` path cannot contain `:`");
     if (const auto mount = workload_.mounts()[path])
-      report(span, fmt::format("`{}` is used as a mount point twice", path)).with_note(mount.span(), "also mounted here");
+      report(span, fmt::format("`{}` is used as a mount point twice", path))
+          .with_note(mount.span(), "also mounted here");
   }
 
   void add_sysctl(const std::string& name, model::AnyView value) {
     if (workload_.network() == "host" && name.starts_with("net."))
-      report(value.span(), fmt::format("the network parameter `{}` cannot be set with `network = \"host\"`", name))
+      report(value.span(),
+             fmt::format("the network parameter `{}` cannot be set with `network = \"host\"`", name))
           .with_hint("set it on the host in /etc/sysctl.d, or use the `bridge` network")
           .with_fix(diagnostics::removal_fix(value.span()));
     add("sysctl", name + "=" + value.text().value_or(""), value.span());

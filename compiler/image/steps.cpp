@@ -22,8 +22,9 @@ Diagnostic& with_image(Diagnostic& diagnostic, Span image) {
 void report_download(const Finding& finding, Span span, Span image, DiagnosticSink& sink) {
   with_image(sink.report(catalog::piped_download, span, finding.subject, finding.tool), image)
       .with_hint("download the file once, add it to the project, and COPY it into the image")
-      .with_hint(
-          fmt::format("or make `{}` write to a file, and verify it with `sha256sum --check` before running it", finding.tool));
+      .with_hint(fmt::format(
+          "or make `{}` write to a file, and verify it with `sha256sum --check` before running it",
+          finding.tool));
 }
 
 void report_finding(const Finding& finding, Span span, Span image, DiagnosticSink& sink) {
@@ -37,19 +38,20 @@ void report_finding(const Finding& finding, Span span, Span image, DiagnosticSin
       return;
     case Finding::Kind::unpinned_package:
       with_image(sink.report(catalog::unpinned_package, span, finding.subject), image)
-          .with_hint(fmt::format("write `{}=VERSION`; run `apt-cache policy {}` in the base image to list the versions",
-                                 finding.subject, finding.subject));
+          .with_hint(fmt::format(
+              "write `{}=VERSION`; run `apt-cache policy {}` in the base image to list the versions",
+              finding.subject, finding.subject));
       return;
     case Finding::Kind::sudo:
       with_image(sink.report(catalog::sudo_in_step, span, finding.subject), image)
-          .with_hint(fmt::format("remove `{}`; if another user is active here, add `USER root` before this step",
-                                 finding.subject))
+          .with_hint(
+              fmt::format("remove `{}`; if another user is active here, add `USER root` before this step",
+                          finding.subject))
           .with_fix({fmt::format("remove `{}`", finding.subject), false, {{span, "", finding.subject}}});
       return;
     case Finding::Kind::docker:
       with_image(sink.report(catalog::docker_in_step, span, finding.subject), image)
-          .with_hint(
-              "declare a separate `image`, and copy files from it with `COPY --from=NAME`");
+          .with_hint("declare a separate `image`, and copy files from it with `COPY --from=NAME`");
       return;
     case Finding::Kind::unpacking:
       return;
@@ -83,7 +85,8 @@ void report_archive(const Packed& archive, Span image, DiagnosticSink& sink) {
 
 void report_secret(std::string_view name, Span span, Span image, DiagnosticSink& sink) {
   with_image(sink.report(catalog::secret_in_image, span, std::string(name)), image)
-      .with_hint("store it in a file on the host and declare a `secret`, which is mounted at /run/secrets/NAME");
+      .with_hint(
+          "store it in a file on the host and declare a `secret`, which is mounted at /run/secrets/NAME");
 }
 
 void report_secret_files(const model::Model& model, model::Typed<model::Files> value,

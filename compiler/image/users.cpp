@@ -20,7 +20,8 @@ void add_users(const model::Model& model, DeclId image, std::set<DeclId>& seen, 
   }
 }
 
-/// Returns whether `image` is generated only when it is used. A project with one cluster builds all of its images.
+/// Returns whether `image` is generated only when it is used. A project with one cluster builds all of its
+/// images.
 bool is_on_demand(const model::Model& model, DeclId image) {
   const auto clusters = std::count_if(model.declarations.begin(), model.declarations.end(),
                                       [](const auto& d) { return d.kind == schema::BlockType::cluster; });
@@ -40,9 +41,10 @@ std::vector<Span> places_of_only_user(const model::Model& model, DeclId image) {
   const auto users = users_of(model, image);
   if (users.empty() || !is_on_demand(model, image)) return {};
   const auto& [user, reference] = *users.begin();
-  const auto same_reference = [&](const auto& other) {  // One reference in a component can serve many instances.
-    return other.second.file == reference.file && other.second.begin == reference.begin;
-  };
+  const auto same_reference =
+      [&](const auto& other) {  // One reference in a component can serve many instances.
+        return other.second.file == reference.file && other.second.begin == reference.begin;
+      };
   if (!std::all_of(users.begin(), users.end(), same_reference)) return {};
   if (users.size() > 1) return {reference};
   return {reference, model[user].span};

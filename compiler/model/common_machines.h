@@ -4,7 +4,7 @@
 
 namespace herdc::model {
 
-/// Whether a machine runs both. Only there does one of two services start after the other.
+/// Returns whether two services have a host in common. Start order applies only on such hosts.
 bool share_a_machine(const Model& model, DeclId one, DeclId other);
 
 }  // namespace herdc::model

@@ -4,8 +4,8 @@
 
 namespace herdc::model {
 
-/// Whether a directory of a machine belongs to its system (or to the container engine), so that a container
-/// that writes there commands the machine. `..` in a path can lead anywhere.
+/// Returns whether the host path belongs to the operating system or the container engine, so that write
+/// access gives control of the host. A path that contains `..` always counts.
 bool is_system_path(std::string_view path);
 
 /// Returns whether many programs keep files in `path`, as in /tmp, so that no single program may clean it.

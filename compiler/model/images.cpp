@@ -2,19 +2,17 @@
 
 #include <algorithm>
 
+#include "compiler/model/views.h"
+
 namespace herdc::model {
 
 namespace field = schema::field;
 
 std::vector<const Declaration*> with_bases(const Model& model, const Value* image) {
   std::vector<const Declaration*> images;
-  while (image != nullptr) {
-    const auto& next = model[*image->get<DeclId>()];
-    const bool known = std::find(images.begin(), images.end(), &next) != images.end();
-    if (next.kind != schema::BlockType::image || known) break;
-    images.push_back(&next);
-    image = next.find(field::image::base);
-  }
+  for (auto next = as<ImageView>(model, Typed<DeclId>(image));
+       next && std::ranges::count(images, &*next) == 0; next = as<ImageView>(model, next.base()))
+    images.push_back(&*next);
   return images;
 }
 

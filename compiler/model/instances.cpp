@@ -16,22 +16,22 @@ using model::Declaration;
 using model::DeclId;
 using model::Model;
 
-bool is_in_any(Span place, const std::vector<Span>& bodies) {
-  return std::any_of(bodies.begin(), bodies.end(), [&](Span body) { return is_inside(place, body); });
+bool is_in_any(Span span, const std::vector<Span>& bodies) {
+  return std::any_of(bodies.begin(), bodies.end(), [&](Span body) { return is_inside(span, body); });
 }
 
-bool has_note_at(const Diagnostic& diagnostic, Span place) {
+bool has_note_at(const Diagnostic& diagnostic, Span span) {
   return std::any_of(diagnostic.notes.begin(), diagnostic.notes.end(), [&](const diagnostics::Note& note) {
-    return note.span.file == place.file && note.span.begin == place.begin;
+    return note.span.file == span.file && note.span.begin == span.begin;
   });
 }
 
 std::string made_from_note(std::string_view title, std::size_t more) {
-  if (more == 0) return fmt::format("needed for {}, which is made from that component", title);
-  return fmt::format("needed for {} and {} more, which are made from that component", title, more);
+  if (more == 0) return fmt::format("in {}, which is an instance of this component", title);
+  return fmt::format("in {} and {} more, which are instances of this component", title, more);
 }
 
-/// The declaration and what owns it, innermost first.
+/// Returns the declaration and its owners, innermost first.
 std::vector<MadeBlock> blocks_of(const Model& model, DeclId id) {
   std::vector<MadeBlock> blocks;
   for (; id.valid(); id = model[id].owner) {
@@ -42,50 +42,50 @@ std::vector<MadeBlock> blocks_of(const Model& model, DeclId id) {
   return blocks;
 }
 
-/// What stands between backticks.
-std::vector<std::string> words_of(std::string_view message) {
+/// Returns the parts of `message` that are in backticks.
+std::vector<std::string> quoted_names(std::string_view message) {
   auto parts = split(message, "`");
   std::vector<std::string> words;
   for (std::size_t i = 1; i < parts.size(); i += 2) words.push_back(std::move(parts[i]));
   return words;
 }
 
-/// What is made from one component. A mistake in it is found once for each of thousands.
+/// An index of the instances of one component. There can be thousands, each with the same error.
 class Instances {
  public:
-  /// Both in the order of the model.
-  void add(DeclId id, const Declaration& made) {
-    made_.push_back(id);
-    by_place_.try_emplace(beginning(made.span), id);
+  /// Call `add` and `add_inside` in model order.
+  void add(DeclId id, const Declaration& instance) {
+    instances_.push_back(id);
+    by_span_.try_emplace(beginning(instance.span), id);
   }
   void add_inside(DeclId id, const Declaration& declaration) {
     by_name_[declaration.name] = by_path_[declaration.path] = id;
   }
 
-  /// The block that the mistake is about: that of `path`, one that the message or a note names, or else the
-  /// first one.
+  /// Adds the notes for the instance at `path`, or else for one that the message or a note names, or else
+  /// for the first instance.
   void note(const Model& model, std::string_view path, Diagnostic& diagnostic) const {
-    if (const auto own = by_path_.find(path); own != by_path_.end() && !made_.empty())
-      note_instances(blocks_of(model, own->second), diagnostic.span, diagnostic, made_.size() - 1);
+    if (const auto own = by_path_.find(path); own != by_path_.end() && !instances_.empty())
+      note_instances(blocks_of(model, own->second), diagnostic.span, diagnostic, instances_.size() - 1);
     else if (const auto ids = named(diagnostic.message); !ids.empty())
       note_instances(blocks_of(model, std::ranges::max(ids)), diagnostic.span, diagnostic,
                      0);  // the innermost one
-    else if (!made_.empty())
-      note_instances(blocks_of(model, noted(diagnostic)), diagnostic.span, diagnostic, made_.size() - 1);
+    else if (!instances_.empty())
+      note_instances(blocks_of(model, noted(diagnostic)), diagnostic.span, diagnostic, instances_.size() - 1);
   }
 
  private:
-  static Span beginning(Span place) { return {place.file, place.begin, place.begin}; }
+  static Span beginning(Span span) { return {span.file, span.begin, span.begin}; }
 
   template <class Key>
   static void look_up(const std::map<Key, DeclId>& known, Key key, std::vector<DeclId>& ids) {
     if (const auto found = known.find(key); found != known.end()) ids.push_back(found->second);
   }
 
-  /// `east.masters` is a word of the block `east`, too.
+  /// Returns the declarations that `message` names. `east.masters` also names `east`.
   std::vector<DeclId> named(std::string_view message) const {
     std::vector<DeclId> ids;
-    for (const std::string_view word : words_of(message)) {
+    for (const std::string_view word : quoted_names(message)) {
       look_up(by_name_, word, ids);
       for (std::size_t end = 1; end <= word.size(); ++end)
         if (end == word.size() || word[end] == '.' || word[end] == '[')
@@ -96,40 +96,40 @@ class Instances {
 
   DeclId noted(const Diagnostic& diagnostic) const {
     std::vector<DeclId> ids;
-    look_up(by_place_, beginning(diagnostic.block), ids);
-    for (const auto& note : diagnostic.notes) look_up(by_place_, beginning(note.span), ids);
-    return ids.empty() ? made_.front() : std::ranges::min(ids);
+    look_up(by_span_, beginning(diagnostic.block), ids);
+    for (const auto& note : diagnostic.notes) look_up(by_span_, beginning(note.span), ids);
+    return ids.empty() ? instances_.front() : std::ranges::min(ids);
   }
 
-  std::vector<DeclId> made_;
-  std::map<Span, DeclId> by_place_;
-  std::map<std::string_view, DeclId> by_name_, by_path_;  ///< of them and of what they own
+  std::vector<DeclId> instances_;
+  std::map<Span, DeclId> by_span_;
+  std::map<std::string_view, DeclId> by_name_, by_path_;  ///< Includes nested declarations.
 };
 
-/// By the body of their component, which stands in no other one.
+/// Indexes all instances by the body of their component. Such bodies are never nested.
 std::map<Span, Instances> instances_of(const Model& model) {
   std::map<Span, Instances> all;
   for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
-    if (!model[id].in_use) continue;  // of another cluster
+    if (!model[id].in_use) continue;  // It belongs to another cluster.
     for (const auto body : model[id].made_from) all[body].add(id, model[id]);
-    for (auto around = id; around.valid(); around = model[around].owner)
-      for (const auto body : model[around].made_from) all[body].add_inside(id, model[id]);
+    for (auto owner = id; owner.valid(); owner = model[owner].owner)
+      for (const auto body : model[owner].made_from) all[body].add_inside(id, model[id]);
   }
   return all;
 }
 
 }  // namespace
 
-void note_instances(const std::vector<MadeBlock>& blocks, Span place, Diagnostic& diagnostic,
+void note_instances(const std::vector<MadeBlock>& blocks, Span span, Diagnostic& diagnostic,
                     std::size_t more) {
   for (const auto& block : blocks) {
-    const bool changed = is_in_any(place, block.changes);
-    if (!changed && !is_in_any(place, block.components)) continue;
+    const bool changed = is_in_any(span, block.changes);
+    if (!changed && !is_in_any(span, block.components)) continue;
     if (!has_note_at(diagnostic, block.span))
-      diagnostic.with_note(block.span, changed ? fmt::format("needed for {}, which is changed", block.title)
+      diagnostic.with_note(block.span, changed ? fmt::format("in {}, which this block modifies", block.title)
                                                : made_from_note(block.title, more));
     diagnostic.made_for = {block.path, block.name};
-    if (!changed) place = block.span;
+    if (!changed) span = block.span;
   }
 }
 
@@ -137,10 +137,10 @@ void name_instances(const Model& model, std::size_t mark, DiagnosticSink& sink) 
   if (sink.mark() == mark) return;
   const auto all = instances_of(model);
   for (auto& diagnostic : sink.take_since(mark)) {
-    const auto whose = std::exchange(diagnostic.made_for, {});
+    const auto owners = std::exchange(diagnostic.made_for, {});
     for (const auto& [body, instances] : all)
       if (is_inside(diagnostic.span, body))
-        instances.note(model, whose.empty() ? "" : whose.front(), diagnostic);
+        instances.note(model, owners.empty() ? "" : owners.front(), diagnostic);
     sink.add(std::move(diagnostic));
   }
 }

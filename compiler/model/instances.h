@@ -8,24 +8,25 @@
 
 namespace herdc::model {
 
-/// A block, as a message about something in its components speaks of it.
+/// A declaration as it is named in the notes of a diagnostic about one of its components.
 struct MadeBlock {
   std::string title;  ///< "service `mine.web`"
   std::string path;
   std::string name;
   Span span;
-  std::vector<Span> components;  ///< the bodies that it is made from
-  std::vector<Span> changes;     ///< the bodies that change it
+  std::vector<Span> components;  ///< The bodies of its components.
+  std::vector<Span> changes;     ///< The bodies of the blocks that modify it.
 };
 
-/// A mistake that stands in a component says for which block it matters, and when that one stands in a
-/// component in turn, for which block that is needed, up to what the project declares. `blocks` are the block
-/// at hand and those around it, innermost first; `more` are like it.
-void note_instances(const std::vector<MadeBlock>& blocks, Span place, diagnostics::Diagnostic& diagnostic,
+/// Adds notes that lead from an error at `span` in a component to the declaration in the project that
+/// instantiates it, through any components in between.
+///
+/// `blocks` is the affected declaration followed by its owners. `more` counts other affected instances.
+void note_instances(const std::vector<MadeBlock>& blocks, Span span, diagnostics::Diagnostic& diagnostic,
                     std::size_t more = 0);
 
-/// The same for diagnostics reported after `mark`, which say nothing of the blocks: the first one that each
-/// may be about. Those whose message names a block are about that one.
+/// Applies `note_instances` to the diagnostics reported since `mark`. A diagnostic is attributed to the
+/// declaration that it names, or else to the first instance of the component.
 void name_instances(const model::Model& model, std::size_t mark, DiagnosticSink& sink);
 
 }  // namespace herdc::model

@@ -1,17 +1,18 @@
 #include "compiler/model/made_for_hosts.h"
 
+#include "compiler/model/views.h"
+
 namespace herdc::model {
 
 std::vector<Span> made_for_hosts(const Declaration& declaration) {
-  std::vector<Span> places;
+  std::vector<Span> spans;
   for (const auto& [field, key, number] : declaration.host_readings) {
-    const auto* value = declaration.find(field);
-    const auto* entries =
-        value == nullptr ? nullptr : value->get<Map>();  // none when it is another map on each host
-    const bool has_entry = entries != nullptr && entries->contains(key);
-    places.push_back(has_entry ? entries->at(key).span : place(declaration, field));
+    const AnyView value(declaration.find(field));
+    // There is no entry if the keys differ between hosts.
+    const auto span = value.as_map()[key].span();
+    spans.push_back(span.known() ? span : declaration.span);
   }
-  return places;
+  return spans;
 }
 
 }  // namespace herdc::model

@@ -6,8 +6,7 @@
 
 namespace herdc::model {
 
-/// Where values are written that are made for each host. All hosts may have the same one, and yet another
-/// text there would give each its own.
+/// Returns the spans of the declaration's values that read `host`, even if all hosts get the same result.
 std::vector<Span> made_for_hosts(const Declaration& declaration);
 
 }  // namespace herdc::model

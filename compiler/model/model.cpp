@@ -35,7 +35,7 @@ std::string_view to_text(EdgeKind kind) {
     case EdgeKind::reads:
       return "reads";
   }
-  return "";
+  HERDC_UNREACHABLE("every kind of edge must be handled");
 }
 
 const Value* Declaration::find(schema::FieldId field) const {
@@ -65,7 +65,7 @@ std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {
   const auto by_name = [&](DeclId a, DeclId b) {
     return natural_less(declarations[a].name, declarations[b].name);
   };
-  // Long lists come from a `for` or a generator, mostly in order.
+  // Long lists come from a `for` or a generator and are usually sorted already.
   if (!std::is_sorted(found.begin(), found.end(), by_name)) std::sort(found.begin(), found.end(), by_name);
   return found;
 }
@@ -131,18 +131,18 @@ std::vector<DeclId> sound_of_kind(const Model& model, schema::BlockType kind) {
     if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts ||
         model[edge.to].kind == schema::BlockType::secret)
       users.emplace(edge.to, edge.from);
-  std::set<DeclId> unsound;
-  std::vector<DeclId> open;
+  std::set<DeclId> invalid;
+  std::vector<DeclId> stack;
   for (std::uint32_t i = 0; i < model.declarations.size(); ++i)
-    if (!model[DeclId{i}].valid && unsound.insert(DeclId{i}).second) open.push_back(DeclId{i});
-  while (!open.empty()) {
-    const auto id = open.back();
-    open.pop_back();
+    if (!model[DeclId{i}].valid && invalid.insert(DeclId{i}).second) stack.push_back(DeclId{i});
+  while (!stack.empty()) {
+    const auto id = stack.back();
+    stack.pop_back();
     for (auto [user, last] = users.equal_range(id); user != last; ++user)
-      if (unsound.insert(user->second).second) open.push_back(user->second);
+      if (invalid.insert(user->second).second) stack.push_back(user->second);
   }
   auto found = model.of_kind(kind);
-  std::erase_if(found, [&](DeclId id) { return unsound.contains(id); });
+  std::erase_if(found, [&](DeclId id) { return invalid.contains(id); });
   return found;
 }
 

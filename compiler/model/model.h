@@ -9,127 +9,134 @@
 
 namespace herdc::model {
 
-/// One machine. Its address comes from `machines.address`.
+/// One host of a `machines` declaration or an agent pool.
 struct Host {
   std::string name;
   std::string address;
-  std::string rack;  ///< "" when none was given
-  std::string mac;   ///< "" when none was given
+  std::string rack;  ///< Empty if not set.
+  std::string mac;   ///< Empty if not set.
   DeclId machines;
   Span span;
 };
 
+/// One field of a declaration.
 struct FieldValue {
   schema::FieldId field;
   Value value;
-  bool is_default = false;  ///< written by nobody: from the schema's table
+  bool is_default = false;  ///< The value is the default from blocks.def.
 };
 
-/// A declaration after layers, expansion and conversion: every field has the type that the schema says.
-/// Absent fields without a default have no entry.
+/// A fully evaluated declaration. Every field has the type given in the schema, and absent fields have no
+/// entry. Use views.h to read the fields.
 struct Declaration {
   schema::BlockType kind;
   /// The emitted name: unique per kind and safe as a file name. It is a DNS label, except for apps, where it
   /// may contain dots and includes the group (`qualified_app_name`), and for what an app owns.
   std::string name;
-  std::string path;  ///< how the source calls it: `zookeeper.data`, `web["shop"]`, `std.zookeeper.image`
-  Span span;         ///< of its name where it is declared
-  DeclId owner;      ///< the declaration it is owned by; not valid at top level
-  std::vector<Span> made_from;     ///< the bodies of its components, base first
-  bool library = false;            ///< from the standard library or a package
-  bool in_use = true;              ///< false for what a library offers and nobody here reads
-  bool valid = true;               ///< nothing in it was reported: what is absent was not written
-  std::vector<FieldValue> fields;  ///< in the schema's order
+  std::string path;  ///< The name in the source: `zookeeper.data`, `web["shop"]`, `std.zookeeper.image`.
+  Span span;         ///< The span of the declared name.
+  DeclId owner;      ///< The enclosing declaration; invalid at the top level.
+  std::vector<Span> made_from;  ///< The bodies of its components, base first.
+  bool library = false;         ///< Declared in the standard library or a package.
+  bool in_use = true;           ///< False for unreferenced library declarations and those of other clusters.
+  bool valid = true;            ///< False after an error in it; any field may then be missing.
+  std::vector<FieldValue> fields;  ///< In schema order.
   std::map<std::string, Value> outputs;
+  /// A field or map entry whose expression reads `host`.
   struct HostReading {
     schema::FieldId field;
-    std::string key;  ///< of the field's entry; "" for all of it
-    Span number;      ///< where it reads `host.number`, if it does
+    std::string key;  ///< The key of the map entry; empty for the whole field.
+    Span number;      ///< The span of `host.number`, if the expression reads it.
   };
-  std::vector<HostReading> host_readings;  ///< what is made for each host
+  std::vector<HostReading> host_readings;
 
+  /// Returns the value of `field`, or null if it is absent.
   const Value* find(schema::FieldId field) const;
-  /// Whether the source wrote it.
+  /// Returns whether the source sets `field`.
   bool is_set(schema::FieldId field) const;
 };
 
-/// Why one declaration needs another.
+/// The reason why one declaration depends on another.
 enum class EdgeKind {
-  builds,  ///< an image on a base or image, a service on its image
-  starts,  ///< a service that reads another service, or names it in `after`; an app that names one there
+  builds,  ///< An image depends on its base, and a service or an app on its image.
+  starts,  ///< A service reads another service, or `after` names a service or an app.
   mounts,
-  routes,  ///< a proxy and what is behind it
+  routes,  ///< A proxy routes to a service or an app.
   reads,
 };
+/// Returns the name of `kind`, such as "builds".
 std::string_view to_text(EdgeKind kind);
 
+/// A dependency between two declarations.
 struct Edge {
-  DeclId from;  ///< needs `to`
+  DeclId from;  ///< Depends on `to`.
   DeclId to;
   EdgeKind kind;
-  Span span;                    ///< what reads it
-  DeclId through{};             ///< not valid, or what `from` uses and reads `to` in turn
-  bool named_in_after = false;  ///< and no value of `to` is read
+  Span span;                    ///< The expression that creates the dependency.
+  DeclId through{};             ///< If valid, the declaration through which `from` reads `to`.
+  bool named_in_after = false;  ///< The edge comes only from `after`; no value of `to` is read.
 };
 
-/// A file of the project that goes into an image.
+/// A project file that is copied into the output.
 struct InputFile {
   std::string path;
   std::string bytes;
   bool executable = false;
-  FileId source;  ///< its entry in the source map, so that emitted lines can name it
+  FileId source;  ///< Its entry in the source map, for the origins of generated lines.
 };
 
-/// Configuration that a container reads from a directory of the machine. The script that runs the service
-/// puts it there, and reloads instead of replacing the container.
+/// Generated configuration files that a container reads from a host directory. The service's script installs
+/// them and reloads the process instead of replacing the container.
 struct Configuration {
-  std::vector<std::string> files;     ///< in the tree: "haproxy/edge.cfg"
-  std::string directory;              ///< in the container, where they are without their directory
-  std::vector<std::string> validate;  ///< run in a container of the image; 0 when the files are right
-  std::vector<std::string> verify;    ///< run in the container after the signal; 0 when the process uses them
-  std::string reload;                 ///< signal that makes the process read them again: "SIGUSR2"
+  std::vector<std::string> files;     ///< Paths in the generated directory: "haproxy/edge.cfg".
+  std::string directory;              ///< The directory in the container that holds the files.
+  std::vector<std::string> validate;  ///< Runs in the image; exits with 0 if the files are valid.
+  std::vector<std::string> verify;    ///< Runs after the reload; exits with 0 if it took effect.
+  std::string reload;                 ///< The signal that triggers a reload: "SIGUSR2".
 };
 
-/// Numbers of a service's hosts (`host.ordinal`), by host name.
+/// The `host.ordinal` of each host of a service, by host name.
 using Ordinals = std::map<std::string, std::int64_t, NaturalLess>;
 
-/// What a build made of an image, as herd.lock recorded it.
+/// The result of an image build, as recorded in herd.lock.
 struct Build {
-  std::string reference;  ///< with the tag made from what went in: for another one this says nothing
+  std::string reference;  ///< The content-addressed reference that this build is valid for.
   std::string id;         ///< "sha256:…"
-  std::string digest;     ///< the same in the registry; "" when it was not pushed
+  std::string digest;     ///< The digest in the registry; empty if the image was not pushed.
 
   bool operator==(const Build&) const = default;
 };
 
-/// Phase 4's result: everything that a backend may decide on. Ids follow the source; what is read through
-/// of_kind, edges and maps does not, so the order of declarations never shows.
+/// The evaluated program for one cluster, which is the input of checks and backends.
+///
+/// Ids follow the source order. `of_kind`, edges and maps do not, so reordering declarations does not change
+/// the output.
 struct Model {
   IdVector<DeclId, Declaration> declarations;
   IdVector<HostId, Host> hosts;
   IdVector<InputFileId, InputFile> files;
-  std::vector<Edge> edges;          ///< sorted, each once
-  std::vector<Edge> outside_edges;  ///< of several clusters: those that begin in another one
+  std::vector<Edge> edges;          ///< Sorted and unique.
+  std::vector<Edge> outside_edges;  ///< Edges that start in another cluster.
   DeclId cluster;
-  std::map<DeclId, std::string> base_digests;  ///< "sha256:…" of each base in use, from herd.lock
-  std::map<std::string, Ordinals> ordinals;    ///< by service name; only services that read `host.ordinal`
-  std::map<std::string, Ordinals> earlier_ordinals;  ///< as herd.lock had them before this compilation
-  std::map<std::string, Build> builds;               ///< by image name
-  std::map<std::string, std::int64_t> rebuilds;      ///< by image name: how often it was to be built again
-  std::map<DeclId, DeclId> proxies;                  ///< the service that runs a proxy → the proxy
-  std::map<DeclId, Configuration> configurations;    ///< of services that have one
-  std::vector<std::vector<DeclId>> by_kind;          ///< empty until `index_kinds`
+  std::map<DeclId, std::string> base_digests;        ///< The digest of each base in use, from herd.lock.
+  std::map<std::string, Ordinals> ordinals;          ///< By name, for services that read `host.ordinal`.
+  std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.
+  std::map<std::string, Build> builds;               ///< By image name.
+  std::map<std::string, std::int64_t> rebuilds;      ///< The number of requested rebuilds, by image name.
+  std::map<DeclId, DeclId> proxies;                  ///< Maps the service that runs a proxy to the proxy.
+  std::map<DeclId, Configuration> configurations;    ///< By service.
+  std::vector<std::vector<DeclId>> by_kind;          ///< Empty until `index_kinds` is called.
 
   const Declaration& operator[](DeclId id) const { return declarations[id]; }
   /// Returns the id of `declaration`, which must be an element of `declarations` and not a copy.
   DeclId id_of(const Declaration& declaration) const;
-  /// Those in use, sorted by name.
+  /// Returns the declarations of `kind` that are in use, sorted by name.
   std::vector<DeclId> of_kind(schema::BlockType kind) const;
-  /// The hosts of a service (`on`) or of machines (`hosts`), in order. None for an app: it runs anywhere.
+  /// Returns the hosts of a service, proxy, `machines` declaration or agent pool, in order; otherwise none.
   std::vector<HostId> hosts_of(DeclId id) const;
 };
 
-/// Once no declaration comes, goes or gets another name: rules and backends ask `of_kind` a hundred times.
+/// Builds the index that speeds up `of_kind`. Call it when declarations are no longer added or renamed.
 void index_kinds(Model& model);
 
 // Reading fields that the schema says are there and of that type.
@@ -148,13 +155,13 @@ const Record* record(const Declaration& declaration, schema::FieldId field);
 /// Where the field was written; the declaration's own place when it was not.
 Span place(const Declaration& declaration, schema::FieldId field);
 
-/// Those of a kind that are sound, and so is all that they use: what they are built on, what they mount, and
-/// their secrets.
+/// Works like `Model::of_kind`, but skips declarations that are invalid or that use an invalid image, volume
+/// or secret, directly or indirectly.
 std::vector<DeclId> sound_of_kind(const Model& model, schema::BlockType kind);
 
-/// The value for one host: itself unless it is a PerHost.
+/// Returns the entry for `host` if `value` is a `PerHost`, and `value` itself otherwise.
 const Value& for_host(const Value& value, HostId host);
-/// `scalar_text`, with a host written as its name.
+/// Formats a scalar like `scalar_text`, and a host as its name. Returns "" for other values.
 std::string word(const Model& model, const Value& value);
 
 }  // namespace herdc::model

@@ -1,25 +1,19 @@
 #include "compiler/model/ports.h"
 
 #include "compiler/base/decimal.h"
+#include "compiler/model/views.h"
 
 namespace herdc::model {
 
-namespace field = schema::field;
-
 std::optional<TakenPort> taken_port(const Model& model, const Declaration& service, const Value& entry,
                                     HostId host) {
-  const auto& network = text(service, field::service::network);
-  const auto& port = *entry.get<Record>();
-  const auto* listen = port.find(field::port::listen);
-  const auto* machine = port.find(field::port::machine);
-  const auto* address = port.find(field::port::address);
-  if (listen == nullptr || network == "none") return std::nullopt;
-  // In the machine's own network a process listens everywhere, if nobody tells it otherwise.
-  return TakenPort{*port.find(field::port::protocol)->get<std::string>(),
-                   *(machine == nullptr ? *listen : *machine).get<std::int64_t>(),
-                   address != nullptr  ? word(model, for_host(*address, host))
-                   : network == "host" ? std::string(everywhere)
-                                       : model.hosts[host].address};
+  const auto network = ServiceView(service).network();
+  const PortView port(entry);
+  if (!port.listen() || network == "none") return std::nullopt;
+  // In the host network, a process listens on all addresses by default.
+  const auto fallback = network == "host" ? std::string(everywhere) : model.hosts[host].address;
+  return TakenPort{*port.protocol(), port.host_port().value_or(*port.listen()),
+                   port.address().at(host).value_or(fallback)};
 }
 
 bool meet(const TakenPort& left, const TakenPort& right) {
@@ -38,22 +32,15 @@ std::optional<std::int64_t> own_port_in(std::string_view text) {
 }
 
 const Map::value_type* port_by(const Declaration& service, schema::FieldId id, std::int64_t number) {
-  for (const auto& entry : map(service, field::service::ports)) {
-    const auto* own = entry.second.get<Record>()->find(id);
-    if (own != nullptr && *own->get<std::int64_t>() == number) return &entry;
-  }
+  for (const auto& entry : as<ServiceView>(service).ports().items())
+    if (Typed<std::int64_t>(PortView(entry.second)->find(id)) == number) return &entry;
   return nullptr;
 }
 
 std::vector<AskedPort> asked_ports(const Declaration& service) {
   std::vector<AskedPort> ports;
-  const auto* health = record(service, field::service::health);
-  if (health == nullptr) return ports;
-  for (const auto& word : *health->find(field::health::command)->get<List>()) {
-    const auto* text = word.get<std::string>();
-    if (const auto number = text == nullptr ? std::nullopt : own_port_in(*text))
-      ports.push_back({*number, &word});
-  }
+  for (const auto word : as<ServiceView>(service).health().command())
+    if (const auto number = own_port_in(*word)) ports.push_back({*number, word.raw()});
   return ports;
 }
 

@@ -9,30 +9,33 @@
 
 namespace herdc::model {
 
-/// A port of a machine that the container of a service has.
+/// A host port that the container of a service occupies.
 struct TakenPort {
   std::string protocol;  ///< "tcp"
   std::int64_t number;
-  std::string address;  ///< `everywhere` for all addresses of the machine
+  std::string address;  ///< `everywhere` if it is bound to all addresses.
 };
 constexpr std::string_view everywhere = "0.0.0.0";
 
-/// By one entry of the service's `ports`. Nothing where it has no number, or the container no network.
+/// Returns the port that `entry` of the service's `ports` occupies on `host`. Returns std::nullopt if the
+/// entry has no `listen` or the network is "none".
 std::optional<TakenPort> taken_port(const Model& model, const Declaration& service, const Value& entry,
                                     HostId host);
-/// Whether only one of two containers can have its port. Different addresses have ports of their own.
+/// Returns whether two ports conflict: they have the same protocol and number on overlapping addresses.
 bool meet(const TakenPort& left, const TakenPort& right);
 
-/// 3306 in "mysql://localhost:3306/shop": a port of whoever reads it.
+/// Returns the port in a loopback address, such as 3306 for "mysql://localhost:3306/shop".
 std::optional<std::int64_t> own_port_in(std::string_view text);
-/// The entry of a service's `ports` with this number, by `port::listen` or `port::machine`; null for none.
+/// Returns the entry of the service's `ports` whose field `id` (`listen` or `host_port`) is `number`, or
+/// null.
 const Map::value_type* port_by(const Declaration& service, schema::FieldId id, std::int64_t number);
 
-/// A word by which the health check of a service asks the service itself.
+/// A loopback port that is mentioned in an argument of a health check.
 struct AskedPort {
   std::int64_t number;
   const Value* word;
 };
+/// Returns the loopback ports that the service's health check connects to.
 std::vector<AskedPort> asked_ports(const Declaration& service);
 
 }  // namespace herdc::model

@@ -5,8 +5,8 @@
 
 namespace herdc::model {
 
-/// What was refused since `mark` is refused of `declaration`. Blocks of one component have it at the same
-/// place, and each allows it for itself alone: `model::name_instances` has to know which is meant.
+/// Attributes the suppressible errors reported since `mark` to `declaration`. All instances of a component
+/// report at the same span, but each has its own `allow`, so `name_instances` must know the instance.
 inline void attach_owner(const Declaration& declaration, std::size_t mark, DiagnosticSink& sink) {
   if (sink.mark() == mark) return;
   for (auto& found : sink.take_since(mark)) {

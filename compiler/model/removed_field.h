@@ -6,12 +6,12 @@
 
 namespace herdc::model {
 
-/// What `remove flags.work_dir` took from one declaration. The model has no trace of it.
+/// A field or map entry that a `remove` statement took from a declaration.
 struct RemovedField {
-  std::string declaration;  ///< its path
+  std::string declaration;  ///< The path of the declaration.
   schema::FieldId field;
-  std::string entry;  ///< "" for the whole field
-  Span span;          ///< what stands behind `remove`
+  std::string entry;  ///< The key of the entry; empty for the whole field.
+  Span span;          ///< The operand of `remove`.
 };
 
 }  // namespace herdc::model

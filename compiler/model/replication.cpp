@@ -1,24 +1,24 @@
 #include "compiler/model/replication.h"
 
 #include "compiler/model/images.h"
+#include "compiler/model/views.h"
 
 namespace herdc::model {
 
 Replication replication_of(const Model& model, const Declaration& workload) {
-  namespace fields = schema::field;
-  const bool is_app = workload.kind == schema::BlockType::app;
-  const auto* declared = workload.find(is_app ? fields::app::replication : fields::service::replication);
-  const auto* below = workload.find(is_app ? fields::app::image : fields::service::image);
-  for (const auto* image : with_bases(model, below)) {
-    if (declared == nullptr) declared = image->find(fields::image::replication);
-    below = image->find(fields::image::base);
+  auto declared = Workload(workload).replication();
+  auto parent = Workload(workload).image();
+  for (const auto* image : with_bases(model, parent.raw())) {
+    if (!declared) declared = ImageView(*image).replication();
+    parent = ImageView(*image).base();
   }
-  if (declared == nullptr && below != nullptr)
-    declared = model[*below->get<DeclId>()].find(fields::base::replication);
-  if (declared == nullptr) return {};
+  if (!declared) declared = as<BaseView>(model, parent).replication();
+  if (!declared) return {};
   using enum Replication::Mode;
-  const auto& word = *declared->get<std::string>();
-  return {word == "stateless" ? stateless : word == "replicated" ? replicated : single, declared->span};
+  return {declared == "stateless"    ? stateless
+          : declared == "replicated" ? replicated
+                                     : single,
+          declared.span()};
 }
 
 }  // namespace herdc::model

@@ -24,7 +24,7 @@ using InputFileId = Id<struct InputFileTag>;
 
 struct Value;
 
-/// Unit is part of the type, so that memory is never added to time.
+/// A size in bytes. Sizes and durations are distinct types, so that they cannot be mixed up.
 struct Bytes {
   std::int64_t count = 0;
   constexpr auto operator<=>(const Bytes&) const = default;
@@ -38,23 +38,24 @@ using List = std::vector<Value>;
 /// Iterates in the natural order of the keys. `in_written_order` gives the order of the source.
 using Map = std::map<std::string, Value, NaturalLess>;
 
-/// A schema record: one entry per field of its shape that is set or has a default, in the schema's order.
+/// An instance of a RECORD. It has the fields that are set or have a default, in schema order.
 struct Record {
   schema::BlockType shape;
   std::vector<std::pair<schema::FieldId, Value>> fields;
-  DeclId owner;     ///< the declaration whose field it is, so that a port knows its endpoints
-  std::string key;  ///< its key when it is an entry of a map: the name of a port
+  DeclId owner;     ///< The declaration that contains the record.
+  std::string key;  ///< The key if the record is a map entry, such as the name of a port.
+  /// Returns the value of `field`, or null if it is absent.
   const Value* find(schema::FieldId field) const;
 };
 
-/// A file or a directory of the project that goes into an image.
+/// A file or a directory of the project that is copied into the output.
 struct Files {
-  std::string path;  ///< as named, relative to the project root ("std:…" in the standard library)
-  std::vector<InputFileId> files;             ///< the file, or everything below the directory, sorted by path
+  std::string path;                ///< Relative to the project root; "std:…" in the standard library.
+  std::vector<InputFileId> files;  ///< The file, or all files below the directory, sorted by path.
   std::vector<std::string> git_ignored = {};  ///< Paths of the `files` that a `.gitignore` excludes.
 };
 
-/// One value for each host of the service, in the order of its `on`; not all of them are equal.
+/// One value for each host of a declaration, in the order of its hosts. At least two of them differ.
 struct PerHost {
   std::vector<std::pair<HostId, Value>> values;
   /// Returns the value for `host`, or null if it is not one of the hosts.
@@ -63,7 +64,7 @@ struct PerHost {
   const Value& at(HostId host) const;
 };
 
-/// An immutable value with the place that wrote it. Copying is cheap: containers are shared.
+/// An immutable value and its source span. Copies are cheap, because containers are shared.
 struct Value {
   template <class T>
   using Shared = std::shared_ptr<const T>;
@@ -72,13 +73,15 @@ struct Value {
       std::variant<std::monostate, bool, std::int64_t, Decimal, std::string, Bytes, Duration, HostId, DeclId,
                    Shared<List>, Shared<Map>, Shared<Record>, Shared<Files>, Shared<PerHost>>;
   [[no_unique_address]] Data data;  // lets `position` use the variant's padding
-  std::uint32_t position = 0;       ///< of a map entry: its rank in the written order of that map
+  std::uint32_t position = 0;       ///< For a map entry, its index in source order.
   Span span;
-  Span key;  ///< of an entry of a map: where its key stands; unknown in other values
+  Span key;  ///< For a map entry, the span of its key.
 
   Value() = default;
-  Value(Data value, Span place) : data(std::move(value)), span(place) {}
+  Value(Data value, Span origin) : data(std::move(value)), span(origin) {}
 
+  /// Returns the data if it has type `T`, and null otherwise. For the fields of a finished model, use
+  /// views.h.
   template <class T>
   const T* get() const {
     if constexpr (std::is_same_v<T, List> || std::is_same_v<T, Map> || std::is_same_v<T, Record> ||
@@ -90,10 +93,11 @@ struct Value {
     }
   }
   bool is_none() const { return std::holds_alternative<std::monostate>(data); }
-  /// What a message about the key underlines.
+  /// Returns the span of the key, or that of the value if there is none.
   Span key_place() const { return key.known() ? key : span; }
 };
 
+/// Wraps a list, map, record, file set or per-host table in a value.
 template <class T>
 Value make_shared_value(T container, Span span) {
   return Value{std::make_shared<const T>(std::move(container)), span};
@@ -110,11 +114,11 @@ std::uint32_t next_position(const Map& map);
 /// Sets an entry. An existing key keeps its position; a new key gets `next`, which is then incremented.
 void set_entry(Map& map, const std::string& key, Value value, std::uint32_t& next);
 
-/// Same data, wherever it was written.
+/// Returns whether two values have equal data. Spans are ignored.
 bool same(const Value& left, const Value& right);
 
-/// How `\( )`, `join` and `env` write a scalar: text, bool, int, number. Nothing for the other types, hosts
-/// included (their name is the model's to know).
+/// Formats a string, bool, int or number as in string interpolation. Returns std::nullopt for other types,
+/// including hosts, whose names are stored in the `Model`.
 std::optional<std::string> scalar_text(const Value& value);
 
 }  // namespace herdc::model

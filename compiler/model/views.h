@@ -42,7 +42,8 @@ std::vector<KindView> all(const Model& model) {
   return views;
 }
 
-/// Returns the `on` of a service or proxy, or the `hosts` of machines or agents. It is absent for other kinds.
+/// Returns the `on` of a service or proxy, or the `hosts` of machines or agents. It is absent for other
+/// kinds.
 ListView<Typed<HostId>> host_list(const Declaration& declaration);
 
 }  // namespace herdc::model

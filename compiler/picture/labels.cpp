@@ -13,7 +13,6 @@
 namespace herdc::picture {
 namespace {
 
-
 struct Unit {
   std::string_view name;
   std::int64_t bytes;
@@ -39,13 +38,13 @@ std::string to_text(Decimal cpus) {
 
 std::int64_t percent(std::int64_t requested, std::int64_t capacity) {
   if (capacity <= 0) return 0;
-  if (requested > std::numeric_limits<std::int64_t>::max() / 100 - capacity) return percent(requested / 1024, capacity / 1024);
+  if (requested > std::numeric_limits<std::int64_t>::max() / 100 - capacity)
+    return percent(requested / 1024, capacity / 1024);
   const auto nearest = (requested * 100 + capacity / 2) / capacity;
   return requested == capacity  ? 100
          : requested < capacity ? std::min<std::int64_t>(nearest, 99)
-                         : std::max<std::int64_t>(nearest, 101);
+                                : std::max<std::int64_t>(nearest, 101);
 }
-
 
 namespace {
 
@@ -106,7 +105,6 @@ std::vector<std::string> ranges(const std::vector<std::string>& names) {
   return parts;
 }
 
-
 namespace {
 
 using schema::BlockType;
@@ -123,7 +121,8 @@ std::string instance_suffix(const Node& node) {
   if (node.kind == BlockType::app) return ", " + counted(node.instances, "task");
   if (node.names.size() > 1 && node.kind != BlockType::slaves)
     return ", " + counted(node.instances, "container");
-  return fmt::format("{}{}", node.kind == BlockType::slaves ? ", " : " on ", counted(node.instances, "machine"));
+  return fmt::format("{}{}", node.kind == BlockType::slaves ? ", " : " on ",
+                     counted(node.instances, "machine"));
 }
 
 }  // namespace
@@ -162,8 +161,9 @@ std::string subtitle(const Node& node) {
 }
 
 bool is_overloaded(const Box& box) {
-  return std::any_of(box.usages.begin(), box.usages.end(),
-                     [](const Box::Usage& usage) { return usage.capacity > 0 && usage.requested > usage.capacity; });
+  return std::any_of(box.usages.begin(), box.usages.end(), [](const Box::Usage& usage) {
+    return usage.capacity > 0 && usage.requested > usage.capacity;
+  });
 }
 
 std::string in_percent(const Box::Usage& usage) {
@@ -214,9 +214,7 @@ std::string verb(const Picture& picture, const Edge& edge) {
   return fmt::format("{}{}", edge.partial ? "partly " : "", words);
 }
 
-
 namespace {
-
 
 std::string amount(const Resources& resources) {
   return fmt::format("{}, {}", to_text(resources.cpus), to_text(resources.memory));
@@ -224,7 +222,8 @@ std::string amount(const Resources& resources) {
 
 Box::Usage cpus(Decimal requested, std::optional<Decimal> capacity) {
   if (!capacity) return {to_text(requested) + " in total"};
-  return {fmt::format("{} of {}", requested.to_text(), to_text(*capacity)), requested.millionths(), capacity->millionths()};
+  return {fmt::format("{} of {}", requested.to_text(), to_text(*capacity)), requested.millionths(),
+          capacity->millionths()};
 }
 
 Box::Usage memory(model::Bytes requested, std::optional<model::Bytes> capacity) {
@@ -278,7 +277,7 @@ Box slaves(const Picture& picture, const std::vector<const Group*>& pools) {
   result.detail = counted(tasks, "task");
   const auto capacity = total_capacity(pools);
   result.usages = {cpus(picture.apps.cpus, capacity ? std::optional(capacity->cpus) : std::nullopt),
-                 memory(picture.apps.memory, capacity ? std::optional(capacity->memory) : std::nullopt)};
+                   memory(picture.apps.memory, capacity ? std::optional(capacity->memory) : std::nullopt)};
   return result;
 }
 
@@ -294,10 +293,10 @@ std::vector<Section> sections(const Picture& picture) {
     for (const auto& machine : group.machines) all.back().boxes.push_back(box(group, machine));
   }
   if (!pools.empty())
-    all.push_back(
-        {"slaves",
-         pools.size() == 1 ? subtitle(*pools.front()) : counted(static_cast<std::int64_t>(pools.size()), "pool"),
-         {slaves(picture, pools)}});
+    all.push_back({"slaves",
+                   pools.size() == 1 ? subtitle(*pools.front())
+                                     : counted(static_cast<std::int64_t>(pools.size()), "pool"),
+                   {slaves(picture, pools)}});
   return all;
 }
 

@@ -57,15 +57,13 @@ struct Section {
 /// Returns one section per group of machines, followed by one for all agent pools.
 std::vector<Section> sections(const Picture& picture);
 
-
-
 /// Formats a size with at most two decimals: "4.25 GiB", "256 MiB".
 std::string to_text(model::Bytes memory);
 /// Formats a CPU count: "1 cpu", "0.25 cpus".
 std::string to_text(Decimal cpus);
 
-/// Returns `requested` as a percentage of `capacity`, rounded to the nearest integer, or 0 without a capacity.
-/// The result is 100 only if both are equal.
+/// Returns `requested` as a percentage of `capacity`, rounded to the nearest integer, or 0 without a
+/// capacity. The result is 100 only if both are equal.
 std::int64_t percent(std::int64_t requested, std::int64_t capacity);
 
 }  // namespace herdc::picture

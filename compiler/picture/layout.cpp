@@ -31,9 +31,6 @@ struct Drawing {
 
 using Neighbors = std::vector<std::size_t> Item::*;
 
-
-
-
 /// Reverses each arc that closes a cycle, so that all arcs can point downward.
 void break_cycles(Drawing& drawing, std::size_t boxes) {
   enum class State { unvisited, open, done };
@@ -73,7 +70,8 @@ struct Heights {
 /// Puts unconnected boxes below all others, in reading order.
 void place_isolated(const std::vector<std::size_t>& isolated, Heights& heights) {
   const auto rows = (isolated.size() + heights.max_per_row - 1) / heights.max_per_row;
-  for (std::size_t i = 0; i < isolated.size(); ++i) heights.of[isolated[i]] = rows - 1 - i / heights.max_per_row;
+  for (std::size_t i = 0; i < isolated.size(); ++i)
+    heights.of[isolated[i]] = rows - 1 - i / heights.max_per_row;
   heights.filled.resize(rows, heights.max_per_row);
 }
 
@@ -132,7 +130,6 @@ std::vector<std::size_t> route_arc(Drawing& drawing, const Arc& arc, bool revers
   return route;
 }
 
-
 /// Assigns each box to a row, and adds a waypoint wherever a long line passes through a row.
 void make_rows(Drawing& drawing, std::size_t boxes) {
   break_cycles(drawing, boxes);
@@ -147,8 +144,6 @@ void make_rows(Drawing& drawing, std::size_t boxes) {
   for (std::size_t item = 0; item < drawing.items.size(); ++item)
     drawing.rows[drawing.items[item].row].push_back(item);
 }
-
-
 
 std::vector<std::size_t> positions(const Drawing& drawing) {
   std::vector<std::size_t> position(drawing.items.size());
@@ -188,7 +183,6 @@ void sort_row(Drawing& drawing, std::vector<std::size_t>& row, Neighbors neighbo
   for (std::size_t i = 0; i < row.size(); ++i) row[i] = wanted[i].second;
 }
 
-
 /// Sorts each row to reduce the number of crossings.
 void order_rows(Drawing& drawing) {
   auto best = drawing.rows;
@@ -203,8 +197,6 @@ void order_rows(Drawing& drawing) {
   }
   drawing.rows = std::move(best);
 }
-
-
 
 /// Returns the minimum distance between the centers of adjacent items. Lines need less room than boxes.
 int distance(const Drawing& drawing, const Item& left, const Item& right) {
@@ -282,9 +274,9 @@ void center_isolated(Drawing& drawing) {
     right = std::max(right, drawing.items[item].x);
   }
   for (const auto& row : drawing.rows)
-    if (is_isolated(drawing, row.front())) settle(drawing, row, std::vector<int>(row.size(), (left + right) / 2));
+    if (is_isolated(drawing, row.front()))
+      settle(drawing, row, std::vector<int>(row.size(), (left + right) / 2));
 }
-
 
 /// Assigns the `x` of each item.
 void place_items(Drawing& drawing) {
@@ -300,8 +292,6 @@ void place_items(Drawing& drawing) {
   for (const auto& item : drawing.items) left = std::min(left, item.x - item.width / 2);
   for (auto& item : drawing.items) item.x -= left;
 }
-
-
 
 /// Returns the x coordinates at which lines attach to one side of a box, ordered by their other ends.
 std::vector<int> ports(const Drawing& drawing, const std::vector<std::size_t>& others, const Item& box) {
@@ -354,7 +344,6 @@ void draw_lines(const Drawing& drawing, Layout& layout) {
     layout.lines.push_back(std::move(line));
   }
 }
-
 
 }  // namespace
 

@@ -31,15 +31,16 @@ struct Layout {
 
 struct Sizes {
   int box_width, box_height;
-  int gap;      ///< between two boxes of a row
-  int row_gap;  ///< between two rows
-  int max_per_row;   ///< maximum number of boxes per row
+  int gap;          ///< between two boxes of a row
+  int row_gap;      ///< between two rows
+  int max_per_row;  ///< maximum number of boxes per row
 };
 
-/// Computes a layered layout (Sugiyama's method) in which arcs point downward, except those that close a cycle.
+/// Computes a layered layout (Sugiyama's method) in which arcs point downward, except those that close a
+/// cycle.
 ///
-/// All coordinates are integer pixels, so the result is the same on every platform. It exceeds `width` only if
-/// too many lines pass through one row.
+/// All coordinates are integer pixels, so the result is the same on every platform. It exceeds `width` only
+/// if too many lines pass through one row.
 Layout arrange(std::size_t boxes, const std::vector<Arc>& arcs, const Sizes& sizes, int width);
 
 }  // namespace herdc::picture

@@ -18,7 +18,8 @@ using model::Model;
 using schema::BlockType;
 
 constexpr auto max_amount = std::numeric_limits<std::int64_t>::max();
-constexpr std::array running_kinds = {BlockType::proxy, BlockType::service, BlockType::app, BlockType::slaves};
+constexpr std::array running_kinds = {BlockType::proxy, BlockType::service, BlockType::app,
+                                      BlockType::slaves};
 constexpr std::array static_kinds = {BlockType::image, BlockType::base, BlockType::volume, BlockType::secret};
 
 template <std::size_t N>
@@ -175,7 +176,8 @@ void add_edges(PictureBuilder& builder, const std::vector<model::Edge>& all) {
     if (!builder.is_shown(edge.from) || !builder.is_shown(edge.to)) continue;
     builder.node(edge.from);
     builder.node(edge.to);
-    const auto from = builder.nodes.at(builder.shown(edge.from)), to = builder.nodes.at(builder.shown(edge.to));
+    const auto from = builder.nodes.at(builder.shown(edge.from)),
+               to = builder.nodes.at(builder.shown(edge.to));
     if (from != to) edges.push_back({from, to, dependency_kind(builder.model, edge)});
   }
   std::sort(edges.begin(), edges.end());

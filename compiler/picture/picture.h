@@ -7,7 +7,8 @@
 
 #include "compiler/model/model.h"
 
-/// The format-independent content of `herdc graph`: dependencies, and the resources allocated on each machine.
+/// The format-independent content of `herdc graph`: dependencies, and the resources allocated on each
+/// machine.
 namespace herdc::picture {
 
 struct Resources {
@@ -36,11 +37,10 @@ std::string_view to_text(Dependency need);
 struct Node {
   schema::BlockType kind;          ///< `route` stands for an external server.
   std::vector<std::string> names;  ///< Source paths, relative to the cluster.
-  std::int64_t instances =
-      0;            ///< Containers of a service, tasks of an app, or hosts of a pool; otherwise 0.
-  Resources requested;  ///< The sum over all instances.
-  bool external = false;  ///< Declared in another cluster, or not declared at all.
-  bool selected = false;     ///< Selected by `--around`.
+  std::int64_t instances = 0;  ///< Containers of a service, tasks of an app, or hosts of a pool; otherwise 0.
+  Resources requested;         ///< The sum over all instances.
+  bool external = false;       ///< Declared in another cluster, or not declared at all.
+  bool selected = false;       ///< Selected by `--around`.
 };
 
 struct Edge {
@@ -94,8 +94,8 @@ Picture make(const model::Model& model, bool everything);
 
 /// Reduces the picture to `name`, its transitive dependencies and dependents, and their machines.
 ///
-/// `name` is a host or a declaration, optionally qualified by its cluster (`east.zookeeper`). Returns false if
-/// the picture contains no such name.
+/// `name` is a host or a declaration, optionally qualified by its cluster (`east.zookeeper`). Returns false
+/// if the picture contains no such name.
 bool keep_around(Picture& picture, const std::string& name);
 
 /// Returns the names that `keep_around` accepts, for suggestions.

@@ -23,7 +23,8 @@ std::optional<std::size_t> find_node(const Picture& picture, const std::string& 
   return std::nullopt;
 }
 
-/// Finds nodes by name. `site` or `site[…]` selects all instances of a `for`, and a group selects its members.
+/// Finds nodes by name. `site` or `site[…]` selects all instances of a `for`, and a group selects its
+/// members.
 std::vector<std::size_t> find_nodes(const Picture& picture, const std::string& name) {
   if (const auto node = find_node(picture, name)) return {*node};
   const auto prefix = name.substr(0, name.find("[…]"));
@@ -60,7 +61,8 @@ void keep_nodes(Picture& picture, const Kept& kept) {
   }
   picture.nodes = std::move(nodes);
   std::erase_if(picture.edges, [&](const Edge& e) { return !kept.contains(e.from) || !kept.contains(e.to); });
-  for (auto& edge : picture.edges) edge = {new_index.at(edge.from), new_index.at(edge.to), edge.kind, edge.partial};
+  for (auto& edge : picture.edges)
+    edge = {new_index.at(edge.from), new_index.at(edge.to), edge.kind, edge.partial};
 }
 
 bool has(const Picture& picture, schema::BlockType kind, const std::string& name) {
@@ -147,7 +149,6 @@ std::vector<std::string> names(const Picture& picture) {
   return all;
 }
 
-
 namespace {
 
 using schema::BlockType;
@@ -164,10 +165,10 @@ std::size_t max_nodes(BlockType kind) {
 /// A criterion for merging two declarations. `criteria` lists them from strict to loose.
 struct Criterion {
   bool same_collection;  ///< `site["shop"]` and `site["blog"]`
-  bool same_neighbors;  ///< If false, only the kinds of the neighbors must match.
+  bool same_neighbors;   ///< If false, only the kinds of the neighbors must match.
 };
 constexpr std::array criteria = {Criterion{true, true}, Criterion{true, false}, Criterion{false, true},
-                                   Criterion{false, false}};
+                                 Criterion{false, false}};
 
 /// Returns "site" for `site["shop"]`, and "" for a name without a key.
 std::string collection(const std::string& name) {
@@ -276,7 +277,8 @@ void fold_machines(Group& group) {
   std::vector<Machine> folded;
   std::map<std::pair<std::vector<Container>, Resources>, std::size_t> new_index;
   for (auto& machine : group.machines) {
-    const auto [same, is_new] = new_index.emplace(std::pair{machine.containers, machine.requested}, folded.size());
+    const auto [same, is_new] =
+        new_index.emplace(std::pair{machine.containers, machine.requested}, folded.size());
     if (is_new)
       folded.push_back(std::move(machine));
     else

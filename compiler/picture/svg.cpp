@@ -12,7 +12,8 @@
 namespace herdc::picture::svg {
 namespace {
 
-/// Returns a glyph's width in thousandths of the font size, at least that of DejaVu Sans, the widest common font.
+/// Returns a glyph's width in thousandths of the font size, at least that of DejaVu Sans, the widest common
+/// font.
 int width_of(char32_t letter) {
   const auto among = [letter](std::string_view letters) {
     return letter < 0x80 && letters.find(static_cast<char>(letter)) != std::string_view::npos;
@@ -94,7 +95,6 @@ std::string frame(Point corner, int width, int height) {
                      corner.x, corner.y, width, height);
 }
 
-
 namespace {
 
 constexpr Sizes sizes{.box_width = 180, .box_height = 48, .gap = 36, .row_gap = 60, .max_per_row = 4};
@@ -102,9 +102,9 @@ constexpr int node_padding = 12;
 
 std::string box(const Node& node, Point corner) {
   auto text = fmt::format("<g class=\"{}{}\"><title>{}: {}</title>\n", kind(node),
-                          node.selected      ? " chosen"
+                          node.selected   ? " chosen"
                           : node.external ? " elsewhere"
-                                           : "",
+                                          : "",
                           tooltip(node.names), subtitle(node));
   if (node.names.size() > 1)
     text += frame({corner.x + 4, corner.y + 4}, sizes.box_width, sizes.box_height - 8);
@@ -166,7 +166,6 @@ std::string legend(const Picture& picture, Point right) {
   return text;
 }
 
-
 namespace {
 
 constexpr int tile_padding = 10, label_width = 54, percent_width = 38;
@@ -194,7 +193,6 @@ std::string tile(const Box& box, Point corner, int width) {
   text += usage({left, corner.y + 70}, room, "memory", box.usages[1]);
   return text + "</g>\n";
 }
-
 
 namespace {
 
@@ -253,7 +251,8 @@ std::string rows(const Box& box, const ContentArea& in) {
   const auto shown = all ? box.rows.size() : room - 1;
   for (std::size_t i = 0; i < shown; ++i)
     text += pair(origin(i), in.width, "item", Font::small, box.rows[i].name, box.rows[i].amount);
-  return all ? text : text + line(origin(shown), "small", fmt::format("and {} more", box.rows.size() - shown));
+  return all ? text
+             : text + line(origin(shown), "small", fmt::format("and {} more", box.rows.size() - shown));
 }
 
 std::string usages(const Box& box, const ContentArea& in, int height) {

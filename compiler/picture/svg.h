@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/picture/layout.h"
 #include "compiler/picture/labels.h"
+#include "compiler/picture/layout.h"
 
 /// The building blocks of the SVG format.
 namespace herdc::picture::svg {

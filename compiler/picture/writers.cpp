@@ -63,7 +63,6 @@ std::string write_text(const Pictures& pictures) {
   return text;
 }
 
-
 namespace {
 
 /// Escapes a label, in which `\` starts an escape sequence and `&` an HTML entity.
@@ -123,7 +122,8 @@ std::string dot_placement(const Section& section, std::size_t cluster, std::size
                     dot_label(section.boxes[i]), dot_escaped(join(ranges(section.boxes[i].machines), ", ")),
                     is_overloaded(section.boxes[i]) ? ", color=\"#dc2626\", fontcolor=\"#dc2626\"" : "");
   for (std::size_t i = boxes_per_row; i < section.boxes.size(); ++i)
-    text += fmt::format("      m{0}_{1}_{2} -> m{0}_{1}_{3} [style=invis]\n", cluster, number, i - boxes_per_row, i);
+    text += fmt::format("      m{0}_{1}_{2} -> m{0}_{1}_{3} [style=invis]\n", cluster, number,
+                        i - boxes_per_row, i);
   return text + "    }\n";
 }
 
@@ -141,7 +141,6 @@ std::string write_dot(const Pictures& pictures) {
   }
   return text + "}\n";
 }
-
 
 namespace {
 
@@ -217,7 +216,6 @@ std::string write_mermaid(const Pictures& pictures) {
   return text;
 }
 
-
 namespace {
 
 using json::Value;
@@ -242,9 +240,8 @@ Value amount_json(const Resources& resources) {
 }
 
 Value node(const Node& node) {
-  Value::Object result{{"kind", std::string(picture::kind(node))},
-                     {"names", texts(node.names)},
-                     {"elsewhere", node.external}};
+  Value::Object result{
+      {"kind", std::string(picture::kind(node))}, {"names", texts(node.names)}, {"elsewhere", node.external}};
   if (node.instances > 0) result["copies"] = node.instances;
   if (node.requested != Resources{}) result["asked"] = amount_json(node.requested);
   return result;
@@ -268,9 +265,9 @@ Value machine_json(const Machine& machine) {
 
 Value group_json(const Group& group) {
   Value::Object result{{"name", group.name},
-                     {"kind", kind(group.kind)},
-                     {"size", group.size},
-                     {"machines", array(group.machines, machine_json)}};
+                       {"kind", kind(group.kind)},
+                       {"size", group.size},
+                       {"machines", array(group.machines, machine_json)}};
   if (group.cpus) result["cpus"] = *group.cpus;
   if (group.memory) result["memory"] = group.memory->count;
   return result;
@@ -278,10 +275,10 @@ Value group_json(const Group& group) {
 
 Value cluster(const Picture& picture) {
   Value::Object result{{"name", picture.cluster},
-                     {"nodes", array(picture.nodes, node)},
-                     {"edges", array(picture.edges, edge)},
-                     {"groups", array(picture.groups, group_json)},
-                     {"apps_ask", amount_json(picture.apps)}};
+                       {"nodes", array(picture.nodes, node)},
+                       {"edges", array(picture.edges, edge)},
+                       {"groups", array(picture.groups, group_json)},
+                       {"apps_ask", amount_json(picture.apps)}};
   if (!picture.environment.empty()) result["environment"] = picture.environment;
   return result;
 }

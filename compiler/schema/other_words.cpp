@@ -10,150 +10,151 @@
 namespace herdc::schema {
 namespace {
 
-struct OtherWord {
+struct ForeignField {
   BlockType owner;
-  std::string_view theirs;
-  std::string_view ours;  ///< "" for one of the further fields, written in `marathon { … }`
+  std::string_view foreign;
+  std::string_view replacement;  ///< Empty for a field that belongs in the `marathon` block.
 };
 
-// Marathon's fields of an app that are no fields of ours. A unit test holds this against the table of them
-// all.
-constexpr std::array other_words = {
-    OtherWord{BlockType::app, "accepted_resource_roles", ""},
-    OtherWord{BlockType::app, "backoff_factor", ""},
-    OtherWord{BlockType::app, "backoff_seconds", ""},
-    OtherWord{BlockType::app, "check", ""},
-    OtherWord{BlockType::app, "container", ""},
-    OtherWord{BlockType::app, "dependencies", "after"},
-    OtherWord{BlockType::app, "executor", ""},
-    OtherWord{BlockType::app, "executor_resources", ""},
-    OtherWord{BlockType::app, "fetch", ""},
-    OtherWord{BlockType::app, "gpus", ""},
-    OtherWord{BlockType::app, "health_checks", "health"},
-    OtherWord{BlockType::app, "id", "name"},
-    OtherWord{BlockType::app, "ip_address", ""},
-    OtherWord{BlockType::app, "kill_selection", ""},
-    OtherWord{BlockType::app, "max_launch_delay_seconds", ""},
-    OtherWord{BlockType::app, "mem", "memory"},
-    OtherWord{BlockType::app, "networks", ""},
-    OtherWord{BlockType::app, "port_definitions", "ports"},
-    OtherWord{BlockType::app, "readiness_checks", ""},
-    OtherWord{BlockType::app, "require_ports", ""},
-    OtherWord{BlockType::app, "residency", ""},
-    OtherWord{BlockType::app, "resource_limits", ""},
-    OtherWord{BlockType::app, "role", ""},
-    OtherWord{BlockType::app, "secrets", ""},
-    OtherWord{BlockType::app, "store_urls", ""},
-    OtherWord{BlockType::app, "task_kill_grace_period_seconds", "stop_timeout"},
-    OtherWord{BlockType::app, "tty", ""},
-    OtherWord{BlockType::app, "unreachable_strategy", ""},
-    OtherWord{BlockType::app, "upgrade_strategy", "upgrade"},
-    OtherWord{BlockType::app, "uris", ""},
+// The fields of a Marathon app that herd spells differently. A unit test compares this with Marathon's API.
+constexpr std::array marathon_fields = {
+    ForeignField{BlockType::app, "accepted_resource_roles", ""},
+    ForeignField{BlockType::app, "backoff_factor", ""},
+    ForeignField{BlockType::app, "backoff_seconds", ""},
+    ForeignField{BlockType::app, "check", ""},
+    ForeignField{BlockType::app, "container", ""},
+    ForeignField{BlockType::app, "dependencies", "after"},
+    ForeignField{BlockType::app, "executor", ""},
+    ForeignField{BlockType::app, "executor_resources", ""},
+    ForeignField{BlockType::app, "fetch", ""},
+    ForeignField{BlockType::app, "gpus", ""},
+    ForeignField{BlockType::app, "health_checks", "health"},
+    ForeignField{BlockType::app, "id", "name"},
+    ForeignField{BlockType::app, "ip_address", ""},
+    ForeignField{BlockType::app, "kill_selection", ""},
+    ForeignField{BlockType::app, "max_launch_delay_seconds", ""},
+    ForeignField{BlockType::app, "mem", "memory"},
+    ForeignField{BlockType::app, "networks", ""},
+    ForeignField{BlockType::app, "port_definitions", "ports"},
+    ForeignField{BlockType::app, "readiness_checks", ""},
+    ForeignField{BlockType::app, "require_ports", ""},
+    ForeignField{BlockType::app, "residency", ""},
+    ForeignField{BlockType::app, "resource_limits", ""},
+    ForeignField{BlockType::app, "role", ""},
+    ForeignField{BlockType::app, "secrets", ""},
+    ForeignField{BlockType::app, "store_urls", ""},
+    ForeignField{BlockType::app, "task_kill_grace_period_seconds", "stop_timeout"},
+    ForeignField{BlockType::app, "tty", ""},
+    ForeignField{BlockType::app, "unreachable_strategy", ""},
+    ForeignField{BlockType::app, "upgrade_strategy", "upgrade"},
+    ForeignField{BlockType::app, "uris", ""},
 };
 
-// What users of other tools write.
-constexpr std::array familiar_words = {
-    OtherWord{BlockType::base, "image", "repository = \"…\", tag = \"…\""},
-    OtherWord{BlockType::image, "apt", "steps = [{ apt = […] }]"},
-    OtherWord{BlockType::image, "copy", "steps = [{ copy = …, to = … }]"},
-    OtherWord{BlockType::image, "run", "steps = [{ run = … }]"},
-    OtherWord{BlockType::app, "replicas", "instances"},
-    OtherWord{BlockType::app, "port_mappings", "ports { NAME = … }"},
-    OtherWord{BlockType::volume, "path", "host_path"},
-    OtherWord{BlockType::volume, "source", "host_path"},
-    OtherWord{BlockType::volume, "device", "host_path"},
-    OtherWord{BlockType::machines, "ip", "address"},
-    OtherWord{BlockType::slaves, "ip", "address"},
-    OtherWord{BlockType::service, "hosts", "on"},
-    OtherWord{BlockType::service, "host", "on"},
-    OtherWord{BlockType::service, "machines", "on"},
-    OtherWord{BlockType::proxy, "hosts", "on"},
-    OtherWord{BlockType::proxy, "machines", "on"},
-    OtherWord{BlockType::service, "port", "ports { NAME = … }"},
-    OtherWord{BlockType::app, "port", "ports { NAME = … }"},
-    OtherWord{BlockType::service, "cap_add", "capabilities { add = […] }"},
-    OtherWord{BlockType::service, "cap_drop", "capabilities { drop = […] }"},
-    OtherWord{BlockType::app, "cap_add", "capabilities { add = […] }"},
-    OtherWord{BlockType::app, "cap_drop", "capabilities { drop = […] }"},
+// Fields from other tools that need a different construct in herd.
+constexpr std::array foreign_constructs = {
+    ForeignField{BlockType::base, "image", "repository = \"…\", tag = \"…\""},
+    ForeignField{BlockType::image, "apt", "steps = [{ apt = […] }]"},
+    ForeignField{BlockType::image, "copy", "steps = [{ copy = …, to = … }]"},
+    ForeignField{BlockType::image, "run", "steps = [{ run = … }]"},
+    ForeignField{BlockType::app, "replicas", "instances"},
+    ForeignField{BlockType::app, "port_mappings", "ports { NAME = … }"},
+    ForeignField{BlockType::volume, "path", "host_path"},
+    ForeignField{BlockType::volume, "source", "host_path"},
+    ForeignField{BlockType::volume, "device", "host_path"},
+    ForeignField{BlockType::machines, "ip", "address"},
+    ForeignField{BlockType::slaves, "ip", "address"},
+    ForeignField{BlockType::service, "hosts", "on"},
+    ForeignField{BlockType::service, "host", "on"},
+    ForeignField{BlockType::service, "machines", "on"},
+    ForeignField{BlockType::proxy, "hosts", "on"},
+    ForeignField{BlockType::proxy, "machines", "on"},
+    ForeignField{BlockType::service, "port", "ports { NAME = … }"},
+    ForeignField{BlockType::app, "port", "ports { NAME = … }"},
+    ForeignField{BlockType::service, "cap_add", "capabilities { add = […] }"},
+    ForeignField{BlockType::service, "cap_drop", "capabilities { drop = […] }"},
+    ForeignField{BlockType::app, "cap_add", "capabilities { add = […] }"},
+    ForeignField{BlockType::app, "cap_drop", "capabilities { drop = […] }"},
 };
 
-// Of docker, docker-compose and Marathon.
-constexpr std::array same_fields = {
-    OtherWord{BlockType::port, "host_port", "host_port"},
-    OtherWord{BlockType::port, "published", "host_port"},
-    OtherWord{BlockType::port, "container_port", "listen"},
-    OtherWord{BlockType::port, "target", "listen"},
-    OtherWord{BlockType::port, "container", "listen"},
-    OtherWord{BlockType::port, "port", "listen"},
-    OtherWord{BlockType::port, "host", "host_port"},
-    OtherWord{BlockType::health, "test", "command"},
-    OtherWord{BlockType::port, "service_port", "service"},
-    OtherWord{BlockType::log, "max_file", "files"},
-    OtherWord{BlockType::log, "max_files", "files"},
+// Exact synonyms from Docker, Compose and Marathon.
+constexpr std::array synonyms = {
+    ForeignField{BlockType::port, "host_port", "host_port"},
+    ForeignField{BlockType::port, "published", "host_port"},
+    ForeignField{BlockType::port, "container_port", "listen"},
+    ForeignField{BlockType::port, "target", "listen"},
+    ForeignField{BlockType::port, "container", "listen"},
+    ForeignField{BlockType::port, "port", "listen"},
+    ForeignField{BlockType::port, "host", "host_port"},
+    ForeignField{BlockType::health, "test", "command"},
+    ForeignField{BlockType::port, "service_port", "service"},
+    ForeignField{BlockType::log, "max_file", "files"},
+    ForeignField{BlockType::log, "max_files", "files"},
 };
 
-constexpr std::string_view swap_alone =
-    "`swap` is what comes on top of `memory`; `memswap_limit` is both together";
-constexpr std::string_view target_of_route = "did you mean `to` or `servers`?";
-constexpr std::string_view not_exposed =
-    "leave it out: `ports` are what the machine publishes, and nothing else has to be opened";
-constexpr std::string_view command_of_app = "with a shell it is `cmd = \"…\"`, without one `args = [\"…\"]`";
+constexpr std::string_view swap_hint =
+    "use `swap`, which is added to `memory`; `memswap_limit` is the sum of both";
+constexpr std::string_view route_target_hint = "did you mean `to` or `servers`?";
+constexpr std::string_view expose_hint =
+    "remove it: `ports` publishes ports on the host, and no other port has to be exposed";
+constexpr std::string_view app_command_hint =
+    "use `cmd = \"…\"` to run a shell command, or `args = [\"…\"]` to pass arguments";
 constexpr std::string_view command_of_service =
     "`args` passes arguments to the image's entrypoint; `entrypoint` replaces it";
-constexpr std::string_view one_each = "one container runs on each machine that `on` names";
-constexpr std::string_view plain_fields = "`memory` and `cpus` are fields of their own: `memory = 1GiB`";
-constexpr std::array sentences = {
-    OtherWord{BlockType::service, "instances", one_each},
-    OtherWord{BlockType::service, "replicas", one_each},
-    OtherWord{BlockType::service, "count", one_each},
-    OtherWord{BlockType::service, "scale", one_each},
-    OtherWord{BlockType::service, "resources", plain_fields},
-    OtherWord{BlockType::app, "resources", plain_fields},
-    OtherWord{BlockType::service, "expose", not_exposed},
-    OtherWord{BlockType::app, "expose", not_exposed},
-    OtherWord{BlockType::app, "command", command_of_app},
-    OtherWord{BlockType::service, "cmd", command_of_service},
-    OtherWord{BlockType::service, "CMD", command_of_service},
-    OtherWord{BlockType::service, "memswap_limit", swap_alone},
-    OtherWord{BlockType::app, "memswap_limit", swap_alone},
-    OtherWord{BlockType::route, "backend", target_of_route},
-    OtherWord{BlockType::route, "backends", target_of_route},
-    OtherWord{BlockType::route, "target", target_of_route},
+constexpr std::string_view scaling_hint = "a service runs one container on each host in `on`";
+constexpr std::string_view resources_hint = "set `memory` and `cpus` directly: `memory = 1GiB`";
+constexpr std::array hints = {
+    ForeignField{BlockType::service, "instances", scaling_hint},
+    ForeignField{BlockType::service, "replicas", scaling_hint},
+    ForeignField{BlockType::service, "count", scaling_hint},
+    ForeignField{BlockType::service, "scale", scaling_hint},
+    ForeignField{BlockType::service, "resources", resources_hint},
+    ForeignField{BlockType::app, "resources", resources_hint},
+    ForeignField{BlockType::service, "expose", expose_hint},
+    ForeignField{BlockType::app, "expose", expose_hint},
+    ForeignField{BlockType::app, "command", app_command_hint},
+    ForeignField{BlockType::service, "cmd", command_of_service},
+    ForeignField{BlockType::service, "CMD", command_of_service},
+    ForeignField{BlockType::service, "memswap_limit", swap_hint},
+    ForeignField{BlockType::app, "memswap_limit", swap_hint},
+    ForeignField{BlockType::route, "backend", route_target_hint},
+    ForeignField{BlockType::route, "backends", route_target_hint},
+    ForeignField{BlockType::route, "target", route_target_hint},
 };
 
 // Names from earlier versions of the language.
 constexpr std::array renamed_fields = {
-    OtherWord{BlockType::port, "machine", "host_port"},
-    OtherWord{BlockType::health, "grace", "start_period"},
-    OtherWord{BlockType::app_health, "grace", "start_period"},
-    OtherWord{BlockType::service, "roll", "rolling_update"},
-    OtherWord{BlockType::service, "command", "entrypoint"},
+    ForeignField{BlockType::port, "machine", "host_port"},
+    ForeignField{BlockType::health, "grace", "start_period"},
+    ForeignField{BlockType::app_health, "grace", "start_period"},
+    ForeignField{BlockType::service, "roll", "rolling_update"},
+    ForeignField{BlockType::service, "command", "entrypoint"},
 };
 
 template <class Table>
 std::optional<std::string_view> find(const Table& table, BlockType owner, std::string_view word) {
-  const auto theirs = replace_all(snake_case(word), "-", "_");
-  const auto found = std::find_if(table.begin(), table.end(), [&](const OtherWord& other) {
-    return other.owner == owner && (other.theirs == theirs || other.theirs == word);
+  const auto foreign = replace_all(snake_case(word), "-", "_");
+  const auto found = std::find_if(table.begin(), table.end(), [&](const ForeignField& other) {
+    return other.owner == owner && (other.foreign == foreign || other.foreign == word);
   });
-  return found == table.end() ? std::nullopt : std::optional(found->ours);
+  return found == table.end() ? std::nullopt : std::optional(found->replacement);
 }
 
 }  // namespace
 
 std::optional<std::string> instead_of(BlockType owner, std::string_view word) {
-  if (const auto ours = find(familiar_words, owner, word)) return std::string(*ours);
-  const auto ours = find(other_words, owner, word);
-  if (!ours) return std::nullopt;
-  return ours->empty() ? fmt::format("marathon {{ {} = … }}", snake_case(word)) : std::string(*ours);
+  if (const auto replacement = find(foreign_constructs, owner, word)) return std::string(*replacement);
+  const auto replacement = find(marathon_fields, owner, word);
+  if (!replacement) return std::nullopt;
+  return replacement->empty() ? fmt::format("marathon {{ {} = … }}", snake_case(word))
+                              : std::string(*replacement);
 }
 
 std::optional<std::string_view> same_field(BlockType owner, std::string_view word) {
-  return find(same_fields, owner, word);
+  return find(synonyms, owner, word);
 }
 
 std::string_view told_apart(BlockType owner, std::string_view word) {
-  return find(sentences, owner, word).value_or("");
+  return find(hints, owner, word).value_or("");
 }
 
 std::optional<std::string_view> renamed_field(BlockType owner, std::string_view old_name) {

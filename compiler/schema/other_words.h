@@ -6,17 +6,18 @@
 
 #include "compiler/schema/schema.h"
 
+/// Suggestions for unknown fields whose names come from Docker, Compose or Marathon.
 namespace herdc::schema {
 
-/// How a block says what Marathon calls `word`, in either of its spellings: "upgrade" for `upgradeStrategy`
-/// in an app, "marathon { require_ports = … }" for `requirePorts`. Nothing for other words.
+/// Returns the herd syntax to use instead of `word`, which may be in camelCase or snake_case: "upgrade" for
+/// `upgradeStrategy`, "marathon { require_ports = … }" for `requirePorts`. Returns std::nullopt for other
+/// words.
 std::optional<std::string> instead_of(BlockType owner, std::string_view word);
 
-/// Our field for one that has another name elsewhere and means just the same: `host_port` for a port's
-/// `hostPort`.
+/// Returns the field that has exactly the meaning of `word`, such as `listen` for a port's `containerPort`.
 std::optional<std::string_view> same_field(BlockType owner, std::string_view word);
 
-/// A sentence for a word whose meaning no field of the block has alone: `memswap_limit`. "" for others.
+/// Returns a hint for a word that has no single equivalent, such as `memswap_limit`, and "" for other words.
 std::string_view told_apart(BlockType owner, std::string_view word);
 
 /// Returns the current name of a field of `owner` that was renamed, or std::nullopt for any other name.
@@ -25,7 +26,7 @@ std::optional<std::string_view> renamed_field(BlockType owner, std::string_view 
 /// Returns the current name of a type that was renamed, or std::nullopt for any other name.
 std::optional<std::string_view> renamed_type(std::string_view old_name);
 
-/// `backoff_seconds` for `backoffSeconds`.
+/// Converts camelCase to snake_case.
 std::string snake_case(std::string_view camel);
 
 }  // namespace herdc::schema

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/base/assert.h"
 #include "compiler/base/text.h"
 
 namespace herdc::schema {
@@ -68,7 +69,7 @@ constexpr std::array scalar_names = {
     ScalarName{Scalar::any, "any"},
 };
 
-constexpr std::array shape_rows = {
+constexpr std::array block_type_rows = {
 #define KIND(name, doc) BlockTypeInfo{BlockType::name, #name, doc, true, "", {}},
 #define RECORD(name, short_form, doc) BlockTypeInfo{BlockType::name, #name, doc, false, #short_form, {}},
 #include "compiler/schema/blocks.def"
@@ -121,6 +122,12 @@ constexpr std::array later_rows = {
 
 Type parse_type(std::string_view text);
 
+Type named_type(std::string_view name) {
+  const auto type = find_type(name);
+  HERDC_ASSERT(type, fmt::format("the type `{}` in blocks.def must be defined", name));
+  return *type;
+}
+
 Type parse_alternatives(const std::vector<std::string>& parts) {
   Type type;
   for (const auto& part : parts) {
@@ -130,7 +137,7 @@ Type parse_alternatives(const std::vector<std::string>& parts) {
       type.words.emplace_back(word.substr(1, word.size() - 2));
     } else {
       type.form = Type::Form::reference;
-      type.shapes.push_back(find_type(word).value().shapes.front());
+      type.shapes.push_back(named_type(word).shapes.front());
     }
   }
   return type;
@@ -147,23 +154,23 @@ Type parse_map(std::string_view inner) {
   Type type;
   type.form = Type::Form::map;
   const auto comma = inner.find(',');
-  if (comma != std::string_view::npos) type.key = find_type(trim(inner.substr(0, comma))).value().scalar;
+  if (comma != std::string_view::npos) type.key = named_type(trim(inner.substr(0, comma))).scalar;
   type.element = {parse_type(comma == std::string_view::npos ? inner : inner.substr(comma + 1))};
   return type;
 }
 
-// The table's own notation; a row that does not parse ends in the unit test of the schema.
+// Parses the type column of blocks.def.
 Type parse_type(std::string_view text) {
   text = trim(text);
   if (const auto parts = split(text, "|"); parts.size() > 1 || text.starts_with('"'))
     return parse_alternatives(parts);
   if (text.starts_with("list(")) return parse_list(text.substr(5, text.size() - 6));
   if (text.starts_with("map(")) return parse_map(text.substr(4, text.size() - 5));
-  return find_type(text).value();
+  return named_type(text);
 }
 
-std::vector<BlockTypeInfo> build_shapes() {
-  std::vector<BlockTypeInfo> shapes(shape_rows.begin(), shape_rows.end());
+std::vector<BlockTypeInfo> build_block_types() {
+  std::vector<BlockTypeInfo> shapes(block_type_rows.begin(), block_type_rows.end());
   for (auto& shape : shapes)
     if (shape.short_form == "\"\"") shape.short_form = "";
   for (const auto& row : field_rows) shapes[static_cast<std::size_t>(row.owner)].fields.push_back(row.id);
@@ -180,8 +187,8 @@ std::vector<Field> build_fields() {
   return fields;
 }
 
-const std::vector<BlockTypeInfo>& shapes() {
-  static const auto table = build_shapes();
+const std::vector<BlockTypeInfo>& block_types() {
+  static const auto table = build_block_types();
   return table;
 }
 
@@ -215,17 +222,17 @@ std::string Type::to_text() const {
       for (const auto shape : shapes) parts.emplace_back(info(shape).name);
       return join(parts, " | ");
   }
-  return "";
+  HERDC_UNREACHABLE("every form of type must be handled");
 }
 
 const BlockTypeInfo& info(BlockType shape) {
-  return shapes()[static_cast<std::size_t>(shape)];
+  return block_types()[static_cast<std::size_t>(shape)];
 }
 const Field& info(FieldId field) {
   return fields()[static_cast<std::size_t>(field)];
 }
 std::span<const BlockTypeInfo> all_block_types() {
-  return shapes();
+  return block_types();
 }
 std::span<const Field> all_fields() {
   return fields();
@@ -233,27 +240,14 @@ std::span<const Field> all_fields() {
 
 std::optional<BlockType> find_kind(std::string_view name) {
   if (name == slaves_alias) return BlockType::slaves;
-  for (const auto& row : shape_rows)
+  for (const auto& row : block_type_rows)
     if (row.declares && row.name == name) return row.shape;
   return std::nullopt;
 }
 
 std::optional<FieldId> find_field(BlockType owner, std::string_view name) {
-  constexpr std::size_t places = 256;  // of a shape: most fields have one to themselves
-  constexpr auto place = [](BlockType shape, std::string_view word) {
-    const auto mixed = word.size() * 31 + static_cast<unsigned char>(word.front()) * 7u +
-                       static_cast<unsigned char>(word.back());
-    return static_cast<std::size_t>(shape) * places + mixed % places;
-  };
-  static constexpr auto table = [&] {
-    std::array<std::uint16_t, shape_rows.size() * places + field_rows.size()> rows{};  // counted from 1
-    for (std::uint16_t i = 0; i < field_rows.size(); ++i)
-      *std::find(rows.begin() + place(field_rows[i].owner, field_rows[i].name), rows.end(), 0) = i + 1;
-    return rows;
-  }();
-  if (name.empty()) return std::nullopt;
-  for (auto at = place(owner, name); table[at] != 0; ++at)
-    if (const auto& row = field_rows[table[at] - 1]; row.owner == owner && row.name == name) return row.id;
+  for (const auto id : info(owner).fields)
+    if (field_rows[static_cast<std::size_t>(id)].name == name) return id;
   return std::nullopt;
 }
 
@@ -273,7 +267,7 @@ std::optional<Type> find_type(std::string_view name) {
     type.scalar = row.scalar;
     return type;
   }
-  for (const auto& row : shape_rows) {
+  for (const auto& row : block_type_rows) {
     if (row.name != name) continue;
     type.form = row.declares ? Type::Form::reference : Type::Form::record;
     type.shapes = {row.shape};
@@ -290,7 +284,7 @@ std::optional<std::string_view> find_later(std::string_view word) {
 
 std::vector<std::string> kind_names() {
   std::vector<std::string> names;
-  for (const auto& row : shape_rows)
+  for (const auto& row : block_type_rows)
     if (row.declares) names.emplace_back(row.name);
   return names;
 }
@@ -304,7 +298,7 @@ std::vector<std::string> field_names(BlockType owner) {
 std::vector<std::string> type_names() {
   std::vector<std::string> names{"list", "map"};
   for (const auto& row : scalar_names) names.emplace_back(row.name);
-  for (const auto& row : shape_rows) names.emplace_back(row.name);
+  for (const auto& row : block_type_rows) names.emplace_back(row.name);
   return names;
 }
 

@@ -7,17 +7,17 @@
 #include <string_view>
 #include <vector>
 
-/// The language as data, from blocks.def.
+/// The block kinds, records and fields of the language, as defined in blocks.def.
 namespace herdc::schema {
 
-/// A block kind or a record, in the order of the table.
+/// A KIND or a RECORD of blocks.def.
 enum class BlockType : std::uint8_t {
 #define KIND(name, doc) name,
 #define RECORD(name, short_form, doc) name,
 #include "compiler/schema/blocks.def"
 };
 
-/// One row FIELD of the table: `FieldId::service_memory`, also as `field::service::memory`.
+/// A FIELD of blocks.def. `FieldId::service_memory` is also available as `field::service::memory`.
 enum class FieldId : std::uint16_t {
 #define FIELD(owner, name, type, fallback, rules, doc) owner##_##name,
 #include "compiler/schema/blocks.def"
@@ -30,30 +30,41 @@ namespace field {
   }
 #include "compiler/schema/blocks.def"
 // BEGIN transitional names
-namespace port { inline constexpr FieldId machine = host_port; }
-namespace health { inline constexpr FieldId grace = start_period; }
-namespace app_health { inline constexpr FieldId grace = start_period; }
-namespace service { inline constexpr FieldId roll = rolling_update, command = entrypoint; }
+namespace port {
+inline constexpr FieldId machine = host_port;
+}
+namespace health {
+inline constexpr FieldId grace = start_period;
+}
+namespace app_health {
+inline constexpr FieldId grace = start_period;
+}
+namespace service {
+inline constexpr FieldId roll = rolling_update, command = entrypoint;
+}
 namespace roll = rolling_update;
 // END transitional names
 }  // namespace field
 
+/// The flags in the `rules` column of blocks.def.
 enum Rules : std::uint8_t {
   none = 0,
   required = 1,
-  varies = 2,     ///< a value that reads `host` is accepted
-  compiled = 4,   ///< used by the compiler's own checks and order: no backend has to honour it
-  keyed = 8,      ///< a map of records, written as blocks with a label of their own
-  any_case = 16,  ///< a choice that is accepted in any letter case, as Marathon's enums are
+  varies = 2,     ///< The value may read `host` and thus differ between hosts.
+  compiled = 4,   ///< Used only by the compiler's checks and ordering, so no backend has to honor it.
+  keyed = 8,      ///< A map of records that are written as labeled blocks: `route "NAME" { … }`.
+  any_case = 16,  ///< A choice that is case-insensitive, like Marathon's enums.
 };
 constexpr Rules operator|(Rules a, Rules b) {
   return static_cast<Rules>(int{a} | int{b});
 }
 
-/// Types of single values. `scalar` is what an environment variable may hold,
-/// `env_value` that or a secret; `count_limit` and `size_limit` are a number and bytes, or "unlimited". The
-/// others below it are texts, each with a grammar of its own (compiler/types/text_types.cpp); `endpoint`
-/// is a port read from its owner, and `any` keeps whatever value it is given for the backend to check.
+/// The types of single values.
+///
+/// `scalar` is a string, a number or a bool, and `env_value` is a scalar or a secret. `count_limit` and
+/// `size_limit` are a number or a size, or "unlimited". `endpoint` is a port of a service or an app. `any`
+/// accepts all data and leaves the checking to the backend. Most others are strings with a grammar of their
+/// own, which compiler/types defines. `scalar_view` in generate_views.cpp lists those that are not strings.
 enum class Scalar : std::uint8_t {
   boolean,
   integer,
@@ -107,66 +118,76 @@ enum class Scalar : std::uint8_t {
   endpoint,
   any,
 };
+/// Returns the name of `scalar` in the language.
 std::string_view to_text(Scalar scalar);
 
-/// `bytes`, `list(text)`, `map(port)`, `"tcp" | "udp"`, `base | image`.
+/// The type of a field or param, such as `bytes`, `list(string)`, `"tcp" | "udp"` or `base | image`.
 struct Type {
   enum class Form : std::uint8_t { scalar, choice, list, map, record, reference } form = Form::scalar;
   Scalar scalar = Scalar::text;
   Scalar key = Scalar::text;       ///< map
   std::vector<std::string> words;  ///< choice
-  std::vector<Type> element;       ///< list, map: exactly one
-  std::vector<BlockType> shapes;   ///< record: one; reference: the kinds accepted
-  std::string component = {};      ///< reference: only what is made from the component of this path
-  bool any_case = false;           ///< choice: the letter case of the written word is ignored
+  std::vector<Type> element;       ///< list, map: exactly one element
+  std::vector<BlockType> shapes;   ///< record: exactly one; reference: the accepted kinds
+  std::string component = {};      ///< reference: if set, the component that the target must be made from
+  bool any_case = false;           ///< choice: whether matching is case-insensitive
 
+  /// Formats the type in the notation of the language. The key type of a map is omitted.
   std::string to_text() const;
 };
 
+/// The description of one field.
 struct Field {
   FieldId id;
   BlockType owner;
   std::string_view name;
   std::string_view type_text;
   Type type;
-  std::string_view fallback;  ///< expression of the language, "" for none
+  std::string_view fallback;  ///< The default as an expression of the language; empty if there is none.
   Rules rules;
   std::string_view doc;
 
   bool is(Rules rule) const { return (rules & rule) != 0; }
-  /// Whether `name { … }` merges into it.
+  /// Returns whether the field can be written as a sub-block: `name { … }`.
   bool is_sub_block() const { return type.form == Type::Form::map || type.form == Type::Form::record; }
 };
 
+/// The description of one kind or record.
 struct BlockTypeInfo {
   BlockType shape;
   std::string_view name;
   std::string_view doc;
-  bool declares;                ///< KIND, otherwise RECORD
-  std::string_view short_form;  ///< RECORD: the field that a bare value stands for
-  std::vector<FieldId> fields;  ///< in the table's order
+  bool declares;                ///< True for a KIND, false for a RECORD.
+  std::string_view short_form;  ///< The field of a record that a bare value sets; may be empty.
+  std::vector<FieldId> fields;  ///< In the order of blocks.def.
 };
 
-const BlockTypeInfo& info(BlockType shape);
+/// Returns the description of a block type or a field.
+const BlockTypeInfo& info(BlockType type);
 const Field& info(FieldId field);
+/// Returns all descriptions, indexed by `BlockType` or `FieldId`.
 std::span<const BlockTypeInfo> all_block_types();
 std::span<const Field> all_fields();
 
 /// A second keyword for `slaves`, which `find_kind` accepts.
 inline constexpr std::string_view slaves_alias = "agents";
 
+/// Looks up a kind by its keyword. Records are not found.
 std::optional<BlockType> find_kind(std::string_view name);
+/// Looks up a field of `owner` by name.
 std::optional<FieldId> find_field(BlockType owner, std::string_view name);
-/// The field that says on which hosts a declaration of this kind is: `hosts` of machines and slaves, `on` of
-/// services and proxies.
+/// Returns the field that lists the hosts of a kind: `hosts` for machines and agents, `on` for services and
+/// proxies. Other kinds have none.
 std::optional<FieldId> hosts_field(BlockType kind);
-/// Whether declarations of this kind say which machines there are.
+/// Returns whether declarations of this kind introduce hosts.
 bool defines_hosts(BlockType kind);
-/// A scalar, record or kind by its name in type notation.
+/// Looks up a scalar, a record or a kind by its name in type notation.
 std::optional<Type> find_type(std::string_view name);
-/// What a word that only later versions understand stands for ("secrets").
+/// Returns the description of a keyword that is reserved for a later version, or std::nullopt for other
+/// words.
 std::optional<std::string_view> find_later(std::string_view word);
 
+/// Returns the valid names of kinds, fields or types, for use in suggestions.
 std::vector<std::string> kind_names();
 std::vector<std::string> field_names(BlockType owner);
 std::vector<std::string> type_names();

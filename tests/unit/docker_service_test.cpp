@@ -8,7 +8,9 @@ namespace herdc::test {
 namespace {
 
 struct Services : Farm {
-  docker::Container container(DeclId service) { return docker::build_container(model, images(), service, sink); }
+  docker::Container container(DeclId service) {
+    return docker::build_container(model, images(), service, sink);
+  }
   std::vector<std::string> flags(DeclId service) {
     std::vector<std::string> words;
     for (const auto& word : container(service).flags) words.push_back(word.text.text());

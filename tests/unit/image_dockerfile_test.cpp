@@ -4,7 +4,6 @@
 
 #include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/commands.h"
-#include "compiler/dockerfile/steps.h"
 #include "compiler/dockerfile/parse.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/dockerfile/steps.h"

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/picture/layout.h"
 #include "compiler/picture/labels.h"
+#include "compiler/picture/layout.h"
 #include "compiler/picture/svg.h"
 
 namespace herdc::picture {

@@ -37,8 +37,7 @@ class Emitter {
   }
 
   /// Adds a script that is named after a declaration, or reports that the name is taken.
-  void put_named(const artifact::Lines& lines, const std::string& path, const std::string& owner,
-                 Span span) {
+  void put_named(const artifact::Lines& lines, const std::string& path, const std::string& owner, Span span) {
     if (const auto taken = tree_.artifacts.find(path); taken != tree_.artifacts.end())
       sink_.report(catalog::script_name_taken, span, path, taken->second.owner);
     else
@@ -48,8 +47,8 @@ class Emitter {
   std::string cluster_owner() const { return "cluster " + cluster_->name; }
 
   void add_images() {
-    ImageBuilds builds{cluster_->name, cluster_.registry().value_or(""), cluster_.registry().span(),
-                       cluster_->span, {},         {}};
+    ImageBuilds builds{
+        cluster_->name, cluster_.registry().value_or(""), cluster_.registry().span(), cluster_->span, {}, {}};
     for (const auto id : model_.of_kind(schema::BlockType::base))
       if (const auto found = images_.references.find(id); found != images_.references.end())
         builds.bases.push_back({"", found->second, "", image_origins(id)});
@@ -125,15 +124,15 @@ class Emitter {
 
   HostSetup host_setup(DeclId id) const {
     HostSetup result{cluster_->name,
-                       cluster_->span,
-                       cluster_.domain().value_or(""),
-                       cluster_.domain().span(),
-                       model_[id].name,
-                       model_[id].span,
-                       addresses(model_.hosts_of(id)),
-                       {},
-                       {},
-                       ""};
+                     cluster_->span,
+                     cluster_.domain().value_or(""),
+                     cluster_.domain().span(),
+                     model_[id].name,
+                     model_[id].span,
+                     addresses(model_.hosts_of(id)),
+                     {},
+                     {},
+                     ""};
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
     for (const auto group : groups(model_))
       for (const auto& host : addresses(model_.hosts_of(group)))
@@ -144,15 +143,18 @@ class Emitter {
   /// Collects the services that run on the hosts of a group.
   GroupServices group_services(DeclId id) const {
     GroupServices group{cluster_->name,
-                  cluster_->span,
-                  model_[id].name,
-                  model_[id].span,
-                  addresses(model_.hosts_of(id)),
-                  {},
-                  {}};
+                        cluster_->span,
+                        model_[id].name,
+                        model_[id].span,
+                        addresses(model_.hosts_of(id)),
+                        {},
+                        {}};
     for (const auto service : graph_.start_order) {
       const model::ServiceView view(model_[service]);
-      GroupServices::Service row{view->name, {}, {view->span, view.name().span(), view.on().span(), view.after().span()}, view.on().span()};
+      GroupServices::Service row{view->name,
+                                 {},
+                                 {view->span, view.name().span(), view.on().span(), view.after().span()},
+                                 view.on().span()};
       const auto& order_origins = graph_.places_of_waits(service);
       row.origins.insert(row.origins.end(), order_origins.begin(), order_origins.end());
       for (const auto host : model_.hosts_of(service))
@@ -169,7 +171,8 @@ class Emitter {
     for (const auto& [target, mount] : service.mounts()) {
       const auto path = model::as<model::VolumeView>(model_, mount.volume()).host_path();
       for (const auto host : model_.hosts_of(machines))
-        if (const auto own = path.at(host); own && std::ranges::count(group.disks, *own, &GroupServices::Disk::path) == 0)
+        if (const auto own = path.at(host);
+            own && std::ranges::count(group.disks, *own, &GroupServices::Disk::path) == 0)
           group.disks.push_back({*own, {path.span(), mount.span(), service.on().span()}});
     }
   }
@@ -203,7 +206,8 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 
 void check(const model::Model& model, DiagnosticSink& sink) {
   check_port_conflicts(model, sink);
-  for (const auto id : model::sound_of_kind(model, schema::BlockType::service)) build_container(model, {}, id, sink);
+  for (const auto id : model::sound_of_kind(model, schema::BlockType::service))
+    build_container(model, {}, id, sink);
 }
 
 }  // namespace herdc::docker

@@ -148,9 +148,11 @@ model::Map implicit_variables(const ContainerBuilder& builder) {
   const auto hosts_span = builder.service().on().span();
   model::PerHost names;
   for (const auto host : builder.hosts()) names.values.emplace_back(host, model::Value{host, hosts_span});
-  model::Map variables{{std::string(hostname_variable), model::make_shared_value(std::move(names), hosts_span)}};
+  model::Map variables{
+      {std::string(hostname_variable), model::make_shared_value(std::move(names), hosts_span)}};
   for (const auto& [name, port] : builder.service().ports())
-    if (port.listen()) variables.emplace("PORT_" + to_upper(replace_all(name, "-", "_")), *port.listen().raw());
+    if (port.listen())
+      variables.emplace("PORT_" + to_upper(replace_all(name, "-", "_")), *port.listen().raw());
   return variables;
 }
 
@@ -179,7 +181,8 @@ void add_env(ContainerBuilder& builder) {
 void add_labels(ContainerBuilder& builder) {
   std::size_t number = 0;
   for (const auto& [key, value] : builder.service().labels()) {
-    const auto text = builder.word(value, fmt::format("label_{}", ++number), "`" + key + "`", key.size() + 10);
+    const auto text =
+        builder.word(value, fmt::format("label_{}", ++number), "`" + key + "`", key.size() + 10);
     builder.flag("label", ShellWord::literal(key + "=") + text, {value.span()});
   }
 }

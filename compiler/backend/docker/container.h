@@ -44,7 +44,7 @@ struct ReloadedFiles {
   std::string directory;              ///< The path in the container.
   std::vector<std::string> validate;  ///< The command that validates the files; may be empty.
   std::vector<std::string> verify;    ///< The command that confirms the reload; may be empty.
-  std::string signal;  ///< Empty if a change restarts the container.
+  std::string signal;                 ///< Empty if a change restarts the container.
   Span span;
 };
 
@@ -87,9 +87,9 @@ struct Container {
   Span network_span;  ///< Unknown if `network` is not set.
   Span ready_span;
   std::vector<Row> rows;
-  std::vector<std::string> former_hosts;    ///< Hosts that must stop the service.
-  std::string ready_port;           ///< The TCP port to wait for; empty if there is none.
-  std::int64_t settle_seconds = 3;  ///< How long a new container must keep running.
+  std::vector<std::string> former_hosts;  ///< Hosts that must stop the service.
+  std::string ready_port;                 ///< The TCP port to wait for; empty if there is none.
+  std::int64_t settle_seconds = 3;        ///< How long a new container must keep running.
   std::vector<Directory> directories;
   std::optional<ReloadedFiles> configuration;
   std::vector<CopiedFile> copies;
@@ -101,7 +101,8 @@ struct Container {
 
 /// Computes the arguments of `docker create` for each host of `service`, which must be valid.
 /// Reports every setting that Docker cannot express.
-Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service, DiagnosticSink& sink);
+Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service,
+                          DiagnosticSink& sink);
 
 /// Reports services that publish the same port on the same host, where the second would fail to start.
 void check_port_conflicts(const model::Model& model, DiagnosticSink& sink);

@@ -24,7 +24,8 @@ void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, S
   }
 }
 
-/// Lets the container resolve, without DNS, the hosts of its own service and of everything that it depends on.
+/// Lets the container resolve, without DNS, the hosts of its own service and of everything that it depends
+/// on.
 void add_host_entries(ContainerBuilder& builder) {
   auto& flags = builder.container.flags;
   const auto first = static_cast<std::ptrdiff_t>(flags.size());

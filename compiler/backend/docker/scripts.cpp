@@ -23,8 +23,6 @@ std::string_view script_part(std::string_view name) {
   return file->bytes.substr(file->bytes.find('\n') + 1);
 }
 
-
-
 std::string literal(std::string_view text) {
   return ShellWord::literal(text).text();
 }
@@ -65,8 +63,6 @@ void add_table(artifact::Lines& lines, const std::vector<HostAddress>& hosts) {
   for (const auto& host : hosts) rows.push_back({host.name, host.address, {}, {host.span}});
   add_rows(lines, rows);
 }
-
-
 
 /// The default of scripts/containers.sh.
 const auto default_settle_seconds = Container{}.settle_seconds;
@@ -135,7 +131,8 @@ void add_program(artifact::Lines& lines, std::string_view name, const std::vecto
 }
 
 void add_gate(artifact::Lines& lines, const Gate& gate) {
-  lines.add("", gate.span).add("# Rolling-update gate, which must pass before a running container is replaced.", gate.span);
+  lines.add("", gate.span)
+      .add("# Rolling-update gate, which must pass before a running container is replaced.", gate.span);
   lines.add("gate_image=" + literal(gate.image), {gate.image_span, gate.span});
   add_build(lines, "gate", gate.build, {gate.image_span, gate.span});
   add_program(lines, "gate", gate.words, gate.span);
@@ -147,7 +144,9 @@ void add_table(artifact::Lines& lines, const Container& container) {
 }
 
 void add_directories(artifact::Lines& lines, const Container& container) {
-  lines.add("").add("# Directories to create if missing. Existing ones are not changed.").add("directories() {");
+  lines.add("")
+      .add("# Directories to create if missing. Existing ones are not changed.")
+      .add("directories() {");
   for (const auto& d : container.directories) {
     auto line = fmt::format("  directory {} {} {}", d.path.text(), d.owner, d.mode);
     for (const auto& note : d.notes) line += " " + note.text();
@@ -200,7 +199,6 @@ artifact::Lines members_script(const Container& container) {
   lines.add("").add("members_main \"$@\"");
   return artifact::Lines(container.span).append(lines, std::array{container.gate->span});
 }
-
 
 namespace {
 
@@ -303,12 +301,10 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
            fmt::format("Prepares a host of group {} to run the containers of cluster {}. See --help.",
                        host_setup.group, host_setup.cluster),
            {host_setup.span, host_setup.cluster_span});
-  lines.add("").add("cluster=" + literal(host_setup.cluster),
-                    {host_setup.span, host_setup.cluster_span});
+  lines.add("").add("cluster=" + literal(host_setup.cluster), {host_setup.span, host_setup.cluster_span});
   lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
   for (const auto& machine : host_setup.machines)
-    lines.add("  " + literal(hosts_line(machine, host_setup.domain)),
-              {machine.span, host_setup.domain_span});
+    lines.add("  " + literal(hosts_line(machine, host_setup.domain)), {machine.span, host_setup.domain_span});
   lines.add(")");
   lines.add("").add("directories=(");
   for (const auto& directory : host_setup.directories)
@@ -326,8 +322,7 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
 
 artifact::Lines build_script(const ImageBuilds& builds) {
   artifact::Lines lines(builds.span);
-  add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", builds.cluster),
-           {builds.span});
+  add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", builds.cluster), {builds.span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(builds.cluster));
   lines.add("registry=" + literal(builds.registry), builds.registry_span);
@@ -345,8 +340,7 @@ artifact::Lines build_script(const ImageBuilds& builds) {
 artifact::Lines image_removal_script(const ImageBuilds& builds) {
   artifact::Lines lines(builds.span);
   add_head(lines,
-           fmt::format("Removes unused images of cluster {} from this host. See --help.",
-                       builds.cluster),
+           fmt::format("Removes unused images of cluster {} from this host. See --help.", builds.cluster),
            {builds.span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(builds.cluster));
@@ -360,7 +354,6 @@ artifact::Lines image_removal_script(const ImageBuilds& builds) {
   lines.add("").add("gc_main \"$@\"");
   return lines;
 }
-
 
 namespace {
 
@@ -395,7 +388,8 @@ artifact::Lines boot_unit(const GroupServices& group) {
   for (const auto& [path, origins] : group.disks) lines.add("RequiresMountsFor=" + unit_word(path), origins);
   lines.add("").add("[Service]").add("Type=oneshot");
   lines.add(fmt::format("ExecStart=/var/lib/herd/tree/{}/core/{}-up.sh", group.cluster, group.group));
-  lines.add("# Status 3 means that the services are running but waiting for other hosts.").add("SuccessExitStatus=3");
+  lines.add("# Status 3 means that the services are running but waiting for other hosts.")
+      .add("SuccessExitStatus=3");
   // systemd accepts `Restart` in a oneshot unit since version 244.
   lines.add(
       "# Retry while a precondition is missing (2), such as the host's address, but not a failed deployment "

@@ -75,7 +75,7 @@ struct HostSetup {
     Span span;
   };
   std::vector<Directory> directories;
-  std::string boot_unit;  ///< The unit's file name; empty if the group runs no services.
+  std::string boot_unit;                ///< The unit's file name; empty if the group runs no services.
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
 };
 /// Renders machines/GROUP/prepare.sh.
@@ -89,7 +89,7 @@ struct ImageBuilds {
     std::string dockerfile;  ///< Empty for a base.
     std::vector<Span> origins;
     std::optional<model::Build> build = {};  ///< The build recorded in herd.lock.
-    bool no_cache = false;                      ///< Build without the layer cache.
+    bool no_cache = false;                   ///< Build without the layer cache.
   };
   std::string cluster;
   std::string registry;  ///< Empty if the cluster has none.

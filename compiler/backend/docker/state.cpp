@@ -178,8 +178,7 @@ void add_service(const Container& container, const backend::Compared& compared, 
   const bool changed = differs(container, compared);
   const Flags flags(container);
   for (const auto& row : container.rows) {
-    Resource resource{"service",       container.service,          row.host,
-                      container.span, container.gate.has_value(), {}};
+    Resource resource{"service", container.service, row.host, container.span, container.gate.has_value(), {}};
     if (changed) resource.properties = properties_at(container, flags, row, compared.tree);
     state.push_back(std::move(resource));
   }

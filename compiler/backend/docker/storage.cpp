@@ -103,7 +103,8 @@ void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount
     check_access(builder, volume, mount);
     directory.origins.push_back(volume.owner().span());
   } else {
-    for (const auto span : image::data_owner_origins(model, builder.service())) directory.origins.push_back(span);
+    for (const auto span : image::data_owner_origins(model, builder.service()))
+      directory.origins.push_back(span);
   }
   if (const auto mount_point = volume.requires_mount()) {
     check_required_mount(builder, volume);
@@ -208,8 +209,8 @@ std::optional<ReloadedFiles> configuration_of(ContainerBuilder& builder) {
   for (const auto file : config.files()) add_config_file(builder, file);
   std::vector<std::string> files;
   for (const auto& copy : builder.container.copies) files.push_back(copy.path);
-  return ReloadedFiles{files, *config.to(), config.validate().to_vector(), {}, config.reload().value_or(""),
-                       config.span()};
+  return ReloadedFiles{
+      files, *config.to(), config.validate().to_vector(), {}, config.reload().value_or(""), config.span()};
 }
 
 void add_config_mount(ContainerBuilder& builder) {
