@@ -259,7 +259,7 @@ proxy edge {
         two = str(ROOT / "examples/two-datacentres/cluster.herd")
         text = self.graph(two)
         self.assertIn("cluster east\n", text)
-        self.assertRegex(text, r"west\.zookeeper +service of another cluster")
+        self.assertRegex(text, r"west\.zookeeper +service in another cluster")
         self.assertNotIn("east.marathon", text)
         self.assertIn("cluster east\n", self.graph("--around=east.marathon", two))
         west = self.graph("--around=canary", two)

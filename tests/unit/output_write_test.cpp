@@ -338,7 +338,7 @@ TEST_CASE("a broken manifest: an error, and nothing is removed") {
   w.write("herd.manifest.json",
           R"({"format": 1, "herdc": "1", "inputs": {}, "ordinals": {}, "files": {"../../x": {}}})");
   CHECK(w.refusals() == Paths{"HERD7024 invalid manifest `factual/herd.manifest.json`: `../../x` is not a "
-                              "valid output path: `..` is not a name"});
+                              "valid output path: `..` is not a file name"});
   w.write("herd.manifest.json", R"({"format": 7})");
   CHECK(w.refusals().at(0).starts_with("HERD7025"));
   fs::remove(w.at("herd.manifest.json"));

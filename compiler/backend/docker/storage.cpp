@@ -119,6 +119,19 @@ void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount
   builder.container.directories.push_back(std::move(directory));
 }
 
+/// Checks that a field of a volume, if it is set, has a value on every host of the service.
+bool check_on_all_hosts(const ContainerBuilder& builder, MountView mount, std::string_view name,
+                        model::PerHostView<model::Typed<std::string>> field) {
+  const auto host = std::ranges::find_if(builder.hosts(), [&](auto id) { return field && !field.at(id); });
+  if (host == builder.hosts().end()) return true;
+  builder.sink()
+      .report(catalog::volume_not_on_host, mount.span(), builder.model()[*mount.volume()].path, name,
+              builder.model().hosts[*host].name)
+      .with_note(field.span(), "the value depends on the host")
+      .with_hint("give the volume a value on every host of this service, or mount a different volume");
+  return false;
+}
+
 void add_volume(ContainerBuilder& builder, const std::string& target, MountView mount, std::size_t number) {
   const VolumeView volume(builder.model()[*mount.volume()]);
   const auto path = volume.host_path();
@@ -129,6 +142,9 @@ void add_volume(ContainerBuilder& builder, const std::string& target, MountView 
         .with_hint("use a volume with `host_path` for a service");
     return;
   }
+  if (!check_on_all_hosts(builder, mount, "host_path", path) ||
+      !check_on_all_hosts(builder, mount, "requires_mount", volume.requires_mount()))
+    return;
   const bool read_only = mount.read_only().is_true();
   // Monitoring agents mount the host's /sys read-only. Docker allows no mount over /proc.
   const bool views_sys = read_only && (target == "/sys" || target.starts_with("/sys/"));
