@@ -107,8 +107,8 @@ TEST_CASE("plain words stay readable") {
 }
 
 TEST_CASE("a comment is one printable line") {
-  CHECK(comment_text("a\nb").find('\n') == std::string::npos);
-  CHECK(comment_text("\x1b[2J").find('\x1b') == std::string::npos);
+  CHECK(artifact::comment_text("a\nb").find('\n') == std::string::npos);
+  CHECK(artifact::comment_text("\x1b[2J").find('\x1b') == std::string::npos);
 }
 
 TEST_CASE("commas and quotes do not end a field of a mount") {
