@@ -11,7 +11,7 @@
 #include "compiler/image/own_dockerfile.h"
 #include "compiler/image/recipe.h"
 #include "compiler/image/steps.h"
-#include "compiler/model/refusals.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/views.h"
 
 namespace herdc::image {

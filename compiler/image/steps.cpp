@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "compiler/dockerfile/secrets.h"
-#include "compiler/model/refusals.h"
+#include "compiler/model/instances.h"
 
 namespace herdc::image {
 namespace {

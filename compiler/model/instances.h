@@ -29,4 +29,14 @@ void note_instances(const std::vector<MadeBlock>& blocks, Span span, diagnostics
 /// declaration that it names, or else to the first instance of the component.
 void name_instances(const model::Model& model, std::size_t mark, DiagnosticSink& sink);
 
+/// Attributes the suppressible errors reported since `mark` to `declaration`. All instances of a component
+/// report at the same span, but each has its own `allow`, so `name_instances` must know the instance.
+inline void attach_owner(const Declaration& declaration, std::size_t mark, DiagnosticSink& sink) {
+  if (sink.mark() == mark) return;
+  for (auto& found : sink.take_since(mark)) {
+    if (found.code.severity == diagnostics::Severity::refused) found.made_for = {declaration.path};
+    sink.add(std::move(found));
+  }
+}
+
 }  // namespace herdc::model

@@ -164,4 +164,12 @@ const Value& for_host(const Value& value, HostId host);
 /// Formats a scalar like `scalar_text`, and a host as its name. Returns "" for other values.
 std::string word(const Model& model, const Value& value);
 
+/// A field or map entry that a `remove` statement took from a declaration.
+struct RemovedField {
+  std::string declaration;  ///< The path of the declaration.
+  schema::FieldId field;
+  std::string entry;  ///< The key of the entry; empty for the whole field.
+  Span span;          ///< The operand of `remove`.
+};
+
 }  // namespace herdc::model

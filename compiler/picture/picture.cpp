@@ -5,9 +5,9 @@
 #include <limits>
 #include <map>
 
-#include "compiler/model/common_machines.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::picture {
 namespace {

@@ -10,7 +10,7 @@
 #include "compiler/image/dockerfile_words.h"
 #include "compiler/image/limits.h"
 #include "compiler/image/run_options.h"
-#include "compiler/model/made_for_hosts.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::docker {
 

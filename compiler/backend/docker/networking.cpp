@@ -7,7 +7,7 @@
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_haproxy.h"
-#include "compiler/model/ports.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::docker {
 namespace {

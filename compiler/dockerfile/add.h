@@ -1,0 +1,3 @@
+#pragma once
+
+#include "compiler/dockerfile/arguments.h"

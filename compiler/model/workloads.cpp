@@ -1,0 +1,111 @@
+#include "compiler/model/workloads.h"
+
+#include <algorithm>
+
+#include "compiler/base/decimal.h"
+#include "compiler/model/views.h"
+
+namespace herdc::model {
+
+std::optional<TakenPort> taken_port(const Model& model, const Declaration& service, const Value& entry,
+                                    HostId host) {
+  const auto network = ServiceView(service).network();
+  const PortView port(entry);
+  if (!port.listen() || network == "none") return std::nullopt;
+  // In the host network, a process listens on all addresses by default.
+  const auto fallback = network == "host" ? std::string(everywhere) : model.hosts[host].address;
+  return TakenPort{*port.protocol(), port.host_port().value_or(*port.listen()),
+                   port.address().at(host).value_or(fallback)};
+}
+
+bool meet(const TakenPort& left, const TakenPort& right) {
+  return left.protocol == right.protocol && left.number == right.number &&
+         (left.address == right.address || left.address == everywhere || right.address == everywhere);
+}
+
+std::optional<std::int64_t> own_port_in(std::string_view text) {
+  for (const std::string_view name : {"localhost:", "127.0.0.1:"}) {
+    const auto at = text.find(name);
+    if (at == std::string_view::npos) continue;
+    const auto rest = text.substr(at + name.size());
+    return parse_integer(rest.substr(0, rest.find_first_not_of("0123456789")));
+  }
+  return std::nullopt;
+}
+
+const Map::value_type* port_by(const Declaration& service, schema::FieldId id, std::int64_t number) {
+  for (const auto& entry : as<ServiceView>(service).ports().items())
+    if (Typed<std::int64_t>(PortView(entry.second)->find(id)) == number) return &entry;
+  return nullptr;
+}
+
+std::vector<AskedPort> asked_ports(const Declaration& service) {
+  std::vector<AskedPort> ports;
+  for (const auto word : as<ServiceView>(service).health().command())
+    if (const auto number = own_port_in(*word)) ports.push_back({*number, word.raw()});
+  return ports;
+}
+
+std::vector<std::vector<Mounted>> mounted_by_host(const Model& model) {
+  std::vector<std::vector<Mounted>> result(model.hosts.size());
+  for (const auto service : all<ServiceView>(model))
+    for (const auto& [target, mount] : service.mounts()) {
+      const auto path = as<VolumeView>(model, mount.volume()).host_path();
+      for (const auto host : service.on())
+        result[host->index].push_back({model.id_of(service), *mount.volume(), path.at(*host).value_or(""),
+                                       target, mount.read_only().is_true(), mount.span()});
+    }
+  return result;
+}
+
+namespace field = schema::field;
+
+std::vector<const Declaration*> with_bases(const Model& model, const Value* image) {
+  std::vector<const Declaration*> images;
+  for (auto next = as<ImageView>(model, Typed<DeclId>(image));
+       next && std::ranges::count(images, &*next) == 0; next = as<ImageView>(model, next.base()))
+    images.push_back(&*next);
+  return images;
+}
+
+bool is_zookeeper(const Model& model, const Declaration& service) {
+  const auto images = with_bases(model, service.find(field::service::image));
+  return std::any_of(images.begin(), images.end(),
+                     [](const auto* image) { return image->path == "std.zookeeper.image"; });
+}
+
+Replication replication_of(const Model& model, const Declaration& workload) {
+  auto declared = Workload(workload).replication();
+  auto parent = Workload(workload).image();
+  for (const auto* image : with_bases(model, parent.raw())) {
+    if (!declared) declared = ImageView(*image).replication();
+    parent = ImageView(*image).base();
+  }
+  if (!declared) declared = as<BaseView>(model, parent).replication();
+  if (!declared) return {};
+  using enum Replication::Mode;
+  return {declared == "stateless"    ? stateless
+          : declared == "replicated" ? replicated
+                                     : single,
+          declared.span()};
+}
+
+bool share_a_machine(const Model& model, DeclId one, DeclId other) {
+  const auto hosts = model.hosts_of(one), others = model.hosts_of(other);
+  return std::any_of(hosts.begin(), hosts.end(), [&](HostId host) {
+    return std::find(others.begin(), others.end(), host) != others.end();
+  });
+}
+
+std::vector<Span> made_for_hosts(const Declaration& declaration) {
+  std::vector<Span> spans;
+  for (const auto& [field, key, number] : declaration.host_readings) {
+    const AnyView value(declaration.find(field));
+    // There is no entry if the keys differ between hosts.
+    const auto span = value.as_map()[key].span();
+    spans.push_back(span.known() ? span : declaration.span);
+  }
+  return spans;
+}
+
+}  // namespace herdc::model

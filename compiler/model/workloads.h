@@ -1,0 +1,82 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/model/model.h"
+
+/// Facts about services and apps that several checks and backends need.
+namespace herdc::model {
+
+/// A host port that the container of a service occupies.
+struct TakenPort {
+  std::string protocol;  ///< "tcp"
+  std::int64_t number;
+  std::string address;  ///< `everywhere` if it is bound to all addresses.
+};
+constexpr std::string_view everywhere = "0.0.0.0";
+
+/// Returns the port that `entry` of the service's `ports` occupies on `host`. Returns std::nullopt if the
+/// entry has no `listen` or the network is "none".
+std::optional<TakenPort> taken_port(const Model& model, const Declaration& service, const Value& entry,
+                                    HostId host);
+/// Returns whether two ports conflict: they have the same protocol and number on overlapping addresses.
+bool meet(const TakenPort& left, const TakenPort& right);
+
+/// Returns the port in a loopback address, such as 3306 for "mysql://localhost:3306/shop".
+std::optional<std::int64_t> own_port_in(std::string_view text);
+/// Returns the entry of the service's `ports` whose field `id` (`listen` or `host_port`) is `number`, or
+/// null.
+const Map::value_type* port_by(const Declaration& service, schema::FieldId id, std::int64_t number);
+
+/// A loopback port that is mentioned in an argument of a health check.
+struct AskedPort {
+  std::int64_t number;
+  const Value* word;
+};
+/// Returns the loopback ports that the service's health check connects to.
+std::vector<AskedPort> asked_ports(const Declaration& service);
+
+/// A volume that a service mounts on one host.
+struct Mounted {
+  DeclId service;
+  DeclId volume;
+  std::string path;       ///< The path on the host; empty if the volume has none.
+  std::string container;  ///< The path in the container.
+  bool read_only = false;
+  Span span;
+};
+/// Returns the mounts of all services, indexed by `HostId`.
+std::vector<std::vector<Mounted>> mounted_by_host(const Model& model);
+
+/// Returns the referenced image and its ancestors, nearest first, without the final `base`. Stops at a cycle,
+/// which is reported elsewhere. `image` may be null.
+std::vector<const Declaration*> with_bases(const Model& model, const Value* image);
+/// Whether it runs the standard library's ZooKeeper, or an image that is built on it.
+bool is_zookeeper(const Model& model, const Declaration& service);
+
+/// Describes how several instances of a service or an app relate to each other.
+struct Replication {
+  enum class Mode {
+    unknown,     ///< not declared
+    stateless,   ///< instances keep no state, so they are interchangeable
+    replicated,  ///< instances replicate their state among themselves
+    single,      ///< each instance has state of its own, so only one may run
+  };
+  Mode mode = Mode::unknown;
+  Span span = {};  ///< the declaration of the mode; unknown if there is none
+};
+
+/// Returns the `replication` of a service or an app: its own field, or else that of the nearest image or base
+/// that sets one.
+Replication replication_of(const Model& model, const Declaration& workload);
+
+/// Returns whether two services have a host in common. Start order applies only on such hosts.
+bool share_a_machine(const Model& model, DeclId one, DeclId other);
+
+/// Returns the spans of the declaration's values that read `host`, even if all hosts get the same result.
+std::vector<Span> made_for_hosts(const Declaration& declaration);
+
+}  // namespace herdc::model
