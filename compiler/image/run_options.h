@@ -25,12 +25,6 @@ std::vector<RunOption> run_options(const model::Model& model, const model::Decla
 
 /// Translates `log`. An absent record gives the default limits, so that a log never grows without bound.
 std::vector<RunOption> log_options(model::LogView log);
-// BEGIN transitional names
-inline std::vector<RunOption> log_options(const model::Record* log, Span span) {
-  const auto value = model::make_shared_value(*log, span);
-  return log_options(model::LogView(value));
-}
-// END transitional names
 
 /// Returns the value of `--memory-swap`, which is the sum of `memory` and `swap`.
 std::string memory_with_swap(const model::Declaration& declaration);

@@ -7,7 +7,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
-#include "compiler/dockerfile/secret_files.h"
+#include "compiler/dockerfile/secrets.h"
 #include "compiler/domain/model_diff.h"
 #include "compiler/image/health.h"
 #include "compiler/model/units.h"
