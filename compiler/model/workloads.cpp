@@ -68,12 +68,6 @@ std::vector<const Declaration*> with_bases(const Model& model, const Value* imag
   return images;
 }
 
-bool is_zookeeper(const Model& model, const Declaration& service) {
-  const auto images = with_bases(model, service.find(field::service::image));
-  return std::any_of(images.begin(), images.end(),
-                     [](const auto* image) { return image->path == "std.zookeeper.image"; });
-}
-
 Replication replication_of(const Model& model, const Declaration& workload) {
   auto declared = Workload(workload).replication();
   auto parent = Workload(workload).image();

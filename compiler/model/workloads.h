@@ -54,9 +54,6 @@ std::vector<std::vector<Mounted>> mounted_by_host(const Model& model);
 /// Returns the referenced image and its ancestors, nearest first, without the final `base`. Stops at a cycle,
 /// which is reported elsewhere. `image` may be null.
 std::vector<const Declaration*> with_bases(const Model& model, const Value* image);
-/// Whether it runs the standard library's ZooKeeper, or an image that is built on it.
-bool is_zookeeper(const Model& model, const Declaration& service);
-
 /// Describes how several instances of a service or an app relate to each other.
 struct Replication {
   enum class Mode {

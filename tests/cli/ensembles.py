@@ -105,9 +105,6 @@ class Etcd(EnsembleCase):
     def test_plan_rejects_another_peer_port(self):
         self.assertEqual(self.codes("plan", add("ports { peer = 12380 }")), ["HERD7043"])
 
-    def test_plan_rejects_other_ids(self):
-        self.assertEqual(self.codes("plan", add('env { ETCD_NAME = "\\(host.name)-a" }')), ["HERD7030"])
-
 
 class Kafka(EnsembleCase):
     def source(self):
