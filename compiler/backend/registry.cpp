@@ -38,6 +38,11 @@ std::span<const Backend> all() {
   return registered;
 }
 
+void expand(model::Model& model, Origins* provenance) {
+  for (const auto& backend : all())
+    if (backend.expand != nullptr) backend.expand(model, provenance);
+}
+
 artifact::Tree emit(const Input& input, DiagnosticSink& sink) {
   artifact::Tree tree;
   tree.name = input.tree;
@@ -53,7 +58,8 @@ void check(const model::Model& model, DiagnosticSink& sink) {
     if (backend.check != nullptr) backend.check(model, sink);
 }
 
-void report_ignored_fields(std::span<const Backend> backends, const model::Model& model, DiagnosticSink& sink) {
+void report_ignored_fields(std::span<const Backend> backends, const model::Model& model,
+                           DiagnosticSink& sink) {
   for (const auto& declaration : model.declarations) {
     if (!declaration.in_use) continue;
     for (const auto& entry : declaration.fields) {

@@ -13,6 +13,7 @@
 #include "compiler/graph/dependency_graph.h"
 #include "compiler/image/contexts.h"
 #include "compiler/model/model.h"
+#include "compiler/source/origins.h"
 
 namespace herdc::backend {
 
@@ -48,6 +49,9 @@ struct Backend {
   std::string_view checksum_line = {};
   /// The rules that apply only to this platform. They run after the general rules.
   std::span<const domain::Rule> rules = {};
+  /// Adds the declarations that the backend needs other backends to deploy. The model may have errors, and
+  /// `provenance` is null unless it is recorded.
+  void (*expand)(model::Model& model, Origins* provenance) = nullptr;
 };
 
 /// Implements `Backend::claims` for a backend that deploys every declaration of the given kinds.
@@ -58,6 +62,9 @@ bool claims_all(const model::Model&, const model::Declaration& declaration) {
 
 /// Returns all backends, in the order in which they run.
 std::span<const Backend> all();
+
+/// Runs the `expand` of every backend. Call it after lowering and before the checks.
+void expand(model::Model& model, Origins* provenance);
 
 /// Runs every backend and returns the generated files. Their paths are validated when they are written.
 artifact::Tree emit(const Input& input, DiagnosticSink& sink);
@@ -70,7 +77,8 @@ void check(const model::Model& model, DiagnosticSink& sink);
 /// Every backend that claims a declaration must honour the field. Declarations that no backend claims, such
 /// as the cluster, volumes and secrets, hold shared settings: there it is enough that one backend honours the
 /// field. Fields that the schema marks as `compiled` are used by the compiler itself and are exempt.
-void report_ignored_fields(std::span<const Backend> backends, const model::Model& model, DiagnosticSink& sink);
+void report_ignored_fields(std::span<const Backend> backends, const model::Model& model,
+                           DiagnosticSink& sink);
 
 /// Returns the resources of all backends.
 State state(const Input& input, const Compared& compared);

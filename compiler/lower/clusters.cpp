@@ -10,7 +10,6 @@
 
 #include "compiler/base/spelling.h"
 #include "compiler/lower/edges.h"
-#include "compiler/lower/proxy_services.h"
 
 namespace herdc::sema {
 namespace {
@@ -106,8 +105,8 @@ LoweredCluster select_cluster(Evaluator& ev, Model model, DeclId cluster) {
 
   for (const auto& [service, ordinals] : ev.features().ordinals)
     if (!instances.is_trial(service) && model[service].in_use) model.ordinals[model[service].name] = ordinals;
-  add_proxy_services(model, ev.provenance());
-  sort_edges(model);
+
+  model::sort_edges(model);
   auto tree = cluster.valid() ? tree_name(model[cluster].name, ev.symbols().environment_name()) : "";
   return {std::move(tree), std::move(model)};
 }
@@ -134,7 +133,7 @@ void split_into_clusters(Evaluator& ev, Model project, Lowered& result) {
   if (clusters.size() > 1) {
     for (DeclId id{0}; id.index < project.declarations.size(); ++id.index)
       if (project[id].in_use) check_cross_cluster_references(ev, project, id);
-    sort_edges(project);
+    model::sort_edges(project);
     result.combined = project;
   }
   result.clusters.clear();

@@ -174,11 +174,4 @@ void mark_reachable(Model& model, const std::function<bool(DeclId)>& follow) {
   }
 }
 
-void sort_edges(Model& model) {
-  std::ranges::stable_sort(model.edges, {}, [&](const Edge& edge) {
-    return std::tuple(std::string_view(model[edge.from].path), std::string_view(model[edge.to].path),
-                      edge.kind, edge.span);
-  });
-}
-
 }  // namespace herdc::sema

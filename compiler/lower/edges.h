@@ -21,8 +21,4 @@ std::size_t count_dependencies(const Evaluator& ev, DeclId id);
 /// `follow`.
 void mark_reachable(model::Model& model, const std::function<bool(DeclId)>& follow);
 
-/// Sorts the edges by the paths of their ends, so that the output does not depend on the order of
-/// declarations.
-void sort_edges(model::Model& model);
-
 }  // namespace herdc::sema

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "compiler/base/assert.h"
 
@@ -154,6 +155,13 @@ const Value& for_host(const Value& value, HostId host) {
 std::string word(const Model& model, const Value& value) {
   if (const auto* host = value.get<HostId>()) return model.hosts[*host].name;
   return scalar_text(value).value_or("");
+}
+
+void sort_edges(Model& model) {
+  std::ranges::stable_sort(model.edges, {}, [&](const Edge& edge) {
+    return std::tuple(std::string_view(model[edge.from].path), std::string_view(model[edge.to].path),
+                      edge.kind, edge.span);
+  });
 }
 
 }  // namespace herdc::model

@@ -172,4 +172,8 @@ struct RemovedField {
   Span span;          ///< The operand of `remove`.
 };
 
+/// Sorts the edges by the paths of their ends, so that the output does not depend on the order of
+/// declarations.
+void sort_edges(Model& model);
+
 }  // namespace herdc::model

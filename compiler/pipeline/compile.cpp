@@ -160,6 +160,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     auto& cluster = c.clusters.emplace_back(Cluster{lowered.model});
     cluster.tree.name = lowered.tree;
 
+    backend::expand(cluster.model, inputs.origins);
     check(cluster.model, inputs, sink);
     ended("check");
 

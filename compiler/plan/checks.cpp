@@ -28,8 +28,8 @@ bool check_ordinals(const PlanContext& context, ServiceView service) {
   for (const auto& [host, number] : new_ordinals.at(service->name)) {
     if (!old_numbers.contains(host) || old_numbers.at(host) == number) continue;
     context.sink
-        .report(catalog::member_id_changed, service.on().span().without_provenance(), host, service->name,
-                old_numbers.at(host), number)
+        .report(catalog::member_id_changed, service.on().span(), host, service->name, old_numbers.at(host),
+                number)
         .with_hint("members store their ID on disk; restore the entries in herd.lock from git");
     reported = true;
   }
@@ -47,7 +47,7 @@ class EnsembleCheck {
         ensemble_(ensemble),
         name_(service->name),
         old_name_(context.service_renames.old_name(name_)),
-        hosts_span_(service.on().span().without_provenance()) {}
+        hosts_span_(service.on().span()) {}
 
   void check_membership() const {
     if (domain::find_by_name(before_, schema::BlockType::service, old_name_) == nullptr) return;
@@ -71,8 +71,8 @@ class EnsembleCheck {
       const auto new_id = domain::integer_on(*new_value, host.after);
       if (!old_id || !new_id || old_id == new_id) continue;
       context_.sink
-          .report(catalog::member_id_changed, new_value->span.without_provenance(),
-                  after_.hosts[host.after].name, name_, *old_id, *new_id)
+          .report(catalog::member_id_changed, new_value->span, after_.hosts[host.after].name, name_, *old_id,
+                  *new_id)
           .with_hint(fmt::format(
               "the ID is stored in `{}`, and the member does not start with another one; keep each host's ID",
               ensemble_.data_dir));
@@ -82,8 +82,7 @@ class EnsembleCheck {
 
   void check_fixed_ports() const {
     for (const auto& port : domain::changed_fixed_ports(before_, after_, name_))
-      context_.sink
-          .report(catalog::fixed_port_changed, port.span.without_provenance(), name_, port.before, port.after)
+      context_.sink.report(catalog::fixed_port_changed, port.span, name_, port.before, port.after)
           .with_hint("members store this port with their data; keep the port, or declare a second ensemble");
   }
 
@@ -174,8 +173,7 @@ void check_health_ports(const PlanContext& context, ServiceView service) {
   };
   for (const auto& [port, argument] : model::asked_ports(service))
     if (listens(*old, port) && !listens(service, port))
-      context.sink
-          .report(catalog::stale_health_port, argument->span.without_provenance(), service->name, port)
+      context.sink.report(catalog::stale_health_port, argument->span, service->name, port)
           .with_hint("use the new port in the health check");
 }
 
@@ -204,8 +202,7 @@ void check_successor(const Revision& removed, const Revision& added, DiagnosticS
   const auto is_old = [&](const model::Host& host) { return old_hosts.contains({host.name, host.address}); };
   if (std::none_of(added.model.hosts.begin(), added.model.hosts.end(), is_old)) return;
   const auto& cluster = added.model[added.model.cluster];
-  sink.report(catalog::cluster_renamed, cluster.span.without_provenance(), cluster.name,
-              removed.model[removed.model.cluster].name)
+  sink.report(catalog::cluster_renamed, cluster.span, cluster.name, removed.model[removed.model.cluster].name)
       .with_hint(
           "keep the old name, or manually remove the containers and marker files that the scripts list");
 }

@@ -19,7 +19,7 @@ using model::Declaration;
 /// Returns whether `value` or one of its parts is defined at `span`.
 bool contains_span(model::AnyView value, Span span) {
   if (value.raw() == nullptr) return false;
-  if (value.span().without_provenance() == span.without_provenance()) return true;
+  if (value.span() == span) return true;
   const auto in_part = [&](const model::Value& part) { return contains_span(model::AnyView(part), span); };
   const auto in_entry = [&](const auto& entry) { return in_part(entry.second); };
   const auto record = value.as<model::Record>();
@@ -96,7 +96,7 @@ struct DeclarationVersion {
 
   /// Returns the changed `from` clauses of the declaration and of its components.
   std::vector<Revision::From> changed_froms(const SourceDiff& causes) const {
-    std::vector keys{declaration.span.without_provenance()};
+    std::vector keys{declaration.span};
     keys.insert(keys.end(), declaration.made_from.rbegin(), declaration.made_from.rend());
     std::vector<Revision::From> froms;
     for (const auto key : keys)

@@ -161,9 +161,8 @@ Explainer::Location Explainer::locate(const backend::Property* before, const bac
 }
 
 std::string Explainer::format_location(const Revision& revision, Span span) const {
-  const auto plain = span.without_provenance();
-  const auto text = revision.sources.place(plain);
-  const bool is_old = &revision == &before_ && plain.known() && !text.starts_with(standard_prefix);
+  const auto text = revision.sources.place(span);
+  const bool is_old = &revision == &before_ && span.known() && !text.starts_with(standard_prefix);
   return is_old ? text + std::string(in_earlier_sources) : text;
 }
 
@@ -243,7 +242,7 @@ std::string Explainer::explain_other_inputs(const std::vector<Span>& old, const 
 
 std::string Explainer::declaration_location(const backend::Resource& resource, bool is_new) const {
   const auto& revision = is_new ? after_ : before_;
-  const auto span = resource.place.without_provenance();
+  const auto span = resource.place;
   const bool in_project = !span.known() || !revision.sources[span.file].path.starts_with(standard_prefix);
   return revision.sources.place(in_project ? span : image_user_span(revision.model, resource.name));
 }
@@ -384,12 +383,12 @@ Explainer::Reason Explainer::describe(const Revision& revision, Span cause) cons
   for (const auto id : indexes_.try_emplace(&revision, revision).first->second.around(cause)) {
     const auto& declaration = revision.model[id];
     const auto& path = declaration.kind == schema::BlockType::cluster ? "cluster" : declaration.path;
-    if (consider(path, declaration.span.without_provenance())) {
+    if (consider(path, declaration.span)) {
       is_cosmetic = paths.contains(path);
       unmatched = if_unmatched(declaration);
     }
     for (const auto& field : declaration.fields) {
-      const auto around = field.value.span.without_provenance();
+      const auto around = field.value.span;
       if (!is_inside(cause, around)) continue;  // skips formatting the name in the common case
       if (consider(fmt::format("{}.{}", path, schema::info(field.field).name), around)) {
         hosts = field.value.span == hosts_span(declaration) ? describe_host_change(path) : "";

@@ -214,15 +214,13 @@ Span SourceDiff::first_changed_line(std::span<const Span> spans) const {
   return found == behind.end() ? Span{} : *found;
 }
 
-bool SourceDiff::is_new(Span derived) const {
-  const auto span = derived.without_provenance();
+bool SourceDiff::is_new(Span span) const {
   return is_line_changed(span) && !exists_in_other(span, {});
 }
 
 bool SourceDiff::differs_only_by_renames(Span span) const {
-  const auto plain = span.without_provenance();
-  return !renames_.empty() && revision_.sources[plain.file].path.ends_with(".herd") &&
-         exists_in_other(plain, renames_);
+  return !renames_.empty() && revision_.sources[span.file].path.ends_with(".herd") &&
+         exists_in_other(span, renames_);
 }
 
 bool SourceDiff::exists_in_other(Span span, const NameRenames& words) const {
@@ -242,8 +240,7 @@ bool SourceDiff::exists_in_other(Span span, const NameRenames& words) const {
   return contains_fragment(other.text_of(block), fragment, words);
 }
 
-Span SourceDiff::counterpart(Span derived) const {
-  const auto span = derived.without_provenance();
+Span SourceDiff::counterpart(Span span) const {
   const auto file = span.known() ? other_.sources.find(revision_.sources[span.file].path) : std::nullopt;
   if (!file) return {};
   auto& [own, other] = versions(span.file);
@@ -318,9 +315,8 @@ const std::vector<Span>& ImageDiff::changed_origins(model::DeclId image,
 
 DeclarationIndex::DeclarationIndex(const Revision& revision) {
   for (model::DeclId id{0}; id.index < revision.model.declarations.size(); ++id.index) {
-    entries_.push_back({revision.model[id].span.without_provenance(), id});
-    for (const auto& field : revision.model[id].fields)
-      entries_.push_back({field.value.span.without_provenance(), id});
+    entries_.push_back({revision.model[id].span, id});
+    for (const auto& field : revision.model[id].fields) entries_.push_back({field.value.span, id});
   }
   std::ranges::sort(entries_, {}, &Entry::span);
   for (Entry before{}; auto& entry : entries_) {

@@ -7,15 +7,15 @@
 namespace herdc::sema {
 
 /// The signature of a built-in function. The implementations are in `compiler/eval/builtins/`.
-struct Function {
+struct FunctionSignature {
   std::string_view name;
-  std::size_t fewest;    ///< minimum number of arguments
-  std::size_t most;      ///< maximum number of arguments
-  std::string_view doc;  ///< an example call, shown as a hint
+  std::size_t min_arguments;
+  std::size_t max_arguments;
+  std::string_view usage;  ///< an example call, shown as a hint
 };
 
 /// Returns the built-in function called `name`, or null if there is none.
-const Function* find_function(std::string_view name);
+const FunctionSignature* find_function(std::string_view name);
 
 /// Returns the names of all built-in functions.
 std::vector<std::string> function_names();

@@ -132,10 +132,10 @@ bool is_broken(const Scope& scope) {
   return false;
 }
 
-std::string argument_count(const Function& function) {
+std::string argument_count(const FunctionSignature& function) {
   const auto plural = [](std::size_t n) { return fmt::format("{} argument{}", n, n == 1 ? "" : "s"); };
-  if (function.fewest == function.most) return plural(function.fewest);
-  return fmt::format("{} to {}", function.fewest, plural(function.most));
+  if (function.min_arguments == function.max_arguments) return plural(function.min_arguments);
+  return fmt::format("{} to {}", function.min_arguments, plural(function.max_arguments));
 }
 
 }  // namespace
@@ -216,9 +216,9 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
     sink_.report(catalog::misplaced_item, span, "`artifact`")
         .with_hint("generated files can only be read in a test: `test \"description\" { require … }`");
   const auto count = call.arguments.size();
-  if (count >= function->fewest && count <= function->most) return;
+  if (count >= function->min_arguments && count <= function->max_arguments) return;
   sink_.report(catalog::wrong_argument_count, span, function->name, argument_count(*function), count)
-      .with_hint(std::string(function->doc));
+      .with_hint(std::string(function->usage));
 }
 
 void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Scope& scope) {

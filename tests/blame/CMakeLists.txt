@@ -1,4 +1,4 @@
-# Change any literal or declaration of an example, and only lines that blame it change: one ctest an example.
+# One test for each example: editing any literal or declaration must change only lines that blame it.
 add_executable(soundness soundness.cpp edits.cpp changed_lines.cpp)
 target_link_libraries(soundness PRIVATE herdc_testing herdc_options)
 
@@ -8,14 +8,14 @@ foreach(input IN LISTS examples)
   add_test(NAME blame/${example} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/examples/${example})
   set_tests_properties(blame/${example} PROPERTIES LABELS blame)
 endforeach()
-# What no example has.
+# Golden cases that cover features which no example uses.
 foreach(case haproxy/forms haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
              marathon/several mesos/agents mesos/clusterd services/network services/options services/start-order
              stdlib/databases)
   add_test(NAME blame/${case} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})
   set_tests_properties(blame/${case} PROPERTIES LABELS blame)
 endforeach()
-# What neither has: a directory each.
+# Cases written for this test, one in each subdirectory.
 file(GLOB inputs CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */cluster.herd)
 foreach(input IN LISTS inputs)
   get_filename_component(case ${input} DIRECTORY)

@@ -133,7 +133,7 @@ class Soundness {
     const auto places = places_of(edit.span);
     const auto text = before_.c.sources.text(edit.span);
     what_ = fmt::format("{}:{} {} -> {}", places.begin()->first, places.begin()->second,
-                        text.substr(0, text.find('\n')), other.empty() ? "left out" : other);
+                        text.substr(0, text.find('\n')), other.empty() ? "(deleted)" : other);
     const auto& old_trees = before_.c.clusters;
     const auto& new_trees = after.c.clusters;
     for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree)
@@ -225,8 +225,8 @@ class Soundness {
     double sum = 0;
     for (const auto count : counts) sum += static_cast<double>(count);
     std::cout << fmt::format(
-        "a line blames {} source lines (median), {:.1f} (mean), {} at 90 %, {} at most; of those that were "
-        "changed, {:.0f} % did change it\n",
+        "a line blames {} source lines (median), {:.1f} (mean), {} (90th percentile), {} (maximum); "
+        "precision over the edited lines is {:.0f} %\n",
         counts[counts.size() / 2], sum / static_cast<double>(counts.size()), counts[counts.size() * 9 / 10],
         counts.back(), 100 * needed / std::max(blamed, 1.0));
   }

@@ -61,8 +61,8 @@ bool check_owner(const MountOnHost& mount, const std::vector<Mounted>& all, Diag
     return other.path == mount.now.path && owners.contains(mount.after.model[other.service].name);
   });
   if (owners.empty() || shared) return false;
-  sink.report(catalog::data_owner_changed, mount.after.model[mount.now.service].span.without_provenance(),
-              mount.service(), mount.now.path, enumerate({owners.begin(), owners.end()}))
+  sink.report(catalog::data_owner_changed, mount.after.model[mount.now.service].span, mount.service(),
+              mount.now.path, enumerate({owners.begin(), owners.end()}))
       .with_hint(
           "keep the old name; to hand the data over, remove the marker file that the script names on each "
           "host");
@@ -82,7 +82,7 @@ bool check_path(const MountOnHost& mount, DiagnosticSink& sink) {
   const model::VolumeView volume(mount.after.model[mount.now.volume]);
   const auto previous_user = std::find_if(mount.old.begin(), mount.old.end(),
                                           [&](const Mounted& other) { return other.path == mount.now.path; });
-  sink.report(catalog::data_left_behind, volume.host_path().span().without_provenance(), mount.service(),
+  sink.report(catalog::data_left_behind, volume.host_path().span(), mount.service(),
               previous_user == mount.old.end()
                   ? empty_directory(mount.now.path)
                   : fmt::format("the data of `{}` in `{}`", mount.before.model[previous_user->service].name,
@@ -118,9 +118,8 @@ class UnmountCheck {
       if (!reported_.emplace(service->second, old_mount.container).second)
         continue;  // report once for all hosts
       sink_
-          .report(catalog::data_left_behind, after_.model[service->second].span.without_provenance(),
-                  service->first, empty_directory(old_mount.container),
-                  fmt::format("in `{}`", old_mount.path))
+          .report(catalog::data_left_behind, after_.model[service->second].span, service->first,
+                  empty_directory(old_mount.container), fmt::format("in `{}`", old_mount.path))
           .with_hint(fmt::format("mount it again with `mounts {{ \"{}\" = … }}`, or remove the directory on "
                                  "each host if it is not needed",
                                  old_mount.container));
@@ -207,7 +206,7 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
     }
     const auto added = describe_hosts(hosts.added), removed = describe_hosts(hosts.removed);
     context.sink
-        .report(catalog::data_left_behind, service.on().span().without_provenance(), service->name,
+        .report(catalog::data_left_behind, service.on().span(), service->name,
                 fmt::format("{} on {}", enumerate(empty), added), "on " + removed)
         .with_hint(fmt::format(
             "to keep the data, stop `{}` on {} and copy {} on {} before you run `core/{}.sh` there", old_name,
@@ -226,7 +225,7 @@ struct AddressTakeovers {
 void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, DiagnosticSink& sink) {
   const bool is_one = hosts.names.size() == 1;
   auto& warning = sink.report(
-      catalog::host_renamed, hosts.span.without_provenance(),
+      catalog::host_renamed, hosts.span,
       backend::abbreviated_list(hosts.names) + (is_one ? " has the old address" : " have the old addresses"),
       backend::abbreviated_list(hosts.old_names),
       is_one ? "it as a different host" : "them as different hosts");

@@ -201,8 +201,8 @@ void check_port_handovers(const backend::PlanContext& context) {
     const auto& [receiver, owner] = names;
     const auto& service = after.model[after.graph.start_order[now.start_positions.at(receiver)]];
     const bool is_renamed = !old.start_positions.contains(receiver) && !now.start_positions.contains(owner);
-    auto& found = context.sink.report(catalog::port_still_in_use, service.span.without_provenance(), receiver,
-                                      owner, conflict.port);
+    auto& found =
+        context.sink.report(catalog::port_still_in_use, service.span, receiver, owner, conflict.port);
     for (const auto& [commands, hosts] : conflict.hosts)
       found.with_hint(fmt::format("{}on {}{}: {}", is_renamed ? "keep the old name; or, " : "",
                                   hosts.size() > 1 ? "each of " : "", backend::describe_hosts(hosts),

@@ -43,8 +43,8 @@ void check_renamed_ports(const backend::PlanContext& context) {
           new_app.ports().contains(old_port->key))
         continue;
       context.sink
-          .report(catalog::renamed_routed_port, new_port.span().without_provenance(),
-                  fmt::format("route `{}`", host), new_app->name)
+          .report(catalog::renamed_routed_port, new_port.span(), fmt::format("route `{}`", host),
+                  new_app->name)
           .with_hint(fmt::format("running tasks have no port `{}`, and new tasks have no port `{}`; keep the "
                                  "old name, or deploy a version with both ports first",
                                  new_port->key, old_port->key));

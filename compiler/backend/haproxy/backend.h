@@ -7,6 +7,10 @@
 
 namespace herdc::haproxy {
 
+/// Adds the declarations that run each proxy: a service with the proxy's name, a volume for its state and, if
+/// it has a `vip`, a keepalived service that holds the address. The proxy keeps only its `routes` edges.
+void add_services(model::Model& model, Origins* provenance);
+
 /// Generates an HAProxy configuration for each proxy.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 /// Reports what `emit` would report for the valid proxies of a model that has errors.
@@ -45,6 +49,7 @@ inline constexpr backend::Backend backend = {
     .claims = &backend::claims_all<schema::BlockType::proxy>,
     .plan_checks = plan_checks,
     .checksum_line = checksum_prefix,
+    .expand = &add_services,
 };
 
 }  // namespace herdc::haproxy

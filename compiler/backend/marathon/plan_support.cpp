@@ -220,14 +220,14 @@ void check_persistent_volumes(const backend::PlanContext& context) {
       for (const auto& change : step.changes)
         if (change.refused) names.push_back(change.name);
       context.sink
-          .report(catalog::reserved_resource_changed,
-                  find_app(context.after, step)->span.without_provenance(), step.name, enumerate(names))
+          .report(catalog::reserved_resource_changed, find_app(context.after, step)->span, step.name,
+                  enumerate(names))
           .with_hint(
               "revert the change, or declare a second app, move the data to it, and then remove this one");
     } else if (is_app_step(step, backend::Action::remove)) {
       const auto app = find_app(context.before, step);
       if (has_persistent_volume(context.before.model, app))
-        context.old_sink.report(catalog::app_data_lost, app->span.without_provenance(), step.name)
+        context.old_sink.report(catalog::app_data_lost, app->span, step.name)
             .with_label("in the old revision")
             .with_hint(
                 "an app with another name or group starts with an empty volume; move the data before you "
@@ -246,7 +246,7 @@ void check_port_indexes(const backend::PlanContext& context) {
       const bool is_default_check = change.name == "health.port" && !app.health().port();
       // If the old port is gone, the change is presumably intended.
       if (!(is_variable || is_default_check) || !app.ports().contains(change.before)) continue;
-      const auto span = app.ports()[change.after].span().without_provenance();
+      const auto span = app.ports()[change.after].span();
       if (!reported.emplace(span, is_variable).second) continue;
       context.sink
           .report(catalog::port_index_shifted, span, is_variable ? change.name : "the health check",

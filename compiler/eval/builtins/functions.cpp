@@ -474,8 +474,8 @@ constexpr std::array builtins = {
 EvalResult evaluate_call(Evaluator& ev, const ast::Call& call, Span span, const Frame& frame) {
   const auto& name = call.function.text;
   const auto* signature = find_function(name);
-  if (signature == nullptr || call.arguments.size() < signature->fewest ||
-      call.arguments.size() > signature->most)
+  if (signature == nullptr || call.arguments.size() < signature->min_arguments ||
+      call.arguments.size() > signature->max_arguments)
     return std::nullopt;
   if (name == "exists") return evaluate_exists(ev, call.arguments[0], frame);
   if (name == "at") return evaluate_at(ev, call.arguments[0], call.arguments[1], frame);

@@ -1,11 +1,10 @@
-#include "compiler/lower/proxy_services.h"
-
 #include <algorithm>
 
+#include "compiler/backend/haproxy/backend.h"
 #include "compiler/base/text.h"
 #include "compiler/model/views.h"
 
-namespace herdc::sema {
+namespace herdc::haproxy {
 namespace {
 
 using model::Declaration;
@@ -21,6 +20,10 @@ constexpr std::string_view proxy_program = "/usr/local/bin/haproxy-start";
 constexpr std::string_view proxy_config_directory = "/etc/haproxy/herd";
 constexpr std::string_view proxy_state_directory = "/var/lib/haproxy";
 constexpr std::string_view proxy_reload_signal = "SIGUSR2";
+
+Span derive_span(Origins* provenance, Span span, std::initializer_list<Span> inputs) {
+  return provenance == nullptr ? span : provenance->derive(span, {inputs.begin(), inputs.size()});
+}
 
 /// Creates a service for `proxy` whose name and path end with `suffix`.
 Declaration generated_service(const Declaration& proxy, std::string_view suffix, Span span,
@@ -53,12 +56,12 @@ Value published_port(ProxyView proxy, const Value& number, DeclId owner, std::st
   return model::make_shared_value(std::move(record), number.span);
 }
 
-Value proxy_ports(ProxyView proxy, DeclId owner, const ProvenanceRecorder& provenance) {
+Value proxy_ports(ProxyView proxy, DeclId owner, Origins* provenance) {
   model::Map ports;
   if (const auto http = proxy.port()) ports["http"] = published_port(proxy, *http.raw(), owner, "http");
   if (const auto https = proxy.tls().port())
-    ports["https"] = published_port(proxy, {*https, provenance.derive(https.span(), {proxy.tls().span()})},
-                                    owner, "https");
+    ports["https"] = published_port(
+        proxy, {*https, derive_span(provenance, https.span(), {proxy.tls().span()})}, owner, "https");
   return model::make_shared_value(std::move(ports), proxy.port().span());
 }
 
@@ -96,7 +99,7 @@ Value state_mounts(DeclId volume, Span span) {
 
 /// Creates the service that runs `proxy`. `id` is the id that the service will have.
 Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId volume,
-                          const ProvenanceRecorder& provenance) {
+                          Origins* provenance) {
   const auto span = proxy->span;
   std::vector<model::FieldValue> fields{
       {service::restart, Value{std::string("always"), span}, true},
@@ -146,18 +149,18 @@ Value vip_capabilities(Span span) {
       span);
 }
 
-Value vip_environment(const Model& model, ProxyView proxy, const ProvenanceRecorder& provenance) {
+Value vip_environment(const Model& model, ProxyView proxy, Origins* provenance) {
   std::vector<std::string> addresses;
   auto addresses_span = proxy.on().span();
   for (const auto host : proxy.on()) {
     addresses.push_back(model.hosts[*host].address);
-    addresses_span = provenance.derive(addresses_span, {model.hosts[*host].span});
+    addresses_span = derive_span(provenance, addresses_span, {model.hosts[*host].span});
   }
   auto ports = std::to_string(*proxy.port());
   auto ports_span = proxy.port().span();
   if (const auto tls = proxy.tls()) {
     ports += "," + std::to_string(*tls.port());
-    ports_span = provenance.derive(ports_span, {tls.span(), tls.port().span()});
+    ports_span = derive_span(provenance, ports_span, {tls.span(), tls.port().span()});
   }
   model::Map env;
   env["ADDRESS"] = *proxy.vip().address().raw();
@@ -168,8 +171,8 @@ Value vip_environment(const Model& model, ProxyView proxy, const ProvenanceRecor
   return model::make_shared_value(std::move(env), proxy.vip().span());
 }
 
-Declaration vip_service(const Model& model, ProxyView proxy, const ProvenanceRecorder& provenance) {
-  const auto span = provenance.derive(proxy.vip().span(), {proxy->span});
+Declaration vip_service(const Model& model, ProxyView proxy, Origins* provenance) {
+  const auto span = derive_span(provenance, proxy.vip().span(), {proxy->span});
   return generated_service(
       proxy, "-address", span,
       {
@@ -186,7 +189,7 @@ Declaration vip_service(const Model& model, ProxyView proxy, const ProvenanceRec
       });
 }
 
-void expand_proxy(Model& model, DeclId id, const ProvenanceRecorder& provenance) {
+void expand_proxy(Model& model, DeclId id, Origins* provenance) {
   const Declaration declaration = model[id];  // Adding declarations invalidates references into the model.
   const ProxyView proxy(declaration);
   const auto volume = model.declarations.push(state_volume(declaration));
@@ -208,10 +211,11 @@ void expand_proxy(Model& model, DeclId id, const ProvenanceRecorder& provenance)
 
 }  // namespace
 
-void add_proxy_services(Model& model, const ProvenanceRecorder& provenance) {
+void add_services(Model& model, Origins* provenance) {
   const auto count = model.declarations.size();
   for (DeclId id{0}; id.index < count; ++id.index)
     if (model[id].kind == BlockType::proxy && model[id].in_use) expand_proxy(model, id, provenance);
+  if (model.declarations.size() > count) model::sort_edges(model);
 }
 
-}  // namespace herdc::sema
+}  // namespace herdc::haproxy
