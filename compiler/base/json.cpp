@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::size_t max_json_depth = 64;
 
-/// Builds our Value from the library's event stream: the library's own tree would hide duplicate keys and its
-/// recursion over deep trees ends in a signal (nlohmann/json #5387).
+/// Builds a `Value` from SAX events. The library's own tree hides duplicate keys and overflows the stack on
+/// deep nesting (nlohmann/json #5387).
 class Builder : public nlohmann::json_sax<nlohmann::json> {
  public:
   Value root;
@@ -26,14 +26,15 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   bool boolean(bool value) override { return put(Value{value}); }
   bool number_integer(number_integer_t value) override { return put(Value{std::int64_t{value}}); }
   bool number_unsigned(number_unsigned_t value) override {
-    if (value > static_cast<number_unsigned_t>(INT64_MAX)) return refuse("a number is too large");
+    if (value > static_cast<number_unsigned_t>(INT64_MAX)) return fail("a number is too large");
     return put(Value{static_cast<std::int64_t>(value)});
   }
   bool number_float(number_float_t, const string_t& text) override {
-    return refuse(fmt::format("`{}` is not an integer", text));
+    return fail(fmt::format("`{}` is not an integer", text));
   }
-  bool string(string_t& value) override { return put(Value{value}); }  // the reader keeps its buffer
-  bool binary(binary_t&) override { return refuse("binary data"); }
+  // Copy, so that the parser can reuse its buffer.
+  bool string(string_t& value) override { return put(Value{value}); }
+  bool binary(binary_t&) override { return fail("binary data"); }
   bool start_object(std::size_t) override { return open(Value{Value::Object{}}); }
   bool start_array(std::size_t) override { return open(Value{Value::Array{}}); }
   bool end_object() override { return close(); }
@@ -41,15 +42,15 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   bool key(string_t& value) override {
     auto& object = std::get<Value::Object>(open_.back()->data);
     const auto before = object.size();
-    member_ = &object.try_emplace(object.end(), value)->second;  // what we wrote is sorted
-    return object.size() > before || refuse(fmt::format("the key `{}` stands twice", value));
+    member_ = &object.try_emplace(object.end(), value)->second;  // herdc's own files are sorted
+    return object.size() > before || fail(fmt::format("duplicate key `{}`", value));
   }
   bool parse_error(std::size_t place, const std::string&, const nlohmann::detail::exception&) override {
-    return refuse(fmt::format("not valid JSON near byte {}", place));
+    return fail(fmt::format("not valid JSON near byte {}", place));
   }
 
  private:
-  bool refuse(std::string why) {
+  bool fail(std::string why) {
     if (problem.empty()) problem = std::move(why);
     return false;
   }
@@ -66,7 +67,7 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
     return true;
   }
   bool open(Value container) {
-    if (open_.size() == max_json_depth) return refuse("nested too deeply");
+    if (open_.size() == max_json_depth) return fail("nested too deeply");
     open_.push_back(place(std::move(container)));
     return true;
   }
@@ -76,15 +77,15 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   }
 
   std::vector<Value*> open_;
-  Value* member_ = nullptr;  ///< whose key was the last
+  Value* member_ = nullptr;  ///< the member whose key was read last
 };
 
-/// What is no text, no list and no object.
+/// Formats null, booleans and numbers.
 struct Scalar {
   std::string operator()(std::nullptr_t) const { return "null"; }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(std::int64_t value) const { return std::to_string(value); }
-  /// The nearest double, whose shortest text is the decimal again.
+  /// Prints the nearest double, whose shortest representation is the original decimal.
   std::string operator()(Decimal value) const {
     if (value.is_integer()) return std::to_string(value.floor());
     return nlohmann::json(static_cast<double>(value.millionths()) / static_cast<double>(Decimal::scale))
@@ -92,14 +93,14 @@ struct Scalar {
   }
   template <class Container>
   std::string operator()(const Container&) const {
-    return "";  // which Writer writes itself
+    return "";  // `Writer` handles strings and containers
   }
 };
 
 class Writer {
  public:
   void begin(char bracket);
-  void name(std::string_view member);  ///< of the value that comes next
+  void name(std::string_view member);  ///< the key of the next value
   void value(const Value& value);
   void text(std::string_view value);
   void end(char bracket);
@@ -110,8 +111,8 @@ class Writer {
 
   std::string text_;
   std::size_t depth_ = 0;
-  bool first_ = true;   ///< in the innermost bracket
-  bool named_ = false;  ///< the name of what comes next is written
+  bool first_ = true;   ///< no element has been written in the innermost container
+  bool named_ = false;  ///< a key has just been written
 };
 
 }  // namespace
@@ -129,7 +130,7 @@ Result<Value> parse(std::string_view text) {
   return Failure{builder.problem.empty() ? "not valid JSON" : builder.problem};
 }
 
-/// Unless a name stands before what comes next, or nothing does.
+/// Starts a new line, except after a key and at the top level.
 void Writer::begin_line() {
   if (std::exchange(named_, false) || depth_ == 0) return;
   if (!first_) text_ += ',';

@@ -12,8 +12,8 @@
 
 namespace herdc::json {
 
-/// A JSON document as plain data. Objects are sorted by key. Numbers that are read are integers, a fraction
-/// is refused; a `Decimal` is only written.
+/// A JSON value for herdc's own files and reports. Objects are sorted by key. The parser accepts only
+/// integers; `Decimal` is for output.
 struct Value {
   using Array = std::vector<Value>;
   using Object = std::map<std::string, Value>;
@@ -34,24 +34,24 @@ struct Value {
   const Array* array() const { return std::get_if<Array>(&data); }
   const std::string* text() const { return std::get_if<std::string>(&data); }
   const std::int64_t* integer() const { return std::get_if<std::int64_t>(&data); }
-  /// The member of an object; null when this is no object or has none of that name.
+  /// Returns the member named `key`, or null if there is none or this is not an object.
   const Value* member(const std::string& key) const;
 };
 
-/// Refuses what the library would let through in silence: duplicate keys, and nesting deeper than 64.
+/// Parses `text`. Fails on syntax errors, fractions, duplicate keys and nesting deeper than 64.
 Result<Value> parse(std::string_view text);
 
-/// Two spaces of indentation, keys sorted, non-ASCII kept, a final newline. Of text that is not UTF-8 the
-/// bytes are escaped, as `printable` does it.
+/// Formats `value` with two-space indentation and a final newline. Invalid UTF-8 is escaped as by
+/// `printable`.
 std::string write(const Value& value);
 
-/// Most texts: those that stand between the quotes as they are.
+/// Returns true if `text` is printable ASCII that needs no escaping.
 bool is_plain(std::string_view text);
 
-/// One string with its quotes, for who lays out a document line by line. What a terminal would not show as
-/// it is (controls, bidirectional overrides) is escaped, so that what one reads is what the string holds.
+/// Formats `text` as a JSON string literal. Also escapes characters that are unsafe on a terminal, such as
+/// bidirectional overrides.
 std::string quoted(const std::string& text);
-/// The same, at the end of `line`.
+/// Appends `quoted(text)` to `line`.
 void append_quoted(std::string& line, std::string_view text);
 
 }  // namespace herdc::json
