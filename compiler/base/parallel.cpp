@@ -57,7 +57,8 @@ class Thread {
 
 void parallel_for(std::size_t count, const std::function<void(std::size_t)>& body) {
   constexpr std::size_t worker_stack_bytes = 64u << 20;
-  static const std::size_t cpus = std::clamp(std::thread::hardware_concurrency(), 1u, 8u);
+  // More threads would mostly contend for the same directory, and would need more file descriptors.
+  static const std::size_t cpus = std::clamp(std::thread::hardware_concurrency(), 1u, 4u);
   std::atomic<std::size_t> next = 0;
   const std::function<void()> work = [&] {
     try {

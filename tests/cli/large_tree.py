@@ -1,4 +1,4 @@
-"""After an edit, files of a large tree are linked into the next one before it is known that they stay."""
+"""Writing a generated directory that is large enough to be compared and written by several threads."""
 import shutil
 import subprocess
 
@@ -53,22 +53,22 @@ class LargeTree(Case):
         self.assertEqual(self.file.read_text(), mine)
         self.assertIn("sleep 1", self.file.with_name("job-1.json").read_text())
 
-    def build_anew(self, *before):
-        """Two threads write so many files of one directory."""
+    def build_from_scratch(self, *before):
+        """Builds from scratch, optionally under a wrapper such as strace."""
         shutil.rmtree(self.output, ignore_errors=True)
         return subprocess.run([*before, HERDC, "build"], cwd=self.directory, capture_output=True, text=True,
-                              env={"PATH": "/usr/bin", "ASAN_OPTIONS": "detect_leaks=0"})  # which cannot be traced
+                              env={"PATH": "/usr/bin", "ASAN_OPTIONS": "detect_leaks=0"})  # LeakSanitizer cannot be traced
 
     def test_a_failure_of_either_writer_leaves_nothing(self):
         naming = [["-einject=openat2:error=ENOSPC", "-P", f"job-{n}.json"] for n in (200, 220, 999)]
-        for fault in *naming, ["-einject=close:error=ENOSPC:when=300"]:
-            result = self.build_anew("strace", "-fo/dev/null", "-etrace=openat2,close", *fault)
+        for fault in *naming, ["-einject=close:error=ENOSPC:when=200"]:
+            result = self.build_from_scratch("strace", "-fo/dev/null", "-etrace=openat2,close", *fault)
             self.assertEqual(result.returncode, 2, result.stderr)
             self.assertIn("No space left on device", result.stderr)
             self.assertFalse(self.output.exists())
 
     def test_few_descriptors_are_enough(self):
-        self.assertEqual(self.build_anew("prlimit", "--nofile=20").returncode, 0)
+        self.assertEqual(self.build_from_scratch("prlimit", "--nofile=20").returncode, 0)
         self.assert_code(self.herdc("build", "--check"), 0)
 
     def test_by_journal(self):

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""What real disks do to the writer: full ones, mount points, permissions, links, and several writers at once.
+"""Tests the writer against full disks, mount points, permissions, links and concurrent writers.
 
     disk.py WRITE_TREE WRITE_TREE_SHORT
 
-Runs in a mount namespace of its own, so that its mounts are gone when it ends, however it ends.
+Runs in a private mount namespace, so that its mounts are always cleaned up.
 """
 
 import fcntl
@@ -45,7 +45,7 @@ def refused(checks, result, what, *words):
 
 
 def full_disks(checks, program, scratch, trees):
-    """Every size between too small for anything and enough for both trees."""
+    """Tries every disk size from too small for anything to large enough for both trees."""
     limits = [f"size={kibibytes}k" for kibibytes in range(8, 200, 12)] + [f"nr_inodes={n}" for n in range(4, 72, 3)]
     outcomes = set()
     for inside in (False, True):  # around the tree; and mounted at it, so that a journal has to do it
@@ -112,7 +112,7 @@ def read_only_bind(checks, program, scratch, trees):
 
 
 def unwritable(checks, program, scratch, trees):
-    # Root without its capabilities is held to permissions like everybody else.
+    # Without capabilities, root is subject to permission checks.
     powerless = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"]
     output = os.path.join(scratch, "unwritable")
     run(program, output, "one", check=True)

@@ -3,9 +3,9 @@
 
     faults.py WRITE_TREE kill|error
 
-A first run under strace counts each call; then one run for each k dies, or gets an error, at the k-th. Afterwards the
-tree is the old or the new one, and a build without faults makes it the new one and leaves nothing else. The normal
-suite takes a sample of the k; HERDC_FAULTS=all takes every one.
+A first run under strace counts the calls. Then, for each k, one run is killed or gets an error at the k-th call. The
+directory must then be entirely old or entirely new, and the next build must complete it without leftovers. By default
+only a sample of k is tested; HERDC_FAULTS=all tests all.
 """
 
 import collections
@@ -23,9 +23,9 @@ CALLS = ("openat2 mkdirat mkdir write fchmod linkat statx getdents64 read unlink
 ERRORS = {"ENOSPC": "No space left on device", "EIO": "Input/output error", "EDQUOT": "Disk quota exceeded",
           "EROFS": "Read-only file system", "EACCES": "Permission denied", "EMFILE": "Too many open files",
           "ENOMEM": "Cannot allocate memory", "EPERM": "Operation not permitted", "EINTR": ""}
-# A failure of these cannot be made good for: success would be a lie.
+# If one of these calls fails, the build must not report success.
 STRICT = ("syncfs", "fsync", "fchmod", "mkdirat", "flock")
-# After these the old tree may be gone: the failure says so, and the next build brings the new one.
+# After these failures the old tree may be gone, and the next build completes the new one.
 ADMITTED = ("the new files are in place", "is partially written")
 
 
@@ -73,7 +73,7 @@ class Scenario:
     def counts(self):
         self.reset()
         log = self.output + ".strace"
-        # Exactly the tracing of the real runs: a call counts from the start of the process, the loader's included.
+        # Trace exactly like the real runs, because strace also counts the calls of the dynamic loader.
         traced = run(self.program, self.output, "two", before=["strace", "-o", log, "-e", "trace=" + ",".join(CALLS)])
         if traced.returncode != 0:
             skip("strace cannot trace here: " + traced.stderr.strip()[:200])
@@ -86,7 +86,7 @@ class Scenario:
                    before=["strace", "-o", "/dev/null", "-e", f"trace={call}", "-e", f"inject={call}:{what}:when={k}"])
 
     def pieces_are_whole(self, now):
-        """For the journal: every file is one of the old or the new tree, and the user's are all there."""
+        """Checks that each file is either old or new, and that no unmanaged file is lost."""
         for path, entry in (now or {}).items():
             inside_stage = path.startswith(".herdc-")
             if not inside_stage and entry[2] and entry not in (self.old.get(path), self.new.get(path)):
@@ -105,7 +105,7 @@ def sample(count):
 
 
 def errors_for(k):
-    """In the sample: the full disk always, and the others in turn."""
+    """The sample always includes ENOSPC, and rotates through the other errors."""
     others = [name for name in ERRORS if name != "ENOSPC"]
     return list(ERRORS) if ALL else ["ENOSPC", others[k % len(others)]]
 
@@ -156,7 +156,7 @@ def check_error(checks, scenario, call, name, k):
 
 
 def failing_close(checks, scenario):
-    """Some file systems tell only at the end that the bytes did not fit."""
+    """Some file systems report a full disk only on close."""
     scenario.reset()
     log = scenario.output + ".strace"
     run(scenario.program, scenario.output, "two", before=["strace", "-y", "-o", log, "-e", "trace=close"])
@@ -172,7 +172,7 @@ def failing_close(checks, scenario):
 
 
 def obstacles(checks, scenario):
-    """What a kernel or a file system cannot do at all is done by journal."""
+    """The writer falls back to the journal if links or exchanges are unsupported."""
     calls = {"linkat": "EPERM EXDEV EMLINK EOPNOTSUPP", "renameat2": "EPERM EXDEV EBUSY EINVAL ENOSYS"}
     for call, names in calls.items():
         for name in names.split():

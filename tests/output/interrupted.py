@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What a build finds when the one before was killed, and somebody has been at the files since.
+"""Tests recovery from a killed build when files were edited in the meantime.
 
     interrupted.py WRITE_TREE
 """
@@ -15,7 +15,7 @@ from states import Checks, Scratch, run, skip, state, strays
 
 
 class Killed:
-    """`one` stands, with a file and a directory of the user's; a build of `two` dies at the k-th call of a kind."""
+    """Starts from `one` plus an unmanaged file and directory, and kills a build of `two` at the k-th call."""
 
     def __init__(self, program, scratch, name, call, k, git=False):
         self.program = program
@@ -53,8 +53,8 @@ class Killed:
 
 
 def edited_while_it_was_replaced(checks, program, scratch):
-    """The old tree is in the stage, complete; what is no longer as the manifest says has been edited just then. (The
-    edits have the old length, so that only the digest tells.)"""
+    """The old tree is in the staging directory and was edited during the build. The edits keep the file size, so only
+    the digest reveals them."""
     killed = Killed(program, scratch, "edited", "unlinkat", 1)
     checks.that("two" in killed.read("core/zookeeper.sh"), "killed after the exchange: the new tree stands")
     for path, text in (("old/only.sh", "ECHO OLD\n"), ("core/zookeeper.sh", "ECHO ONE\n"), ("core/saved.txt", "new\n")):
@@ -74,7 +74,7 @@ def edited_while_it_was_replaced(checks, program, scratch):
 
 
 def edited_in_the_last_moment(checks, program, scratch):
-    """Between the exchange and the removal of the old tree, and so that the edit cannot be moved over either."""
+    """An edit arrives between the exchange and the cleanup, and cannot be moved into the new tree."""
     output = os.path.join(scratch, "moment")
     run(program, output, "one", check=True)
     slowly = ["strace", "-o", "/dev/null", "-e", "inject=fsync:delay_exit=3000000:when=2"]
@@ -118,7 +118,7 @@ def tree_deleted_meanwhile(checks, program, scratch):
 
 
 def another_tree_built_next(checks, program, scratch):
-    """Whatever the next build is, it begins by finishing."""
+    """Any later build first completes the interrupted one."""
     for git in (False, True):
         killed = Killed(program, scratch, f"other-{git}", "renameat" if git else "unlinkat", 4 if git else 3, git)
         result = killed.build("one")
@@ -150,7 +150,7 @@ def edited_before_the_journal_is_finished(checks, program, scratch):
 
 
 def planted_journals(checks, program, scratch):
-    """Who can write to the tree can put a journal there; it reaches nothing but files of the tree."""
+    """A forged journal cannot affect files outside the generated directory."""
     canary = os.path.join(scratch, "canary")
     plants = ['{"format": 1, "writes": {"../../canary": {"staged": "0", "sha256": "x", "was": ""}}}',
               '{"format": 1, "writes": {"a": {"staged": "../../../canary", "sha256": "x", "was": ""}}}',

@@ -1,4 +1,4 @@
-// Linked with --wrap=write: the kernel never takes more than half of what it is given.
+// Linked with --wrap=write: each write(2) accepts only half of its input.
 #include <unistd.h>
 
 extern "C" {

@@ -1,4 +1,4 @@
-"""What the tests of the writer share: the states of a tree, and running the program that writes it."""
+"""Helpers for the writer tests: directory snapshots, and running `write_tree`."""
 
 import hashlib
 import os
@@ -18,7 +18,7 @@ def skip(why):
 
 
 def state(directory):
-    """Path → kind, mode and contents of everything below; None when there is no such directory."""
+    """Returns the kind, mode and contents of each path below a directory, or None if it does not exist."""
     if not os.path.isdir(directory):
         return None
     found = {}
@@ -37,13 +37,13 @@ def state(directory):
 
 
 def strays(output):
-    """Stages anywhere below."""
+    """Returns the leftover staging directories."""
     return [os.path.join(parent, name) for parent, directories, files in os.walk(output)
             for name in directories + files if STAGE.search(name)]
 
 
 class Scratch:
-    """A directory of its own, in memory unless told otherwise: one syncfs a run is slow on a busy disk."""
+    """A temporary directory. Uses tmpfs by default, because syncfs is slow on a busy disk."""
 
     def __init__(self):
         parent = os.environ.get("HERDC_FAULTS_DIR") or ("/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
@@ -64,7 +64,7 @@ def run(program, output, version, *more, before=(), **options):
 
 
 class Checks:
-    """Counts, and keeps going: one run shows everything that is wrong."""
+    """Records failed checks and continues, so that one run shows all failures."""
 
     def __init__(self):
         self.done = 0

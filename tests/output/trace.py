@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What the writer asks of the kernel, read from a trace: in an order that a power failure cannot turn into a mixed
-tree, and by no way that a link could lead elsewhere.
+"""Checks the writer's system calls in a trace: their order must be safe against power failure, and none may follow
+a symbolic link.
 
     trace.py WRITE_TREE
 """
@@ -33,7 +33,7 @@ def places(lines, pattern):
 
 
 def exchange_order(checks, lines, what):
-    """All that is new is on the disk before it is swapped, and the swap before anything of the old tree goes."""
+    """New files are synced before the swap, and the swap is synced before the old tree is removed."""
     written = places(lines, r"write\(\d+<[^>]*\.herdc-|fchmod\(|linkat\(|mkdirat\(")
     synced = places(lines, r"syncfs\(")
     complete = places(lines, r'openat2\(.*"complete".*O_CREAT')
@@ -67,7 +67,7 @@ def journal_order(checks, lines):
 
 
 def confined(checks, lines, what):
-    """Whatever can change a file names one component relative to an open directory, or goes through openat2."""
+    """Each modifying call uses openat2 or a single component relative to an open directory."""
     for line in lines:
         if re.search(r"O_CREAT|O_WRONLY|O_RDWR", line):
             safe = line.startswith("openat2(") and "RESOLVE_NO_SYMLINKS|RESOLVE_BENEATH" in line
