@@ -172,7 +172,7 @@ service parts {
         place = f"herd.manifest.json:{self.line_of('herd.manifest.json', 'core/keeper.sh') + 1}"
         own = [row["line"] for row in self.blamed(place)["from"] if row["file"] == "cluster.herd"]
         text = self.herdc("blame", place).out
-        self.assertIn("lines more", text)
+        self.assertIn("more lines", text)
         for line in own:
             self.assertIn(f"\n  cluster.herd:{line} ", text)
         self.assertIn(self.source_line("50s"), own)
@@ -283,7 +283,7 @@ service parts {
         self.assertNotIn("core/slow.sh", result.out)
         result = self.herdc("blame", "--impact", "cluster.herd:1000")
         self.assert_code(result, 2)
-        self.assertIn("N from 1 to", result.err)
+        self.assertIn("with a line number between 1 and", result.err)
         self.assertIn("did you mean `cluster.herd`?", self.herdc("blame", "--impact", "clutser.herd:1").err)
 
     def test_impact_of_other_sources(self):

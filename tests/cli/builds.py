@@ -129,7 +129,7 @@ class Stale(Builds):
 
     def test_refresh_builds_the_same_source_again(self):
         before = self.references()
-        self.assertIn("tool is to be built again", self.fine("lock", "--refresh", "tool").out)
+        self.assertIn("tool and the images derived from it must be rebuilt", self.fine("lock", "--refresh", "tool").out)
         self.fine("build")
         self.assert_no_id()
         after = self.references()

@@ -235,7 +235,7 @@ proxy edge {
         result = self.herdc("graph", "--quiet", "--around=zookeper", FACTUAL)
         self.assert_code(result, 2)
         self.assertEqual(result.out, "")
-        self.assertIn("nothing here is called `zookeper`\n  help: did you mean `zookeeper`?\n", result.err)
+        self.assertIn("unknown name `zookeper`\n  help: did you mean `zookeeper`?\n", result.err)
 
     def test_the_ending_says_the_format(self):
         self.cluster()

@@ -90,8 +90,8 @@ service web for name in ["a", "b"] {
             self.assert_bound(name, text, self.lowest(name, text), code)
 
     def test_values_of_the_flag(self):
-        for word, said in ("steps", "NAME=N"), ("stepz=1", "`steps`"), ("steps=0", "from 1 to"), ("steps=x", "NAME=N"), \
-                ("nesting=10001", "from 1 to 10000"):
+        for word, said in ("steps", "NAME=N"), ("stepz=1", "`steps`"), ("steps=0", "between 1 and"), ("steps=x", "NAME=N"), \
+                ("nesting=10001", "between 1 and 10000"):
             result = self.check("", "--limit", word)
             self.assert_code(result, 2)
             self.assertIn(said, result.err)

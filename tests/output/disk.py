@@ -207,8 +207,8 @@ def somebody_at_work(checks, program, scratch):
     directory = os.open(output, os.O_RDONLY)
     fcntl.flock(directory, fcntl.LOCK_EX)
     result = run(program, output, "one", "--impatient")
-    refused(checks, result, "somebody at work", "locked by another process", f"process {os.getpid()}")
-    checks.that(os.listdir(output) == [], "somebody at work: nothing was written")
+    refused(checks, result, "locked", "locked by another process", f"process {os.getpid()}")
+    checks.that(os.listdir(output) == [], "locked: nothing was written")
     os.close(directory)
     checks.that(run(program, output, "one", "--impatient").returncode == 0, "free again")
 

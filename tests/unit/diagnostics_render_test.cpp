@@ -32,7 +32,7 @@ TEST_CASE("location, message, excerpt, notes and hints") {
       .with_hint("do it")
       .with_hint("");
   CHECK(shown.text() ==
-        "cluster.herd:2:5: error[HERD2002]: nothing here is called `bb`\n"
+        "cluster.herd:2:5: error[HERD2002]: cannot find `bb` in this scope\n"
         " 2 | let bb = a\n"
         "   |     ^^ here\n"
         "  note: cluster.herd:1:5: and there\n"
@@ -152,10 +152,10 @@ TEST_CASE("diagnostics are sorted and deduplicated") {
   std::vector<std::string> order;
   for (const auto& d : shown.sink.sorted()) order.push_back(std::to_string(d.code.number) + d.message);
   REQUIRE(order.size() == 4);
-  CHECK(order[0] == "2002nothing here is called `a`");
+  CHECK(order[0] == "2002cannot find `a` in this scope");
   CHECK(order[1].starts_with("2002"));
   CHECK(order[2].starts_with("2003"));
-  CHECK(order[3] == "2002nothing here is called `x`");
+  CHECK(order[3] == "2002cannot find `x` in this scope");
 }
 
 TEST_CASE("codes") {
