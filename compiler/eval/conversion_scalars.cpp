@@ -65,7 +65,7 @@ Suggestion literal_suggestion(std::string_view text, Scalar scalar) {
   const bool may_be_octal = text.size() > 1 && text[0] == '0' && is_digit(text[1]);
   return diagnostics::safe_if(
       literal == text && !may_be_octal,
-      replacing(fmt::format("{}`{}`", literal == text ? "remove the quotes:  " : "write ", literal),
+      replacing(fmt::format("{}`{}`", literal == text ? "remove the quotes: " : "write ", literal),
                 fmt::format("\"{}\"", text), literal));
 }
 
@@ -164,7 +164,7 @@ EvalResult Conversion::check_range(const Value& value, Scalar scalar) {
     return report_range("zero or more");
   if (scalar == Scalar::number && integer != nullptr) {
     const auto decimal = Decimal::from_integer(*integer);
-    return decimal ? EvalResult(Value{*decimal, span_}) : report_range("less than 10^13");
+    return decimal ? EvalResult(Value{*decimal, span_}) : report_range("at most 9223372036854");
   }
   return value;
 }
