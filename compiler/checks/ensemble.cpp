@@ -10,8 +10,8 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/model/refusals.h"
-#include "compiler/model/replication.h"
+#include "compiler/model/instances.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {

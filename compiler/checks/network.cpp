@@ -13,7 +13,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/diagnostics/replacing.h"
-#include "compiler/model/ports.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {

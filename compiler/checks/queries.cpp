@@ -4,7 +4,7 @@
 
 #include "compiler/domain/environment.h"
 #include "compiler/model/apps.h"
-#include "compiler/model/images.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/dockerfile/add.h"
+#include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/model/apps.h"
-#include "compiler/model/refusals.h"
+#include "compiler/model/instances.h"
 
 namespace herdc::checks {
 namespace {

@@ -10,7 +10,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/domain/marathons.h"
-#include "compiler/model/common_machines.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {

@@ -8,8 +8,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/dockerfile/parse.h"
-#include "compiler/model/mounts.h"
-#include "compiler/model/replication.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {

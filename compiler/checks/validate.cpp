@@ -8,7 +8,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
-#include "compiler/model/refusals.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/units.h"
 #include "compiler/types/text_types.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "compiler/model/images.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::domain {
 

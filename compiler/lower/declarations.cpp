@@ -43,8 +43,11 @@ std::string varying_hint(schema::BlockType owner_type) {
 }
 
 bool check_host_table(const Value& value, BlockType owner, const schema::Field& field, DiagnosticSink& sink) {
-  const auto& first = value.get<model::PerHost>()->values.front().second;
-  const bool is_collection = first.get<model::Map>() != nullptr || first.get<model::List>() != nullptr;
+  // Some hosts can have `none` where the others have a list or a map.
+  const auto& values = value.get<model::PerHost>()->values;
+  const bool is_collection = std::ranges::any_of(values, [](const std::pair<model::HostId, Value>& entry) {
+    return entry.second.get<model::Map>() != nullptr || entry.second.get<model::List>() != nullptr;
+  });
   if (is_collection && field.id != schema::field::slaves::flags) {
     sink.report(catalog::must_not_vary, value.span, field.name)
         .with_label("it has different entries on some hosts")

@@ -4,7 +4,6 @@
 
 #include "compiler/eval/evaluator.h"
 #include "compiler/model/model.h"
-#include "compiler/model/removed_field.h"
 
 namespace herdc::sema {
 

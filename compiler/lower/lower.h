@@ -7,7 +7,6 @@
 
 #include "compiler/lock/lock.h"
 #include "compiler/model/model.h"
-#include "compiler/model/removed_field.h"
 #include "compiler/resolve/outline.h"
 
 /// Lowering turns the evaluated program into the model that checks and backends read. `Session` runs it.

@@ -5,23 +5,9 @@
 #include <tuple>
 
 #include "compiler/base/assert.h"
+#include "compiler/model/views.h"
 
 namespace herdc::model {
-namespace {
-
-template <class T>
-const T& require(const Declaration& declaration, schema::FieldId field) {
-  return *declaration.find(field)->get<T>();
-}
-
-template <class T>
-const T& or_empty(const Declaration& declaration, schema::FieldId field) {
-  static const T empty;
-  const auto* value = declaration.find(field);
-  return value == nullptr ? empty : *value->get<T>();
-}
-
-}  // namespace
 
 std::string_view to_text(EdgeKind kind) {
   switch (kind) {
@@ -80,46 +66,9 @@ void index_kinds(Model& model) {
 }
 
 std::vector<HostId> Model::hosts_of(DeclId id) const {
-  const auto& declaration = declarations[id];
-  const auto field = schema::hosts_field(declaration.kind);
-  if (!field) return {};
-  std::vector<HostId> result;
-  for (const auto& host : list(declaration, *field)) result.push_back(*host.get<HostId>());
-  return result;
+  return host_list(declarations[id]).to_vector();
 }
 
-const std::string& text(const Declaration& d, schema::FieldId field) {
-  return require<std::string>(d, field);
-}
-const std::string* find_text(const Declaration& d, schema::FieldId field) {
-  const auto* value = d.find(field);
-  return value == nullptr ? nullptr : value->get<std::string>();
-}
-std::int64_t integer(const Declaration& d, schema::FieldId field) {
-  return require<std::int64_t>(d, field);
-}
-Decimal number(const Declaration& d, schema::FieldId field) {
-  return require<Decimal>(d, field);
-}
-Bytes bytes(const Declaration& d, schema::FieldId field) {
-  return require<Bytes>(d, field);
-}
-Duration duration(const Declaration& d, schema::FieldId field) {
-  return require<Duration>(d, field);
-}
-DeclId reference(const Declaration& d, schema::FieldId field) {
-  return require<DeclId>(d, field);
-}
-const List& list(const Declaration& d, schema::FieldId field) {
-  return or_empty<List>(d, field);
-}
-const Map& map(const Declaration& d, schema::FieldId field) {
-  return or_empty<Map>(d, field);
-}
-const Record* record(const Declaration& d, schema::FieldId field) {
-  const auto* value = d.find(field);
-  return value == nullptr ? nullptr : value->get<Record>();
-}
 Span place(const Declaration& d, schema::FieldId field) {
   const auto* value = d.find(field);
   return value != nullptr && value->span.known() ? value->span : d.span;

@@ -139,20 +139,8 @@ struct Model {
 /// Builds the index that speeds up `of_kind`. Call it when declarations are no longer added or renamed.
 void index_kinds(Model& model);
 
-// Reading fields that the schema says are there and of that type.
-const std::string& text(const Declaration& declaration, schema::FieldId field);
-const std::string* find_text(const Declaration& declaration, schema::FieldId field);
-std::int64_t integer(const Declaration& declaration, schema::FieldId field);
-Decimal number(const Declaration& declaration, schema::FieldId field);
-Bytes bytes(const Declaration& declaration, schema::FieldId field);
-Duration duration(const Declaration& declaration, schema::FieldId field);
-DeclId reference(const Declaration& declaration, schema::FieldId field);
-/// Empty when the field is absent.
-const List& list(const Declaration& declaration, schema::FieldId field);
-const Map& map(const Declaration& declaration, schema::FieldId field);
-/// Null when absent.
-const Record* record(const Declaration& declaration, schema::FieldId field);
-/// Where the field was written; the declaration's own place when it was not.
+/// Returns the span of a field's value, or that of the declaration if the field is absent. This is for fields
+/// that are chosen at run time; otherwise use views.h.
 Span place(const Declaration& declaration, schema::FieldId field);
 
 /// Works like `Model::of_kind`, but skips declarations that are invalid or that use an invalid image, volume

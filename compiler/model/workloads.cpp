@@ -58,8 +58,6 @@ std::vector<std::vector<Mounted>> mounted_by_host(const Model& model) {
   return result;
 }
 
-namespace field = schema::field;
-
 std::vector<const Declaration*> with_bases(const Model& model, const Value* image) {
   std::vector<const Declaration*> images;
   for (auto next = as<ImageView>(model, Typed<DeclId>(image));

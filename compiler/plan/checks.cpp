@@ -8,8 +8,8 @@
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/domain/ensemble.h"
 #include "compiler/domain/environment.h"
-#include "compiler/model/ports.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 #include "compiler/plan/plan.h"
 
 namespace herdc::plan {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "compiler/backend/registry.h"
-#include "compiler/model/removed_field.h"
+#include "compiler/model/model.h"
 #include "compiler/source/origins.h"
 
 /// `herdc plan`: compares the resources that two revisions of a cluster would deploy, and explains each

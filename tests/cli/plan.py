@@ -190,7 +190,7 @@ zookeeper will be replaced on 3 of 3 ops machines, one at a time
         self.edit(("cpus   = 1\n  mounts", "cpus   = 1\n  remove rolling_update.members\n  mounts"))
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
-        self.assertIn("roll.members", [change["name"] for change in steps[-1]["changes"]])
+        self.assertIn("rolling_update.members", [change["name"] for change in steps[-1]["changes"]])
         self.assertIn("only RUNBOOK.md and the scripts of service zookeeper change; ", self.herdc("plan").out)
 
     def test_only_the_runbook(self):

@@ -13,7 +13,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 /// Reports the errors that `emit` would report, for use when other errors prevent it from running.
 void check(const model::Model& model, DiagnosticSink& sink);
 
-/// What the scripts bring about, for `herdc plan`.
+/// Describes the resources that the scripts create, for `herdc plan`.
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
 /// Returns all `machines` declarations and then all agent pools, each sorted by name.
 std::vector<model::DeclId> groups(const model::Model& model);

@@ -10,8 +10,8 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/domain/ensemble.h"
-#include "compiler/model/mounts.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::docker {
 namespace {

@@ -8,8 +8,8 @@
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/model/ports.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::docker {
 namespace {

@@ -13,12 +13,12 @@ using backend::Effect;
 using backend::Property;
 using backend::Resource;
 
-/// Flags that a container may have several times: they are compared as a list.
-constexpr std::array<std::string_view, 10> repeated = {"add-host",     "publish", "mount",   "log-opt",
-                                                       "security-opt", "ulimit",  "cap-add", "cap-drop",
-                                                       "tmpfs",        "sysctl"};
+/// The flags that can be repeated. All values of such a flag are compared as one list.
+constexpr std::array<std::string_view, 10> repeatable_flags = {
+    "add-host", "publish", "mount",    "log-opt", "security-opt",
+    "ulimit",   "cap-add", "cap-drop", "tmpfs",   "sysctl"};
 
-/// The word as this host's script has it: without variables.
+/// Returns `word` with the variables of the host table replaced by their values in `row`.
 std::string text_at(const Word& word, const Row& row) {
   auto text = replace_all(word.text.text(), ShellWord::variable("address").text(), row.address);
   for (const auto& [column, value] : row.columns)
@@ -26,7 +26,7 @@ std::string text_at(const Word& word, const Row& row) {
   return text;
 }
 
-/// `--name=value`; `--env=NAME=value` is called `env NAME`.
+/// Converts `--name=value` to a property. `--env=NAME=value` becomes the property `env NAME`.
 Property property_of_flag(std::string text, const std::vector<Span>& origins) {
   text.erase(0, 2);
   auto equals = text.find('=');
@@ -42,17 +42,17 @@ Span origin_of(std::span<const Span> origins) {
   return origins.empty() ? Span{} : origins.front();
 }
 
-/// The flags of a container. A list that is the same on all hosts is made once: `add-host` has a line for
-/// each of them.
+/// The flags of a container as properties. Lists that are equal on all hosts are built only once, because
+/// `add-host` has one line per host.
 class Flags {
  public:
   explicit Flags(const Container& container) : container_(container) {
-    for (const auto* name : {"add-host", "publish"})
-      lists_[name];  // also where the network leaves none of them
+    for (const auto* name : {"add-host", "publish"}) lists_[name];  // Present even if they are empty.
     for (const auto& word : container.flags) {
       const auto name = property_of_flag(word.text.text(), {}).name;
       has_network_ |= name == "network";
-      (std::ranges::find(repeated, name) == repeated.end() ? single_ : lists_[name]).push_back(&word);
+      (std::ranges::find(repeatable_flags, name) == repeatable_flags.end() ? single_ : lists_[name])
+          .push_back(&word);
     }
     for (const auto& [name, words] : lists_)
       if (std::ranges::none_of(words, may_vary)) common_.emplace(name, list_at(name, {}));
@@ -94,13 +94,13 @@ void add_image(const Container& container, std::vector<Property>& properties) {
                         true});
 }
 
-/// What a process does about other files (scripts/inputs.sh).
+/// Returns the effect of changing a configuration file or a secret; see scripts/inputs.sh.
 Effect effect_of_files(const Container& container) {
-  const bool is_told = container.configuration && !container.configuration->signal.empty();
-  return is_told ? Effect::reload : Effect::restart;
+  const bool can_reload = container.configuration && !container.configuration->signal.empty();
+  return can_reload ? Effect::reload : Effect::restart;
 }
 
-/// What the files hold is known on the machine only, so another path is taken for other content.
+/// Only the host knows the contents of a secret, so a new path counts as new contents.
 void add_secrets(const Container& container, std::vector<Property>& properties) {
   for (const auto& secret : container.secrets)
     properties.push_back(backend::property("secret " + secret.name, secret.path.text(),
@@ -123,15 +123,14 @@ std::string joined(const std::vector<Word>& words) {
   return join(texts, " ");
 }
 
-/// What the script does from now on; the container stays as it is.
-void add_ways(const Container& container, std::vector<Property>& properties) {
+/// Adds the settings that affect future runs of the script but not the container.
+void add_script_settings(const Container& container, std::vector<Property>& properties) {
   const auto add = [&](std::string name, std::string value, Span origin) {
-    if (!value.empty())  // nothing is run, nothing is sent
-      properties.push_back({std::move(name), std::move(value), Effect::none, origin});
+    if (!value.empty()) properties.push_back({std::move(name), std::move(value), Effect::none, origin});
   };
   if (container.gate) {
-    add("roll.gate", joined(container.gate->words), container.gate->span);
-    add("roll.members", joined(container.gate->members), container.gate->span);
+    add("rolling_update.gate", joined(container.gate->words), container.gate->span);
+    add("rolling_update.members", joined(container.gate->members), container.gate->span);
   }
   add("ready", std::to_string(container.settle_seconds) + " s", container.ready_span);
   for (const auto& directory : container.directories) {
@@ -161,11 +160,11 @@ std::vector<Property> properties_at(const Container& container, const Flags& fla
   }
   add_configuration(container, tree, properties);
   add_secrets(container, properties);
-  add_ways(container, properties);
+  add_script_settings(container, properties);
   return properties;
 }
 
-/// Whether a file changed that a run of the service's script looks at.
+/// Returns whether the service's scripts or configuration files differ.
 bool differs(const Container& container, const backend::Compared& compared) {
   const auto script = "core/" + container.service;
   if (compared.differs(script + ".sh") || compared.differs(script + "-members.sh")) return true;
@@ -184,7 +183,7 @@ void add_service(const Container& container, const backend::Compared& compared, 
   }
 }
 
-/// Who belongs to an ensemble is changed by a script of its own.
+/// Adds the membership of an ensemble as a separate resource, because a separate script changes it.
 void add_members(const Container& container, backend::State& state) {
   if (!container.gate || container.gate->members.empty()) return;
   backend::Lines hosts;
@@ -199,53 +198,48 @@ void add_members(const Container& container, backend::State& state) {
        {backend::property("hosts", std::move(hosts), Effect::update_in_place, container.hosts_span)}});
 }
 
-/// Each image is pushed to it and pulled from it.
+/// Returns the registry as a property of every image, since images are pushed to it and pulled from it.
 Property registry_of(const model::Model& model) {
-  const auto& cluster = model[model.cluster];
-  const auto* registry = model::find_text(cluster, schema::field::cluster::registry);
-  return {"registry", registry == nullptr ? "" : *registry, Effect::replace,
-          model::place(cluster, schema::field::cluster::registry)};
+  const auto registry = model::ClusterView(model[model.cluster]).registry();
+  return {"registry", registry.value_or(""), Effect::replace, registry.span()};
 }
 
 void add_image(const model::Declaration& declaration, const Property& registry,
                const backend::Compared& compared, backend::State& state) {
-  const auto place = declaration.span;
+  const auto span = declaration.span;
   const auto directory = "images/" + declaration.name + "/";
-  Resource image{"image", declaration.name, "", place, false, {}};
+  Resource image{"image", declaration.name, "", span, false, {}};
   image.properties.push_back(registry);
   if (compared.differs_below(directory))
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file) {
-      image.properties.push_back({file->first, "", Effect::replace, place, backend::lines_of(file->second)});
-      image.properties.push_back(backend::property(
-          "mode of " + file->first, file->second.executable ? "0755" : "0644", Effect::replace,
-          {place, model::place(declaration, schema::field::image::steps)}));
+      image.properties.push_back({file->first, "", Effect::replace, span, backend::lines_of(file->second)});
+      image.properties.push_back(backend::property("mode of " + file->first,
+                                                   file->second.executable ? "0755" : "0644", Effect::replace,
+                                                   {span, model::ImageView(declaration).steps().span()}));
       image.properties.back().may_be_unknown = true;
     }
   state.push_back(std::move(image));
 }
 
-Span place_of_address(const model::Declaration& machines) {
-  return model::place(machines, machines.kind == schema::BlockType::slaves
-                                    ? schema::field::slaves::address
-                                    : schema::field::machines::address);
+Span address_span(const model::Declaration& machines) {
+  const auto pool = model::as<model::SlavesView>(machines);
+  return (pool ? pool.address() : model::MachinesView(machines).address()).span();
 }
 
-/// What prepare.sh writes into /etc/hosts of each machine.
-Property names_of_machines(const model::Model& model) {
-  const auto& cluster = model[model.cluster];
-  const auto* domain = model::find_text(cluster, schema::field::cluster::domain);
-  const auto place_of_domain = model::place(cluster, schema::field::cluster::domain);
+/// Returns the lines that prepare.sh writes to /etc/hosts on every host.
+Property hosts_file(const model::Model& model) {
+  const auto domain = model::ClusterView(model[model.cluster]).domain();
   backend::Lines lines;
   for (const auto group : groups(model))
     for (const auto id : model.hosts_of(group))
       if (const auto& host = model.hosts[id]; !host.address.empty())
-        lines.add(host.address + " " + (domain == nullptr ? "" : host.name + "." + *domain + " ") + host.name,
-                  std::array{host.span, place_of_address(model[group]), place_of_domain});
+        lines.add(host.address + " " + (domain ? host.name + "." + *domain + " " : "") + host.name,
+                  std::array{host.span, address_span(model[group]), domain.span()});
   return backend::property("/etc/hosts", std::move(lines), Effect::update_in_place, {});
 }
 
-/// "zookeeper, mesos-master": of what runs on each machine, by its number.
+/// Returns the start order on each host, such as "zookeeper, mesos-master", indexed by `HostId`.
 std::vector<std::string> start_orders(const backend::Input& input) {
   std::vector<std::string> orders(input.model.hosts.size());
   for (const auto service : input.graph.start_order)
@@ -256,14 +250,14 @@ std::vector<std::string> start_orders(const backend::Input& input) {
   return orders;
 }
 
-/// Of all machines of a cluster.
-struct Machines {
-  Property names;                         ///< the same for each
-  std::vector<std::string> start_orders;  ///< by the machine's number
+/// The properties that are computed once for all hosts of a cluster.
+struct SharedProperties {
+  Property names;                         ///< /etc/hosts
+  std::vector<std::string> start_orders;  ///< indexed by `HostId`
 };
 
-/// What prepare.sh sees to on each machine of a group.
-void add_machines(const backend::Input& input, model::DeclId group, const Machines& all,
+/// Adds a resource for each host of a group, with the settings that prepare.sh applies.
+void add_machines(const backend::Input& input, model::DeclId group, const SharedProperties& all,
                   const backend::Compared& compared, backend::State& state) {
   const auto& model = input.model;
   const auto& machines = model[group];
@@ -271,16 +265,9 @@ void add_machines(const backend::Input& input, model::DeclId group, const Machin
   std::vector<Property> properties;
   if (compared.differs_below(directory)) {
     properties.push_back(all.names);
-    const auto field = machines.kind == schema::BlockType::slaves ? schema::field::slaves::directories
-                                                                  : schema::field::machines::directories;
-    for (const auto& path : model::list(machines, field))
-      properties.push_back({"directory " + *path.get<std::string>(),
-                            "set",
-                            Effect::update_in_place,
-                            path.span,
-                            {},
-                            false,
-                            true});
+    for (const auto path : directories_of(machines))
+      properties.push_back(
+          {"directory " + *path, "set", Effect::update_in_place, path.span(), {}, false, true});
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file)
       if (file->first.ends_with(".service"))
@@ -301,15 +288,15 @@ void add_machines(const backend::Input& input, model::DeclId group, const Machin
 
 void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
   const auto& model = input.model;
-  DiagnosticSink told;  // when they were emitted
+  DiagnosticSink ignored;  // `emit` has already reported these.
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    const auto container = build_container(model, input.images, id, told);
+    const auto container = build_container(model, input.images, id, ignored);
     add_service(container, compared, state);
     add_members(container, state);
   }
   const auto registry = registry_of(model);
   for (const auto& [id, context] : input.images.contexts) add_image(model[id], registry, compared, state);
-  const Machines all{names_of_machines(model), start_orders(input)};
+  const SharedProperties all{hosts_file(model), start_orders(input)};
   for (const auto group : groups(model)) add_machines(input, group, all, compared, state);
 }
 

@@ -12,7 +12,7 @@
 #include "compiler/image/data_owner.h"
 #include "compiler/image/limits.h"
 #include "compiler/image/run_options.h"
-#include "compiler/model/refusals.h"
+#include "compiler/model/instances.h"
 
 namespace herdc::marathon {
 namespace {

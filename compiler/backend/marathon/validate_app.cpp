@@ -9,7 +9,7 @@
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
-#include "compiler/model/replication.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::marathon {
 namespace {

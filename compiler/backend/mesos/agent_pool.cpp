@@ -8,9 +8,9 @@
 #include "compiler/backend/mesos/flag_syntax.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog.h"
-#include "compiler/model/made_for_hosts.h"
-#include "compiler/model/refusals.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::mesos {
 namespace {

@@ -9,8 +9,8 @@
 #include "compiler/backend/runbook/markdown.h"
 #include "compiler/base/text.h"
 #include "compiler/domain/ensemble.h"
-#include "compiler/model/made_for_hosts.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::runbook {
 namespace {

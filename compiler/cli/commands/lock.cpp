@@ -7,6 +7,7 @@
 #include "compiler/base/json.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/model/views.h"
 #include "compiler/output/paths.h"
 #include "compiler/platform/disk.h"
 
@@ -156,11 +157,9 @@ bool wants_refresh(const Options& options, const std::string& base) {
 }
 
 std::vector<std::string> bases_of(const model::Model& model) {
-  using namespace schema::field;
   std::vector<std::string> names;
   for (const auto id : model.of_kind(schema::BlockType::base))
-    if (model::find_text(model[id], base::repository) != nullptr &&
-        model::find_text(model[id], base::tag) != nullptr)
+    if (const model::BaseView base(model[id]); base.repository() && base.tag())
       names.push_back(sema::lock_name(model[id]));
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());

@@ -8,6 +8,7 @@
 #include "compiler/artifact/lines.h"
 #include "compiler/base/text.h"
 #include "compiler/image/users.h"
+#include "compiler/model/views.h"
 #include "compiler/output/content.h"
 #include "compiler/output/paths.h"
 
@@ -52,10 +53,10 @@ constexpr std::array targets{
 };
 
 std::vector<Span> places_of_targets(const model::Declaration& cluster_block, schema::BlockType kind) {
-  const auto* record = model::record(cluster_block, field::cluster::targets);
+  const auto versions = model::ClusterView(cluster_block).targets();
   std::vector<Span> places;
   for (const auto& target : targets)
-    if (const auto* version = record == nullptr ? nullptr : record->find(target.program);
+    if (const auto* version = versions ? versions->find(target.program) : nullptr;
         target.kind == kind && version != nullptr)
       places.push_back(version->span);
   return places;
@@ -126,15 +127,15 @@ void BlameIndex::add_lock(const pipeline::Compilation& compilation) {
 void BlameIndex::add_bases() {
   const auto& model = cluster_.model;
   for (const auto& [id, digest] : model.base_digests)
-    append(recorded_[digest], std::array{model[id].span, model::place(model[id], field::base::repository),
-                                         model::place(model[id], field::base::tag)});
+    append(recorded_[digest], std::array{model[id].span, model::BaseView(model[id]).repository().span(),
+                                         model::BaseView(model[id]).tag().span()});
 }
 
 void BlameIndex::add_images() {
   const auto& model = cluster_.model;
   for (const auto& [id, context] : cluster_.images.contexts) {
     Aggregate aggregate{fmt::format("image `{}`", model[id].name),
-                        {model[id].span, model::place(model[model.cluster], field::cluster::registry)}};
+                        {model[id].span, model::ClusterView(model[model.cluster]).registry().span()}};
     for (const auto& file : context.files) append(aggregate.origins, file.origins.all());
     for (const auto& field : model[id].fields)  // a disabled field produces no line but still matters
       if (!schema::info(field.field).is(schema::compiled)) aggregate.origins.push_back(field.value.span);

@@ -1,3 +1,0 @@
-#pragma once
-
-#include "compiler/model/workloads.h"
