@@ -36,7 +36,7 @@ std::string json_character(char c) {
   }
 }
 
-std::string json_text(std::string_view value) {
+std::string json_string(std::string_view value) {
   std::string text = "\"";
   for (char c : value) text += json_character(c);
   return text + '"';
@@ -71,9 +71,9 @@ std::string dockerfile_word(std::string_view value) {
 }
 
 std::string exec_form(const std::vector<std::string>& words) {
-  std::vector<std::string> texts;
-  for (const auto& word : words) texts.push_back(json_text(word));
-  return "[" + join(texts, ", ") + "]";
+  std::vector<std::string> strings;
+  for (const auto& word : words) strings.push_back(json_string(word));
+  return "[" + join(strings, ", ") + "]";
 }
 
 std::string run_form(std::string_view command) {

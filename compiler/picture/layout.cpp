@@ -5,7 +5,6 @@
 #include <numeric>
 #include <tuple>
 
-/// What the steps of layout.cpp work on.
 namespace herdc::picture {
 namespace {
 

@@ -227,7 +227,7 @@ Value::Array array(const std::vector<T>& items, const Make& make) {
   return result;
 }
 
-Value texts(const std::vector<std::string>& names) {
+Value string_array(const std::vector<std::string>& names) {
   return array(names, [](const std::string& name) { return Value(name); });
 }
 
@@ -240,8 +240,9 @@ Value amount_json(const Resources& resources) {
 }
 
 Value node(const Node& node) {
-  Value::Object result{
-      {"kind", std::string(picture::kind(node))}, {"names", texts(node.names)}, {"elsewhere", node.external}};
+  Value::Object result{{"kind", std::string(picture::kind(node))},
+                       {"names", string_array(node.names)},
+                       {"elsewhere", node.external}};
   if (node.instances > 0) result["copies"] = node.instances;
   if (node.requested != Resources{}) result["asked"] = amount_json(node.requested);
   return result;
@@ -258,7 +259,7 @@ Value container(const Container& container) {
 }
 
 Value machine_json(const Machine& machine) {
-  return Value::Object{{"names", texts(machine.names)},
+  return Value::Object{{"names", string_array(machine.names)},
                        {"containers", array(machine.containers, container)},
                        {"asked", amount_json(machine.requested)}};
 }

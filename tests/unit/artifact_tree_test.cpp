@@ -5,7 +5,7 @@
 namespace herdc::artifact {
 namespace {
 
-TEST_CASE("paths that may be written below a tree") {
+TEST_CASE("valid output paths") {
   for (const auto* path : {"a", "a/b", "core/web.sh", "a.b_c+d-e", ".hidden", "images/x/.dockerignore",
                            "console", "com10", "etc/mesos-slave/?no-strict", "a/.gitkeep", "..a", "a..b"}) {
     CAPTURE(path);
@@ -14,7 +14,7 @@ TEST_CASE("paths that may be written below a tree") {
   CHECK(path_problem(std::string(255, 'a')).empty());
 }
 
-TEST_CASE("paths that may not") {
+TEST_CASE("invalid output paths") {
   for (const std::string path : {"",           "/",     "/a",     "a/",          "a//b",
                                  ".",          "..",    "a/..",   "a/../b",      "./a",
                                  "a b",        "a\nb",  "é",      "a\\b",        "a:b",
@@ -32,7 +32,7 @@ TEST_CASE("paths that may not") {
   CHECK_FALSE(path_problem(deep).empty());
 }
 
-TEST_CASE("paths that cannot stand beside each other") {
+TEST_CASE("colliding paths") {
   CHECK(collisions({"a", "b/a", "b/c"}).empty());
   CHECK(collisions({"core/Web.sh", "core/web.sh"}).size() == 1);
   CHECK(collisions({"a", "a/b"}).size() == 1);
@@ -41,7 +41,7 @@ TEST_CASE("paths that cannot stand beside each other") {
   CHECK(collisions({"a.b", "a/b", "a-b"}).empty());
 }
 
-TEST_CASE("each line has its places") {
+TEST_CASE("each line has its origins") {
   SourceMap sources;
   const auto file = sources.add("x.herd", "one\ntwo\nthree\n");
   const Span one{file, 0, 3}, two{file, 4, 7};

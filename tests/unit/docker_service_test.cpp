@@ -28,7 +28,7 @@ bool has(const std::vector<std::string>& words, const std::string& word) {
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-TEST_CASE("every container has its limits, whatever the source says") {
+TEST_CASE("every container has resource limits by default") {
   Services farm;
   CHECK(farm.flags(farm.service("db", {})) ==
         std::vector<std::string>{"--restart=always", "--memory=2g", "--memory-swap=2g", "--cpus=0.5",
@@ -71,7 +71,7 @@ TEST_CASE("each field becomes its flag") {
   CHECK(farm.codes().empty());
 }
 
-TEST_CASE("what differs from host to host stands in the table") {
+TEST_CASE("per-host values go into the host table") {
   Services farm;
   const auto id = farm.service(
       "db", {{field::service::env, map({{"ID", farm.per_host({"1", "it's"})}, {"X", text("y")}})},
@@ -86,7 +86,7 @@ TEST_CASE("what differs from host to host stands in the table") {
   CHECK(farm.flags(id).back() == "--env=X=y");
 }
 
-TEST_CASE("a container knows the machines of the services that its own reads") {
+TEST_CASE("a container can resolve the hosts of its dependencies") {
   Services farm;
   const auto host = farm.model.hosts.push({"far1", "10.0.9.1", "", "", farm.machines, {}});
   const auto store = farm.service("store", {{field::service::on, list({value(host)})}});
@@ -96,7 +96,7 @@ TEST_CASE("a container knows the machines of the services that its own reads") {
   CHECK_FALSE(has(farm.flags(store), "--add-host=cow1:10.0.0.1"));
 }
 
-TEST_CASE("command replaces the image's program, args follow it") {
+TEST_CASE("entrypoint replaces the image's entrypoint, and args follow it") {
   Services farm;
   const auto id = farm.service(
       "db", {{field::service::command, texts({"/bin/db", "-f"})}, {field::service::args, texts({"x"})}});
@@ -134,7 +134,7 @@ TEST_CASE("data belongs to the user that the image runs as, when that is a numbe
   CHECK(owner("postgres") == "0:0");
 }
 
-TEST_CASE("what docker cannot be told") {
+TEST_CASE("settings that Docker cannot express") {
   Services farm;
   const auto codes = [&](std::vector<std::pair<schema::FieldId, Value>> fields) {
     farm.container(farm.service("db", std::move(fields)));
@@ -143,15 +143,15 @@ TEST_CASE("what docker cannot be told") {
   SECTION("a NUL") {
     CHECK(codes({{field::service::env, map({{"A", text(std::string("a\0b", 3))}})}}) == std::vector{6001});
   }
-  SECTION("a word longer than the kernel takes") {
+  SECTION("an argument that exceeds the kernel's limit") {
     CHECK(codes({{field::service::env, map({{"A", text(std::string(131'062, 'x'))}})}}).empty());
     CHECK(codes({{field::service::env, map({{"A", text(std::string(131'063, 'x'))}})}}) == std::vector{6002});
   }
-  SECTION("a mount over everything") {
+  SECTION("a mount over the root directory") {
     CHECK(codes({{field::service::mounts, map({{"/", mount(farm.volume("v", "/data"))}})}}) ==
           std::vector{6003});
   }
-  SECTION("directories of the kernel") {
+  SECTION("kernel directories") {
     CHECK(codes({{field::service::workdir, text("/proc/self/fd/8")},
                  {field::service::mounts, map({{"/sys/x", mount(farm.volume("v", "/data"))}})}}) ==
           std::vector{6014, 6014});
@@ -170,10 +170,10 @@ TEST_CASE("what docker cannot be told") {
                                     {{field::port::machine, value(std::int64_t{80})}})}})}}) ==
           std::vector{6015});
   }
-  SECTION("too little of a processor") {
+  SECTION("a CPU limit that is too low") {
     CHECK(codes({{field::service::cpus, value(*Decimal::parse("0.001"))}}) == std::vector{6005});
   }
-  SECTION("a wait that docker takes for endless") {
+  SECTION("a timeout that Docker treats as unlimited") {
     CHECK(codes({{field::service::stop_timeout, value(Duration{-1000})}}) == std::vector{6005});
   }
   SECTION("half a second") {
@@ -184,7 +184,7 @@ TEST_CASE("what docker cannot be told") {
   }
 }
 
-TEST_CASE("a port of a machine belongs to one service") {
+TEST_CASE("only one service can publish a host port") {
   Services farm;
   const auto ports = [](Value one) { return std::pair{field::service::ports, map({{"a", std::move(one)}})}; };
   farm.service("db", {ports(port(80))});
@@ -230,7 +230,7 @@ TEST_CASE("two scripts cannot have one name") {
   CHECK(farm.codes() == std::vector{6009, 6009});
 }
 
-TEST_CASE("the tree holds one script a service, one a group, what they share and how machines are prepared") {
+TEST_CASE("the output has service scripts, group scripts, libraries and setup scripts") {
   Services farm;
   farm.service("db", {});
   farm.image("app", {{field::image::base, value(farm.base)}});

@@ -10,7 +10,7 @@
 namespace herdc::docker {
 namespace {
 
-/// What a real bash makes of the script, on its standard output.
+/// Runs `script` in Bash and returns its standard output.
 std::string bash(const std::string& script) {
   const auto close = [](std::FILE* file) { std::fclose(file); };
   const std::string path = std::tmpnam(nullptr);
@@ -42,7 +42,7 @@ void check_round_trip(const std::vector<std::string>& values) {
   CHECK(bash(script + ")\nprintf '%s\\0' \"${words[@]}\"\n") == expected);
 }
 
-TEST_CASE("hostile words come out of a real bash as they went in") {
+TEST_CASE("hostile words survive a round trip through Bash") {
   check_round_trip({"`touch /tmp/pwn`",
                     "it's",
                     "'; touch /tmp/pwn; '",
@@ -85,7 +85,7 @@ TEST_CASE("hostile words come out of a real bash as they went in") {
                     std::string(100'000, '\'')});
 }
 
-TEST_CASE("random bytes come out of a real bash as they went in") {
+TEST_CASE("random bytes survive a round trip through Bash") {
   std::mt19937 random(20261122);  // NOLINT: the same bytes in every run
   std::vector<std::string> values;
   for (int i = 0; i < 2000; ++i) {

@@ -5,7 +5,7 @@
 
 #include "compiler/image/contexts.h"
 
-/// Models written by hand, as the analysis would deliver them: every record with its defaults.
+/// Helpers that build models as lowering would, with the defaults of every record filled in.
 namespace herdc::test {
 
 namespace field = schema::field;
@@ -56,7 +56,7 @@ inline Value health(const std::vector<std::string>& command) {
                                             {field::health::grace, value(Duration{30'000})}});
 }
 
-/// A cluster `farm` of two machines `cow1` and `cow2`, with a pinned base `debian` and what a test adds.
+/// A cluster `farm` of two machines `cow1` and `cow2`, with a pinned base `debian`.
 struct Farm {
   model::Model model;
   graph::DependencyGraph graph;
@@ -125,7 +125,7 @@ struct Farm {
     for (auto& [field, value] : fields) set(id, field, std::move(value));
     return id;
   }
-  /// A different text on each host.
+  /// Returns a different string for each host.
   Value per_host(const std::vector<std::string>& texts) {
     model::PerHost table;
     for (std::uint32_t i = 0; i < texts.size(); ++i) table.values.emplace_back(HostId{i}, text(texts[i]));
@@ -133,7 +133,7 @@ struct Farm {
   }
 
   image::Contexts images() { return image::build_contexts(model, graph, sources, sink); }
-  /// Null when the image or the file is not there.
+  /// Returns null if the image or the file does not exist.
   static const artifact::Artifact* file(const image::Contexts& contexts, DeclId image,
                                         std::string_view path) {
     const auto context = contexts.contexts.find(image);
@@ -142,7 +142,7 @@ struct Farm {
       if (file.path == path) return &file;
     return nullptr;
   }
-  /// Codes of what was found, in order.
+  /// Returns the codes of the reported diagnostics, in order.
   std::vector<int> codes() const {
     std::vector<int> numbers;
     for (const auto& diagnostic : sink.sorted()) numbers.push_back(diagnostic.code.number);

@@ -37,7 +37,7 @@ struct Declared {
 
 using Names = std::vector<std::string>;
 
-TEST_CASE("without edges the order is that of the names") {
+TEST_CASE("without edges, declarations are sorted by name") {
   Declared declared;
   for (const auto* name : {"web10", "web9", "alpha", "zeta"}) declared.service(name);
   const auto graph = build(declared.model, declared.sink);
@@ -46,7 +46,7 @@ TEST_CASE("without edges the order is that of the names") {
   CHECK(order == Names{"alpha", "web9", "web10", "zeta"});
 }
 
-TEST_CASE("what is needed comes first, whatever the order of writing") {
+TEST_CASE("dependencies come first, regardless of source order") {
   const auto order_of = [](bool turned) {
     Declared declared;
     std::vector<DeclId> ids;
@@ -66,7 +66,7 @@ TEST_CASE("what is needed comes first, whatever the order of writing") {
   CHECK(order_of(true) == Names{"db", "web", "proxy"});
 }
 
-TEST_CASE("images and services have orders of their own") {
+TEST_CASE("images and services are ordered separately") {
   Declared declared;
   const auto child = declared.image("child");
   const auto parent = declared.image("parent");
@@ -78,7 +78,7 @@ TEST_CASE("images and services have orders of their own") {
   CHECK(declared.names(graph.start_order) == Names{"web"});
 }
 
-TEST_CASE("reading and mounting order nothing") {
+TEST_CASE("read and mount edges do not affect the order") {
   Declared declared;
   const auto a = declared.service("alpha");
   const auto b = declared.service("beta");
@@ -90,7 +90,7 @@ TEST_CASE("reading and mounting order nothing") {
   CHECK(declared.names(graph.start_order) == Names{"alpha", "beta"});
 }
 
-TEST_CASE("a circle is shown whole, once") {
+TEST_CASE("a cycle is reported once, with every edge") {
   Declared declared;
   const auto a = declared.service("alpha");
   const auto b = declared.service("beta");
@@ -108,7 +108,7 @@ TEST_CASE("a circle is shown whole, once") {
   CHECK(list[0].message.find("outside") == std::string::npos);
 }
 
-TEST_CASE("two circles are two mistakes, and one on itself is one") {
+TEST_CASE("each cycle, including a self-loop, is one error") {
   Declared declared;
   const auto a = declared.service("alpha");
   const auto b = declared.service("beta");

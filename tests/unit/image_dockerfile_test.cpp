@@ -30,7 +30,7 @@ TEST_CASE("instructions are joined over continuation lines, comments and empty l
   CHECK(file.ambiguities.empty());
 }
 
-TEST_CASE("references are what comes from outside the file") {
+TEST_CASE("references to images and stages are found") {
   CHECK(outside("FROM debian\n") == std::vector<std::string>{"debian"});
   CHECK(outside(
             "from --platform=linux/amd64 debian as x\nFROM x\nCOPY --from=0 /a /b\nCOPY --from=X /a /b\n") ==
@@ -42,7 +42,7 @@ TEST_CASE("references are what comes from outside the file") {
   CHECK(outside("FROM \\\n  # comment\n  evil\n") == std::vector<std::string>{"evil"});
 }
 
-TEST_CASE("a stage is no earlier one for itself or for those before it") {
+TEST_CASE("only earlier stages can be referenced") {
   CHECK(outside("FROM a\nCOPY --from=0 /a /b\n") == std::vector<std::string>{"a", "0"});
   CHECK(outside("FROM a AS b\nCOPY --from=b /a /b\n") == std::vector<std::string>{"a", "b"});
   CHECK(outside("FROM b\nFROM a AS b\n") == std::vector<std::string>{"b", "a"});
@@ -65,7 +65,7 @@ TEST_CASE("a pinned reference has a name and a whole digest") {
   CHECK_FALSE(is_pinned("debian" + digest + "0"));
 }
 
-TEST_CASE("what docker versions read differently is a doubt") {
+TEST_CASE("constructs that Docker versions parse differently are ambiguities") {
   CHECK(parse("FROM a\nRUN echo \\\\\nFROM evil\n").ambiguities.size() == 1);
   CHECK(parse("FROM a\nRUN <<EOF\nFROM evil\nEOF\n").ambiguities.size() == 1);
   CHECK(parse("FROM a\nCOPY --fr\"om\"=evil a b\n").ambiguities.size() == 1);
@@ -82,7 +82,7 @@ std::string download(std::string_view command) {
   return found->fetcher + " " + found->interpreter;
 }
 
-TEST_CASE("a shell that runs what is fetched is found") {
+TEST_CASE("a piped download is found") {
   const auto [command, expected] = GENERATE(table<std::string, std::string>({
       {"curl -fsSL https://e/x | sh", "curl sh"},
       {"curl e|bash", "curl bash"},
@@ -106,7 +106,7 @@ TEST_CASE("a shell that runs what is fetched is found") {
   CHECK(download(command) == expected);
 }
 
-TEST_CASE("a download that nothing runs is none") {
+TEST_CASE("a download that is not executed is accepted") {
   const auto command = GENERATE(
       as<std::string>{}, "curl e -o x && sha256sum -c sums && sh x", "curl e | tar xz",
       "curl e | gpg --dearmor > key", "curl e | python3 -m json.tool", "curl e | python3 -c 'import sys'",
@@ -129,7 +129,7 @@ std::string objections(std::string_view steps) {
   return text;
 }
 
-TEST_CASE("what is fetched is checked before it runs") {
+TEST_CASE("a download must be verified before it runs") {
   const auto [steps, expected] = GENERATE(table<std::string, std::string>({
       {"RUN curl e -o /t && chmod +x /t && /t\n", "/t "},
       {"RUN curl -fsSLo /usr/local/bin/t e\nRUN chmod 0755 /usr/local/bin/t\n", "/usr/local/bin/t "},
@@ -151,7 +151,7 @@ TEST_CASE("what is fetched is checked before it runs") {
   CHECK(objections(steps) == expected);
 }
 
-TEST_CASE("what else steps had better not do") {
+TEST_CASE("other unsafe steps are found") {
   const auto [steps, expected] = GENERATE(table<std::string, std::string>({
       {"RUN sudo -i ssh-keygen\n", "sudo "},
       {"RUN sh -c 'docker commit z'\n", "docker "},
@@ -241,7 +241,7 @@ TEST_CASE("secrets are found inside commands, URLs and JSON") {
     CHECK_FALSE(find_embedded_secret(text));
 }
 
-TEST_CASE("shell text is cut into words, a line's end ends a command") {
+TEST_CASE("a script is split into words, and a newline ends a command") {
   CHECK(shell_words("a b\n c # d\n\ne |\n f") ==
         std::vector<std::string>{"a", "b", ";", "c", ";", "e", "|", "f"});
   CHECK(shell_words("a '#b' \\\n c") == std::vector<std::string>{"a", "'#b'", "\\", "c"});
@@ -269,7 +269,7 @@ TEST_CASE("the sources of ADD are paths in the context") {
   CHECK_FALSE(matches_pattern(std::string(40, '*') + "b", std::string(4000, 'a')));
 }
 
-TEST_CASE("archives are known by their bytes") {
+TEST_CASE("archives are recognized by their contents") {
   using namespace std::string_view_literals;
   CHECK(archive_kind("\x1f\x8b\x08\x00"sv) == "gzip");
   CHECK(archive_kind("\xfd"
@@ -279,7 +279,7 @@ TEST_CASE("archives are known by their bytes") {
   std::string tar(1024, '\0');
   CHECK_FALSE(archive_kind(tar));
   tar.replace(0, 5, "hello");
-  tar.replace(148, 8, "001024\0 "sv);  // 5 letters: 532; 8 blanks: 256
+  tar.replace(148, 8, "001024\0 "sv);  // 5 letters: 532; 8 spaces: 256
   CHECK_FALSE(archive_kind(tar));
   tar.replace(148, 8, "001424\0 "sv);
   CHECK(archive_kind(tar) == "tar");
@@ -288,13 +288,13 @@ TEST_CASE("archives are known by their bytes") {
   CHECK_FALSE(archive_kind("#!/bin/sh\n"));
 }
 
-TEST_CASE("directives are those of the head only") {
+TEST_CASE("directives count only at the top of the file") {
   CHECK(parse("# syntax=docker.io/evil/frontend:1\nFROM a\n").directives.size() == 1);
   CHECK(parse("#  Escape = `\n# check=skip=all\nFROM a\n").directives.size() == 2);
   CHECK(parse("# a comment\n# syntax=x\nFROM a\n").directives.empty());
 }
 
-TEST_CASE("a long Dockerfile and one without a line feed are read") {
+TEST_CASE("a long Dockerfile and one without a final newline are parsed") {
   std::string text = "FROM a\n";
   for (int i = 0; i < 200'000; ++i) text += "RUN true\n";
   CHECK(parse(text).instructions.size() == 200'001);
@@ -309,7 +309,7 @@ TEST_CASE("a long Dockerfile and one without a line feed are read") {
 namespace herdc::test {
 namespace {
 
-/// An image with a Dockerfile of its own, on a farm that declares `debian`. Beside it is `rootfs.tar.gz`.
+/// An image with a user-written Dockerfile and a `rootfs.tar.gz`, in a cluster that declares `debian`.
 struct Own : Farm {
   model::InputFileId add_file(const std::string& path, const std::string& bytes) {
     return model.files.push({path, bytes, false, sources.add(path, bytes)});
@@ -337,7 +337,7 @@ TEST_CASE("two Dockerfiles of one directory are two images") {
   CHECK(own.codes().empty());
   CHECK(contexts.contexts.at(app).dockerfile() == "Dockerfile");
   CHECK(contexts.contexts.at(dev).dockerfile() == "Dockerfile.dev");
-  // What the image is made from is rewritten, the other one is as the user wrote it.
+  // Only the image's own Dockerfile is rewritten.
   CHECK(Farm::file(contexts, app, "Dockerfile")->bytes.find("FROM docker.io/library/debian@") !=
         std::string::npos);
   CHECK(Farm::file(contexts, app, "Dockerfile.dev")->bytes == "FROM debian\nRUN true\n");
@@ -345,7 +345,7 @@ TEST_CASE("two Dockerfiles of one directory are two images") {
   CHECK(Farm::file(contexts, dev, "Dockerfile.dev")->bytes.starts_with(image::banner));
 }
 
-TEST_CASE("which file is the Dockerfile is part of the digest") {
+TEST_CASE("the name of the Dockerfile is part of the digest") {
   Own own;
   const std::vector<model::InputFileId> files = {own.add_file("app/Dockerfile", "FROM scratch\n"),
                                                  own.add_file("app/Dockerfile.dev", "FROM scratch\n")};
@@ -468,7 +468,7 @@ TEST_CASE("a name is replaced at its real position when its flag spans lines") {
   CHECK(file.bytes.find("#debian\nom=docker.io/library/debian@sha256:") != std::string::npos);
 }
 
-TEST_CASE("what the Dockerfile-only rule lets through") {
+TEST_CASE("Dockerfiles that the Dockerfile-only rule accepts") {
   const auto dockerfile =
       GENERATE(as<std::string>{}, "FROM scratch\n", "FROM debian AS x\nFROM x\nCOPY --from=0 /a /b\n",
                "FROM docker.io/a/b:1@sha256:" + std::string(64, '1') + "\n",
@@ -480,14 +480,14 @@ TEST_CASE("what the Dockerfile-only rule lets through") {
   CHECK(own.codes().empty());
 }
 
-/// The fenced block of a page that begins with "```KIND".
+/// Returns the fenced block of a page that starts with "```KIND".
 std::string example(const std::string& page, const std::string& kind) {
   const auto fence = "```" + kind + "\n";
   const auto begin = page.find(fence) + fence.size();
   return page.substr(begin, page.find("```", begin) - begin);
 }
 
-TEST_CASE("the Dockerfiles on the pages of `herdc explain` are what the pages say") {
+TEST_CASE("the Dockerfiles on the pages of `herdc explain` produce the documented diagnostics") {
   const auto number = GENERATE(range(6020, 6029), range(6030, 6034), 6035);
   const auto pages = std::filesystem::path("docs/diagnostics");
   std::ifstream file(pages / ("HERD" + std::to_string(number) + ".md"));

@@ -10,7 +10,7 @@ Value step(std::vector<std::pair<schema::FieldId, Value>> fields) {
   return record(schema::BlockType::step, std::move(fields));
 }
 
-/// The emitted Dockerfile without its banner.
+/// Returns the generated Dockerfile without its banner.
 std::string dockerfile(Farm& farm, DeclId image) {
   const auto contexts = farm.images();
   const auto* file = Farm::file(contexts, image, "Dockerfile");
@@ -66,7 +66,7 @@ TEST_CASE("every field of an image has its instruction") {
   CHECK(Farm::file(contexts, app, "app.sh")->executable);
 }
 
-TEST_CASE("steps on an image with a user of its own are done as root") {
+TEST_CASE("steps run as root even if the image sets a user") {
   Farm farm;
   const auto below =
       farm.image("below", {{field::image::base, value(farm.base)}, {field::image::user, text("7:7")}});
@@ -77,7 +77,7 @@ TEST_CASE("steps on an image with a user of its own are done as root") {
   CHECK(dockerfile(farm, above) == "FROM " + reference + "\nUSER 0:0\nRUN true\nUSER 7:7\n");
 }
 
-TEST_CASE("files of the same name, and directories, stand apart in the context") {
+TEST_CASE("files with the same name get separate paths in the context") {
   Copying farm;
   const auto one = farm.add_file("d/conf/a", "1\n");
   const auto two = farm.add_file("d/conf/sub/b", "2\n", true);
@@ -110,7 +110,7 @@ TEST_CASE("a command reaches the shell byte for byte") {
   CHECK(run_form(" x").starts_with("[\"/bin/sh\""));
 }
 
-TEST_CASE("an image's name is made from its content, and from nothing else") {
+TEST_CASE("an image's tag depends only on its content") {
   const auto digest = [](const std::string& bytes, bool executable, const std::string& name = "app") {
     Copying farm;
     const auto id = farm.image(
@@ -126,7 +126,7 @@ TEST_CASE("an image's name is made from its content, and from nothing else") {
   CHECK(digest("x", false).size() == 64);
 }
 
-TEST_CASE("the registry is part of the reference, or the cluster") {
+TEST_CASE("a reference starts with the registry, or else the cluster's name") {
   Farm farm;
   const auto id = farm.image("app", {{field::image::base, value(farm.base)}});
   CHECK(farm.images().references.at(id).starts_with("farm/app:"));
@@ -134,7 +134,7 @@ TEST_CASE("the registry is part of the reference, or the cluster") {
   CHECK(farm.images().references.at(id).starts_with("r.example.com:5000/app:"));
 }
 
-TEST_CASE("mistakes in an image") {
+TEST_CASE("errors in an image") {
   Copying farm;
   const auto with_steps = [&](Value one) {
     farm.image("app",
@@ -156,17 +156,17 @@ TEST_CASE("mistakes in an image") {
   SECTION("a NUL in a command") {
     CHECK(with_steps(step({{field::step::run, text(std::string("a\0b", 3))}})) == std::vector{6001});
   }
-  SECTION("a path that the tree cannot hold") {
+  SECTION("an invalid output path") {
     CHECK(with_steps(step({{field::step::copy, farm.file("a b", "")}, {field::step::to, text("/x")}})) ==
           std::vector{6010});
   }
-  SECTION("a directory of the kernel") {
+  SECTION("a kernel directory") {
     farm.image("app",
                {{field::image::base, value(farm.base)}, {field::image::workdir, text("/proc/self/fd/8")}});
     farm.images();
     CHECK(farm.codes() == std::vector{6014});
   }
-  SECTION("a line feed in a label") {
+  SECTION("a newline in a label") {
     farm.image("app",
                {{field::image::base, value(farm.base)}, {field::image::labels, map({{"a", text("x\ny")}})}});
     farm.images();

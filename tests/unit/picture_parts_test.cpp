@@ -9,7 +9,7 @@ namespace {
 
 constexpr Sizes sizes{.box_width = 100, .box_height = 40, .gap = 20, .row_gap = 60, .max_per_row = 3};
 
-TEST_CASE("amounts are short, and sums that do not fit are the most there is") {
+TEST_CASE("amounts are abbreviated, and sums saturate") {
   CHECK(to_text(model::Bytes{(std::int64_t{17} << 30) / 4}) == "4.25 GiB");
   CHECK(to_text(model::Bytes{256 << 20}) == "256 MiB");
   CHECK(to_text(*Decimal::parse("1")) == "1 cpu");
@@ -20,7 +20,7 @@ TEST_CASE("amounts are short, and sums that do not fit are the most there is") {
   CHECK(3 * all == all);
 }
 
-TEST_CASE("a share is in whole percent, and only all is 100") {
+TEST_CASE("usage is rounded to whole percent, and is 100 only when exact") {
   CHECK(percent(0, 1000) == 0);
   CHECK(percent(5, 16) == 31);
   CHECK(percent(999, 1000) == 99);
@@ -30,14 +30,14 @@ TEST_CASE("a share is in whole percent, and only all is 100") {
   CHECK(percent(most, most) == 100);
 }
 
-TEST_CASE("a little is less than one percent, and not nothing") {
+TEST_CASE("small usage is shown as less than one percent") {
   CHECK(in_percent({"", 0, 1000}) == "0 %");
   CHECK(in_percent({"", 1, 1000}) == "<1 %");
   CHECK(in_percent({"", 1000, 1000}) == "100 %");
   CHECK(in_percent({"", 1, 0}).empty());
 }
 
-TEST_CASE("of several names those that fit are whole") {
+TEST_CASE("a shortened list keeps whole names") {
   using svg::Font;
   const auto width = svg::width_of("ops11, ops13, …", Font::name) + 1;
   CHECK(svg::fitted_names("ops11, ops13, ops17, …", Font::name, width) == "ops11, ops13, …");
@@ -45,14 +45,14 @@ TEST_CASE("of several names those that fit are whole") {
   CHECK(svg::fitted_names("ops11, ops13", Font::name, svg::width_of("op…1, …", Font::name) + 1) == "op…1, …");
 }
 
-TEST_CASE("a box stands above what it needs, also in a circle") {
+TEST_CASE("a box is above its dependencies, even with a cycle") {
   const auto layout = arrange(3, {{0, 1}, {1, 2}, {2, 0}}, sizes, 400);
   CHECK(layout.boxes[0].y < layout.boxes[1].y);
   CHECK(layout.boxes[1].y < layout.boxes[2].y);
-  CHECK(layout.lines[2].points.front().y > layout.lines[2].points.back().y);  // the one that leads up
+  CHECK(layout.lines[2].points.front().y > layout.lines[2].points.back().y);  // the reversed arc
 }
 
-TEST_CASE("no row has more boxes than it may, and boxes stay on the page") {
+TEST_CASE("no row exceeds the maximum, and boxes stay on the page") {
   std::vector<Arc> arcs;
   for (std::size_t i = 1; i < 11; ++i) arcs.push_back({i, 0});
   const auto layout = arrange(12, arcs, sizes, 400);
@@ -65,7 +65,7 @@ TEST_CASE("no row has more boxes than it may, and boxes stay on the page") {
   }
 }
 
-TEST_CASE("long lines to one box join when they look alike") {
+TEST_CASE("long lines with the same target and style are merged") {
   const auto joining = [](int style) {
     const auto layout = arrange(5, {{0, 1}, {1, 2}, {0, 2}, {3, 1}, {3, 2, style}}, sizes, 600);
     return std::count_if(layout.lines.begin(), layout.lines.end(),
@@ -75,7 +75,7 @@ TEST_CASE("long lines to one box join when they look alike") {
   CHECK(joining(1) == 0);
 }
 
-/// Whether a line goes down through a row inside of a box, or ends beside the one that it leads to.
+/// Returns whether a line passes through a box or misses its target.
 bool touches(const Layout& layout, const Line& line, const Point& target) {
   const auto inside = [](const Point& box, int x) { return x > box.x && x < box.x + sizes.box_width; };
   for (std::size_t i = 1; i + 1 < line.points.size(); i += 2)
@@ -103,7 +103,7 @@ TEST_CASE("lines of any graph go around its boxes") {
   }
 }
 
-TEST_CASE("text that may not fit is cut in its middle, at whole letters") {
+TEST_CASE("long text is shortened in the middle, at character boundaries") {
   CHECK(svg::fitted("zookeeper", svg::Font::name, 200) == "zookeeper");
   const auto cut = svg::fitted("жжжжжжжжжжжж", svg::Font::name, 60);
   CHECK(cut.find("ж…ж") != std::string::npos);
@@ -112,7 +112,7 @@ TEST_CASE("text that may not fit is cut in its middle, at whole letters") {
   CHECK(svg::fitted("", svg::Font::name, 0).empty());
 }
 
-TEST_CASE("what XML reads as its own is escaped") {
+TEST_CASE("XML metacharacters are escaped") {
   CHECK(svg::escaped("a<b>&\"\x1b") == "a&lt;b&gt;&amp;&quot;\\u{1b}");
 }
 

@@ -7,7 +7,7 @@
 namespace herdc::schema {
 namespace {
 
-TEST_CASE("every row of the table is whole") {
+TEST_CASE("every field of the schema is complete") {
   std::set<std::string> seen;
   for (const auto& field : all_fields()) {
     CAPTURE(field.name, field.type_text);
@@ -18,7 +18,7 @@ TEST_CASE("every row of the table is whole") {
     CHECK_FALSE(field.doc.empty());
     CHECK_FALSE(field.doc.ends_with("."));
     CHECK_FALSE((field.is(required) && !field.fallback.empty()));
-    // A message says the type as the table does, but for the text type of a map's keys.
+    // Diagnostics print a type as blocks.def does, except for the key type of a map.
     if (field.type.form == Type::Form::map) {
       CHECK(field.type.to_text() == "map(" + field.type.element.front().to_text() + ")");
       CHECK(field.type_text.find(to_text(field.type.key)) != std::string_view::npos);
@@ -28,7 +28,7 @@ TEST_CASE("every row of the table is whole") {
   }
 }
 
-TEST_CASE("types have what their form needs") {
+TEST_CASE("each type has the members that its form requires") {
   const auto check = [](const Type& type, const auto& self) -> void {
     CHECK(type.element.size() == (type.form == Type::Form::list || type.form == Type::Form::map ? 1U : 0U));
     CHECK((type.form == Type::Form::choice) == !type.words.empty());
@@ -60,7 +60,7 @@ TEST_CASE("kinds and records") {
   CHECK_FALSE(find_field(BlockType::service, "memroy"));
 }
 
-TEST_CASE("what comes later is no kind of today") {
+TEST_CASE("a reserved keyword is not a kind") {
   for (const auto* word : {"dhcp"}) {
     CHECK(find_later(word));
     CHECK_FALSE(find_kind(word));

@@ -67,9 +67,9 @@ void add_table(artifact::Lines& lines, const std::vector<HostAddress>& hosts) {
 /// The default of scripts/containers.sh.
 const auto default_settle_seconds = Container{}.settle_seconds;
 
-std::string literals(const std::vector<std::string>& texts) {
+std::string literals(const std::vector<std::string>& strings) {
   std::vector<std::string> words;
-  for (const auto& text : texts) words.push_back(literal(text));
+  for (const auto& text : strings) words.push_back(literal(text));
   return "(" + join(words, " ") + ")";
 }
 

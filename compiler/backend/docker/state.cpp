@@ -118,9 +118,9 @@ void add_configuration(const Container& container, const artifact::Tree& tree,
 }
 
 std::string joined(const std::vector<Word>& words) {
-  std::vector<std::string> texts;
-  for (const auto& word : words) texts.push_back(word.text.text());
-  return join(texts, " ");
+  std::vector<std::string> strings;
+  for (const auto& word : words) strings.push_back(word.text.text());
+  return join(strings, " ");
 }
 
 /// Adds the settings that affect future runs of the script but not the container.
