@@ -40,6 +40,7 @@ nav:
       - how-to/images.md
       - how-to/secrets.md
       - how-to/proxy.md
+      - how-to/ensemble.md
       - how-to/plan.md
       - how-to/blame.md
       - how-to/graph.md
