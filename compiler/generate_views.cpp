@@ -124,10 +124,10 @@ class Generator {
   void add_block_type(const BlockTypeInfo& type) {
     const auto name = class_name(type.shape);
     const bool is_workload = type.shape == BlockType::service || type.shape == BlockType::app;
-    const auto* base = is_workload ? "Workload" : type.declares ? "DeclarationView" : "RecordView";
+    const auto* base = is_workload ? "Workload" : type.is_kind ? "DeclarationView" : "RecordView";
     declarations_ += fmt::format("class {};\n", name);
     classes_ += fmt::format("\n/// {}\nclass {} : public {} {{\n public:\n", type.doc, name, base);
-    if (type.declares)
+    if (type.is_kind)
       classes_ += fmt::format(
           "  static constexpr schema::BlockType kinds[] = {{schema::BlockType::{2}}};\n"
           "  static bool accepts(schema::BlockType kind) {{ return kind == kinds[0]; }}\n"

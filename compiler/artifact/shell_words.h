@@ -7,7 +7,7 @@
 namespace herdc::artifact {
 
 /// The maximum length of a program argument in bytes. Source: Linux, `MAX_ARG_STRLEN` minus the final NUL.
-inline constexpr std::size_t longest_argument = 131071;
+inline constexpr std::size_t max_argument_bytes = 131071;
 
 /// A safely quoted Bash word or part of a word. All data enters generated scripts through this class.
 class ShellWord {

@@ -69,7 +69,7 @@ void Tree::add(Artifact file) {
     size += stored->second.bytes.size();  // the earlier file stays
 }
 
-std::string path_problem(std::string_view path) {
+std::string validate_path(std::string_view path) {
   if (path.size() > max_path) return fmt::format("it is longer than {} bytes", max_path);
   for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/')) {
     if (auto problem = validate_component(path.substr(0, slash)); !problem.empty()) return problem;

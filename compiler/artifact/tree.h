@@ -36,7 +36,7 @@ struct Tree {
 ///
 /// Components must match `[A-Za-z0-9._+-]+`, have at most 255 bytes, and neither start with `-` nor end with
 /// `.`. Git metadata and Windows device names are rejected.
-std::string path_problem(std::string_view path);
+std::string validate_path(std::string_view path);
 
 /// Finds paths that cannot coexist, because they differ only in case or because one is a file and a parent
 /// directory of another. Returns one message per pair.

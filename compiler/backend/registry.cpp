@@ -38,7 +38,7 @@ std::span<const Backend> all() {
   return registered;
 }
 
-void expand(model::Model& model, Origins* provenance) {
+void expand(model::Model& model, ProvenanceGraph* provenance) {
   for (const auto& backend : all())
     if (backend.expand != nullptr) backend.expand(model, provenance);
 }
@@ -73,7 +73,7 @@ void report_ignored_fields(std::span<const Backend> backends, const model::Model
   }
 }
 
-State state(const Input& input, const Compared& compared) {
+State state(const Input& input, const TreeDiff& compared) {
   State resources;
   for (const auto& backend : all())
     if (backend.state != nullptr) backend.state(input, compared, resources);

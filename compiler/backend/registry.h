@@ -13,7 +13,7 @@
 #include "compiler/graph/dependency_graph.h"
 #include "compiler/image/contexts.h"
 #include "compiler/model/model.h"
-#include "compiler/source/origins.h"
+#include "compiler/source/provenance.h"
 
 namespace herdc::backend {
 
@@ -38,7 +38,7 @@ struct Backend {
   /// Reports what `emit` would report for the valid declarations of a model that has errors.
   void (*check)(const model::Model& model, DiagnosticSink& sink) = nullptr;
   /// Appends the resources that the generated files deploy, for `herdc plan`.
-  void (*state)(const Input& input, const Compared& compared, State& state) = nullptr;
+  void (*state)(const Input& input, const TreeDiff& compared, State& state) = nullptr;
   /// Returns whether the backend deploys `declaration`, and must therefore honour all of its fields.
   bool (*claims)(const model::Model& model, const model::Declaration& declaration) = nullptr;
   /// The kinds of all resources that `state` produces.
@@ -51,7 +51,7 @@ struct Backend {
   std::span<const domain::Rule> rules = {};
   /// Adds the declarations that the backend needs other backends to deploy. The model may have errors, and
   /// `provenance` is null unless it is recorded.
-  void (*expand)(model::Model& model, Origins* provenance) = nullptr;
+  void (*expand)(model::Model& model, ProvenanceGraph* provenance) = nullptr;
 };
 
 /// Implements `Backend::claims` for a backend that deploys every declaration of the given kinds.
@@ -64,7 +64,7 @@ bool claims_all(const model::Model&, const model::Declaration& declaration) {
 std::span<const Backend> all();
 
 /// Runs the `expand` of every backend. Call it after lowering and before the checks.
-void expand(model::Model& model, Origins* provenance);
+void expand(model::Model& model, ProvenanceGraph* provenance);
 
 /// Runs every backend and returns the generated files. Their paths are validated when they are written.
 artifact::Tree emit(const Input& input, DiagnosticSink& sink);
@@ -81,7 +81,7 @@ void report_ignored_fields(std::span<const Backend> backends, const model::Model
                            DiagnosticSink& sink);
 
 /// Returns the resources of all backends.
-State state(const Input& input, const Compared& compared);
+State state(const Input& input, const TreeDiff& compared);
 
 /// Returns the resource kinds of all backends, sorted by `summary_rank`.
 const std::vector<const ResourceKind*>& resource_kinds();

@@ -99,7 +99,7 @@ inline std::shared_ptr<const artifact::LineOrigins> origins_of(const artifact::A
 
 /// One revision's generated files and the paths that differ in the other. Backends use it to skip the
 /// properties of unchanged resources.
-struct Compared {
+struct TreeDiff {
   const artifact::Tree& tree;
   const std::set<std::string>& changed;
 
@@ -110,9 +110,5 @@ struct Compared {
     return next != changed.end() && next->starts_with(directory);
   }
 };
-
-// BEGIN transitional names
-using Lines = LineList;
-// END transitional names
 
 }  // namespace herdc::backend

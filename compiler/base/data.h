@@ -48,7 +48,7 @@ struct ParseError {
 
 struct Document {
   Node root;
-  std::vector<ParseError> mistakes;  ///< if not empty, `root` is invalid
+  std::vector<ParseError> errors;  ///< if not empty, `root` is invalid
 };
 
 /// Limits on nesting, and on the number of values that YAML aliases may expand to.

@@ -34,7 +34,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
     const auto [first, fresh] = top.keys.emplace(top.key, top.key_range);
     top.repeated = !fresh;
     if (!fresh)
-      document_.mistakes.push_back(
+      document_.errors.push_back(
           {ParseError::Kind::duplicate_key, top.key_range, top.key, "", first->second});
     return true;
   }
@@ -63,7 +63,7 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
   };
 
   bool stop(Range range, std::string what) {
-    document_.mistakes.push_back({ParseError::Kind::malformed, range, std::move(what)});
+    document_.errors.push_back({ParseError::Kind::malformed, range, std::move(what)});
     return false;
   }
 

@@ -140,7 +140,7 @@ class YamlBuilder : public YAML::EventHandler {
   };
 
   [[noreturn]] void stop(Range range, std::string what, std::string hint) {
-    document_.mistakes.push_back({ParseError::Kind::malformed, range, std::move(what), std::move(hint)});
+    document_.errors.push_back({ParseError::Kind::malformed, range, std::move(what), std::move(hint)});
     throw Stop{};
   }
 
@@ -180,7 +180,7 @@ class YamlBuilder : public YAML::EventHandler {
     if (value == "true" || value == "false") return value == "true";
     if (is_integer(value) || is_decimal(value)) return Node::Number{value};
     if (is_ambiguous_word(value) || is_ambiguous_number(value))
-      document_.mistakes.push_back(
+      document_.errors.push_back(
           {ParseError::Kind::ambiguous, range, value, hint_for(value), {}, likely_meaning(value)});
     return value;
   }
@@ -245,7 +245,7 @@ class YamlBuilder : public YAML::EventHandler {
     auto key = key_text(key_node);
     const auto [first, fresh] = top.keys.emplace(key, key_node.range);
     if (!fresh)
-      document_.mistakes.push_back({ParseError::Kind::duplicate_key, key_node.range, key, "", first->second});
+      document_.errors.push_back({ParseError::Kind::duplicate_key, key_node.range, key, "", first->second});
     else
       std::get<Node::Map>(top.node.data).push_back({std::move(key), key_node.range, std::move(value)});
   }
@@ -254,12 +254,12 @@ class YamlBuilder : public YAML::EventHandler {
     if (const auto* number = std::get_if<Node::Number>(&key.data)) return number->digits;
     if (const auto* truth = std::get_if<bool>(&key.data)) {
       const std::string word = *truth ? "true" : "false";
-      document_.mistakes.push_back({ParseError::Kind::ambiguous,
-                                    key.range,
-                                    word,
-                                    fmt::format("keys must be strings; write \"{}\"", word),
-                                    {},
-                                    fmt::format("\"{}\"", word)});
+      document_.errors.push_back({ParseError::Kind::ambiguous,
+                                  key.range,
+                                  word,
+                                  fmt::format("keys must be strings; write \"{}\"", word),
+                                  {},
+                                  fmt::format("\"{}\"", word)});
       return word;
     }
     const auto* text = std::get_if<std::string>(&key.data);
@@ -306,7 +306,7 @@ Document parse_yaml(std::string_view text) {
   } catch (const Stop&) {
     // The builder has recorded the error.
   } catch (const YAML::Exception& problem) {
-    document.mistakes.push_back(malformed(text, problem));
+    document.errors.push_back(malformed(text, problem));
   }
   return document;
 }

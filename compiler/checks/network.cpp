@@ -167,11 +167,11 @@ class LocalhostCheck {
     // A bare `localhost:PORT` may be a listen address. A URL scheme, or a variable that is named after the
     // owner of the port, shows that the process connects to it.
     for (const auto& [name, text, span] : process_strings(service)) {
-      const auto number = model::own_port_in(text);
+      const auto number = model::loopback_port_in(text);
       if (number && (text.find("://") != std::string::npos || is_named_after_owner(name, *number)))
         check_declared_port(service, *number, span);
     }
-    for (const auto& [number, word] : model::asked_ports(*service))
+    for (const auto& [number, word] : model::probed_ports(*service))
       if (!is_configured_port(model_, service, number) && !check_declared_port(service, number, word->span) &&
           has_known_contents(model_, service.image()))
         check_moved_port(service, number, word->span);
@@ -393,7 +393,7 @@ class HostNameCheck {
   HostNameCheck(const Model& model, DiagnosticSink& sink) : sink_(sink) {
     for (const auto& host : model.hosts) {
       hosts_.insert(host.name);
-      auto& last = last_host_[without_number(host.name)];
+      auto& last = last_host_[strip_trailing_digits(host.name)];
       if (last.empty() || natural_less(last, host.name)) last = host.name;
     }
     for (const auto workload : all<Workload>(model))
@@ -413,7 +413,7 @@ class HostNameCheck {
   /// Reports `ops4:2181` if the hosts are `ops1` to `ops3`.
   void check_host_numbers(Workload workload, const ProcessString& string) {
     for (const auto& endpoint : find_endpoints(string.text)) {
-      const auto series = last_host_.find(without_number(endpoint.host));
+      const auto series = last_host_.find(strip_trailing_digits(endpoint.host));
       if (series == last_host_.end() || hosts_.contains(endpoint.host)) continue;
       if (const auto& [prefix, last] = *series; prefix != endpoint.host && prefix != last)
         sink_
@@ -496,7 +496,7 @@ void check_port_settings(const Model& model, DiagnosticSink& sink) {
 /// Optional: a health check may use only the ports in `ports`.
 void check_health_ports(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model))
-    for (const auto& [number, word] : model::asked_ports(*service))
+    for (const auto& [number, word] : model::probed_ports(*service))
       if (!find_port(service, &PortView::listen, number))
         sink.report(catalog::undeclared_health_port, word->span, service->path, number)
             .about(service->span)

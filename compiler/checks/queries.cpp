@@ -81,7 +81,7 @@ bool is_set_by_image(const Model& model, Workload workload, Span span) {
 
 std::vector<ImageView> image_chain(const Model& model, ImageRef image) {
   std::vector<ImageView> images;
-  for (const auto* declaration : model::with_bases(model, image.raw())) images.emplace_back(*declaration);
+  for (const auto* declaration : model::image_ancestry(model, image.raw())) images.emplace_back(*declaration);
   return images;
 }
 

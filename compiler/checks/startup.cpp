@@ -206,7 +206,7 @@ class StartOrder {
         if (edge.kind != model::EdgeKind::starts) continue;
         earlier_.emplace(edge.from, edge.to);
         later_.emplace(edge.to, edge.from);
-        if (!edge.named_in_after || model::share_a_machine(model, edge.from, edge.to))
+        if (!edge.named_in_after || model::share_a_host(model, edge.from, edge.to))
           enforced_.emplace(edge.from, edge.to);
       }
   }
@@ -249,7 +249,7 @@ class StartOrder {
 
 /// Returns whether `entry` changes the start order on some host, directly or through other services.
 bool has_effect(const Model& model, StartOrder& order, const AfterEntry& entry) {
-  if (model::share_a_machine(model, entry.later, entry.earlier)) return true;
+  if (model::share_a_host(model, entry.later, entry.earlier)) return true;
   std::multimap<HostId, DeclId> earlier_on_host;
   for (const auto id : order.predecessors(entry.earlier))
     for (const auto host : model.hosts_of(id)) earlier_on_host.emplace(host, id);

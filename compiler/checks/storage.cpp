@@ -13,7 +13,7 @@
 namespace herdc::checks {
 namespace {
 
-using model::Mounted;
+using model::HostMount;
 using PathView = model::Typed<std::string>;
 
 // Directories that prepare.sh creates
@@ -49,19 +49,20 @@ void check_prepared_directory(const Model& model, DeclId service, PathView path,
 
 // Directories with two writers
 
-Span host_path_span(const Model& model, const Mounted& mount) {
+Span host_path_span(const Model& model, const HostMount& mount) {
   return VolumeView(model[mount.volume]).host_path().span();
 }
 
-bool writes_overlap(const Mounted& one, const Mounted& other) {
+bool writes_overlap(const HostMount& one, const HostMount& other) {
   if (one.read_only || other.read_only || one.path.empty() || other.path.empty()) return false;
   if (one.service == other.service) return one.path == other.path;
   return is_within(one.path, other.path) || is_within(other.path, one.path);
 }
 
-void report_overlap(const Model& model, const Mounted& first, const Mounted& second, DiagnosticSink& sink) {
+void report_overlap(const Model& model, const HostMount& first, const HostMount& second,
+                    DiagnosticSink& sink) {
   const bool same_volume = first.volume == second.volume;
-  const auto span_of = [&](const Mounted& mount) {
+  const auto span_of = [&](const HostMount& mount) {
     return same_volume ? mount.span : host_path_span(model, mount);
   };
   const auto &service = model[first.service].path, &volume = model[first.volume].path;
@@ -161,7 +162,7 @@ void check_prepared_directories(const Model& model, DiagnosticSink& sink) {
 /// Two writers that do not know about each other can corrupt a directory.
 void check_shared_directories(const Model& model, DiagnosticSink& sink) {
   std::set<std::pair<DeclId, DeclId>> reported;
-  for (const auto& mounts : model::mounted_by_host(model))
+  for (const auto& mounts : model::mounts_by_host(model))
     for (std::size_t i = 0; i < mounts.size(); ++i)
       for (std::size_t k = 0; k < i; ++k) {
         const auto &one = mounts[k], &other = mounts[i];
@@ -201,7 +202,7 @@ void check_persistent_data(const Model& model, DiagnosticSink& sink) {
 
 /// If one volume requires a disk to be mounted, the other volumes on that disk should as well.
 void check_forgotten_requires_mount(const Model& model, DiagnosticSink& sink) {
-  const auto by_host = model::mounted_by_host(model);
+  const auto by_host = model::mounts_by_host(model);
   std::set<DeclId> reported;
   for (std::uint32_t host = 0; host < by_host.size(); ++host) {
     std::vector<PathView> disks;
@@ -225,7 +226,7 @@ void check_forgotten_requires_mount(const Model& model, DiagnosticSink& sink) {
 /// Optional: every host directory must name its disk.
 void check_requires_mount(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
-  for (const auto& mounts : model::mounted_by_host(model))
+  for (const auto& mounts : model::mounts_by_host(model))
     for (const auto& mount : mounts) {
       const VolumeView volume(model[mount.volume]);
       if (volume.host_path().is_set() && !volume.requires_mount() && reported.insert(mount.volume).second)

@@ -64,7 +64,7 @@ std::map<std::string, HostSet> configured_hosts(const Model& model, Workload cli
       for (const auto host : candidates)
         if (mentions_host(string.text, model.hosts[host])) mentioned.insert(host);
       if (!mentioned.empty() && mentioned != HostSet{own})
-        settings[std::string(without_number(string.name))].merge(mentioned);
+        settings[std::string(strip_trailing_digits(string.name))].merge(mentioned);
     }
   return settings;
 }
@@ -244,7 +244,7 @@ class FailureSearch {
       return domains_[index].is_rack && domains_[index].hosts.size() == 1;
     });
     losses_.push_back(describe(outages));
-    losses_.back().more_than_its_parts = has_new_outage && !repeats_a_host;
+    losses_.back().is_minimal = has_new_outage && !repeats_a_host;
   }
 
   Loss describe(const std::set<std::size_t>& outages) const {
@@ -297,7 +297,7 @@ class FailureSearch {
 
 }  // namespace
 
-Result<std::vector<Loss>> losses(const Model& model, std::size_t max_failures) {
+Result<std::vector<Loss>> find_losses(const Model& model, std::size_t max_failures) {
   auto found = FailureSearch(model, max_failures).run();
   if (found.size() > max_losses)
     return Failure{

@@ -16,13 +16,13 @@ struct Loss {
   std::vector<std::string> lost;         ///< services and apps that have no host left
   std::vector<std::string> no_majority;  ///< ensembles that still have members, but no quorum
   std::vector<std::string> cut_off;      ///< workloads that still run, but have lost a dependency
-  bool more_than_its_parts = true;       ///< whether it has an effect that none of its subsets has
+  bool is_minimal = true;                ///< whether it has an effect that none of its subsets has
 };
 
 /// Returns the failures of up to `max_failures` hosts and racks in which every one of them contributes to the
 /// effect, smallest first. Any other failure has the effect of the largest listed one that it contains.
 ///
 /// Fails if there are more than 200,000 results.
-Result<std::vector<Loss>> losses(const model::Model& model, std::size_t max_failures);
+Result<std::vector<Loss>> find_losses(const model::Model& model, std::size_t max_failures);
 
 }  // namespace herdc::checks

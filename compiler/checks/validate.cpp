@@ -10,7 +10,7 @@
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/units.h"
-#include "compiler/types/text_types.h"
+#include "compiler/types/string_types.h"
 
 namespace herdc::checks {
 namespace {
@@ -95,8 +95,8 @@ void validate_raw_names(AppView app, DiagnosticSink& sink) {
   using schema::Scalar;
   const auto check_string = [&](Scalar type, const std::string& text, Span span) {
     if (text.find('\0') != std::string::npos) return;  // reported by the backend, for any string
-    if (const auto problem = sema::text_type_problem(type, text); !problem.empty())
-      sink.report(catalog::bad_text, span, text, sema::text_type_title(type), problem);
+    if (const auto problem = sema::validate_string_type(type, text); !problem.empty())
+      sink.report(catalog::bad_text, span, text, sema::string_type_name(type), problem);
   };
   for (const auto& [name, value] : model::raw_variables(*app))
     check_string(Scalar::app_env_name, name, AnyView(value).key_span());

@@ -53,8 +53,8 @@ std::vector<Diagnostic> without_unreliable_fixes(std::vector<Diagnostic> list, c
     if (!is_syntax_error(d.code) || !d.span.known() || number == catalog::unknown_unit.code.number ||
         std::ranges::any_of(d.fixes, &diagnostics::Fix::safe))
       continue;
-    const bool spreads = number == catalog::unterminated_text.code.number ||
-                         number == catalog::unterminated_block_text.code.number ||
+    const bool spreads = number == catalog::unterminated_string.code.number ||
+                         number == catalog::unterminated_multiline_string.code.number ||
                          number == catalog::unterminated_interpolation.code.number ||
                          number == catalog::other_language.code.number;
     unreliable.emplace(d.span.file, spreads ? whole_file : sources.start(d.span).line);

@@ -12,7 +12,7 @@
 #include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/pipeline/compile.h"
-#include "compiler/types/text_types.h"
+#include "compiler/types/string_types.h"
 
 namespace herdc::cli {
 namespace {
@@ -43,7 +43,7 @@ void add_color(CLI::App& app, Options& options) {
 }
 
 std::string is_date(const std::string& text) {
-  return sema::text_type_problem(schema::Scalar::date, text);
+  return sema::validate_string_type(schema::Scalar::date, text);
 }
 
 void add_today(CLI::App& app, Options& options) {

@@ -98,7 +98,7 @@ output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& 
 }
 
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
-                                                 Environment& environment, Origins* origins) {
+                                                 Environment& environment, ProvenanceGraph* origins) {
   auto run = std::make_unique<CompiledProject>();
   run->root = path_in(project, "");
   run->sink.set_today(options.today);

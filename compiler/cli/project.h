@@ -32,7 +32,8 @@ struct CompiledProject {
 };
 /// Compiles `project` as `options` specify. Records provenance in `origins` unless it is null.
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
-                                                 Environment& environment, Origins* origins = nullptr);
+                                                 Environment& environment,
+                                                 ProvenanceGraph* origins = nullptr);
 
 /// Returns the compiler inputs for `project`, reading from `files`.
 pipeline::Inputs inputs_for(const Project& project, const FileSystem& files, const Options& options);

@@ -6,13 +6,13 @@
 
 namespace herdc::diagnostics {
 
-/// The severity of a diagnostic. `refused` is an error that `allow … because` can suppress, for
+/// The severity of a diagnostic. `deny` is an error that `allow … because` can suppress, for
 /// configurations that are dangerous but occasionally intended.
-enum class Severity { note, warning, refused, error };
+enum class Severity { note, warning, deny, error };
 
 /// Returns true if `severity` prevents output from being generated.
 constexpr bool is_error(Severity severity) {
-  return severity >= Severity::refused;
+  return severity >= Severity::deny;
 }
 
 /// The identity of a diagnostic, printed as HERDnnnn. Numbers are stable and never reused.

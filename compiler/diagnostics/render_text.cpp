@@ -23,7 +23,7 @@ struct Paint {
 std::string_view severity_word(Severity severity) {
   switch (severity) {
     case Severity::error:
-    case Severity::refused:
+    case Severity::deny:
       return "error";
     case Severity::warning:
       return "warning";

@@ -33,7 +33,7 @@ bool covers(const Suppression& suppression, const Diagnostic& diagnostic) {
 std::string message_key(const Diagnostic& diagnostic) {
   auto text = diagnostic.message;
   if (diagnostic.parts.empty())
-    for (const auto& name : diagnostic.made_for)
+    for (const auto& name : diagnostic.instance_names)
       if (!name.empty()) text = replace_all(text, name, "");
   return text;
 }
@@ -92,7 +92,7 @@ std::vector<Diagnostic> merge_repeated_uses(std::vector<Diagnostic> list) {
 
 /// Adds the hint about `allow` to a suppressible error.
 Diagnostic with_suppression_hint(Diagnostic diagnostic) {
-  if (diagnostic.code.severity == Severity::refused)
+  if (diagnostic.code.severity == Severity::deny)
     diagnostic.with_hint(fmt::format("if this is intended, add `allow {} because \"…\"` to the block",
                                      code_text(diagnostic.code)));
   return diagnostic;

@@ -38,7 +38,7 @@ struct Diagnostic {
   std::vector<Part> parts = {};  ///< explains a failed condition
   /// The path and name of the outermost component instance in which the problem occurred. Used to deduplicate
   /// across instances.
-  std::vector<std::string> made_for = {};
+  std::vector<std::string> instance_names = {};
   std::vector<Fix> fixes = {};  ///< alternatives, best first
   /// The block that the diagnostic concerns, if no note points to it. Distinguishes the instances of a
   /// component.
@@ -101,7 +101,7 @@ class DiagnosticSink {
   /// Returns the number of errors that are not suppressed.
   std::size_t errors() const;
   /// Records that the construct at `place` was skipped because of an error that should have been reported.
-  void left_out(Span place) {
+  void mark_skipped(Span place) {
     if (!left_out_) left_out_ = place;
   }
   /// Returns the first skipped construct if no error was reported, which indicates a compiler bug.

@@ -10,7 +10,7 @@ namespace herdc::domain {
 std::optional<Ensemble> ensemble_of(const model::Model& model, const model::Declaration& service) {
   const auto view = model::as<model::ServiceView>(service);
   auto declared = view.ensemble();
-  for (const auto* image : model::with_bases(model, view.image().raw()))
+  for (const auto* image : model::image_ancestry(model, view.image().raw()))
     if (!declared) declared = model::ImageView(*image).ensemble();
   if (!declared) return std::nullopt;
 

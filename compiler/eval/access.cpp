@@ -16,7 +16,7 @@
 #include "compiler/eval/per_host.h"
 #include "compiler/types/declared_names.h"
 #include "compiler/types/renamed.h"
-#include "compiler/types/text_types.h"
+#include "compiler/types/string_types.h"
 
 namespace herdc::sema {
 namespace {
@@ -242,10 +242,11 @@ void report_missing_entry(Evaluator& ev, DeclId id, const schema::Field& field, 
                           const std::string& key, Span span, const Frame& frame) {
   const auto& instance = ev.instance(id);
   const auto is_invalid = [&](const auto& entry) {
-    return !text_type_problem(field.type.key, entry.first).empty();
+    return !validate_string_type(field.type.key, entry.first).empty();
   };
   // An invalid key, such as the port name `HTTP`, has been reported and may be the intended one.
-  if (instance.is_broken() || (is_text_type(field.type.key) && std::ranges::any_of(keys, is_invalid))) return;
+  if (instance.is_broken() || (is_string_type(field.type.key) && std::ranges::any_of(keys, is_invalid)))
+    return;
   for (const auto& assignment : assignments_to(ev, id, field.name))
     if (assignment.removes(key)) {
       ev.report(frame, catalog::removed_block, span,
@@ -370,7 +371,7 @@ EvalResult access_root(Evaluator& ev, const ast::Access& access, std::size_t& ne
     if (first->text != "name")
       return report_unknown_member(ev, "`environment`", first->text, {"name"}, first->span, frame);
     return Value{ev.symbols().environment_name(),
-                 ev.provenance().derive(first->span, {ev.symbols().environment_place()})};
+                 ev.provenance().derive(first->span, {ev.symbols().environment_span()})};
   }
   return evaluate(ev, *access.object, frame);
 }

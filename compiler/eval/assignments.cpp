@@ -148,7 +148,7 @@ Span argument_span(const Evaluator& ev, DeclId id, schema::FieldId field, Span s
 
 const std::string* constant_key(const ast::Key& key) {
   if (const auto* name = std::get_if<ast::Name>(&key.value)) return &name->text;
-  return std::get<ast::Text>(key.value).constant();
+  return std::get<ast::String>(key.value).constant();
 }
 
 Span key_span(const ast::Item& item) {

@@ -48,7 +48,7 @@ void check_conflicting_changes(const std::vector<const BlockDecl*>& changes, Dia
 /// Returns whether `key` is a literal other than `element`. Without this test, a collection and one `change`
 /// for each of its elements would take a quadratic number of steps.
 bool is_other_literal(const ast::Expr& key, std::string_view element) {
-  if (const auto* string = std::get_if<ast::Text>(&key.node))
+  if (const auto* string = std::get_if<ast::String>(&key.node))
     return string->constant() != nullptr && *string->constant() != element;
   const auto* number = std::get_if<ast::Number>(&key.node);
   return number != nullptr && number->unit.empty() && !number->digits.starts_with('0') &&
@@ -64,7 +64,7 @@ std::optional<std::string> evaluate_target_key(Evaluator& ev, const ast::Expr& k
 /// Returns whether `target`, written in `frame`, refers to the instance of `decl` with `key` in `owner`.
 bool matches_target(Evaluator& ev, const Target& target, const Frame& frame, const BlockDecl& decl,
                     std::string_view key, DeclId owner) {
-  if (target.blueprint != &decl) return false;
+  if (target.block_decl != &decl) return false;
   std::string_view name = decl.name.text;
   for (auto step = target.path.rbegin(); step != target.path.rend(); ++step) {
     if (step->name != name) return false;

@@ -4,7 +4,7 @@
 
 #include "compiler/base/git_names.h"
 #include "compiler/dockerfile/ignore_file.h"
-#include "compiler/load/file_trees.h"
+#include "compiler/load/paths.h"
 
 namespace herdc::sema {
 namespace {

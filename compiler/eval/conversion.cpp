@@ -9,12 +9,12 @@
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/eval/merge.h"
 #include "compiler/resolve/components.h"
-#include "compiler/schema/other_words.h"
-#include "compiler/syntax/docker_ports.h"
+#include "compiler/schema/foreign_fields.h"
+#include "compiler/syntax/recovery/docker_ports.h"
 #include "compiler/types/quantity.h"
 #include "compiler/types/renamed.h"
-#include "compiler/types/text_types.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/string_types.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 
@@ -90,7 +90,7 @@ Suggestion key_suggestion(const std::string& key, Scalar scalar, std::string_vie
   for (const auto& candidate : candidates) {
     const bool suggests_other =
         problem.find('`') != std::string_view::npos && problem.find(candidate) == std::string_view::npos;
-    if (candidate != key && text_type_problem(scalar, candidate).empty() &&
+    if (candidate != key && validate_string_type(scalar, candidate).empty() &&
         !(scalar == Scalar::marathon_field && suggests_other))
       return diagnostics::replacing(fmt::format("write `{}`", candidate), key, candidate);
   }
@@ -245,7 +245,7 @@ EvalResult Conversion::convert_choice(const Value& value, const Type& type) {
   if (text == nullptr) {
     const auto word = std::string(ev_.sources().text(span_));
     const bool intended = std::find(type.words.begin(), type.words.end(), word) != type.words.end();
-    report(catalog::wrong_type, span_, name_, type_title(type), describe(value))
+    report(catalog::wrong_type, span_, name_, describe_field_type(type), describe(value))
         .with_hint(intended ? diagnostics::replacing(fmt::format("strings need quotes: \"{}\"", word), word,
                                                      fmt::format("\"{}\"", word))
                             : "");
@@ -259,12 +259,12 @@ EvalResult Conversion::convert_choice(const Value& value, const Type& type) {
 
 bool check_key(Evaluator& ev, const std::string& key, Scalar scalar, Span span, const Frame& frame) {
   if (scalar == Scalar::text) return true;
-  auto problem = text_type_problem(scalar, key);
+  auto problem = validate_string_type(scalar, key);
   if (problem.empty() && scalar == Scalar::path && (key.ends_with(":ro") || key.ends_with(":rw")))
     problem = fmt::format("`{}` is Docker syntax; write `{{ volume = NAME, read_only = true }}`",
                           key.substr(key.size() - 3));
   if (problem.empty()) return true;
-  auto& diagnostic = ev.report(frame, catalog::bad_text, span, key, text_type_title(scalar), problem)
+  auto& diagnostic = ev.report(frame, catalog::bad_text, span, key, string_type_name(scalar), problem)
                          .with_hint(foreign_interpolation(key))
                          .with_hint(key_suggestion(key, scalar, problem));
   if (scalar == Scalar::path) diagnostic.with_hint("the key is the path in the container: \"/data\" = NAME");
@@ -351,13 +351,13 @@ EvalResult Conversion::convert_reference(const Value& value, const Type& type) {
   }
   const auto* text = value.get<std::string>();
   if (id != nullptr && !type.component.empty()) {
-    report(catalog::wrong_type, span_, name_, type_title(type), describe(value))
+    report(catalog::wrong_type, span_, name_, describe_field_type(type), describe(value))
         .with_note(ev_.instance(*id).decl->name.span, "declared here")
         .with_hint(fmt::format("declare one with `{} NAME from {} {{ … }}`",
                                schema::info(type.shapes.front()).name, type.component));
     return std::nullopt;
   }
-  if (text == nullptr) return wrong_type(value, type_title(type));
+  if (text == nullptr) return wrong_type(value, describe_field_type(type));
   const bool image =
       std::find(type.shapes.begin(), type.shapes.end(), schema::BlockType::image) != type.shapes.end();
   const auto name = without_braces(*text);
@@ -375,7 +375,7 @@ EvalResult Conversion::convert_reference(const Value& value, const Type& type) {
             "pin it with `herdc lock`");
     return std::nullopt;
   }
-  report(catalog::wrong_type, span_, name_, type_title(type), describe(value))
+  report(catalog::wrong_type, span_, name_, describe_field_type(type), describe(value))
       .with_hint(diagnostics::replacing(reference_hint(name, type), fmt::format("\"{}\"", *text),
                                         named ? name : ""));
   return std::nullopt;

@@ -10,8 +10,8 @@
 #include "compiler/eval/hosts.h"
 #include "compiler/syntax/units.h"
 #include "compiler/types/quantity.h"
-#include "compiler/types/text_types.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/string_types.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 
@@ -105,7 +105,7 @@ EvalResult Conversion::convert_scalar(const Value& value, Scalar scalar) {
 }
 
 void Conversion::report_wrong_scalar(const Value& value, Scalar scalar) {
-  auto& diagnostic = report_wrong_type(value, scalar_title(scalar));
+  auto& diagnostic = report_wrong_type(value, describe_scalar_type(scalar));
   const auto span = diagnostic.span;
   const bool number = value.get<std::int64_t>() != nullptr || value.get<Decimal>() != nullptr;
   const auto written = ev_.sources().text(span);
@@ -136,7 +136,7 @@ void Conversion::report_wrong_scalar(const Value& value, Scalar scalar) {
       diagnostic.with_hint(fmt::format("the port with this number is named {}", quoted))
           .with_fix("write " + quoted, quoted);
   } else if (number && (scalar == Scalar::text ||
-                        (is_text_type(scalar) && text_type_problem(scalar, written).empty()))) {
+                        (is_string_type(scalar) && validate_string_type(scalar, written).empty()))) {
     // For a param, the error may be in the param's type instead, so the fix is not safe.
     const bool param = frame_.instance.valid() && find_below(*ev_.instance(frame_.instance).decl, name_,
                                                              NameEntry::Kind::param) != nullptr;
@@ -181,7 +181,7 @@ EvalResult Conversion::convert_any_scalar(const Value& value) {
     report_no_string_form(ev_, value, span_, frame_);
     return std::nullopt;
   }
-  report_wrong_type(value, scalar_title(Scalar::scalar))
+  report_wrong_type(value, describe_scalar_type(Scalar::scalar))
       .with_hint(
           value.get<model::List>() != nullptr
               ? "use `join(list, \",\")` to turn a list into a string, or `list[0]` for its first element"
@@ -211,7 +211,7 @@ EvalResult Conversion::convert_files(const std::string& path, Scalar scalar) {
 
 /// Reports a string where another type is expected, and suggests the literal that it resembles.
 EvalResult Conversion::report_wrong_string(const std::string& text, Scalar scalar) {
-  report(catalog::wrong_type, span_, name_, scalar_title(scalar), describe(Value{text, span_}))
+  report(catalog::wrong_type, span_, name_, describe_scalar_type(scalar), describe(Value{text, span_}))
       .with_hint(literal_suggestion(text, scalar));
   return std::nullopt;
 }
@@ -229,11 +229,11 @@ EvalResult Conversion::convert_string(const std::string& text, Scalar scalar) {
     const auto host = find_host(ev_, text, span_, frame_);
     return host ? EvalResult(Value{*host, span_}) : std::nullopt;
   }
-  if (!is_text_type(scalar)) return report_wrong_string(text, scalar);
-  const auto problem = text_type_problem(scalar, text);
+  if (!is_string_type(scalar)) return report_wrong_string(text, scalar);
+  const auto problem = validate_string_type(scalar, text);
   if (problem.empty()) return Value{text, span_};
   if (ev_.sink().has_syntax_error_in(span_)) return std::nullopt;
-  auto& diagnostic = report(catalog::bad_text, span_, text, text_type_title(scalar), problem)
+  auto& diagnostic = report(catalog::bad_text, span_, text, string_type_name(scalar), problem)
                          .with_hint(foreign_interpolation(text));
   if (scalar == Scalar::path && !text.empty() && is_letter(text.front()))
     diagnostic.with_fix({fmt::format("write `/{}`", text), false, {{span_, "/" + text, text}}});

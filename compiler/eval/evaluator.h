@@ -49,7 +49,7 @@ struct FeatureState {
   /// The `host.ordinal` numbers of each service that reads them.
   std::map<DeclId, model::Ordinals> ordinals;
   /// The spans of the ordinals in herd.lock. Loaded only if provenance is recorded.
-  std::optional<OrdinalPlaces> ordinal_spans;
+  std::optional<OrdinalSpans> ordinal_spans;
   /// The strings from data files that each string literal was compared with.
   std::map<const ast::Expr*, std::set<std::string>> compared_strings;
   /// The position of each key in a sub-block or map literal; nullopt if it has a computed key. Without this

@@ -47,7 +47,7 @@ struct ExprVisitor {
     return std::nullopt;
   }
 
-  EvalResult operator()(const ast::Text& node) const {
+  EvalResult operator()(const ast::String& node) const {
     std::string result;
     bool failed = false;
     for (const auto& part : node.parts) {
@@ -148,7 +148,7 @@ struct ExprVisitor {
   EvalResult operator()(const ast::EveryKind& every) const {
     const auto kind = schema::find_kind(every.kind.text);
     const auto* finished = ev.features().model;
-    if (!kind || frame.decl == nullptr || !sees_everything(*frame.decl) || finished == nullptr)
+    if (!kind || frame.decl == nullptr || !is_policy_or_test(*frame.decl) || finished == nullptr)
       return std::nullopt;
     const bool by_path = ev.instances().clusters().size() > 1;
     model::Map found;
@@ -209,7 +209,7 @@ struct ExprVisitor {
   /// Records `left == "literal"` for `report_misspelled_comparisons`, if `left` comes from a data file.
   void record_comparison(const Value& left, const ast::Expr& right) const {
     const auto* string = left.get<std::string>();
-    const auto* literal = std::get_if<ast::Text>(&right.node);
+    const auto* literal = std::get_if<ast::String>(&right.node);
     if (string != nullptr && literal != nullptr && literal->constant() != nullptr &&
         ev.files().is_data(left.span))
       ev.features().compared_strings[&right].insert(*string);
@@ -258,7 +258,7 @@ std::optional<std::string> evaluate_to_string(Evaluator& ev, const ast::Expr& ex
 
 std::optional<std::string> evaluate_key(Evaluator& ev, const ast::Key& key, const Frame& frame) {
   if (const auto* name = std::get_if<ast::Name>(&key.value)) return name->text;
-  const auto value = ExprVisitor{ev, key.span, frame}(std::get<ast::Text>(key.value));
+  const auto value = ExprVisitor{ev, key.span, frame}(std::get<ast::String>(key.value));
   return value ? std::optional(*value->get<std::string>()) : std::nullopt;
 }
 
@@ -271,7 +271,7 @@ std::optional<std::vector<Iteration>> iterate(Evaluator& ev, const ast::ForClaus
   }
   if (const auto* map = source.get<model::Map>()) {
     for (const auto& [key, value] : *map)
-      iterations.emplace_back(Value{key, ev.provenance().derive(loop.source.span, {value.key_place()})},
+      iterations.emplace_back(Value{key, ev.provenance().derive(loop.source.span, {value.key_span()})},
                               value);
     return iterations;
   }
@@ -301,7 +301,7 @@ std::optional<std::string> element_key(Evaluator& ev, const Value& key, Span spa
 
 void report_misspelled_comparisons(Evaluator& ev) {
   for (const auto& [expr, strings] : ev.features().compared_strings) {
-    const auto& literal = *std::get<ast::Text>(expr->node).constant();
+    const auto& literal = *std::get<ast::String>(expr->node).constant();
     if (strings.contains(literal)) continue;
     const auto suggestion = did_you_mean(literal, {strings.begin(), strings.end()});
     if (suggestion.sure)

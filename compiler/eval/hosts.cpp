@@ -14,7 +14,7 @@
 #include "compiler/eval/fields.h"
 #include "compiler/eval/instantiate.h"
 #include "compiler/types/host_pattern.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -45,7 +45,7 @@ Suggestion unknown_host_hint(Evaluator& ev, const std::string& name, const Frame
   const auto names = key_list(ev.hosts().by_name());
   std::string last;
   for (const auto& known : names)
-    if (in_range && without_number(known) == without_number(name) &&
+    if (in_range && strip_trailing_digits(known) == strip_trailing_digits(name) &&
         (last.empty() || natural_less(last, known)))
       last = known;
   if (!last.empty()) return fmt::format("the last host with this prefix is `{}`", last);
@@ -200,7 +200,7 @@ model::Ordinals locked_ordinals(Evaluator& ev, DeclId service) {
   if (ev.lock().ordinals.empty()) return {};
   std::set<std::string> hosts;
   for (const auto host : hosts_of(ev, service)) hosts.insert(ev.hosts()[host].name);
-  Present present{tree_names(ev), {}};
+  CurrentNames present{tree_names(ev), {}};
   for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
     if (ev.instance(id).kind() == schema::BlockType::service) present.services.insert(emitted_name(ev, id));
   return earlier_ordinals(ev.lock(), tree, name, hosts, present);
@@ -213,7 +213,7 @@ void record_ordinal_inputs(Evaluator& ev, DeclId service) {
   const auto cluster = ev.instances().cluster_of(service);
   if (!lock || !cluster.valid()) return;
   auto& spans = ev.features().ordinal_spans;
-  if (!spans) spans = ordinal_places(ev.sources()[*lock].text, *lock);
+  if (!spans) spans = ordinal_spans(ev.sources()[*lock].text, *lock);
   const auto cluster_name = emitted_name(ev, cluster), name = emitted_name(ev, service);
   const auto tree = tree_name(cluster_name, ev.symbols().environment_name());
   for (const auto& [row, span] : *spans)

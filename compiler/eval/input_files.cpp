@@ -7,7 +7,7 @@
 #include "compiler/base/git_text.h"
 #include "compiler/base/utf8.h"
 #include "compiler/dockerfile/git_ignore.h"
-#include "compiler/load/file_trees.h"
+#include "compiler/load/paths.h"
 
 namespace herdc::sema {
 
@@ -137,7 +137,8 @@ data::Document parse_document(std::string_view text, DataFormat format) {
 
 InputFiles::Location InputFiles::locate(const std::string& path, Span span, const Module* module) const {
   const bool standard = module != nullptr && module->is_standard();
-  return {standard ? standard_ : project_, standard, beside(source_path(sources_, span, standard), path)};
+  return {standard ? standard_ : project_, standard,
+          resolve_relative_path(source_path(sources_, span, standard), path)};
 }
 
 Result<model::Files> InputFiles::read_path(const std::string& path, Span span, const Module* module) {
@@ -177,7 +178,7 @@ Result<model::InputFileId> InputFiles::read_single(const std::string& path, Span
 
 Suggestion InputFiles::suggest_path(const std::string& path, Span span, const Module* module) const {
   const auto target = locate(path, span, module);
-  return target.path ? near_file(target.files, *target.path) : Suggestion("");
+  return target.path ? suggest_file(target.files, *target.path) : Suggestion("");
 }
 
 Result<model::Files> InputFiles::read_all(const Location& location, const Result<ContextListing>& listing) {
@@ -226,9 +227,8 @@ Result<EvalResult> InputFiles::read_data(const std::string& path, DataFormat for
 EvalResult InputFiles::parse_data(const model::InputFile& file, DataFormat format) {
   data_sources_.insert(file.source);
   const auto document = parse_document(file.bytes, format);
-  for (const auto& error : document.mistakes)
-    report_parse_error(error, file.source, file.path, format, sink_);
-  if (!document.mistakes.empty()) return std::nullopt;
+  for (const auto& error : document.errors) report_parse_error(error, file.source, file.path, format, sink_);
+  if (!document.errors.empty()) return std::nullopt;
   if (!budget_.spend_bytes(data_size(document.root), {file.source, 0, 0})) return std::nullopt;
   DataConverter converter(file.source, sink_);
   auto value = converter.convert(document.root);

@@ -12,7 +12,7 @@
 #include "compiler/eval/context_files.h"
 #include "compiler/eval/thunk.h"
 #include "compiler/model/model.h"
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 namespace herdc::sema {
 

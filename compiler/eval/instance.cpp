@@ -77,10 +77,10 @@ const Member* InstanceTable::find_collection_without(const model::Map& elements,
 }
 
 void InstanceTable::note_instance(DeclId id, Span span, diagnostics::Diagnostic& diagnostic) const {
-  std::vector<model::MadeBlock> blocks;
+  std::vector<model::InstanceInfo> blocks;
   for (; id.valid(); id = (*this)[id].owner) {
     const auto& instance = (*this)[id];
-    model::MadeBlock block{
+    model::InstanceInfo block{
         instance.title(), instance.path, instance.default_name, instance.decl->name.span, {}, {}};
     for (const auto& layer : instance.layers)
       if (layer.decl != instance.decl)

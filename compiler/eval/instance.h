@@ -8,7 +8,7 @@
 
 #include "compiler/diagnostics/sink.h"
 #include "compiler/eval/thunk.h"
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 namespace herdc::sema {
 

@@ -50,7 +50,7 @@ DeclId add_instance(Evaluator& ev, Instance instance) {
     ev.budget().exceed(decl.name.span, fmt::format("{} declarations", limit), "instances");
     return {};
   }
-  for (const auto* component : chain_of(decl)) instance.layers.push_back({component, {}});
+  for (const auto* component : lower_layers(decl)) instance.layers.push_back({component, {}});
   instance.layers.push_back({&decl, instance.owner});
   const auto& name = decl.name.text;
   instance.path =
@@ -135,7 +135,7 @@ std::vector<const BlockDecl*> unused_components(const Evaluator& ev) {
     for (const auto& layer : instance.layers)
       if (layer.decl->is_component()) used.insert(layer.decl);
   std::vector<const BlockDecl*> unused;
-  for (const auto& decl : ev.symbols().project->blueprints)
+  for (const auto& decl : ev.symbols().project->block_decls)
     if (decl.is_component() && !used.contains(&decl)) unused.push_back(&decl);
   std::set<const BlockDecl*> bases;
   for (const auto* component : unused) bases.insert(component->component);

@@ -230,7 +230,7 @@ EvalResult apply_assignment(Evaluator& ev, const schema::Type& type, std::string
     return std::nullopt;  // A sub-block for any other type is reported by name resolution.
   }
   HERDC_ASSERT(assignment.expr != nullptr, "a removal is applied by the caller");
-  if (holds_unordered(*assignment.expr, type)) return std::nullopt;  // reported by name resolution
+  if (has_misplaced_unordered(*assignment.expr, type)) return std::nullopt;  // reported by name resolution
   const auto value = evaluate(ev, *assignment.expr, frame);
   if (!value) return std::nullopt;
   if (value->is_none()) return current;

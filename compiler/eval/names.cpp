@@ -127,7 +127,7 @@ EvalResult evaluate_symbol(Evaluator& ev, const NameEntry& entry, const std::str
     case NameEntry::Kind::component:
       return not_a_value("component",
                          fmt::format("instantiate it with `{} NAME from {} {{ … }}`",
-                                     schema::info(entry.blueprint->kind).name, path_of(*entry.blueprint)));
+                                     schema::info(entry.block_decl->kind).name, path_of(*entry.block_decl)));
     case NameEntry::Kind::environment:
       return not_a_value("environment", "use `environment.name` to get the name of the selected environment");
     case NameEntry::Kind::package:

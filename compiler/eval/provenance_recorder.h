@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "compiler/model/value.h"
-#include "compiler/source/origins.h"
+#include "compiler/source/provenance.h"
 
 namespace herdc::sema {
 
@@ -21,7 +21,7 @@ inline bool is_container(const model::Value& value) {
 /// the other elements. All functions do nothing until `enable` is called.
 class ProvenanceRecorder {
  public:
-  void enable(Origins& graph) { graph_ = &graph; }
+  void enable(ProvenanceGraph& graph) { graph_ = &graph; }
   bool enabled() const { return graph_ != nullptr; }
   /// Returns `span` with `inputs` added to its provenance.
   Span derive(Span span, std::span<const Span> inputs) const {
@@ -73,7 +73,7 @@ class ProvenanceRecorder {
   Scope close_scope();
   void derive_elements(model::Value& value, const std::vector<Span>& inputs) const;
 
-  Origins* graph_ = nullptr;
+  ProvenanceGraph* graph_ = nullptr;
   std::vector<Scope> scopes_;
 };
 

@@ -32,7 +32,7 @@ bool is_literal(const ast::Expr& expr) {
     return std::ranges::all_of(list->items, is_literal);
   if (const auto* map = std::get_if<ast::Map>(&expr.node))
     return std::ranges::all_of(map->entries, is_literal, &ast::MapEntry::value);
-  if (const auto* string = std::get_if<ast::Text>(&expr.node)) return string->constant() != nullptr;
+  if (const auto* string = std::get_if<ast::String>(&expr.node)) return string->constant() != nullptr;
   if (const auto* negate = std::get_if<ast::Negate>(&expr.node)) return is_literal(*negate->operand);
   return std::holds_alternative<ast::None>(expr.node) || std::holds_alternative<ast::Bool>(expr.node) ||
          std::holds_alternative<ast::Number>(expr.node);
@@ -167,7 +167,7 @@ std::vector<diagnostics::Diagnostic> run_test(Evaluator& ev, const TestBlock& te
   ev.features().emitted = &emitted;
   auto& sink = ev.sink();
   const auto start = sink.mark();
-  if (const auto id = instantiate_test(ev, *test.blueprint); id.valid())
+  if (const auto id = instantiate_test(ev, *test.block_decl); id.valid())
     for_each_requirement(ev, id, [&](const ast::Require& require, const Frame& frame) {
       const auto mark = sink.mark();
       auto result = evaluate_requirement(ev, require, frame);

@@ -19,7 +19,7 @@ struct DependencyGraph {
   std::map<model::DeclId, std::vector<Span>> order_origins;
 
   /// Returns the entry of `order_origins` for `id`, or an empty list.
-  const std::vector<Span>& places_of_waits(model::DeclId id) const {
+  const std::vector<Span>& order_origins_for(model::DeclId id) const {
     static const std::vector<Span> none;
     const auto found = order_origins.find(id);
     return found == order_origins.end() ? none : found->second;

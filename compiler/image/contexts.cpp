@@ -8,9 +8,9 @@
 #include "compiler/artifact/lines.h"
 #include "compiler/base/hash.h"
 #include "compiler/base/text.h"
-#include "compiler/image/own_dockerfile.h"
 #include "compiler/image/recipe.h"
 #include "compiler/image/steps.h"
+#include "compiler/image/user_dockerfile.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/views.h"
 
@@ -39,7 +39,7 @@ class ContextBuilder {
   void check_all() {
     for (const auto kind : {schema::BlockType::base, schema::BlockType::image})
       for (const auto id : model_.of_kind(kind)) result_.references[id] = model_[id].name;
-    for (const auto id : sound_of_kind(model_, schema::BlockType::image)) {
+    for (const auto id : valid_of_kind(model_, schema::BlockType::image)) {
       Context context;
       context.files = files_of(id);
       check_paths(model_[id], context);
@@ -105,9 +105,9 @@ class ContextBuilder {
     const auto path_in_context = [&](const model::InputFile& file) {
       return file.path.substr(directory.size());
     };
-    Surroundings surroundings{image.span, image.name, {}, registries(), [&](const std::string& name) {
-                                return reference_named(name);
-                              }};
+    DockerfileContext surroundings{image.span, image.name, {}, registries(), [&](const std::string& name) {
+                                     return reference_named(name);
+                                   }};
     for (const auto id : named.files)
       surroundings.context[path_in_context(model_.files[id])] = sources_[model_.files[id].source].text;
     std::vector<Artifact> files;
@@ -126,10 +126,10 @@ class ContextBuilder {
   /// Rewrites a user-written Dockerfile. It keeps its name, because the context may contain other
   /// Dockerfiles.
   Artifact rewritten_dockerfile(const Declaration& image, const std::string& path,
-                                const Surroundings& surroundings, FileId source) {
+                                const DockerfileContext& surroundings, FileId source) {
     artifact::Lines lines(Span{source, 0, 0});
     lines.add(banner, image.span);
-    lines.append(own_dockerfile(sources_, source, surroundings, sink_));
+    lines.append(rewrite_user_dockerfile(sources_, source, surroundings, sink_));
     return lines.finish(path, owner_of(image), false);
   }
 
@@ -153,7 +153,7 @@ class ContextBuilder {
   void check_paths(const Declaration& image, const Context& context) {
     std::set<std::string> seen;
     for (const auto& file : context.files) {
-      auto problem = artifact::path_problem(file.path);
+      auto problem = artifact::validate_path(file.path);
       if (problem.empty() && !seen.insert(to_lower(file.path)).second)
         problem = "another file has the same name";
       if (!problem.empty())

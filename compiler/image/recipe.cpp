@@ -9,7 +9,7 @@
 #include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/commands.h"
 #include "compiler/dockerfile/secrets.h"
-#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/quoting.h"
 #include "compiler/image/steps.h"
 #include "compiler/model/views.h"
 
@@ -45,9 +45,9 @@ class RecipeBuilder {
  private:
   void add(std::string_view keyword, std::string rest, std::vector<Span> origins) {
     const auto size = keyword.size() + 1 + rest.size();
-    if (size > longest_dockerfile_line)
+    if (size > max_dockerfile_line_bytes)
       sink_.report(catalog::dockerfile_line_too_long, origins[0], keyword, size)
-          .with_label(fmt::format("the limit is {} bytes", longest_dockerfile_line));
+          .with_label(fmt::format("the limit is {} bytes", max_dockerfile_line_bytes));
     recipe_.instructions.push_back({keyword, std::move(rest), std::move(origins)});
   }
 

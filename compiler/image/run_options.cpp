@@ -7,8 +7,8 @@
 #include <limits>
 
 #include "compiler/image/data_owner.h"
-#include "compiler/image/dockerfile_words.h"
 #include "compiler/image/limits.h"
+#include "compiler/image/quoting.h"
 
 namespace herdc::image {
 namespace {

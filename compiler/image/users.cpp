@@ -37,7 +37,7 @@ Users users_of(const model::Model& model, DeclId image) {
   return users;
 }
 
-std::vector<Span> places_of_only_user(const model::Model& model, DeclId image) {
+std::vector<Span> origins_of_only_user(const model::Model& model, DeclId image) {
   const auto users = users_of(model, image);
   if (users.empty() || !is_on_demand(model, image)) return {};
   const auto& [user, reference] = *users.begin();

@@ -14,6 +14,6 @@ Users users_of(const model::Model& model, model::DeclId image);
 
 /// Returns the spans of the only reference to `image` and of its declaration, if the image is generated only
 /// because of that reference. The result is empty otherwise.
-std::vector<Span> places_of_only_user(const model::Model& model, model::DeclId image);
+std::vector<Span> origins_of_only_user(const model::Model& model, model::DeclId image);
 
 }  // namespace herdc::image

@@ -5,7 +5,7 @@
 #include "compiler/base/git_text.h"
 #include "compiler/base/hash.h"
 #include "compiler/base/json.h"
-#include "compiler/load/file_trees.h"
+#include "compiler/load/paths.h"
 #include "compiler/types/declared_names.h"
 
 namespace herdc::sema {
@@ -29,7 +29,7 @@ std::string validate_manifest(const json::Value& document) {
   const auto name = text_member(document, "name");
   if (name.empty()) return "missing `name`";
   if (is_root(name)) return fmt::format("the name `{}` is reserved", name);
-  if (const auto problem = declared_name_problem(name); !problem.empty())
+  if (const auto problem = validate_declared_name(name); !problem.empty())
     return fmt::format("invalid name `{}`: {}", name, problem);
   return text_member(document, "version").empty() ? "missing `version`" : "";
 }

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "compiler/base/text.h"
-#include "compiler/load/file_trees.h"
 #include "compiler/load/packages.h"
+#include "compiler/load/paths.h"
 #include "compiler/schema/schema.h"
 #include "compiler/syntax/parse.h"
 
@@ -79,7 +79,7 @@ class Loader {
 
   void follow(const std::string& from, const Use& use) {
     const auto span = use.span;
-    const auto path = use.path.starts_with('/') ? std::nullopt : beside(from, use.path);
+    const auto path = use.path.starts_with('/') ? std::nullopt : resolve_relative_path(from, use.path);
     if (const auto problem = check_path(path); !problem.empty()) {
       sink_.report(catalog::cannot_use, span, use.path, problem);
       missing_files_ = true;
@@ -156,7 +156,7 @@ class Loader {
       failed_[path] = &sink_
                            .report(catalog::cannot_use, use, path,
                                    reason.starts_with(again) ? reason.substr(again.size()) : reason)
-                           .with_hint(near_file(files_, path));
+                           .with_hint(suggest_file(files_, path));
     else
       sink_.report(catalog::cannot_read, use, reason);
   }

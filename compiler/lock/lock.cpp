@@ -203,8 +203,8 @@ Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink) {
   return lock;
 }
 
-OrdinalPlaces ordinal_places(std::string_view text, FileId file) {
-  OrdinalPlaces spans;
+OrdinalSpans ordinal_spans(std::string_view text, FileId file) {
+  OrdinalSpans spans;
   const auto document = data::parse_json(text);
   const auto entries = [](const data::Node& node) {
     const auto* map = std::get_if<data::Node::Map>(&node.data);
@@ -291,7 +291,7 @@ bool includes(const model::Ordinals& all, const model::Ordinals& some) {
 }  // namespace
 
 model::Ordinals earlier_ordinals(const Lock& lock, const std::string& tree, const std::string& service,
-                                 const std::set<std::string>& hosts, const Present& present) {
+                                 const std::set<std::string>& hosts, const CurrentNames& present) {
   std::vector<const model::Ordinals*> found;
   for (const auto& [other_tree, services] : lock.ordinals)
     for (const auto& [other, rows] : services) {

@@ -47,14 +47,14 @@ Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink);
 std::string write_lock(const Lock& lock);
 
 /// The spans of the ordinals in herd.lock, by output tree, service and host.
-using OrdinalPlaces = std::map<std::array<std::string, 3>, Span>;
-OrdinalPlaces ordinal_places(std::string_view text, FileId file);
+using OrdinalSpans = std::map<std::array<std::string, 3>, Span>;
+OrdinalSpans ordinal_spans(std::string_view text, FileId file);
 
 /// Parses images/built.json, which images/build.sh writes. Returns the builds by image name.
 Result<std::map<std::string, model::Build>> parse_builds(std::string_view text);
 
 /// The names that currently exist, used to detect renames.
-struct Present {
+struct CurrentNames {
   std::set<std::string> trees;     ///< of all clusters and environments
   std::set<std::string> services;  ///< of the current tree
 };
@@ -63,7 +63,7 @@ struct Present {
 /// A candidate is a lock entry that shares a host with `hosts` and whose service or tree no longer exists.
 /// Returns an empty map if there is none, or if the candidates disagree.
 model::Ordinals earlier_ordinals(const Lock& lock, const std::string& tree, const std::string& service,
-                                 const std::set<std::string>& hosts, const Present& present);
+                                 const std::set<std::string>& hosts, const CurrentNames& present);
 
 /// Returns `known` extended with the new `hosts`, which receive the next unused ordinals in order.
 model::Ordinals assign_ordinals(const model::Ordinals& known, const std::vector<std::string>& hosts);

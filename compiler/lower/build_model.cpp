@@ -14,8 +14,8 @@
 #include "compiler/lower/edges.h"
 #include "compiler/model/views.h"
 #include "compiler/types/declared_names.h"
-#include "compiler/types/text_types.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/string_types.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -68,11 +68,12 @@ model::AppView owning_app(const Model& model, const Declaration& declaration) {
 /// parts are valid.
 void check_emitted_name(Evaluator& ev, const Model& model, DeclId id) {
   const auto& declaration = model[id];
-  if (!declared_name_problem(ev.instance(id).decl->name.text).empty()) return;  // reported by name resolution
+  if (!validate_declared_name(ev.instance(id).decl->name.text).empty())
+    return;  // reported by name resolution
   const auto app = model::as<model::AppView>(declaration);
   const auto name = app.group().is_set() ? emitted_name(ev, id) : declaration.name;  // without the group
-  auto problem = app || owning_app(model, declaration) ? text_type_problem(schema::Scalar::app_name, name)
-                                                       : declared_name_problem(name);
+  auto problem = app || owning_app(model, declaration) ? validate_string_type(schema::Scalar::app_name, name)
+                                                       : validate_declared_name(name);
   if (problem.empty() && declaration.name.size() > max_name_length)
     problem = fmt::format("together with its group, it is longer than {} characters", max_name_length);
   if (!problem.empty())

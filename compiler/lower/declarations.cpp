@@ -33,7 +33,7 @@ std::string field_list(const FieldIds& fields) {
 std::string varying_hint(schema::BlockType owner_type) {
   if (owner_type == BlockType::port) return "only the `address` of a port can vary by host";
   const auto& owner = schema::info(owner_type);
-  if (!owner.declares) return fmt::format("`{}` must be the same on all hosts", owner.name);
+  if (!owner.is_kind) return fmt::format("`{}` must be the same on all hosts", owner.name);
   FieldIds varying;
   std::ranges::copy_if(owner.fields, std::back_inserter(varying),
                        [](schema::FieldId field) { return schema::info(field).is(schema::varies); });

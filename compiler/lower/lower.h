@@ -7,7 +7,7 @@
 
 #include "compiler/lock/lock.h"
 #include "compiler/model/model.h"
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 /// Lowering turns the evaluated program into the model that checks and backends read. `Session` runs it.
 namespace herdc::sema {

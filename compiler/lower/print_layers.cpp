@@ -10,7 +10,7 @@
 #include "compiler/eval/describe.h"
 #include "compiler/eval/expressions.h"
 #include "compiler/eval/merge.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {

@@ -88,14 +88,14 @@ Session::Session(const Program& program, const BuildConfig& config, const Lock& 
       lock_(lock),
       sources_(sources),
       sink_(sink),
-      symbols_(outline(program, sink)),
+      symbols_(collect_symbols(program, sink)),
       ev_(symbols_, lock, project, standard, sources, limits, sink) {}
 
 Lowered Session::lower() {
   Lowered result;
   result.lock = lock_;
   link(symbols_, sink_);
-  const bool configured = choose(symbols_, config_, sources_, sink_);
+  const bool configured = apply_build_config(symbols_, config_, sources_, sink_);
   references_ = resolve(symbols_, sink_);
   check_cluster_declarations(symbols_, sink_);
   check_package_digests(program_, lock_, sink_);

@@ -18,7 +18,7 @@ class Session {
   Session& operator=(const Session&) = delete;
 
   /// Records in `graph` what each value of the model is computed from. Call it before `lower`.
-  void keep_origins(Origins& graph) { ev_.provenance().enable(graph); }
+  void record_provenance(ProvenanceGraph& graph) { ev_.provenance().enable(graph); }
 
   /// Resolves names, evaluates every field of every declaration, and builds the model. Call it once.
   ///

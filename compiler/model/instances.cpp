@@ -32,8 +32,8 @@ std::string made_from_note(std::string_view title, std::size_t more) {
 }
 
 /// Returns the declaration and its owners, innermost first.
-std::vector<MadeBlock> blocks_of(const Model& model, DeclId id) {
-  std::vector<MadeBlock> blocks;
+std::vector<InstanceInfo> blocks_of(const Model& model, DeclId id) {
+  std::vector<InstanceInfo> blocks;
   for (; id.valid(); id = model[id].owner) {
     const auto& d = model[id];
     blocks.push_back(
@@ -120,7 +120,7 @@ std::map<Span, Instances> instances_of(const Model& model) {
 
 }  // namespace
 
-void note_instances(const std::vector<MadeBlock>& blocks, Span span, Diagnostic& diagnostic,
+void note_instances(const std::vector<InstanceInfo>& blocks, Span span, Diagnostic& diagnostic,
                     std::size_t more) {
   for (const auto& block : blocks) {
     const bool changed = is_in_any(span, block.changes);
@@ -128,7 +128,7 @@ void note_instances(const std::vector<MadeBlock>& blocks, Span span, Diagnostic&
     if (!has_note_at(diagnostic, block.span))
       diagnostic.with_note(block.span, changed ? fmt::format("in {}, which this block modifies", block.title)
                                                : made_from_note(block.title, more));
-    diagnostic.made_for = {block.path, block.name};
+    diagnostic.instance_names = {block.path, block.name};
     if (!changed) span = block.span;
   }
 }
@@ -137,7 +137,7 @@ void name_instances(const Model& model, std::size_t mark, DiagnosticSink& sink) 
   if (sink.mark() == mark) return;
   const auto all = instances_of(model);
   for (auto& diagnostic : sink.take_since(mark)) {
-    const auto owners = std::exchange(diagnostic.made_for, {});
+    const auto owners = std::exchange(diagnostic.instance_names, {});
     for (const auto& [body, instances] : all)
       if (is_inside(diagnostic.span, body))
         instances.note(model, owners.empty() ? "" : owners.front(), diagnostic);

@@ -9,7 +9,7 @@
 namespace herdc::model {
 
 /// A declaration as it is named in the notes of a diagnostic about one of its components.
-struct MadeBlock {
+struct InstanceInfo {
   std::string title;  ///< "service `mine.web`"
   std::string path;
   std::string name;
@@ -22,7 +22,7 @@ struct MadeBlock {
 /// instantiates it, through any components in between.
 ///
 /// `blocks` is the affected declaration followed by its owners. `more` counts other affected instances.
-void note_instances(const std::vector<MadeBlock>& blocks, Span span, diagnostics::Diagnostic& diagnostic,
+void note_instances(const std::vector<InstanceInfo>& blocks, Span span, diagnostics::Diagnostic& diagnostic,
                     std::size_t more = 0);
 
 /// Applies `note_instances` to the diagnostics reported since `mark`. A diagnostic is attributed to the
@@ -34,7 +34,7 @@ void name_instances(const model::Model& model, std::size_t mark, DiagnosticSink&
 inline void attach_owner(const Declaration& declaration, std::size_t mark, DiagnosticSink& sink) {
   if (sink.mark() == mark) return;
   for (auto& found : sink.take_since(mark)) {
-    if (found.code.severity == diagnostics::Severity::refused) found.made_for = {declaration.path};
+    if (found.code.severity == diagnostics::Severity::deny) found.instance_names = {declaration.path};
     sink.add(std::move(found));
   }
 }

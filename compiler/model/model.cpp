@@ -61,7 +61,7 @@ void index_kinds(Model& model) {
   model.by_kind.clear();
   std::vector<std::vector<DeclId>> by_kind;
   for (const auto& shape : schema::all_block_types())
-    by_kind.push_back(shape.declares ? model.of_kind(shape.shape) : std::vector<DeclId>{});
+    by_kind.push_back(shape.is_kind ? model.of_kind(shape.shape) : std::vector<DeclId>{});
   model.by_kind = std::move(by_kind);
 }
 
@@ -69,12 +69,12 @@ std::vector<HostId> Model::hosts_of(DeclId id) const {
   return host_list(declarations[id]).to_vector();
 }
 
-Span place(const Declaration& d, schema::FieldId field) {
+Span field_span(const Declaration& d, schema::FieldId field) {
   const auto* value = d.find(field);
   return value != nullptr && value->span.known() ? value->span : d.span;
 }
 
-std::vector<DeclId> sound_of_kind(const Model& model, schema::BlockType kind) {
+std::vector<DeclId> valid_of_kind(const Model& model, schema::BlockType kind) {
   if (std::ranges::all_of(model.declarations, &Declaration::valid)) return model.of_kind(kind);
   std::multimap<DeclId, DeclId> users;
   for (const auto& edge : model.edges)

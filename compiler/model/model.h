@@ -141,11 +141,11 @@ void index_kinds(Model& model);
 
 /// Returns the span of a field's value, or that of the declaration if the field is absent. This is for fields
 /// that are chosen at run time; otherwise use views.h.
-Span place(const Declaration& declaration, schema::FieldId field);
+Span field_span(const Declaration& declaration, schema::FieldId field);
 
 /// Works like `Model::of_kind`, but skips declarations that are invalid or that use an invalid image, volume
 /// or secret, directly or indirectly.
-std::vector<DeclId> sound_of_kind(const Model& model, schema::BlockType kind);
+std::vector<DeclId> valid_of_kind(const Model& model, schema::BlockType kind);
 
 /// Returns the entry for `host` if `value` is a `PerHost`, and `value` itself otherwise.
 const Value& for_host(const Value& value, HostId host);

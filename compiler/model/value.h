@@ -94,7 +94,7 @@ struct Value {
   }
   bool is_none() const { return std::holds_alternative<std::monostate>(data); }
   /// Returns the span of the key, or that of the value if there is none.
-  Span key_place() const { return key.known() ? key : span; }
+  Span key_span() const { return key.known() ? key : span; }
 };
 
 /// Wraps a list, map, record, file set or per-host table in a value.

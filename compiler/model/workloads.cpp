@@ -18,12 +18,12 @@ std::optional<TakenPort> taken_port(const Model& model, const Declaration& servi
                    port.address().at(host).value_or(fallback)};
 }
 
-bool meet(const TakenPort& left, const TakenPort& right) {
+bool ports_conflict(const TakenPort& left, const TakenPort& right) {
   return left.protocol == right.protocol && left.number == right.number &&
          (left.address == right.address || left.address == everywhere || right.address == everywhere);
 }
 
-std::optional<std::int64_t> own_port_in(std::string_view text) {
+std::optional<std::int64_t> loopback_port_in(std::string_view text) {
   for (const std::string_view name : {"localhost:", "127.0.0.1:"}) {
     const auto at = text.find(name);
     if (at == std::string_view::npos) continue;
@@ -33,21 +33,22 @@ std::optional<std::int64_t> own_port_in(std::string_view text) {
   return std::nullopt;
 }
 
-const Map::value_type* port_by(const Declaration& service, schema::FieldId id, std::int64_t number) {
+const Map::value_type* find_port_by_number(const Declaration& service, schema::FieldId id,
+                                           std::int64_t number) {
   for (const auto& entry : as<ServiceView>(service).ports().items())
     if (Typed<std::int64_t>(PortView(entry.second)->find(id)) == number) return &entry;
   return nullptr;
 }
 
-std::vector<AskedPort> asked_ports(const Declaration& service) {
-  std::vector<AskedPort> ports;
+std::vector<ProbedPort> probed_ports(const Declaration& service) {
+  std::vector<ProbedPort> ports;
   for (const auto word : as<ServiceView>(service).health().command())
-    if (const auto number = own_port_in(*word)) ports.push_back({*number, word.raw()});
+    if (const auto number = loopback_port_in(*word)) ports.push_back({*number, word.raw()});
   return ports;
 }
 
-std::vector<std::vector<Mounted>> mounted_by_host(const Model& model) {
-  std::vector<std::vector<Mounted>> result(model.hosts.size());
+std::vector<std::vector<HostMount>> mounts_by_host(const Model& model) {
+  std::vector<std::vector<HostMount>> result(model.hosts.size());
   for (const auto service : all<ServiceView>(model))
     for (const auto& [target, mount] : service.mounts()) {
       const auto path = as<VolumeView>(model, mount.volume()).host_path();
@@ -58,7 +59,7 @@ std::vector<std::vector<Mounted>> mounted_by_host(const Model& model) {
   return result;
 }
 
-std::vector<const Declaration*> with_bases(const Model& model, const Value* image) {
+std::vector<const Declaration*> image_ancestry(const Model& model, const Value* image) {
   std::vector<const Declaration*> images;
   for (auto next = as<ImageView>(model, Typed<DeclId>(image));
        next && std::ranges::count(images, &*next) == 0; next = as<ImageView>(model, next.base()))
@@ -69,7 +70,7 @@ std::vector<const Declaration*> with_bases(const Model& model, const Value* imag
 Replication replication_of(const Model& model, const Declaration& workload) {
   auto declared = Workload(workload).replication();
   auto parent = Workload(workload).image();
-  for (const auto* image : with_bases(model, parent.raw())) {
+  for (const auto* image : image_ancestry(model, parent.raw())) {
     if (!declared) declared = ImageView(*image).replication();
     parent = ImageView(*image).base();
   }
@@ -82,14 +83,14 @@ Replication replication_of(const Model& model, const Declaration& workload) {
           declared.span()};
 }
 
-bool share_a_machine(const Model& model, DeclId one, DeclId other) {
+bool share_a_host(const Model& model, DeclId one, DeclId other) {
   const auto hosts = model.hosts_of(one), others = model.hosts_of(other);
   return std::any_of(hosts.begin(), hosts.end(), [&](HostId host) {
     return std::find(others.begin(), others.end(), host) != others.end();
   });
 }
 
-std::vector<Span> made_for_hosts(const Declaration& declaration) {
+std::vector<Span> per_host_spans(const Declaration& declaration) {
   std::vector<Span> spans;
   for (const auto& [field, key, number] : declaration.host_readings) {
     const AnyView value(declaration.find(field));

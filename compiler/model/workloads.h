@@ -23,24 +23,25 @@ constexpr std::string_view everywhere = "0.0.0.0";
 std::optional<TakenPort> taken_port(const Model& model, const Declaration& service, const Value& entry,
                                     HostId host);
 /// Returns whether two ports conflict: they have the same protocol and number on overlapping addresses.
-bool meet(const TakenPort& left, const TakenPort& right);
+bool ports_conflict(const TakenPort& left, const TakenPort& right);
 
 /// Returns the port in a loopback address, such as 3306 for "mysql://localhost:3306/shop".
-std::optional<std::int64_t> own_port_in(std::string_view text);
+std::optional<std::int64_t> loopback_port_in(std::string_view text);
 /// Returns the entry of the service's `ports` whose field `id` (`listen` or `host_port`) is `number`, or
 /// null.
-const Map::value_type* port_by(const Declaration& service, schema::FieldId id, std::int64_t number);
+const Map::value_type* find_port_by_number(const Declaration& service, schema::FieldId id,
+                                           std::int64_t number);
 
 /// A loopback port that is mentioned in an argument of a health check.
-struct AskedPort {
+struct ProbedPort {
   std::int64_t number;
   const Value* word;
 };
 /// Returns the loopback ports that the service's health check connects to.
-std::vector<AskedPort> asked_ports(const Declaration& service);
+std::vector<ProbedPort> probed_ports(const Declaration& service);
 
 /// A volume that a service mounts on one host.
-struct Mounted {
+struct HostMount {
   DeclId service;
   DeclId volume;
   std::string path;       ///< The path on the host; empty if the volume has none.
@@ -49,11 +50,12 @@ struct Mounted {
   Span span;
 };
 /// Returns the mounts of all services, indexed by `HostId`.
-std::vector<std::vector<Mounted>> mounted_by_host(const Model& model);
+std::vector<std::vector<HostMount>> mounts_by_host(const Model& model);
 
 /// Returns the referenced image and its ancestors, nearest first, without the final `base`. Stops at a cycle,
 /// which is reported elsewhere. `image` may be null.
-std::vector<const Declaration*> with_bases(const Model& model, const Value* image);
+std::vector<const Declaration*> image_ancestry(const Model& model, const Value* image);
+
 /// Describes how several instances of a service or an app relate to each other.
 struct Replication {
   enum class Mode {
@@ -71,9 +73,9 @@ struct Replication {
 Replication replication_of(const Model& model, const Declaration& workload);
 
 /// Returns whether two services have a host in common. Start order applies only on such hosts.
-bool share_a_machine(const Model& model, DeclId one, DeclId other);
+bool share_a_host(const Model& model, DeclId one, DeclId other);
 
 /// Returns the spans of the declaration's values that read `host`, even if all hosts get the same result.
-std::vector<Span> made_for_hosts(const Declaration& declaration);
+std::vector<Span> per_host_spans(const Declaration& declaration);
 
 }  // namespace herdc::model

@@ -16,7 +16,7 @@ Span origin_of(const artifact::Artifact& artifact) {
 
 /// Returns why `path` is invalid or reserved, or "".
 std::string validate_entry(const std::string& path) {
-  if (auto problem = artifact::path_problem(path); !problem.empty()) return problem;
+  if (auto problem = artifact::validate_path(path); !problem.empty()) return problem;
   if (path.find(".herdc-") == std::string::npos) return "";
   for (const auto& component : split(path, "/"))
     if (component.starts_with(".herdc-"))

@@ -8,7 +8,7 @@
 namespace herdc::output {
 
 std::string generated_path_problem(std::string_view path) {
-  return path == attributes_name ? "" : artifact::path_problem(path);
+  return path == attributes_name ? "" : artifact::validate_path(path);
 }
 
 std::set<std::string> directories_above(std::string_view path) {

@@ -166,7 +166,7 @@ Dependency dependency_kind(const Model& model, const model::Edge& edge) {
       break;
   }
   const bool waits =
-      model[edge.from].kind != BlockType::service || model::share_a_machine(model, edge.from, edge.to);
+      model[edge.from].kind != BlockType::service || model::share_a_host(model, edge.from, edge.to);
   return waits ? Dependency::starts : edge.named_in_after ? Dependency::relies : Dependency::reads;
 }
 

@@ -150,7 +150,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
   const auto session = std::make_shared<sema::Session>(c.program, inputs.choices, c.lock, inputs.project,
                                                        inputs.standard, c.sources, sink, inputs.limits);
   c.session = session;
-  if (inputs.origins != nullptr) session->keep_origins(*inputs.origins);
+  if (inputs.origins != nullptr) session->record_provenance(*inputs.origins);
   c.lowered = session->lower();
   c.lowered.lock.conflicted = false;  // Differs from `c.lock` after a merge, so the file is rewritten.
   report_expired_suppressions(sink);

@@ -12,7 +12,7 @@
 #include "compiler/graph/dependency_graph.h"
 #include "compiler/image/contexts.h"
 #include "compiler/lower/lower.h"
-#include "compiler/source/origins.h"
+#include "compiler/source/provenance.h"
 
 namespace herdc::sema {
 class Session;
@@ -38,8 +38,8 @@ struct Inputs {
   std::string entry;           ///< relative to the project root
   sema::BuildConfig choices{};
   Limits limits{};
-  Origins* origins = nullptr;  ///< receives the provenance of values, unless null
-  std::set<int> selected{};    ///< the code numbers of the opt-in rules to run
+  ProvenanceGraph* origins = nullptr;  ///< receives the provenance of values, unless null
+  std::set<int> selected{};            ///< the code numbers of the opt-in rules to run
 };
 
 /// One cluster and the files generated for it.

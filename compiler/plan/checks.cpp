@@ -169,9 +169,9 @@ void check_health_ports(const PlanContext& context, ServiceView service) {
   const auto* old = domain::find_by_name(context.before.model, schema::BlockType::service, service->name);
   if (old == nullptr) return;
   const auto listens = [](const model::Declaration& declaration, std::int64_t port) {
-    return model::port_by(declaration, schema::field::port::listen, port) != nullptr;
+    return model::find_port_by_number(declaration, schema::field::port::listen, port) != nullptr;
   };
-  for (const auto& [port, argument] : model::asked_ports(service))
+  for (const auto& [port, argument] : model::probed_ports(service))
     if (listens(*old, port) && !listens(service, port))
       context.sink.report(catalog::stale_health_port, argument->span, service->name, port)
           .with_hint("use the new port in the health check");

@@ -50,7 +50,7 @@ std::string name_of_component(const Revision& revision, Span body) {
 std::map<std::string_view, Span> contributing_changes(const Revision& revision,
                                                       const std::vector<Span>& spans) {
   if (revision.changes.empty()) return {};
-  const auto behind = revision.origins.all_behind(spans);
+  const auto behind = revision.origins.transitive_inputs(spans);
   std::map<std::string_view, Span> heads;
   for (const auto& change : revision.changes)
     if (std::ranges::any_of(behind, [&](Span span) { return is_inside(span, change.body); }))
@@ -87,7 +87,7 @@ struct DeclarationVersion {
 
   /// Returns whether a component that `other` does not derive from contributes to these spans.
   bool has_own_component(const std::vector<Span>& spans, const DeclarationVersion& other) const {
-    const auto behind = revision.origins.all_behind(spans);
+    const auto behind = revision.origins.transitive_inputs(spans);
     return std::ranges::any_of(declaration.made_from, [&](Span body) {
       return std::ranges::any_of(behind, [&](Span span) { return is_inside(span, body); }) &&
              !other.is_made_from(body, revision);

@@ -163,7 +163,7 @@ Explainer::Location Explainer::locate(const backend::Property* before, const bac
 std::string Explainer::format_location(const Revision& revision, Span span) const {
   const auto text = revision.sources.place(span);
   const bool is_old = &revision == &before_ && span.known() && !text.starts_with(standard_prefix);
-  return is_old ? text + std::string(in_earlier_sources) : text;
+  return is_old ? text + std::string(old_revision_suffix) : text;
 }
 
 std::string Explainer::location(const backend::Property* before, const backend::Property* after,
@@ -336,10 +336,10 @@ const Explainer::Reason& Explainer::reason_of(const Revision& revision, Span cau
 Span hosts_span(const model::Declaration& declaration) {
   namespace field = schema::field;
   const auto kind = declaration.kind;
-  return model::place(declaration, kind == schema::BlockType::machines ? field::machines::hosts
-                                   : kind == schema::BlockType::slaves ? field::slaves::hosts
-                                   : kind == schema::BlockType::proxy  ? field::proxy::on
-                                                                       : field::service::on);
+  return model::field_span(declaration, kind == schema::BlockType::machines ? field::machines::hosts
+                                        : kind == schema::BlockType::slaves ? field::slaves::hosts
+                                        : kind == schema::BlockType::proxy  ? field::proxy::on
+                                                                            : field::service::on);
 }
 
 /// Joins the first few distinct reasons and counts the rest.

@@ -250,7 +250,7 @@ std::string format_resources(const StepGroup& group) {
 std::string format_locations(const StepGroup& group) {
   if (group.locations.empty()) return "";
   const bool is_removed = group.first->action == Action::remove;
-  return backend::abbreviated_list(group.locations) + std::string(is_removed ? in_earlier_sources : "");
+  return backend::abbreviated_list(group.locations) + std::string(is_removed ? old_revision_suffix : "");
 }
 
 std::string values_note(const StepGroup& group) {

@@ -20,9 +20,6 @@ struct StepGroup {
   /// The steps that change the same properties as `first`, but to other values.
   std::vector<const Step*> others = {};
 };
-// BEGIN transitional names
-inline constexpr auto some_of = &backend::abbreviated_list;
-// END transitional names
 
 /// Groups the steps in the order of their first occurrence. The result points into `steps`.
 std::vector<StepGroup> group_steps(const std::vector<Step>& steps);

@@ -8,7 +8,7 @@
 
 #include "compiler/backend/registry.h"
 #include "compiler/model/model.h"
-#include "compiler/source/origins.h"
+#include "compiler/source/provenance.h"
 
 /// `herdc plan`: compares the resources that two revisions of a cluster would deploy, and explains each
 /// difference by the source lines that cause it.
@@ -22,11 +22,11 @@ using backend::Step;
 std::string_view to_text(Action action);
 
 /// The suffix of a location that refers to the old sources.
-inline constexpr std::string_view in_earlier_sources = " in old revision";
+inline constexpr std::string_view old_revision_suffix = " in old revision";
 
 /// A compiled cluster, with the facts about its sources that are needed to explain changes.
 struct Revision : backend::Revision {
-  const Origins& origins;
+  const ProvenanceGraph& origins;
   /// The named items that are not declarations of the model: "heap" for a `let`, "environment production".
   const std::map<std::string, Span>& names;
   std::vector<Span> removals = {};                    ///< the target of each `remove`
@@ -75,7 +75,7 @@ struct Finding {
 
 /// The complete result of `herdc plan`.
 struct Report {
-  std::vector<ClusterPlan> chapters;
+  std::vector<ClusterPlan> cluster_plans;
   std::vector<std::string> notes;  ///< anything unexpected about which revisions were compared
   std::vector<Finding> findings;
 };
@@ -86,10 +86,5 @@ std::string text(const Report& report);
 std::string markdown(const Report& report);
 /// Renders the report as JSON. Unchanged resources are only counted.
 std::string json(const Report& report);
-
-// BEGIN transitional names
-using Side = Revision;
-using Chapter = ClusterPlan;
-// END transitional names
 
 }  // namespace herdc::plan

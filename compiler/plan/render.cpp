@@ -139,7 +139,7 @@ json::Value step_value(const Step& step) {
                              {"name", step.name}};
   if (!step.host.empty()) object["host"] = step.host;
   if (!step.location.empty())
-    object["place"] = step.location + std::string(step.action == Action::remove ? in_earlier_sources : "");
+    object["place"] = step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
   if (!step.because.empty()) object["because"] = step.because;
   if (!step.description.empty()) object["contents"] = step.description;
   if (!step.manual_steps.empty()) object["by_hand"] = json_strings(step.manual_steps);
@@ -172,8 +172,8 @@ json::Value finding_value(const Finding& finding) {
 
 std::string text(const Report& report) {
   std::string all;
-  for (const auto& cluster_plan : report.chapters) {
-    if (report.chapters.size() > 1)
+  for (const auto& cluster_plan : report.cluster_plans) {
+    if (report.cluster_plans.size() > 1)
       all += fmt::format("{}cluster {}\n\n", all.empty() ? "" : "\n", cluster_plan.cluster);
     all += cluster_text(cluster_plan);
   }
@@ -184,14 +184,14 @@ std::string markdown(const Report& report) {
   std::string all;
   for (const auto& finding : report.findings) all += finding_markdown(finding);
   for (const auto& note : report.notes) all += fmt::format("- note: {}\n", code_span(note));
-  for (const auto& cluster_plan : report.chapters)
+  for (const auto& cluster_plan : report.cluster_plans)
     all += (all.empty() ? "" : "\n") + cluster_markdown(cluster_plan);
   return all;
 }
 
 std::string json(const Report& report) {
   json::Value::Array clusters, findings;
-  for (const auto& cluster_plan : report.chapters) clusters.push_back(cluster_value(cluster_plan));
+  for (const auto& cluster_plan : report.cluster_plans) clusters.push_back(cluster_value(cluster_plan));
   for (const auto& finding : report.findings) findings.push_back(finding_value(finding));
   return json::write(json::Value::Object{{"version", 1},
                                          {"clusters", std::move(clusters)},

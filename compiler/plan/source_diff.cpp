@@ -167,7 +167,7 @@ std::vector<Span> SourceDiff::find_changed(std::span<const Span> spans) const {
   for (const auto span : spans) {
     const auto [known, is_first] = cache_.emplace(span, std::vector<Span>());
     if (is_first) {
-      for (const auto span : revision_.origins.all_behind({&span, 1}))
+      for (const auto span : revision_.origins.transitive_inputs({&span, 1}))
         if (is_new(span)) known->second.push_back(span);
       known->second = innermost(std::move(known->second));
     }
@@ -209,7 +209,7 @@ bool SourceDiff::is_line_changed(Span span) const {
 }
 
 Span SourceDiff::first_changed_line(std::span<const Span> spans) const {
-  const auto behind = revision_.origins.all_behind(spans);
+  const auto behind = revision_.origins.transitive_inputs(spans);
   const auto found = std::ranges::find_if(behind, [&](Span span) { return is_line_changed(span); });
   return found == behind.end() ? Span{} : *found;
 }

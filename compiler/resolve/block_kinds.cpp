@@ -9,9 +9,9 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/replacing.h"
 #include "compiler/resolve/sub_blocks.h"
-#include "compiler/schema/other_words.h"
+#include "compiler/schema/foreign_fields.h"
 #include "compiler/types/renamed.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 
@@ -22,7 +22,7 @@ namespace {
 std::optional<std::string_view> owner_of_block(std::string_view name) {
   for (const auto& block_type : schema::all_block_types())
     if (const auto field = schema::find_field(block_type.shape, name);
-        block_type.declares && field && schema::info(*field).is_sub_block())
+        block_type.is_kind && field && schema::info(*field).is_sub_block())
       return block_type.name;
   return std::nullopt;
 }
@@ -73,7 +73,7 @@ Suggestion sub_block_hint(schema::BlockType owner, const std::string& word,
                           const std::vector<std::string>& names) {
   if (const auto familiar = field_for_foreign_name(word))
     return replacing(fmt::format("did you mean `{}`?", *familiar), word, std::string(*familiar));
-  if (const auto instead = schema::instead_of(owner, word)) {
+  if (const auto instead = schema::replacement_for(owner, word)) {
     return fmt::format("write `{}` instead", *instead);
   }
   if (const auto suggestion = did_you_mean(word, names); !suggestion.empty()) return suggestion;
@@ -121,7 +121,7 @@ std::optional<IntendedKind> infer_kind(const ast::Body& body, schema::BlockType 
   std::remove_copy_if(names.begin(), names.end(), std::back_inserter(misplaced), has(written));
   if (misplaced.empty() || (misplaced.size() == 1 && names.size() > 1)) return std::nullopt;
   for (const auto& block_type : schema::all_block_types())
-    if (block_type.declares && block_type.shape != written &&
+    if (block_type.is_kind && block_type.shape != written &&
         std::all_of(names.begin(), names.end(), has(block_type.shape)) &&
         (names.size() > 1 || has_required_fields(block_type.shape, names)))
       return IntendedKind{block_type.shape, std::move(misplaced)};
@@ -140,7 +140,7 @@ Suggestion kind_hint(const std::string& word) {
 
 std::optional<schema::BlockType> kind_of(const ast::Name& word, DiagnosticSink& sink) {
   if (const auto kind = schema::find_kind(word.text)) return kind;
-  if (const auto later = schema::find_later(word.text)) {
+  if (const auto later = schema::find_reserved(word.text)) {
     sink.report(catalog::not_yet, word.span, *later);
     return std::nullopt;
   }
@@ -173,10 +173,11 @@ void report_block_for_value(const ast::Block& block, const schema::Type& type, D
   const auto& word = block.kind.text;
   const auto value = type.form == schema::Type::Form::list ? "[…]" : "…";
   sink.report(catalog::misplaced_item, block.kind.span, fmt::format("the block `{}`", word))
-      .with_hint(block.condition
-                     ? fmt::format("`{0}` expects {1}: write `{0} = if CONDITION then {2} else none`", word,
-                                   type_title(type), value)
-                     : fmt::format("`{0}` expects {1}: write `{0} = {2}`", word, type_title(type), value));
+      .with_hint(
+          block.condition
+              ? fmt::format("`{0}` expects {1}: write `{0} = if CONDITION then {2} else none`", word,
+                            describe_field_type(type), value)
+              : fmt::format("`{0}` expects {1}: write `{0} = {2}`", word, describe_field_type(type), value));
 }
 
 bool report_invalid_sub_block(const ast::Block& block, schema::BlockType owner, DiagnosticSink& sink) {
@@ -190,7 +191,7 @@ bool report_invalid_sub_block(const ast::Block& block, schema::BlockType owner, 
   if (report_renamed_field(owner, word, block.kind.span, sink)) return true;
   const auto names = sub_blocks_of(owner, quoted);
   if (quoted && names.empty()) return false;
-  if (!field_for_foreign_name(word) && schema::find_later(word)) return false;
+  if (!field_for_foreign_name(word) && schema::find_reserved(word)) return false;
   sink.report(catalog::unknown_field, block.kind.span, with_article(schema::info(owner).name), word)
       .with_hint(sub_block_hint(owner, word, names));
   return true;

@@ -5,7 +5,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/base/utf8.h"
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 #include "compiler/types/quantity.h"
 
 namespace herdc::sema {
@@ -141,7 +141,8 @@ bool bind_param(SymbolTable& symbols, const std::string& name, const std::string
 
 }  // namespace
 
-bool choose(SymbolTable& symbols, const BuildConfig& choices, SourceMap& sources, DiagnosticSink& sink) {
+bool apply_build_config(SymbolTable& symbols, const BuildConfig& choices, SourceMap& sources,
+                        DiagnosticSink& sink) {
   bool valid = select_environment(symbols, choices.environment, sink);
   for (const auto& [name, text] : choices.params) valid &= bind_param(symbols, name, text, sources, sink);
   return valid;

@@ -6,7 +6,7 @@
 
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -75,8 +75,8 @@ Suggestion suggest_name(const std::string& path, const std::vector<std::string>&
 }
 
 /// A block with params has already been reported as lacking `component`.
-bool has_params(const BlockDecl& blueprint) {
-  const auto& items = blueprint.body->items;
+bool has_params(const BlockDecl& block_decl) {
+  const auto& items = block_decl.body->items;
   return std::any_of(items.begin(), items.end(),
                      [](const auto& item) { return std::holds_alternative<ast::Param>(item.node); });
 }
@@ -97,9 +97,9 @@ void report_block(const BlockDecl& block, const ast::Path& path, DiagnosticSink&
 const BlockDecl* named_block(const Module& from, const ast::Path& path, schema::BlockType kind) {
   const auto found = path.steps.empty() ? from.names.find(path.first.text) : from.names.end();
   if (found == from.names.end() || found->second.kind != NameEntry::Kind::declaration) return nullptr;
-  const auto* blueprint = found->second.blueprint;
-  const bool itself = blueprint->from == &path;
-  return blueprint->kind == kind && blueprint->block != nullptr && !itself ? blueprint : nullptr;
+  const auto* block_decl = found->second.block_decl;
+  const bool itself = block_decl->from == &path;
+  return block_decl->kind == kind && block_decl->block != nullptr && !itself ? block_decl : nullptr;
 }
 
 const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, const ast::Path& path,
@@ -115,7 +115,7 @@ const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, 
         .with_hint(suggest_name(dotted_path(path), all_component_names(symbols, from)));
     return nullptr;
   }
-  const auto* component = found->second.blueprint;
+  const auto* component = found->second.block_decl;
   if (name.starts_with('_') && component->name.span.file != path.span.file) {
     sink.report(catalog::private_name, path.span, dotted_path(path), "its file")
         .with_note(component->name.span, "declared here");

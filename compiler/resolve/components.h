@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 namespace herdc::sema {
 

@@ -1,4 +1,4 @@
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "compiler/resolve/components.h"
 #include "compiler/resolve/scope.h"
 #include "compiler/types/renamed.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -41,13 +41,13 @@ void add_declared(const Names& names, std::vector<std::string>& found) {
 std::vector<std::string> names_in(const BlockDecl& body) {
   std::vector<std::string> names;
   if (body.role == BlockDecl::Role::environment) add_declared(body.home->names, names);
-  for (const auto* below : chain_of(body)) add_declared(below->names, names);
+  for (const auto* below : lower_layers(body)) add_declared(below->names, names);
   return names;
 }
 std::vector<std::string> names_owned_by(const BlockDecl& owner) {
   std::vector<std::string> names;
   add_declared(owner.names, names);
-  for (const auto* below : chain_of(owner)) add_declared(below->names, names);
+  for (const auto* below : lower_layers(owner)) add_declared(below->names, names);
   return names;
 }
 
@@ -86,7 +86,7 @@ class TargetFinder {
 
  private:
   bool follow(const ast::Step& step, Target& target) {
-    const auto& at = *target.blueprint;
+    const auto& at = *target.block_decl;
     if (const auto* name = std::get_if<ast::Name>(&step.value)) {
       const auto* entry = owned_of(at, name->text);
       return entry != nullptr ? enter(*entry, *name, target) : missing(*name, names_owned_by(at), &at);
@@ -109,7 +109,7 @@ class TargetFinder {
       return false;
     }
     target.path.push_back({name.text, name.span, nullptr});
-    target.blueprint = entry.blueprint;
+    target.block_decl = entry.block_decl;
     return true;
   }
 
@@ -211,7 +211,7 @@ bool resolve_change_target(BlockDecl& change, const BlockDecl& body, DiagnosticS
     change.change = nullptr;
     change.target = {};
   } else if (!change.is_for_every()) {
-    change.kind = change.target.blueprint->kind;
+    change.kind = change.target.block_decl->kind;
   }
   return found;
 }
@@ -225,12 +225,12 @@ void resolve_removal_target(Removal& removal, const BlockDecl& body, DiagnosticS
   if (!found) removal.target = {};
 }
 
-void attach_component(const SymbolTable& symbols, BlockDecl& blueprint, DiagnosticSink& sink) {
-  if (blueprint.from == nullptr) return;
-  blueprint.component = find_component(symbols, *blueprint.home, *blueprint.from, blueprint.kind, sink);
-  if (blueprint.component != nullptr) return;
-  blueprint.broken = true;
-  const auto* intended = named_block(*blueprint.home, *blueprint.from, blueprint.kind);
+void attach_component(const SymbolTable& symbols, BlockDecl& block_decl, DiagnosticSink& sink) {
+  if (block_decl.from == nullptr) return;
+  block_decl.component = find_component(symbols, *block_decl.home, *block_decl.from, block_decl.kind, sink);
+  if (block_decl.component != nullptr) return;
+  block_decl.broken = true;
+  const auto* intended = named_block(*block_decl.home, *block_decl.from, block_decl.kind);
   if (intended != nullptr)
     const_cast<BlockDecl*>(intended)->broken = true;  // do not report missing fields in an intended component
 }
@@ -304,8 +304,8 @@ class CycleFinder {
 
 void check_cycles(Module& module, DiagnosticSink& sink) {
   CycleFinder cycles(sink);
-  for (auto& blueprint : module.blueprints)
-    if (blueprint.is_component()) cycles.search(blueprint);
+  for (auto& block_decl : module.block_decls)
+    if (block_decl.is_component()) cycles.search(block_decl);
 }
 
 /// Reports params and nested blocks that a base component already declares.
@@ -322,24 +322,24 @@ void check_name_conflicts(const BlockDecl& component, DiagnosticSink& sink) {
 
 /// The body of a change is processed once its target is known, and can add further changes.
 void link_changes(const SymbolTable& symbols, Module& module, DiagnosticSink& sink) {
-  for (std::size_t i = 0; i < module.blueprints.size(); ++i) {
-    auto& blueprint = module.blueprints[i];
-    for (auto& removal : blueprint.removals) resolve_removal_target(removal, blueprint, sink);
-    for (auto* change : blueprint.changes) {
-      if (!resolve_change_target(*change, blueprint, sink)) continue;
-      const auto known = module.blueprints.size();
+  for (std::size_t i = 0; i < module.block_decls.size(); ++i) {
+    auto& block_decl = module.block_decls[i];
+    for (auto& removal : block_decl.removals) resolve_removal_target(removal, block_decl, sink);
+    for (auto* change : block_decl.changes) {
+      if (!resolve_change_target(*change, block_decl, sink)) continue;
+      const auto known = module.block_decls.size();
       collect_change_body(*change, sink);
-      for (auto added = known; added < module.blueprints.size(); ++added)
-        attach_component(symbols, module.blueprints[added], sink);
+      for (auto added = known; added < module.block_decls.size(); ++added)
+        attach_component(symbols, module.block_decls[added], sink);
     }
   }
 }
 
 void link_module(const SymbolTable& symbols, Module& module, DiagnosticSink& sink) {
-  for (auto& blueprint : module.blueprints) attach_component(symbols, blueprint, sink);
+  for (auto& block_decl : module.block_decls) attach_component(symbols, block_decl, sink);
   check_cycles(module, sink);
-  for (const auto& blueprint : module.blueprints)
-    if (blueprint.is_component()) check_name_conflicts(blueprint, sink);
+  for (const auto& block_decl : module.block_decls)
+    if (block_decl.is_component()) check_name_conflicts(block_decl, sink);
   link_changes(symbols, module, sink);
   check_cycles(module, sink);  // changes can add edges
 }
@@ -352,15 +352,15 @@ void link(SymbolTable& symbols, DiagnosticSink& sink) {
   link_module(symbols, *symbols.project, sink);
 }
 
-std::vector<const BlockDecl*> chain_of(const BlockDecl& blueprint) {
+std::vector<const BlockDecl*> lower_layers(const BlockDecl& block_decl) {
   std::vector<const BlockDecl*> chain;
-  for (const auto* at = blueprint.below(); at != nullptr; at = at->component) chain.push_back(at);
+  for (const auto* at = block_decl.below(); at != nullptr; at = at->component) chain.push_back(at);
   std::reverse(chain.begin(), chain.end());
   return chain;
 }
 
-const NameEntry* find_below(const BlockDecl& blueprint, std::string_view name, NameEntry::Kind kind) {
-  for (const auto* at = blueprint.below(); at != nullptr; at = at->component)
+const NameEntry* find_below(const BlockDecl& block_decl, std::string_view name, NameEntry::Kind kind) {
+  for (const auto* at = block_decl.below(); at != nullptr; at = at->component)
     if (const auto found = at->names.find(name); found != at->names.end() && found->second.kind == kind)
       return &found->second;
   return nullptr;

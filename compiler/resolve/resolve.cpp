@@ -6,15 +6,15 @@
 
 #include "compiler/base/spelling.h"
 #include "compiler/diagnostics/replacing.h"
-#include "compiler/resolve/outline.h"
 #include "compiler/resolve/resolve_expressions.h"
 #include "compiler/resolve/resolve_sub_blocks.h"
 #include "compiler/resolve/sub_blocks.h"
+#include "compiler/resolve/symbol_table.h"
 #include "compiler/resolve/types.h"
 #include "compiler/resolve/unordered_references.h"
-#include "compiler/schema/other_words.h"
+#include "compiler/schema/foreign_fields.h"
 #include "compiler/types/renamed.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -69,7 +69,7 @@ class Resolver {
     for (const auto& test : module.tests)
       for (const auto& [name, text] : test.params)
         if (!is_project_param(module, name.text)) unknown_param(module, name.text, name.span);
-    for (auto& blueprint : module.blueprints) check(blueprint);
+    for (auto& block_decl : module.block_decls) check(block_decl);
   }
 
   References take_references() { return expressions_.take_references(); }
@@ -90,18 +90,18 @@ class Resolver {
     }
   }
 
-  void check(BlockDecl& blueprint) {
-    if (blueprint.role == BlockDecl::Role::environment) return check_environment(blueprint);
-    if (blueprint.role == BlockDecl::Role::change && !blueprint.has_target()) return;  // already reported
-    const Scope outside{blueprint.home, blueprint.parent, nullptr};
-    const Scope inside{blueprint.home, &blueprint, nullptr};
-    check_header(blueprint, outside);
-    for (const auto& [name, entry] : blueprint.names) {
+  void check(BlockDecl& block_decl) {
+    if (block_decl.role == BlockDecl::Role::environment) return check_environment(block_decl);
+    if (block_decl.role == BlockDecl::Role::change && !block_decl.has_target()) return;  // already reported
+    const Scope outside{block_decl.home, block_decl.parent, nullptr};
+    const Scope inside{block_decl.home, &block_decl, nullptr};
+    check_header(block_decl, outside);
+    for (const auto& [name, entry] : block_decl.names) {
       expressions_.check_shadowing(name, entry.span, outside);
       resolve_entry(entry, inside);
     }
-    check_body(*blueprint.body, blueprint, inside);
-    check_targets(blueprint, inside);
+    check_body(*block_decl.body, block_decl, inside);
+    check_targets(block_decl, inside);
   }
 
   /// The fields of an environment set project params. Its changes and declarations are resolved separately.
@@ -139,21 +139,21 @@ class Resolver {
   }
 
   /// Resolves the index expressions in the targets of changes and removals.
-  void check_targets(const BlockDecl& blueprint, const Scope& scope) {
+  void check_targets(const BlockDecl& block_decl, const Scope& scope) {
     const auto keys = [&](const Target& target) {
       for (const auto& step : target.path)
         if (step.key != nullptr) expr(*step.key, scope);
     };
-    for (const auto* change : blueprint.changes) keys(change->target);
-    for (const auto& removal : blueprint.removals) keys(removal.target);
+    for (const auto* change : block_decl.changes) keys(change->target);
+    for (const auto& removal : block_decl.removals) keys(removal.target);
   }
 
   /// The condition can read the loop variables and the outer scope, but not the names in the body.
-  void check_header(const BlockDecl& blueprint, const Scope& outside) {
-    if (blueprint.block == nullptr) return;
-    const auto* loop = loop_of(blueprint);
+  void check_header(const BlockDecl& block_decl, const Scope& outside) {
+    if (block_decl.block == nullptr) return;
+    const auto* loop = loop_of(block_decl);
     if (loop == nullptr) {
-      if (blueprint.block->condition) expr(*blueprint.block->condition, outside);
+      if (block_decl.block->condition) expr(*block_decl.block->condition, outside);
       return;
     }
     expr(loop->source, outside);
@@ -161,24 +161,24 @@ class Resolver {
     const Locals first{&loop->first, nullptr};
     if (loop->second) loop_variable(*loop->second, outside.with(first));
     const Locals second{loop->second ? &*loop->second : nullptr, &first};
-    if (blueprint.block->condition)
-      expr(*blueprint.block->condition, outside.with(loop->second ? second : first));
+    if (block_decl.block->condition)
+      expr(*block_decl.block->condition, outside.with(loop->second ? second : first));
   }
 
-  void check_body(const ast::Body& body, BlockDecl& blueprint, const Scope& scope) {
+  void check_body(const ast::Body& body, BlockDecl& block_decl, const Scope& scope) {
     std::map<std::string, Span> written;
     std::map<std::string, std::map<std::string, Span>>
         entries;  // by sub-block name; sub-blocks can be repeated
     for (const auto& item : body.items) {
       if (const auto* field = std::get_if<ast::Field>(&item.node))
-        own_field(*field, blueprint, scope, written);
+        own_field(*field, block_decl, scope, written);
       if (const auto* block = std::get_if<ast::Block>(&item.node))
-        sub_blocks_.check(*block, blueprint, scope, entries[block->kind.text]);
+        sub_blocks_.check(*block, block_decl, scope, entries[block->kind.text]);
       if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
         own_output(*binding, scope, written);
       if (const auto* require = std::get_if<ast::Require>(&item.node)) requirement(*require, scope);
     }
-    check_whole_and_parts(body, blueprint.kind, written);
+    check_whole_and_parts(body, block_decl.kind, written);
   }
 
   /// Rejects `env = { … }` together with `env { … }`, because the result would depend on their order.
@@ -201,27 +201,27 @@ class Resolver {
   /// Returns the type of the param that `field` sets, if its value is a bare name. The type improves
   /// suggestions.
   std::optional<schema::Type> type_of_param(const ast::Field& field, std::string_view name,
-                                            const BlockDecl& blueprint) const {
+                                            const BlockDecl& block_decl) const {
     if (!std::holds_alternative<ast::NameRef>(field.value.node)) return std::nullopt;
-    const auto* entry = find_below(blueprint, name, NameEntry::Kind::param);
+    const auto* entry = find_below(block_decl, name, NameEntry::Kind::param);
     DiagnosticSink reported_there;
     return entry == nullptr ? std::nullopt
-                            : type_of(entry->param->type, symbols_, *blueprint.home, reported_there);
+                            : type_of(entry->param->type, symbols_, *block_decl.home, reported_there);
   }
 
-  void own_field(const ast::Field& field, BlockDecl& blueprint, const Scope& scope,
+  void own_field(const ast::Field& field, BlockDecl& block_decl, const Scope& scope,
                  std::map<std::string, Span>& written) {
     const auto* name = std::get_if<ast::Name>(&field.key.value);
-    const auto id = name == nullptr ? std::nullopt : schema::find_field(blueprint.kind, name->text);
-    const auto type = id || name == nullptr ? std::nullopt : type_of_param(field, name->text, blueprint);
+    const auto id = name == nullptr ? std::nullopt : schema::find_field(block_decl.kind, name->text);
+    const auto type = id || name == nullptr ? std::nullopt : type_of_param(field, name->text, block_decl);
     expr(field.value, scope.wanting(id ? &schema::info(*id).type : type ? &*type : nullptr));
-    if (name == nullptr) return quoted_field(field.key, blueprint);
+    if (name == nullptr) return quoted_field(field.key, block_decl);
     check_unique(*name, written, sink_);
     if (id) check_bare_none(field.value, schema::info(*id));
     if (id)
       check_unordered(field.value, schema::info(*id).type, name->text, sink_);
-    else if (!is_param(blueprint, name->text))
-      unknown_field(*name, field, blueprint);
+    else if (!is_param(block_decl, name->text))
+      unknown_field(*name, field, block_decl);
   }
 
   /// Rejects `network = none` where "none" is one of the choices, because the keyword would leave the field
@@ -231,17 +231,19 @@ class Resolver {
     if (!std::holds_alternative<ast::None>(value.node) ||
         std::find(words.begin(), words.end(), "none") == words.end())
       return;
-    sink_.report(catalog::wrong_type, value.span, row.name, type_title(row.type), "the keyword `none`")
+    sink_
+        .report(catalog::wrong_type, value.span, row.name, describe_field_type(row.type),
+                "the keyword `none`")
         .with_hint("strings need quotes: \"none\"")
         .with_fix("write `\"none\"`", "\"none\"");
   }
 
-  void quoted_field(const ast::Key& key, BlockDecl& blueprint) {
-    blueprint.broken = true;
+  void quoted_field(const ast::Key& key, BlockDecl& block_decl) {
+    block_decl.broken = true;
     const auto* word = std::get<ast::String>(key.value).constant();
-    const bool known = word != nullptr && schema::find_field(blueprint.kind, *word);
+    const bool known = word != nullptr && schema::find_field(block_decl.kind, *word);
     sink_
-        .report(catalog::unknown_field, key.span, with_article(schema::info(blueprint.kind).name),
+        .report(catalog::unknown_field, key.span, with_article(schema::info(block_decl.kind).name),
                 fmt::format("\"{}\"", word != nullptr ? *word : "…"))
         .with_hint("field names are not quoted")
         .with_fix(known ? diagnostics::Fix{"remove the quotes", true, {{key.span, *word}}}
@@ -254,56 +256,59 @@ class Resolver {
   }
 
   /// Returns whether a component in the block's chain is unresolved or has a syntax error.
-  static bool has_broken_component(const BlockDecl& blueprint) {
+  static bool has_broken_component(const BlockDecl& block_decl) {
     const auto lacks = [](const BlockDecl* b) { return b->from != nullptr && b->component == nullptr; };
-    const auto below = chain_of(blueprint);
-    return lacks(&blueprint) || std::any_of(below.begin(), below.end(), [&](const BlockDecl* b) {
+    const auto below = lower_layers(block_decl);
+    return lacks(&block_decl) || std::any_of(below.begin(), below.end(), [&](const BlockDecl* b) {
              return lacks(b) || (b->body != nullptr && b->body->broken);
            });
   }
 
-  static bool is_param(const BlockDecl& blueprint, std::string_view name) {
-    return find_below(blueprint, name, NameEntry::Kind::param) != nullptr;
+  static bool is_param(const BlockDecl& block_decl, std::string_view name) {
+    return find_below(block_decl, name, NameEntry::Kind::param) != nullptr;
   }
 
-  void unknown_field(const ast::Name& name, const ast::Field& field, BlockDecl& blueprint) {
-    blueprint.broken = true;
-    const auto& made = blueprint.role == BlockDecl::Role::change && blueprint.target.blueprint != nullptr
-                           ? *blueprint.target.blueprint
-                           : blueprint;
+  void unknown_field(const ast::Name& name, const ast::Field& field, BlockDecl& block_decl) {
+    block_decl.broken = true;
+    const auto& made = block_decl.role == BlockDecl::Role::change && block_decl.target.block_decl != nullptr
+                           ? *block_decl.target.block_decl
+                           : block_decl;
     if (has_broken_component(made)) return;  // already reported
-    if (report_renamed_field(blueprint.kind, name.text, name.span, sink_)) return;
-    const auto later = field_for_foreign_name(name.text) || schema::instead_of(blueprint.kind, name.text)
-                           ? std::nullopt
-                           : schema::find_later(name.text);
+    if (report_renamed_field(block_decl.kind, name.text, name.span, sink_)) return;
+    const auto later =
+        field_for_foreign_name(name.text) || schema::replacement_for(block_decl.kind, name.text)
+            ? std::nullopt
+            : schema::find_reserved(name.text);
     if (later) {
       sink_.report(catalog::not_yet, name.span, *later);
       return;
     }
-    const auto names = settable_names(blueprint);
-    const auto hint = suggest_name(name.text, names, blueprint);
-    if (!hint && looks_like_env_var(name.text) && schema::find_field(blueprint.kind, "env"))
-      return report_stray_env_var(name, blueprint);
+    const auto names = settable_names(block_decl);
+    const auto hint = suggest_name(name.text, names, block_decl);
+    if (!hint && looks_like_env_var(name.text) && schema::find_field(block_decl.kind, "env"))
+      return report_stray_env_var(name, block_decl);
     auto suggestion = hint ? *hint : suggest(name.text, names, "the available fields are");
-    if (const auto replacement = schema::find_field(blueprint.kind, suggestion.right);
+    if (const auto replacement = schema::find_field(block_decl.kind, suggestion.right);
         replacement && (!fits_type(field.value, schema::info(*replacement).type) ||
-                        is_written(suggestion.right, *blueprint.body)))
+                        is_written(suggestion.right, *block_decl.body)))
       suggestion = suggestion.text;  // renaming alone would cause another error
     sink_
-        .report(catalog::unknown_field, name.span, with_article(schema::info(blueprint.kind).name), name.text)
+        .report(catalog::unknown_field, name.span, with_article(schema::info(block_decl.kind).name),
+                name.text)
         .with_hint(suggestion)
-        .with_hint(suggestion.right.empty() && blueprint.kind == schema::BlockType::slaves
+        .with_hint(suggestion.right.empty() && block_decl.kind == schema::BlockType::slaves
                        ? flag_hint(name.text)
                        : "")
         .with_fix(hint ? diagnostics::Fix{} : diagnostics::removal_fix(name.span))
-        .with_fix(capabilities_fix(field, name.text, *blueprint.body));
+        .with_fix(capabilities_fix(field, name.text, *block_decl.body));
   }
 
   /// Reports only the first such variable of a block.
-  void report_stray_env_var(const ast::Name& name, const BlockDecl& blueprint) {
-    if (!with_stray_env_vars_.insert(&blueprint).second) return;
+  void report_stray_env_var(const ast::Name& name, const BlockDecl& block_decl) {
+    if (!with_stray_env_vars_.insert(&block_decl).second) return;
     sink_
-        .report(catalog::unknown_field, name.span, with_article(schema::info(blueprint.kind).name), name.text)
+        .report(catalog::unknown_field, name.span, with_article(schema::info(block_decl.kind).name),
+                name.text)
         .with_hint(fmt::format(
             "environment variables belong in `env {{ {} = … }}`; the `env {{` line may be missing",
             name.text));
@@ -315,9 +320,9 @@ class Resolver {
   }
 
   /// Returns the fields of the block's kind and the params of its components.
-  static std::vector<std::string> settable_names(const BlockDecl& blueprint) {
-    auto names = schema::field_names(blueprint.kind);
-    for (const auto* component : chain_of(blueprint))
+  static std::vector<std::string> settable_names(const BlockDecl& block_decl) {
+    auto names = schema::field_names(block_decl.kind);
+    for (const auto* component : lower_layers(block_decl))
       for (const auto& [param, entry] : component->names)
         if (entry.kind == NameEntry::Kind::param) names.push_back(param);
     return names;
@@ -326,21 +331,21 @@ class Resolver {
   /// Returns the hint for an unknown field, or std::nullopt if there is no likely candidate.
   static std::optional<Suggestion> suggest_name(const std::string& word,
                                                 const std::vector<std::string>& names,
-                                                const BlockDecl& blueprint) {
-    if (const auto sentence = schema::told_apart(blueprint.kind, word); !sentence.empty())
+                                                const BlockDecl& block_decl) {
+    if (const auto sentence = schema::hint_for_foreign_field(block_decl.kind, word); !sentence.empty())
       return std::string(sentence);
     if (const auto familiar = field_for_foreign_name(word);
-        familiar && schema::find_field(blueprint.kind, *familiar))
+        familiar && schema::find_field(block_decl.kind, *familiar))
       return diagnostics::replacing(fmt::format("did you mean `{}`?", *familiar), word,
                                     std::string(*familiar));
-    if (const auto instead = schema::instead_of(blueprint.kind, word))
+    if (const auto instead = schema::replacement_for(block_decl.kind, word))
       return diagnostics::replacing(fmt::format("write `{}` instead", *instead), word,
                                     instead->find(' ') == std::string::npos ? *instead : "");
     const auto suggestion = did_you_mean(word, names);
     if (suggestion.empty()) return std::nullopt;
     return diagnostics::safe_if(suggestion.sure && has_same_letters(word, suggestion.right) &&
-                                    schema::find_field(blueprint.kind, suggestion.right) &&
-                                    !is_written(suggestion.right, *blueprint.body),
+                                    schema::find_field(block_decl.kind, suggestion.right) &&
+                                    !is_written(suggestion.right, *block_decl.body),
                                 suggestion);
   }
 

@@ -12,8 +12,8 @@
 #include "compiler/resolve/functions.h"
 #include "compiler/types/declared_names.h"
 #include "compiler/types/host_pattern.h"
-#include "compiler/types/text_types.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/string_types.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -45,9 +45,9 @@ bool is_hosts(const ast::Field& field) {
 
 /// Returns whether a constant `hosts` pattern of the module yields the host `name`.
 bool is_declared_host(std::string_view name, const Module& module) {
-  for (const auto& blueprint : module.blueprints)
-    if (schema::defines_hosts(blueprint.kind) && blueprint.body != nullptr)
-      for (const auto& item : blueprint.body->items)
+  for (const auto& block_decl : module.block_decls)
+    if (schema::defines_hosts(block_decl.kind) && block_decl.body != nullptr)
+      for (const auto& item : block_decl.body->items)
         if (const auto* field = std::get_if<ast::Field>(&item.node);
             field != nullptr && is_hosts(*field) && yields_host(field->value, name))
           return true;
@@ -86,7 +86,7 @@ bool accepts_string(const schema::Type* type, const std::string& word) {
   if (type == nullptr) return false;
   if (type->form == schema::Type::Form::choice)
     return std::find(type->words.begin(), type->words.end(), word) != type->words.end();
-  return type->scalar == schema::Scalar::restart && text_type_problem(type->scalar, word).empty();
+  return type->scalar == schema::Scalar::restart && validate_string_type(type->scalar, word).empty();
 }
 
 bool subtraction(const std::string& name, const Scope& scope) {
@@ -127,7 +127,7 @@ std::string_view foreign_function_hint(std::string_view word) {
 
 /// Returns whether an enclosing block has a syntax error.
 bool is_broken(const Scope& scope) {
-  for (const auto* at = scope.blueprint; at != nullptr; at = at->parent)
+  for (const auto* at = scope.block_decl; at != nullptr; at = at->parent)
     if (at->body != nullptr && at->body->broken) return true;
   return false;
 }
@@ -198,7 +198,7 @@ void ExpressionResolver::name(const std::string& name, const Quotable& whole, Sp
     references_.add(*declared);
     if (name.starts_with('_') && declared->known() && declared->file != span.file)
       sink_.report(catalog::private_name, span, name, "its file").with_note(*declared, "declared here");
-    if (name == "self" && scope.blueprint == nullptr)
+    if (name == "self" && scope.block_decl == nullptr)
       sink_.report(catalog::misplaced_item, span, "`self`")
           .with_hint("`self` refers to the enclosing block, and there is none");
     return;
@@ -212,7 +212,7 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
   const auto* function = find_function(call.function.text);
   if (function == nullptr) return unknown_function(call.function);
   if (function->name == "artifact" &&
-      (scope.blueprint == nullptr || scope.blueprint->kind != schema::BlockType::test))
+      (scope.block_decl == nullptr || scope.block_decl->kind != schema::BlockType::test))
     sink_.report(catalog::misplaced_item, span, "`artifact`")
         .with_hint("generated files can only be read in a test: `test \"description\" { require … }`");
   const auto count = call.arguments.size();
@@ -222,13 +222,13 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
 }
 
 void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Scope& scope) {
-  if (scope.blueprint == nullptr || !sees_everything(*scope.blueprint)) {
+  if (scope.block_decl == nullptr || !is_policy_or_test(*scope.block_decl)) {
     sink_.report(catalog::misplaced_item, span, "`every`")
         .with_hint("`every` is only available in policies and tests: `policy NAME { require … }`");
     return;
   }
   if (schema::find_kind(every.kind.text)) return;
-  if (const auto later = schema::find_later(every.kind.text)) {
+  if (const auto later = schema::find_reserved(every.kind.text)) {
     sink_.report(catalog::not_yet, every.kind.span, *later);
     return;
   }
@@ -333,9 +333,9 @@ void ExpressionResolver::map_key(const ast::Key& key, const Scope& scope, std::m
 namespace {
 
 /// Returns whether the block or one of its components declares the output `name`.
-bool has_output(const BlockDecl& blueprint, const std::string& name) {
-  auto layers = chain_of(blueprint);
-  layers.push_back(&blueprint);
+bool has_output(const BlockDecl& block_decl, const std::string& name) {
+  auto layers = lower_layers(block_decl);
+  layers.push_back(&block_decl);
   const auto declares = [&](const ast::Item& item) {
     const auto* binding = std::get_if<ast::Binding>(&item.node);
     return binding != nullptr && binding->output && binding->name.text == name;
@@ -360,7 +360,7 @@ Suggestion ExpressionResolver::suggest_name(const std::string& name, const Quota
                                   whole.text == name ? fmt::format("\"{}\"", name) : "");
   const bool stands_alone = whole.text == name;  // the expected type does not apply to `web` in `web.image`
   const auto* kinds = stands_alone ? wanted_kinds(scope) : nullptr;
-  if (scope.blueprint != nullptr && has_output(*scope.blueprint, name))
+  if (scope.block_decl != nullptr && has_output(*scope.block_decl, name))
     return diagnostics::replacing(fmt::format("read the output as `self.{}`", name), name, "self." + name);
   std::vector<std::string> names;
   if (stands_alone)
@@ -370,7 +370,7 @@ Suggestion ExpressionResolver::suggest_name(const std::string& name, const Quota
   if (const auto suggestion = did_you_mean(name, names); !suggestion.empty()) return suggestion;
   if (name.find('-') != std::string::npos && subtraction(name, scope))
     return "put spaces around `-` to subtract";
-  if (scope.blueprint != nullptr && schema::find_field(scope.blueprint->kind, name))
+  if (scope.block_decl != nullptr && schema::find_field(scope.block_decl->kind, name))
     return fmt::format("read the field as `self.{}`", name);
   if (schema::find_field(schema::BlockType::cluster, name))
     return diagnostics::replacing(fmt::format("read the cluster's field as `cluster.{}`", name), name,

@@ -8,7 +8,7 @@
 #include "compiler/resolve/types.h"
 #include "compiler/resolve/unordered_references.h"
 #include "compiler/types/renamed.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -23,8 +23,8 @@ bool has_entries(const schema::Type& type) {
 }
 
 /// Returns the component in the block's chain that declares `param`, or null.
-const BlockDecl* component_with(const BlockDecl& blueprint, const std::string& param) {
-  for (const auto* component : chain_of(blueprint))
+const BlockDecl* component_with(const BlockDecl& block_decl, const std::string& param) {
+  for (const auto* component : lower_layers(block_decl))
     if (const auto entry = component->names.find(param);
         entry != component->names.end() && entry->second.param != nullptr)
       return component;
@@ -41,51 +41,51 @@ void check_unique(const ast::Name& name, std::map<std::string, Span>& written, D
         .with_fix(diagnostics::removal_fix(name.span));
 }
 
-void SubBlockResolver::check(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
+void SubBlockResolver::check(const ast::Block& block, BlockDecl& block_decl, const Scope& scope,
                              std::map<std::string, Span>& written) {
-  if (may_be_param(block, blueprint)) return param_block(block, blueprint, scope, written);
-  const auto id = schema::find_field(blueprint.kind, block.kind.text);
-  if (!id || !writes_field(block, blueprint.kind)) return;
+  if (may_be_param(block, block_decl)) return param_block(block, block_decl, scope, written);
+  const auto id = schema::find_field(block_decl.kind, block.kind.text);
+  if (!id || !writes_field(block, block_decl.kind)) return;
   const auto& type = schema::info(*id).type;
   if (is_entry(block)) {
     unknown_entry_ = block.body.broken;
     entry_block(block, type.element.front(), scope, written);
-    if (unknown_entry_) blueprint.broken_parts.push_back(block.body.span);
+    if (unknown_entry_) block_decl.broken_parts.push_back(block.body.span);
     return;
   }
   if (schema::info(*id).is(schema::keyed)) {
-    blueprint.broken = true;
+    block_decl.broken = true;
     sink_.report(catalog::unnamed_block, block.kind.span, block.kind.text)
         .with_hint(
             fmt::format("write `{} \"…\"{} {{ … }}`", block.kind.text, block.condition ? " if …" : ""));
     return;
   }
-  body_of(block, type, blueprint, scope, written);
+  body_of(block, type, block_decl, scope, written);
 }
 
-void SubBlockResolver::body_of(const ast::Block& block, const schema::Type& type, BlockDecl& blueprint,
+void SubBlockResolver::body_of(const ast::Block& block, const schema::Type& type, BlockDecl& block_decl,
                                const Scope& scope, std::map<std::string, Span>& written) {
   if (!sub_block_header(block, type, scope)) return;
   unknown_entry_ = block.body.broken;
   std::map<std::string, Span>
       alone;  // conditional blocks may repeat keys; the evaluator checks the active ones
   sub_block(block.body, type, block.kind.text, scope, block.condition ? alone : written);
-  if (unknown_entry_) blueprint.broken_parts.push_back(block.body.span);
+  if (unknown_entry_) block_decl.broken_parts.push_back(block.body.span);
 }
 
 /// Resolves a sub-block that merges into a map-typed param, such as `options { … }`.
-void SubBlockResolver::param_block(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
+void SubBlockResolver::param_block(const ast::Block& block, BlockDecl& block_decl, const Scope& scope,
                                    std::map<std::string, Span>& written) {
-  const auto* component = component_with(blueprint, block.kind.text);
+  const auto* component = component_with(block_decl, block.kind.text);
   if (component == nullptr) {
-    if (blueprint.from != nullptr && blueprint.component == nullptr) return;  // already reported
-    blueprint.broken |= report_invalid_sub_block(block, blueprint.kind, sink_);
+    if (block_decl.from != nullptr && block_decl.component == nullptr) return;  // already reported
+    block_decl.broken |= report_invalid_sub_block(block, block_decl.kind, sink_);
     return;
   }
   const auto& param = *component->names.at(block.kind.text).param;
   const auto type = type_of(param.type, symbols_, *component->home, sink_);
-  if (type && has_entries(*type)) return body_of(block, *type, blueprint, scope, written);
-  blueprint.broken = true;
+  if (type && has_entries(*type)) return body_of(block, *type, block_decl, scope, written);
+  block_decl.broken = true;
   if (type) report_block_for_value(block, *type, sink_);
 }
 

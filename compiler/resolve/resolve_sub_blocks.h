@@ -16,15 +16,15 @@ class SubBlockResolver {
 
   /// Resolves `block`, an item of the given declaration. `written` accumulates the keys that its sub-blocks
   /// of the same name set.
-  void check(const ast::Block& block, BlockDecl& blueprint, const Scope& scope,
+  void check(const ast::Block& block, BlockDecl& block_decl, const Scope& scope,
              std::map<std::string, Span>& written);
 
  private:
   using Written = std::map<std::string, Span>;
 
-  void body_of(const ast::Block& block, const schema::Type& type, BlockDecl& blueprint, const Scope& scope,
+  void body_of(const ast::Block& block, const schema::Type& type, BlockDecl& block_decl, const Scope& scope,
                Written& written);
-  void param_block(const ast::Block& block, BlockDecl& blueprint, const Scope& scope, Written& written);
+  void param_block(const ast::Block& block, BlockDecl& block_decl, const Scope& scope, Written& written);
   void entry_block(const ast::Block& block, const schema::Type& type, const Scope& scope, Written& written);
   void entry_body(const ast::Block& block, const schema::Type& type, const Scope& scope, Written& written);
   void entry_label(const ast::Key& label, const Scope& scope, Written* written);

@@ -6,15 +6,15 @@
 
 namespace herdc::sema {
 
-const ast::ForClause* loop_of(const BlockDecl& blueprint) {
-  if (blueprint.block == nullptr || !blueprint.block->for_clause) return nullptr;
-  return &*blueprint.block->for_clause;
+const ast::ForClause* loop_of(const BlockDecl& block_decl) {
+  if (block_decl.block == nullptr || !block_decl.block->for_clause) return nullptr;
+  return &*block_decl.block->for_clause;
 }
 
 std::optional<Span> find_visible(std::string_view name, const Scope& scope) {
   for (const auto* local = scope.locals; local != nullptr; local = local->outer)
     if (local->name->text == name) return local->name->span;
-  for (const auto* at = scope.blueprint; at != nullptr; at = at->parent) {
+  for (const auto* at = scope.block_decl; at != nullptr; at = at->parent) {
     if (const auto found = at->names.find(name); found != at->names.end()) return found->second.span;
     const auto* loop = loop_of(*at);
     if (loop == nullptr) continue;
@@ -52,11 +52,11 @@ void collect_names(const Scope& scope, std::vector<std::string>& names, std::str
   };
   const auto add = [&](const Names& declared) {
     for (const auto& [name, entry] : declared)
-      if (entry.kind != NameEntry::Kind::declaration || fits(entry.blueprint->kind)) names.push_back(name);
+      if (entry.kind != NameEntry::Kind::declaration || fits(entry.block_decl->kind)) names.push_back(name);
   };
   for (const auto* local = scope.locals; local != nullptr; local = local->outer)
     names.push_back(local->name->text);
-  for (const auto* at = scope.blueprint; at != nullptr; at = at->parent) add(at->names);
+  for (const auto* at = scope.block_decl; at != nullptr; at = at->parent) add(at->names);
   add(scope.home->names);
   for (const auto root : root_names()) names.emplace_back(root);
 }

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 /// Lexical scopes, for name resolution before evaluation.
 namespace herdc::sema {
@@ -17,19 +17,19 @@ struct Locals {
 
 struct Scope {
   const Module* home = nullptr;
-  const BlockDecl* blueprint = nullptr;
+  const BlockDecl* block_decl = nullptr;
   const Locals* locals = nullptr;
   const schema::Type* wanted = nullptr;  ///< the expected type, or null if it is unknown
 
-  Scope with(const Locals& inner) const { return {home, blueprint, &inner, wanted}; }
-  Scope wanting(const schema::Type* type) const { return {home, blueprint, locals, type}; }
+  Scope with(const Locals& inner) const { return {home, block_decl, &inner, wanted}; }
+  Scope wanting(const schema::Type* type) const { return {home, block_decl, locals, type}; }
 };
 
 /// Returns the kinds that the expected type can refer to, or null if it is unknown or not a reference.
 const std::vector<schema::BlockType>* wanted_kinds(const Scope& scope);
 
 /// Returns the block's `for` clause, or null.
-const ast::ForClause* loop_of(const BlockDecl& blueprint);
+const ast::ForClause* loop_of(const BlockDecl& block_decl);
 
 /// Returns the span that declares `name`, an unknown span for a predefined name, or std::nullopt if it is not
 /// in scope.

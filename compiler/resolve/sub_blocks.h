@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 /// Classification of sub-blocks: nested blocks that set a field instead of declaring something.
 namespace herdc::sema {
@@ -25,10 +25,10 @@ inline bool is_kind_name(std::string_view word) {
 
 /// Returns whether `block` could set a map-typed param, as in `options { … }`. That can only be decided after
 /// components are linked.
-inline bool may_be_param(const ast::Block& block, const BlockDecl& blueprint) {
-  const bool has_below = blueprint.from != nullptr || blueprint.role == BlockDecl::Role::change;
+inline bool may_be_param(const ast::Block& block, const BlockDecl& block_decl) {
+  const bool has_below = block_decl.from != nullptr || block_decl.role == BlockDecl::Role::change;
   return has_below && !is_entry(block) && !is_kind_name(block.kind.text) &&
-         !schema::find_field(blueprint.kind, block.kind.text);
+         !schema::find_field(block_decl.kind, block.kind.text);
 }
 
 }  // namespace herdc::sema

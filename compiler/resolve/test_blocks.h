@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 namespace herdc::sema {
 

@@ -70,7 +70,7 @@ Suggestion suggested_type(const std::string& name, const Module& module) {
   if (name == "list" || name == "map") return fmt::format("add the element type: {}(string)", name);
   if (const auto known = module.names.find(name);
       known != module.names.end() && known->second.kind == NameEntry::Kind::declaration) {
-    const auto kind = schema::info(known->second.blueprint->kind).name;
+    const auto kind = schema::info(known->second.block_decl->kind).name;
     return fmt::format("`{}` is one specific {}; its type is `{}`", name, kind, kind);
   }
   if (const auto replacement = type_for_foreign_name(name); !replacement.empty())
@@ -108,7 +108,7 @@ std::optional<schema::Type> type_of(const ast::Type& type, const SymbolTable& sy
   }
   if (plain && name == schema::slaves_alias) return schema::find_type("slaves");
   if (plain && report_renamed_type(name, type.span, sink)) return std::nullopt;
-  if (const auto later = schema::find_later(name)) {
+  if (const auto later = schema::find_reserved(name)) {
     sink.report(catalog::not_yet, type.span, *later);
   } else {
     sink.report(catalog::unknown_type, type.span, name).with_hint(suggested_type(name, module));

@@ -51,7 +51,7 @@ std::vector<Span> unordered_in(const ast::Expr& value, const Type& type) {
 
 }  // namespace
 
-bool holds_unordered(const ast::Expr& value, const Type& type) {
+bool has_misplaced_unordered(const ast::Expr& value, const Type& type) {
   return !unordered_in(value, type).empty();
 }
 

@@ -7,7 +7,7 @@
 namespace herdc::sema {
 
 /// Returns whether `check_unordered` reports an error for `value`.
-bool holds_unordered(const ast::Expr& value, const schema::Type& type);
+bool has_misplaced_unordered(const ast::Expr& value, const schema::Type& type);
 
 /// Reports `unordered(x)` where `type` expects a reference to `x`. A reference always creates a dependency,
 /// so the call would silently have no effect.

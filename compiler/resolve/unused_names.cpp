@@ -6,22 +6,22 @@
 
 #include "compiler/diagnostics/catalog_rules.h"
 #include "compiler/diagnostics/replacing.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
 
 using schema::BlockType;
 
-bool is_workload(const BlockDecl& blueprint) {
-  return blueprint.kind == BlockType::service || blueprint.kind == BlockType::app ||
-         blueprint.kind == BlockType::proxy;
+bool is_workload(const BlockDecl& block_decl) {
+  return block_decl.kind == BlockType::service || block_decl.kind == BlockType::app ||
+         block_decl.kind == BlockType::proxy;
 }
 
 /// A user-supplied Dockerfile can refer to any image in FROM, so none can be called unused.
-bool has_own_dockerfile(const BlockDecl& blueprint) {
-  const auto& items = blueprint.body->items;
-  return blueprint.kind == BlockType::image && std::any_of(items.begin(), items.end(), [](const auto& item) {
+bool has_own_dockerfile(const BlockDecl& block_decl) {
+  const auto& items = block_decl.body->items;
+  return block_decl.kind == BlockType::image && std::any_of(items.begin(), items.end(), [](const auto& item) {
            const auto* field = std::get_if<ast::Field>(&item.node);
            const auto* name = field == nullptr ? nullptr : std::get_if<ast::Name>(&field->key.value);
            return name != nullptr && name->text == "dockerfile";
@@ -33,7 +33,7 @@ std::string_view unused_noun(const NameEntry& entry, bool images_matter) {
   if (entry.kind == NameEntry::Kind::param) return "param";
   if (entry.kind == NameEntry::Kind::let) return "let";
   if (entry.kind != NameEntry::Kind::declaration) return "";
-  const auto kind = entry.blueprint->kind;
+  const auto kind = entry.block_decl->kind;
   const bool image = kind == BlockType::image || kind == BlockType::base;
   return kind == BlockType::volume || kind == BlockType::secret || (image && images_matter)
              ? schema::info(kind).name
@@ -42,7 +42,7 @@ std::string_view unused_noun(const NameEntry& entry, bool images_matter) {
 
 /// Returns whether another diagnostic already reports that this secret is not passed to its consumer.
 bool is_reported_as_absent(const std::string& name, const NameEntry& entry, DiagnosticSink& sink) {
-  if (entry.blueprint == nullptr || entry.blueprint->kind != BlockType::secret) return false;
+  if (entry.block_decl == nullptr || entry.block_decl->kind != BlockType::secret) return false;
   const auto* absent = sink.find(catalog::absent_secret.code);
   return absent != nullptr && absent->message.find("/" + name + "`") != std::string::npos;
 }
@@ -50,7 +50,7 @@ bool is_reported_as_absent(const std::string& name, const NameEntry& entry, Diag
 /// If a service is reported as losing or sharing data, an unused volume is the likely cause. Adds a note to
 /// that diagnostic and returns true.
 bool is_reported_as_unmounted(const NameEntry& entry, DiagnosticSink& sink) {
-  if (entry.blueprint == nullptr || entry.blueprint->kind != BlockType::volume) return false;
+  if (entry.block_decl == nullptr || entry.block_decl->kind != BlockType::volume) return false;
   auto* lost = sink.find(catalog::lost_data.code);
   if (lost == nullptr) lost = sink.find(catalog::mounted_twice.code);
   if (lost == nullptr) lost = sink.find(catalog::shared_data.code);
@@ -68,7 +68,7 @@ void report_literal_names(const References& references, DiagnosticSink& sink) {
 }
 
 void report_unused_names(const Module& project, const References& references, DiagnosticSink& sink) {
-  const auto& all = project.blueprints;
+  const auto& all = project.block_decls;
   if (std::none_of(all.begin(), all.end(), is_workload))
     return;  // a project without workloads only provides definitions
   const bool images_matter = std::none_of(all.begin(), all.end(), has_own_dockerfile);
@@ -84,8 +84,8 @@ void report_unused_names(const Module& project, const References& references, Di
     }
   };
   check_names(project.names);
-  for (const auto& blueprint : all)
-    if (blueprint.role != BlockDecl::Role::environment) check_names(blueprint.names);
+  for (const auto& block_decl : all)
+    if (block_decl.role != BlockDecl::Role::environment) check_names(block_decl.names);
 }
 
 }  // namespace herdc::sema

@@ -241,7 +241,7 @@ std::span<const Field> all_fields() {
 std::optional<BlockType> find_kind(std::string_view name) {
   if (name == slaves_alias) return BlockType::slaves;
   for (const auto& row : block_type_rows)
-    if (row.declares && row.name == name) return row.shape;
+    if (row.is_kind && row.name == name) return row.shape;
   return std::nullopt;
 }
 
@@ -269,14 +269,14 @@ std::optional<Type> find_type(std::string_view name) {
   }
   for (const auto& row : block_type_rows) {
     if (row.name != name) continue;
-    type.form = row.declares ? Type::Form::reference : Type::Form::record;
+    type.form = row.is_kind ? Type::Form::reference : Type::Form::record;
     type.shapes = {row.shape};
     return type;
   }
   return std::nullopt;
 }
 
-std::optional<std::string_view> find_later(std::string_view word) {
+std::optional<std::string_view> find_reserved(std::string_view word) {
   for (const auto& row : later_rows)
     if (row.word == word) return row.what;
   return std::nullopt;
@@ -285,7 +285,7 @@ std::optional<std::string_view> find_later(std::string_view word) {
 std::vector<std::string> kind_names() {
   std::vector<std::string> names;
   for (const auto& row : block_type_rows)
-    if (row.declares) names.emplace_back(row.name);
+    if (row.is_kind) names.emplace_back(row.name);
   return names;
 }
 

@@ -29,21 +29,6 @@ namespace field {
   inline constexpr FieldId name = FieldId::owner##_##name; \
   }
 #include "compiler/schema/blocks.def"
-// BEGIN transitional names
-namespace port {
-inline constexpr FieldId machine = host_port;
-}
-namespace health {
-inline constexpr FieldId grace = start_period;
-}
-namespace app_health {
-inline constexpr FieldId grace = start_period;
-}
-namespace service {
-inline constexpr FieldId roll = rolling_update, command = entrypoint;
-}
-namespace roll = rolling_update;
-// END transitional names
 }  // namespace field
 
 /// The flags in the `rules` column of blocks.def.
@@ -157,7 +142,7 @@ struct BlockTypeInfo {
   BlockType shape;
   std::string_view name;
   std::string_view doc;
-  bool declares;                ///< True for a KIND, false for a RECORD.
+  bool is_kind;                 ///< True for a KIND, false for a RECORD.
   std::string_view short_form;  ///< The field of a record that a bare value sets; may be empty.
   std::vector<FieldId> fields;  ///< In the order of blocks.def.
 };
@@ -185,7 +170,7 @@ bool defines_hosts(BlockType kind);
 std::optional<Type> find_type(std::string_view name);
 /// Returns the description of a keyword that is reserved for a later version, or std::nullopt for other
 /// words.
-std::optional<std::string_view> find_later(std::string_view word);
+std::optional<std::string_view> find_reserved(std::string_view word);
 
 /// Returns the valid names of kinds, fields or types, for use in suggestions.
 std::vector<std::string> kind_names();

@@ -73,10 +73,6 @@ struct String {
   }
 };
 
-// BEGIN transitional names
-using Text = String;
-// END transitional names
-
 /// A numeric literal as written: "0.5" and "", or "2" and "GiB". The parser has validated the unit.
 struct Number {
   std::string digits;

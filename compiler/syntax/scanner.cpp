@@ -239,14 +239,15 @@ void Scanner::close_interpolation() {
 void Scanner::report_unterminated(const Interpolation& text) {
   if (text.block) {
     reporter_
-        .report(catalog::unterminated_block_text, offset(text.string_begin), offset(text.string_begin + 3))
+        .report(catalog::unterminated_multiline_string, offset(text.string_begin),
+                offset(text.string_begin + 3))
         .with_hint("add the closing `\"\"\"`; the rest of the file was read as part of the string")
         .with_fix(close_multiline_string_fix(reporter_, offset(text.string_begin)));
   } else if (!interpolations_.empty() && !interpolations_.back().block) {
     report_unclosed_interpolation(interpolations_.back());
   } else {
     const bool adjacent = text.string_begin > 0 && is_word_char(text_[text.string_begin - 1]);
-    reporter_.report(catalog::unterminated_text, offset(text.string_begin), offset(text.string_begin + 1))
+    reporter_.report(catalog::unterminated_string, offset(text.string_begin), offset(text.string_begin + 1))
         .with_hint(adjacent ? "if this quote closes a string, the opening `\"` is missing"
                             : "add the closing `\"`, or use `\"\"\"` for a multi-line string")
         .with_fix(adjacent ? diagnostics::Fix{} : close_string_fix(reporter_, offset(text.string_begin)));

@@ -28,7 +28,7 @@ bool is_root(std::string_view name) {
   return std::find(roots.begin(), roots.end(), name) != roots.end();
 }
 
-std::string declared_name_problem(std::string_view name) {
+std::string validate_declared_name(std::string_view name) {
   const auto emitted = without_underscore(name);
   if (emitted.size() < 2) return "it must be at least two characters long";
   if (emitted.size() > 63) return "it is longer than 63 characters, the limit of a DNS label";
@@ -42,7 +42,7 @@ std::string declared_name_problem(std::string_view name) {
 
 std::string suggest_declared_name(std::string_view name) {
   auto good = to_lower(replace_all(name, "_", "-"));
-  return good != name && declared_name_problem(good).empty() ? good : "";
+  return good != name && validate_declared_name(good).empty() ? good : "";
 }
 
 std::string validate_variable_name(std::string_view name) {

@@ -16,7 +16,7 @@ bool is_root(std::string_view name);
 
 /// Validates the name of a declaration: `_?[a-z][a-z0-9-]*[a-z0-9]`, at most 63 characters, so that it can be
 /// a host or container name. Returns an error message, or "" if it is valid.
-std::string declared_name_problem(std::string_view name);
+std::string validate_declared_name(std::string_view name);
 /// Returns a valid spelling of `name`, such as `myweb-1` for `MyWeb_1`, or "" if there is none.
 std::string suggest_declared_name(std::string_view name);
 /// Validates the name of a param, let, output or loop variable: `_?[a-z][a-z0-9_]*`. Returns an error

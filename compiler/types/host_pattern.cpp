@@ -75,7 +75,7 @@ HostNames combine_names(const HostNames& heads, const HostNames& tails, std::siz
 
 }  // namespace
 
-std::string host_name_problem(std::string_view name) {
+std::string validate_host_name(std::string_view name) {
   if (name.empty()) return "it is empty";
   if (name.size() > 63) return "it is longer than 63 characters";
   const auto fits = [](char c) { return is_lower(c) || is_digit(c) || c == '-'; };
@@ -107,7 +107,7 @@ Result<HostNames> expand_hosts(std::string_view pattern, std::size_t limit) {
     at = close + 1;
   }
   for (const auto& name : names)
-    if (const auto problem = host_name_problem(name); !problem.empty())
+    if (const auto problem = validate_host_name(name); !problem.empty())
       return Failure{fmt::format("`{}`: {}", name, problem)};
   return names;
 }

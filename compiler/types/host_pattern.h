@@ -16,6 +16,6 @@ namespace herdc::sema {
 Result<std::vector<std::string>> expand_hosts(std::string_view pattern, std::size_t limit);
 
 /// Validates a lowercase DNS label. Returns an error message, or "" if it is valid.
-std::string host_name_problem(std::string_view name);
+std::string validate_host_name(std::string_view name);
 
 }  // namespace herdc::sema

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/schema/other_words.h"
+#include "compiler/schema/foreign_fields.h"
 
 namespace herdc::sema {
 namespace {

@@ -107,7 +107,7 @@ class Finder {
   void visit(const T&) {}  // `use`, `require`, `allow`, `remove`
 
   void key(const ast::Key& key) {
-    if (const auto* text = std::get_if<ast::Text>(&key.value)) walk(*text, key.span);
+    if (const auto* text = std::get_if<ast::String>(&key.value)) walk(*text, key.span);
   }
   void expr(const ast::Expr& e) {
     std::visit([&](const auto& node) { walk(node, e.span); }, e.node);
@@ -116,7 +116,7 @@ class Finder {
     found_.push_back({span, other_numbers(number.digits, number.unit)});
   }
   void walk(const ast::Bool& node, Span span) { found_.push_back({span, {node.value ? "false" : "true"}}); }
-  void walk(const ast::Text& text, Span) {
+  void walk(const ast::String& text, Span) {
     for (const auto& part : text.parts) {
       if (part.expr) {
         expr(**part.expr);

@@ -50,7 +50,7 @@ struct Compiled {
     return span.begin == 0 && span.end == file.text.size();
   }
 
-  Origins origins;
+  ProvenanceGraph origins;
   DiagnosticSink sink;
   pipeline::Compilation c;
   std::vector<tools::BlameIndex> indexes;

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 namespace herdc::testing {
 

@@ -9,9 +9,9 @@ TEST_CASE("valid output paths") {
   for (const auto* path : {"a", "a/b", "core/web.sh", "a.b_c+d-e", ".hidden", "images/x/.dockerignore",
                            "console", "com10", "etc/mesos-slave/?no-strict", "a/.gitkeep", "..a", "a..b"}) {
     CAPTURE(path);
-    CHECK(path_problem(path).empty());
+    CHECK(validate_path(path).empty());
   }
-  CHECK(path_problem(std::string(255, 'a')).empty());
+  CHECK(validate_path(std::string(255, 'a')).empty());
 }
 
 TEST_CASE("invalid output paths") {
@@ -24,12 +24,12 @@ TEST_CASE("invalid output paths") {
                                  "*",          "?",     "a/?/b",  "a?b",         "~",
                                  "$HOME",      "a\x1b"}) {
     CAPTURE(path);
-    CHECK_FALSE(path_problem(path).empty());
+    CHECK_FALSE(validate_path(path).empty());
   }
-  CHECK_FALSE(path_problem(std::string(256, 'a')).empty());
+  CHECK_FALSE(validate_path(std::string(256, 'a')).empty());
   std::string deep = "a";
   while (deep.size() <= 1024) deep += "/a";
-  CHECK_FALSE(path_problem(deep).empty());
+  CHECK_FALSE(validate_path(deep).empty());
 }
 
 TEST_CASE("colliding paths") {

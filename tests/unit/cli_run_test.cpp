@@ -72,7 +72,7 @@ TEST_CASE("an unreported failure is an internal error: status 2 and no output") 
   const auto compile_losing = [&](std::string_view lost_in) {
     CompiledProject run;
     const auto lose = [&](std::string_view phase) {
-      if (phase == lost_in) run.sink.left_out({FileId{0}, 8, 12});
+      if (phase == lost_in) run.sink.mark_skipped({FileId{0}, 8, 12});
     };
     run.compilation = pipeline::compile({tool.files, pipeline::standard_library(), "cluster.herd"},
                                         pipeline::Phase::artifacts, run.sink, lose);

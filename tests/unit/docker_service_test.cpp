@@ -99,7 +99,7 @@ TEST_CASE("a container can resolve the hosts of its dependencies") {
 TEST_CASE("entrypoint replaces the image's entrypoint, and args follow it") {
   Services farm;
   const auto id = farm.service(
-      "db", {{field::service::command, texts({"/bin/db", "-f"})}, {field::service::args, texts({"x"})}});
+      "db", {{field::service::entrypoint, texts({"/bin/db", "-f"})}, {field::service::args, texts({"x"})}});
   const auto container = farm.container(id);
   CHECK(container.flags.back().text.text() == "--entrypoint=/bin/db");
   REQUIRE(container.args.size() == 2);
@@ -167,7 +167,7 @@ TEST_CASE("settings that Docker cannot express") {
   SECTION("a port without a number") {
     CHECK(codes({{field::service::ports,
                   map({{"a", record(schema::BlockType::port,
-                                    {{field::port::machine, value(std::int64_t{80})}})}})}}) ==
+                                    {{field::port::host_port, value(std::int64_t{80})}})}})}}) ==
           std::vector{6015});
   }
   SECTION("a CPU limit that is too low") {
@@ -180,7 +180,7 @@ TEST_CASE("settings that Docker cannot express") {
     CHECK(codes({{field::service::stop_timeout, value(Duration{500})}}) == std::vector{6006});
   }
   SECTION("an empty command") {
-    CHECK(codes({{field::service::command, texts({})}}) == std::vector{6007});
+    CHECK(codes({{field::service::entrypoint, texts({})}}) == std::vector{6007});
   }
 }
 

@@ -41,7 +41,7 @@ inline Value record(schema::BlockType shape, std::vector<std::pair<schema::Field
 
 inline Value port(std::int64_t listen, std::int64_t machine = 0, const std::string& protocol = "tcp") {
   return record(schema::BlockType::port, {{field::port::listen, value(listen)},
-                                          {field::port::machine, value(machine == 0 ? listen : machine)},
+                                          {field::port::host_port, value(machine == 0 ? listen : machine)},
                                           {field::port::protocol, text(protocol)}});
 }
 inline Value mount(DeclId volume, bool read_only = false) {
@@ -53,7 +53,7 @@ inline Value health(const std::vector<std::string>& command) {
                                             {field::health::interval, value(Duration{10'000})},
                                             {field::health::timeout, value(Duration{5'000})},
                                             {field::health::retries, value(std::int64_t{3})},
-                                            {field::health::grace, value(Duration{30'000})}});
+                                            {field::health::start_period, value(Duration{30'000})}});
 }
 
 /// A cluster `farm` of two machines `cow1` and `cow2`, with a pinned base `debian`.

@@ -31,12 +31,12 @@ TEST_CASE("field names round-trip between snake case and camel case") {
 TEST_CASE("each API field that the app calls differently has a hint") {
   for (const auto& [name, field] : app_schema().members) {
     INFO(name);
-    const auto instead = schema::instead_of(schema::BlockType::app, name);
+    const auto instead = schema::replacement_for(schema::BlockType::app, name);
     CHECK(instead.has_value() != schema::find_field(schema::BlockType::app, snake_case(name)).has_value());
     if (!instead || name == "healthChecks") continue;  // `health` sets only one of the checks
     CHECK(*instead == typed_field_for(name).value_or("marathon { " + snake_case(name) + " = … }"));
   }
-  CHECK_FALSE(schema::instead_of(schema::BlockType::service, "gpus"));
+  CHECK_FALSE(schema::replacement_for(schema::BlockType::service, "gpus"));
 }
 
 TEST_CASE("the API schema is loaded as a tree") {

@@ -48,7 +48,7 @@ TEST_CASE("kinds and records") {
     CHECK_FALSE(shape.doc.empty());
     const bool only_a_body = shape.shape == BlockType::policy || shape.shape == BlockType::group;
     CHECK(only_a_body == shape.fields.empty());
-    CHECK(find_kind(shape.name).has_value() == shape.declares);
+    CHECK(find_kind(shape.name).has_value() == shape.is_kind);
     CHECK(find_type(shape.name).has_value());
     if (!shape.short_form.empty()) CHECK(find_field(shape.shape, shape.short_form).has_value());
     for (const auto id : shape.fields) CHECK(info(id).owner == shape.shape);
@@ -62,10 +62,10 @@ TEST_CASE("kinds and records") {
 
 TEST_CASE("a reserved keyword is not a kind") {
   for (const auto* word : {"dhcp"}) {
-    CHECK(find_later(word));
+    CHECK(find_reserved(word));
     CHECK_FALSE(find_kind(word));
   }
-  CHECK_FALSE(find_later("service"));
+  CHECK_FALSE(find_reserved("service"));
 }
 
 }  // namespace

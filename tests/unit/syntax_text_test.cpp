@@ -10,7 +10,7 @@ std::string text_of(const std::string& literal) {
   INFO(source.messages());
   REQUIRE(source.codes().empty());
   const auto& binding = std::get<herdc::ast::Binding>(source.file.items.at(0).node);
-  const auto* constant = std::get<herdc::ast::Text>(binding.value.node).constant();
+  const auto* constant = std::get<herdc::ast::String>(binding.value.node).constant();
   REQUIRE(constant != nullptr);
   return *constant;
 }

@@ -2,7 +2,7 @@
 
 #include "compiler/types/host_pattern.h"
 #include "compiler/types/quantity.h"
-#include "compiler/types/text_types.h"
+#include "compiler/types/string_types.h"
 
 namespace herdc::sema {
 namespace {
@@ -30,7 +30,9 @@ TEST_CASE("host patterns") {
 }
 
 TEST_CASE("capabilities, kernel parameters and owners") {
-  const auto fits = [](Scalar type, std::string_view text) { return text_type_problem(type, text).empty(); };
+  const auto fits = [](Scalar type, std::string_view text) {
+    return validate_string_type(type, text).empty();
+  };
   for (const auto* name : {"ALL", "NET_ADMIN", "SYS_TIME"}) CHECK(fits(Scalar::capability, name));
   for (const auto* name : {"", "net_admin", "CAP_KILL", "BPF", "KILL "})
     CHECK_FALSE(fits(Scalar::capability, name));
@@ -95,11 +97,11 @@ TEST_CASE("pattern expansion stops at the limit") {
 void check_type(Scalar type, const std::vector<std::string>& good, const std::vector<std::string>& bad) {
   for (const auto& text : good) {
     CAPTURE(schema::to_text(type), text);
-    CHECK(text_type_problem(type, text).empty());
+    CHECK(validate_string_type(type, text).empty());
   }
   for (const auto& text : bad) {
     CAPTURE(schema::to_text(type), text);
-    CHECK_FALSE(text_type_problem(type, text).empty());
+    CHECK_FALSE(validate_string_type(type, text).empty());
   }
 }
 
@@ -167,13 +169,13 @@ TEST_CASE("string types handle long and binary input") {
   for (int byte = 0; byte < 256; ++byte) every_byte += static_cast<char>(byte);
   for (int i = 0; i <= static_cast<int>(Scalar::dockerfile); ++i) {
     const auto type = static_cast<Scalar>(i);
-    if (!is_text_type(type)) continue;
-    CHECK_FALSE(text_type_title(type).empty());
-    CHECK_FALSE(text_type_problem(type, every_byte).empty());
-    CHECK((type == Scalar::regex || !text_type_problem(type, "").empty()));
-    text_type_problem(type, std::string(1'000'000, 'a'));
-    text_type_problem(type, std::string(1'000'000, '/'));
-    text_type_problem(type, std::string(1'000'000, '.'));
+    if (!is_string_type(type)) continue;
+    CHECK_FALSE(string_type_name(type).empty());
+    CHECK_FALSE(validate_string_type(type, every_byte).empty());
+    CHECK((type == Scalar::regex || !validate_string_type(type, "").empty()));
+    validate_string_type(type, std::string(1'000'000, 'a'));
+    validate_string_type(type, std::string(1'000'000, '/'));
+    validate_string_type(type, std::string(1'000'000, '.'));
   }
 }
 

@@ -66,9 +66,9 @@ class Emitter {
 
   /// Returns the origins of an image's entry: its declaration, its only user and whatever affects its order.
   std::vector<Span> image_origins(DeclId id) const {
-    auto spans = image::places_of_only_user(model_, id);
+    auto spans = image::origins_of_only_user(model_, id);
     spans.insert(spans.begin(), model_[id].span);
-    const auto& order_origins = graph_.places_of_waits(id);
+    const auto& order_origins = graph_.order_origins_for(id);
     spans.insert(spans.end(), order_origins.begin(), order_origins.end());
     return spans;
   }
@@ -155,7 +155,7 @@ class Emitter {
                                  {},
                                  {view->span, view.name().span(), view.on().span(), view.after().span()},
                                  view.on().span()};
-      const auto& order_origins = graph_.places_of_waits(service);
+      const auto& order_origins = graph_.order_origins_for(service);
       row.origins.insert(row.origins.end(), order_origins.begin(), order_origins.end());
       for (const auto host : model_.hosts_of(service))
         if (model_.hosts[host].machines == id) row.hosts.push_back(model_.hosts[host].name);
@@ -206,7 +206,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 
 void check(const model::Model& model, DiagnosticSink& sink) {
   check_port_conflicts(model, sink);
-  for (const auto id : model::sound_of_kind(model, schema::BlockType::service))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::service))
     build_container(model, {}, id, sink);
 }
 

@@ -7,8 +7,8 @@
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/base/assert.h"
 #include "compiler/base/text.h"
-#include "compiler/image/dockerfile_words.h"
 #include "compiler/image/limits.h"
+#include "compiler/image/quoting.h"
 #include "compiler/image/run_options.h"
 #include "compiler/model/workloads.h"
 
@@ -16,7 +16,7 @@ namespace herdc::docker {
 
 ContainerBuilder::ContainerBuilder(const model::Model& model, model::DeclId service, DiagnosticSink& sink)
     : model_(model), id_(service), hosts_(model.hosts_of(service)), sink_(sink) {
-  const auto per_host = model::made_for_hosts(model[service]);
+  const auto per_host = model::per_host_spans(model[service]);
   for (const auto id : this->service().on()) {
     const auto& host = model_.hosts[*id];
     auto& row = container.rows.emplace_back(Row{host.name, host.address, {}, {host.span, id.span()}});
@@ -56,9 +56,9 @@ void ContainerBuilder::check_argument(std::string_view value, std::string_view s
   if (value.find('\0') != std::string_view::npos)
     sink_.report(catalog::nul_byte, span, subject)
         .with_fix({"remove the NUL byte", false, {{span, "", "\\u{0}"}}});
-  if (value.size() + overhead > artifact::longest_argument)
+  if (value.size() + overhead > artifact::max_argument_bytes)
     sink_.report(catalog::argument_too_long, span, subject, value.size())
-        .with_label(fmt::format("the limit here is {} bytes", artifact::longest_argument - overhead));
+        .with_label(fmt::format("the limit here is {} bytes", artifact::max_argument_bytes - overhead));
 }
 
 namespace {

@@ -7,7 +7,7 @@
 
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/domain/ensemble.h"
-#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/quoting.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {

@@ -133,7 +133,7 @@ class PortClaims {
   bool add(model::HostId host, const Claim& claim) {
     auto& claims = claims_[{host, claim.port.number}];
     for (const auto& earlier : claims) {
-      if (!model::meet(earlier.port, claim.port)) continue;
+      if (!model::ports_conflict(earlier.port, claim.port)) continue;
       // A component's default port is usually right, so point at the other one.
       if (claim.is_local() || !earlier.is_local())
         report(host, claim, earlier);
@@ -188,7 +188,7 @@ void add_networking(ContainerBuilder& builder) {
 
 void check_port_conflicts(const model::Model& model, DiagnosticSink& sink) {
   PortClaims claims(model, sink);
-  for (const auto id : model::sound_of_kind(model, schema::BlockType::service)) claims.add_service(id);
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::service)) claims.add_service(id);
 }
 
 }  // namespace herdc::docker

@@ -18,24 +18,24 @@ namespace {
 
 using backend::describe_hosts;
 using domain::MembershipChange;
-using model::Mounted;
+using model::HostMount;
 
 /// The writable mounts of services, keyed by host name.
-using DataMounts = std::map<std::string, std::vector<Mounted>>;
+using DataMounts = std::map<std::string, std::vector<HostMount>>;
 
 /// Returns whether a mount may hold data. A volume without `host_path` holds only files that can be
 /// regenerated.
-bool holds_data(const model::Model& model, const Mounted& mounted) {
+bool holds_data(const model::Model& model, const HostMount& mounted) {
   return !mounted.read_only && !mounted.path.empty() &&
          model::VolumeView(model[mounted.volume]).host_path().is_set();
 }
 
 DataMounts data_mounts_by_host(const model::Model& model) {
   DataMounts new_mounts;
-  auto by_host = model::mounted_by_host(model);
+  auto by_host = model::mounts_by_host(model);
   for (std::uint32_t i = 0; i < by_host.size(); ++i) {
     auto& mounts = by_host[i];
-    std::erase_if(mounts, [&](const Mounted& mounted) { return !holds_data(model, mounted); });
+    std::erase_if(mounts, [&](const HostMount& mounted) { return !holds_data(model, mounted); });
     if (!mounts.empty()) new_mounts.emplace(model.hosts[model::HostId{i}].name, std::move(mounts));
   }
   return new_mounts;
@@ -45,19 +45,19 @@ DataMounts data_mounts_by_host(const model::Model& model) {
 struct MountOnHost {
   const backend::Revision& before;
   const backend::Revision& after;
-  const std::vector<Mounted>& old;
-  const Mounted& now;
+  const std::vector<HostMount>& old;
+  const HostMount& now;
 
   const std::string& service() const { return after.model[now.service].name; }
-  bool is_same_service(const Mounted& other) const { return before.model[other.service].name == service(); }
+  bool is_same_service(const HostMount& other) const { return before.model[other.service].name == service(); }
 };
 
 /// Reports a directory that none of its previous owners mounts any longer. Returns whether it did.
-bool check_owner(const MountOnHost& mount, const std::vector<Mounted>& all, DiagnosticSink& sink) {
+bool check_owner(const MountOnHost& mount, const std::vector<HostMount>& all, DiagnosticSink& sink) {
   std::set<std::string> owners;
   for (const auto& other : mount.old)
     if (other.path == mount.now.path) owners.insert(mount.before.model[other.service].name);
-  const bool shared = std::any_of(all.begin(), all.end(), [&](const Mounted& other) {
+  const bool shared = std::any_of(all.begin(), all.end(), [&](const HostMount& other) {
     return other.path == mount.now.path && owners.contains(mount.after.model[other.service].name);
   });
   if (owners.empty() || shared) return false;
@@ -75,13 +75,14 @@ std::string empty_directory(const std::string& directory) {
 
 /// Reports a mount point whose host directory changed. Returns whether it did.
 bool check_path(const MountOnHost& mount, DiagnosticSink& sink) {
-  const Mounted* old_mount = nullptr;
+  const HostMount* old_mount = nullptr;
   for (const auto& other : mount.old)
     if (mount.is_same_service(other) && other.container == mount.now.container) old_mount = &other;
   if (old_mount == nullptr || old_mount->path == mount.now.path) return false;
   const model::VolumeView volume(mount.after.model[mount.now.volume]);
-  const auto previous_user = std::find_if(mount.old.begin(), mount.old.end(),
-                                          [&](const Mounted& other) { return other.path == mount.now.path; });
+  const auto previous_user = std::find_if(mount.old.begin(), mount.old.end(), [&](const HostMount& other) {
+    return other.path == mount.now.path;
+  });
   sink.report(catalog::data_left_behind, volume.host_path().span(), mount.service(),
               previous_user == mount.old.end()
                   ? empty_directory(mount.now.path)
@@ -108,9 +109,9 @@ std::map<std::string, model::DeclId> services_on(const model::Model& model, mode
 class UnmountCheck {
  public:
   UnmountCheck(const backend::Revision& before, const backend::Revision& after, DiagnosticSink& sink)
-      : before_(before), after_(after), sink_(sink), now_(model::mounted_by_host(after.model)) {}
+      : before_(before), after_(after), sink_(sink), now_(model::mounts_by_host(after.model)) {}
 
-  void check(model::HostId host, const std::vector<Mounted>& old) {
+  void check(model::HostId host, const std::vector<HostMount>& old) {
     const auto services = services_on(after_.model, host);
     for (const auto& old_mount : old) {
       const auto service = services.find(before_.model[old_mount.service].name);
@@ -127,8 +128,9 @@ class UnmountCheck {
   }
 
  private:
-  static bool is_mounted(const Mounted& old_mount, model::DeclId service, const std::vector<Mounted>& now) {
-    return std::any_of(now.begin(), now.end(), [&](const Mounted& other) {
+  static bool is_mounted(const HostMount& old_mount, model::DeclId service,
+                         const std::vector<HostMount>& now) {
+    return std::any_of(now.begin(), now.end(), [&](const HostMount& other) {
       return other.service == service &&
              (other.container == old_mount.container || other.path == old_mount.path);
     });
@@ -137,7 +139,7 @@ class UnmountCheck {
   const backend::Revision& before_;
   const backend::Revision& after_;
   DiagnosticSink& sink_;
-  const std::vector<std::vector<Mounted>> now_;  ///< indexed by host
+  const std::vector<std::vector<HostMount>> now_;  ///< indexed by host
   std::set<std::pair<model::DeclId, std::string>> reported_;
 };
 
@@ -153,9 +155,9 @@ struct DataMountsDiff {
   const DataMounts &old, &now;
 };
 
-std::span<const Mounted> mounts_on(const DataMounts& new_mounts, const std::string& name) {
+std::span<const HostMount> mounts_on(const DataMounts& new_mounts, const std::string& name) {
   const auto found = new_mounts.find(name);
-  return found == new_mounts.end() ? std::span<const Mounted>() : found->second;
+  return found == new_mounts.end() ? std::span<const HostMount>() : found->second;
 }
 
 /// The host paths of one mount point on the old and on the new host.

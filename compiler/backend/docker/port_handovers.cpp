@@ -42,7 +42,7 @@ std::vector<Handover> handovers(const std::vector<BoundPort>& old, const std::ve
   std::vector<Handover> all;
   for (const auto& before : old)
     for (const auto& after : now)
-      if (before.service != after.service && model::meet(before.port, after.port))
+      if (before.service != after.service && model::ports_conflict(before.port, after.port))
         all.push_back(
             {after.service, before.service, fmt::format("{}/{}", after.port.number, after.port.protocol)});
   return all;

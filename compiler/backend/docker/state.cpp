@@ -70,7 +70,7 @@ class Flags {
   static bool may_vary(const Word* word) { return word->text.text().find('$') != std::string::npos; }
 
   Property list_at(const std::string& name, const Row& row) const {
-    backend::Lines list;
+    backend::LineList list;
     for (const auto* word : lists_.at(name))
       list.add(property_of_flag(text_at(*word, row), {}).value, word->origins);
     const auto first = list.text.empty() ? container_.network_span : origin_of(list.origins[0]);
@@ -165,7 +165,7 @@ std::vector<Property> properties_at(const Container& container, const Flags& fla
 }
 
 /// Returns whether the service's scripts or configuration files differ.
-bool differs(const Container& container, const backend::Compared& compared) {
+bool differs(const Container& container, const backend::TreeDiff& compared) {
   const auto script = "core/" + container.service;
   if (compared.differs(script + ".sh") || compared.differs(script + "-members.sh")) return true;
   return container.configuration &&
@@ -173,7 +173,7 @@ bool differs(const Container& container, const backend::Compared& compared) {
                      [&](const std::string& path) { return compared.differs(path); });
 }
 
-void add_service(const Container& container, const backend::Compared& compared, backend::State& state) {
+void add_service(const Container& container, const backend::TreeDiff& compared, backend::State& state) {
   const bool changed = differs(container, compared);
   const Flags flags(container);
   for (const auto& row : container.rows) {
@@ -186,7 +186,7 @@ void add_service(const Container& container, const backend::Compared& compared, 
 /// Adds the membership of an ensemble as a separate resource, because a separate script changes it.
 void add_members(const Container& container, backend::State& state) {
   if (!container.gate || container.gate->members.empty()) return;
-  backend::Lines hosts;
+  backend::LineList hosts;
   for (const auto& row : container.rows)
     hosts.add(row.host, std::array{container.hosts_span, origin_of(row.origins)});
   state.push_back(
@@ -205,7 +205,7 @@ Property registry_of(const model::Model& model) {
 }
 
 void add_image(const model::Declaration& declaration, const Property& registry,
-               const backend::Compared& compared, backend::State& state) {
+               const backend::TreeDiff& compared, backend::State& state) {
   const auto span = declaration.span;
   const auto directory = "images/" + declaration.name + "/";
   Resource image{"image", declaration.name, "", span, false, {}};
@@ -230,7 +230,7 @@ Span address_span(const model::Declaration& machines) {
 /// Returns the lines that prepare.sh writes to /etc/hosts on every host.
 Property hosts_file(const model::Model& model) {
   const auto domain = model::ClusterView(model[model.cluster]).domain();
-  backend::Lines lines;
+  backend::LineList lines;
   for (const auto group : groups(model))
     for (const auto id : model.hosts_of(group))
       if (const auto& host = model.hosts[id]; !host.address.empty())
@@ -258,7 +258,7 @@ struct SharedProperties {
 
 /// Adds a resource for each host of a group, with the settings that prepare.sh applies.
 void add_machines(const backend::Input& input, model::DeclId group, const SharedProperties& all,
-                  const backend::Compared& compared, backend::State& state) {
+                  const backend::TreeDiff& compared, backend::State& state) {
   const auto& model = input.model;
   const auto& machines = model[group];
   const auto directory = "machines/" + machines.name + "/";
@@ -286,7 +286,7 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
 
 }  // namespace
 
-void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
+void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto& model = input.model;
   DiagnosticSink ignored;  // `emit` has already reported these.
   for (const auto id : model.of_kind(schema::BlockType::service)) {

@@ -8,7 +8,7 @@
 #include "compiler/diagnostics/catalog_haproxy.h"
 #include "compiler/diagnostics/catalog_rules.h"
 #include "compiler/image/data_owner.h"
-#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/quoting.h"
 #include "compiler/image/steps.h"
 
 namespace herdc::docker {
@@ -203,7 +203,7 @@ void add_config_file(ContainerBuilder& builder, model::Typed<model::Files> named
   const auto name = named->path.substr(named->path.rfind('/') + 1);
   auto path = "core/" + builder.service()->name + "/" + name;
   auto& copies = builder.container.copies;
-  auto problem = artifact::path_problem(name);
+  auto problem = artifact::validate_path(name);
   if (std::ranges::any_of(copies, [&](const auto& other) { return to_lower(other.path) == to_lower(path); }))
     problem = "another file has the same name";
   if (!problem.empty())

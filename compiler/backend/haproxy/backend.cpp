@@ -27,7 +27,7 @@ model::AppView app_of(const model::Model& model, model::PortView port) {
 }  // namespace
 
 void check(const model::Model& model, DiagnosticSink& sink) {
-  for (const auto id : model::sound_of_kind(model, schema::BlockType::proxy))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::proxy))
     if (has_valid_targets(model, model::ProxyView(model[id]))) build_proxy(model, id, sink);
 }
 

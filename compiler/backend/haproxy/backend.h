@@ -9,7 +9,7 @@ namespace herdc::haproxy {
 
 /// Adds the declarations that run each proxy: a service with the proxy's name, a volume for its state and, if
 /// it has a `vip`, a keepalived service that holds the address. The proxy keeps only its `routes` edges.
-void add_services(model::Model& model, Origins* provenance);
+void add_services(model::Model& model, ProvenanceGraph* provenance);
 
 /// Generates an HAProxy configuration for each proxy.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);

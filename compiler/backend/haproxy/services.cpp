@@ -21,7 +21,7 @@ constexpr std::string_view proxy_config_directory = "/etc/haproxy/herd";
 constexpr std::string_view proxy_state_directory = "/var/lib/haproxy";
 constexpr std::string_view proxy_reload_signal = "SIGUSR2";
 
-Span derive_span(Origins* provenance, Span span, std::initializer_list<Span> inputs) {
+Span derive_span(ProvenanceGraph* provenance, Span span, std::initializer_list<Span> inputs) {
   return provenance == nullptr ? span : provenance->derive(span, {inputs.begin(), inputs.size()});
 }
 
@@ -56,7 +56,7 @@ Value published_port(ProxyView proxy, const Value& number, DeclId owner, std::st
   return model::make_shared_value(std::move(record), number.span);
 }
 
-Value proxy_ports(ProxyView proxy, DeclId owner, Origins* provenance) {
+Value proxy_ports(ProxyView proxy, DeclId owner, ProvenanceGraph* provenance) {
   model::Map ports;
   if (const auto http = proxy.port()) ports["http"] = published_port(proxy, *http.raw(), owner, "http");
   if (const auto https = proxy.tls().port())
@@ -99,7 +99,7 @@ Value state_mounts(DeclId volume, Span span) {
 
 /// Creates the service that runs `proxy`. `id` is the id that the service will have.
 Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId volume,
-                          Origins* provenance) {
+                          ProvenanceGraph* provenance) {
   const auto span = proxy->span;
   std::vector<model::FieldValue> fields{
       {service::restart, Value{std::string("always"), span}, true},
@@ -149,7 +149,7 @@ Value vip_capabilities(Span span) {
       span);
 }
 
-Value vip_environment(const Model& model, ProxyView proxy, Origins* provenance) {
+Value vip_environment(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
   std::vector<std::string> addresses;
   auto addresses_span = proxy.on().span();
   for (const auto host : proxy.on()) {
@@ -171,7 +171,7 @@ Value vip_environment(const Model& model, ProxyView proxy, Origins* provenance) 
   return model::make_shared_value(std::move(env), proxy.vip().span());
 }
 
-Declaration vip_service(const Model& model, ProxyView proxy, Origins* provenance) {
+Declaration vip_service(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
   const auto span = derive_span(provenance, proxy.vip().span(), {proxy->span});
   return generated_service(
       proxy, "-address", span,
@@ -189,7 +189,7 @@ Declaration vip_service(const Model& model, ProxyView proxy, Origins* provenance
       });
 }
 
-void expand_proxy(Model& model, DeclId id, Origins* provenance) {
+void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
   const Declaration declaration = model[id];  // Adding declarations invalidates references into the model.
   const ProxyView proxy(declaration);
   const auto volume = model.declarations.push(state_volume(declaration));
@@ -211,7 +211,7 @@ void expand_proxy(Model& model, DeclId id, Origins* provenance) {
 
 }  // namespace
 
-void add_services(Model& model, Origins* provenance) {
+void add_services(Model& model, ProvenanceGraph* provenance) {
   const auto count = model.declarations.size();
   for (DeclId id{0}; id.index < count; ++id.index)
     if (model[id].kind == BlockType::proxy && model[id].in_use) expand_proxy(model, id, provenance);

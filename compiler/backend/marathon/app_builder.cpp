@@ -125,7 +125,7 @@ void check_without_image(const AppBuilder& builder) {
     if (const model::AnyView value(builder.app()->find(id));
         value && (id != field::app::args || !value.as_list().empty()))
       builder.sink()
-          .report(catalog::needs_image, model::place(builder.app(), id), schema::info(id).name,
+          .report(catalog::needs_image, model::field_span(builder.app(), id), schema::info(id).name,
                   builder.app()->name)
           .with_hint("set `image`");
   if (builder.network == Network::bridge)
@@ -303,10 +303,10 @@ void check_volume_fields(AppBuilder& builder, const model::Declaration& volume, 
   for (const auto id : {field::volume::requires_mount, field::volume::owner})
     if (volume.find(id) != nullptr)
       builder.sink()
-          .report(catalog::unsupported_app_volume, model::place(volume, id), schema::info(id).name)
+          .report(catalog::unsupported_app_volume, model::field_span(volume, id), schema::info(id).name)
           .with_note(mount.span(), fmt::format("`{}` mounts the volume here", builder.app()->name))
           .with_hint("remove the field, and create the directory with `slaves { directories = […] }`")
-          .with_fix(diagnostics::removal_fix(model::place(volume, id)));
+          .with_fix(diagnostics::removal_fix(model::field_span(volume, id)));
 }
 
 void add_mount(AppBuilder& builder, Document& volumes, const std::string& container_path,

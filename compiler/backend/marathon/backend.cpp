@@ -82,7 +82,7 @@ class AppEmitter {
       const model::ServiceView service(model_[marathon]);
       launch.origins.insert(launch.origins.end(), {service.name().span(), service.provides().span()});
     }
-    const auto& waits = input_.graph.places_of_waits(id);
+    const auto& waits = input_.graph.order_origins_for(id);
     launch.origins.insert(launch.origins.end(), waits.begin(), waits.end());
     return launch;
   }
@@ -113,7 +113,7 @@ void check(const model::Model& model, DiagnosticSink& sink) {
   const image::Contexts not_built;
   const auto cluster = cluster_context(model, not_built);
   CrossAppCheck cross_check(sink);
-  for (const auto id : model::sound_of_kind(model, schema::BlockType::app))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::app))
     cross_check.add(model[id], service_port_claims(build_app(cluster, id, sink)));
   cross_check.check_groups();
 }

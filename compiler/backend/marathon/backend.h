@@ -13,7 +13,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 void check(const model::Model& model, DiagnosticSink& sink);
 
 /// Appends a resource for each app, for `herdc plan`.
-void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
+void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);
 
 /// Warns if Marathon's launch timeout is shorter than the time that agents allow for pulling an image.
 /// Marathon would then kill and relaunch such a task indefinitely.

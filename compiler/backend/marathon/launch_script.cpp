@@ -9,7 +9,7 @@
 #include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/image/contexts.h"
-#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/quoting.h"
 #include "compiler/model/views.h"
 
 namespace herdc::marathon {

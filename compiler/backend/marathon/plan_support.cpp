@@ -260,7 +260,7 @@ void check_port_indexes(const backend::PlanContext& context) {
   }
 }
 
-void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
+void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto cluster = cluster_context(input.model, input.images);
   const auto marathons = domain::marathons_of(input.model);
   const auto routes = routes_by_app(input.model);

@@ -142,7 +142,7 @@ class PoolBuilder {
     result_.cluster_span = cluster.span;
     result_.pool = pool_->name;
     result_.span = pool_->span;
-    const auto own = model::made_for_hosts(pool_);
+    const auto own = model::per_host_spans(pool_);
     for (const auto host : hosts_)
       result_.hosts.push_back(
           {model.hosts[host].name, model.hosts[host].address, model.hosts[host].span, {}, own});

@@ -56,7 +56,7 @@ bool has_valid_masters(const model::Model& model, model::DeclId pool) {
 }  // namespace
 
 void check(const model::Model& model, DiagnosticSink& sink) {
-  for (const auto id : model::sound_of_kind(model, schema::BlockType::slaves))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves))
     if (has_valid_masters(model, id)) build_pool(model, id, sink);
 }
 

@@ -13,7 +13,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 void check(const model::Model& model, DiagnosticSink& sink);
 
 /// Appends a resource for each agent, for `herdc plan`.
-void state(const backend::Input& input, const backend::Compared& compared, backend::State& state);
+void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);
 
 /// Warns if an app has an image but every agent disables the Docker containerizer, so that none can run it.
 void check_containerizers(const model::Model& model, DiagnosticSink& sink);

@@ -112,7 +112,7 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
      .complete_step = &complete_agent_step},
 }};
 
-void state(const backend::Input& input, const backend::Compared& compared, backend::State& state) {
+void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   DiagnosticSink ignored;  // `emit` has already reported these
   for (const auto id : input.model.of_kind(schema::BlockType::slaves)) {
     const auto agents = build_pool(input.model, id, ignored);

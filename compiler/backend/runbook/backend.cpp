@@ -20,7 +20,7 @@ using model::DeclId;
 using model::HostId;
 using model::Model;
 using model::ServiceView;
-using Origins = std::vector<Span>;
+using ProvenanceGraph = std::vector<Span>;
 
 void add_heading(Lines& lines, std::string_view title) {
   lines.add("").add(fmt::format("## {}", title));
@@ -45,23 +45,23 @@ Span only_service_span(const Model& model) {
 }
 
 /// Appends the spans of the values that may give the hosts of `service` their ordinals.
-void add_ordinal_origins(Origins& origins, const Model& model, ServiceView service) {
+void add_ordinal_origins(ProvenanceGraph& origins, const Model& model, ServiceView service) {
   if (!model.ordinals.contains(service->name)) return;
-  for (const auto span : model::made_for_hosts(service)) origins.push_back(span);
+  for (const auto span : model::per_host_spans(service)) origins.push_back(span);
 }
 
 /// Returns the spans that determine the name, the hosts and the start position of a service.
-Origins start_order_origins(const backend::Input& input, DeclId id) {
+ProvenanceGraph start_order_origins(const backend::Input& input, DeclId id) {
   const ServiceView service(input.model[id]);
-  Origins origins{service->span, service.name().span(), service.on().span(), service.after().span()};
-  const auto& waits = input.graph.places_of_waits(id);
+  ProvenanceGraph origins{service->span, service.name().span(), service.on().span(), service.after().span()};
+  const auto& waits = input.graph.order_origins_for(id);
   origins.insert(origins.end(), waits.begin(), waits.end());
   return origins;
 }
 
 /// Returns the spans that place services on hosts. An edit of any of them can change any host's row.
-Origins placement_origins(const backend::Input& input) {
-  Origins origins;
+ProvenanceGraph placement_origins(const backend::Input& input) {
+  ProvenanceGraph origins;
   for (const auto id : input.graph.start_order) {
     const auto own = start_order_origins(input, id);
     origins.insert(origins.end(), own.begin(), own.end());
@@ -188,7 +188,7 @@ struct QuorumService {
   ServiceView service;
   domain::Ensemble ensemble;
   std::size_t members;
-  Origins origins;  ///< the spans that name the service, place it and make it an ensemble
+  ProvenanceGraph origins;  ///< the spans that name the service, place it and make it an ensemble
 };
 
 std::vector<QuorumService> quorum_services(const Model& model) {
@@ -197,8 +197,8 @@ std::vector<QuorumService> quorum_services(const Model& model) {
     const auto ensemble = domain::ensemble_of(model, service);
     const auto members = model.hosts_of(model.id_of(service)).size();
     if (!ensemble || members < 2) continue;
-    Origins origins{service->span, service.name().span(), service.on().span(),
-                    service.ensemble() ? service.ensemble().span() : service.image().span()};
+    ProvenanceGraph origins{service->span, service.name().span(), service.on().span(),
+                            service.ensemble() ? service.ensemble().span() : service.image().span()};
     add_ordinal_origins(origins, model, service);
     found.push_back({service, *ensemble, members, std::move(origins)});
   }

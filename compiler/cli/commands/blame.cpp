@@ -45,7 +45,7 @@ struct GeneratedFile {
 class Blame {
  public:
   Blame(const Project& project, const Options& options, Environment& environment, CompiledProject& run,
-        const Origins& origins)
+        const ProvenanceGraph& origins)
       : project_(project), options_(options), environment_(environment), run_(run), origins_(origins) {
     list_files();
   }
@@ -133,7 +133,7 @@ class Blame {
   }
 
   std::string primary_location(const tools::Line& line) const {
-    return run_.compilation.sources.place(origins_.plain(line.file.origins[line.number].front()));
+    return run_.compilation.sources.place(line.file.origins[line.number].front());
   }
 
   json::Value overview_json(const GeneratedFile& found, const std::vector<tools::Line>& lines) const {
@@ -258,8 +258,8 @@ class Blame {
     return std::nullopt;
   }
 
-  void reach(const pipeline::Cluster& cluster, const Origins::Wanted& wanted, json::Value::Array& rows,
-             std::string& text) {
+  void reach(const pipeline::Cluster& cluster, const ProvenanceGraph::Predicate& wanted,
+             json::Value::Array& rows, std::string& text) {
     const tools::BlameIndex index(run_.compilation, cluster, origins_);
     const tools::ImpactIndex reach(index, origins_, wanted);
     for (const auto& [path, file] : cluster.tree.artifacts) {
@@ -305,7 +305,7 @@ class Blame {
   const Options& options_;
   Environment& environment_;
   CompiledProject& run_;
-  const Origins& origins_;
+  const ProvenanceGraph& origins_;
   std::deque<artifact::Artifact> writer_files_;
   std::vector<GeneratedFile> files_;
 };
@@ -338,7 +338,7 @@ std::string entry_file_for(const Options& options, Environment& environment) {
 int run_blame(const Options& options, Environment& environment) {
   const auto project = open_project(entry_file_for(options, environment), environment);
   if (!project) return exit_fatal;
-  Origins origins;
+  ProvenanceGraph origins;
   const auto run = compile_project(*project, options, environment, &origins);
   if (auto name = environment_of_tree(*run, options.generated_location); !name.empty()) {
     auto chosen = options;

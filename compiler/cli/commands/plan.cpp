@@ -10,7 +10,7 @@
 #include "compiler/cli/fix.h"
 #include "compiler/cli/project.h"
 #include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/load/file_trees.h"
+#include "compiler/load/paths.h"
 #include "compiler/plan/groups.h"
 #include "compiler/plan/plan.h"
 #include "compiler/platform/git.h"
@@ -40,11 +40,12 @@ std::map<std::string, Span> names_of(const sema::Program& program) {
 }
 
 /// Records the span of each `remove`, `change`, `from` and `use` in `side`.
-void add_layers(const std::vector<ast::Item>& items, plan::Side& side) {
+void add_layers(const std::vector<ast::Item>& items, plan::Revision& side) {
   for (const auto& item : items) {
     if (const auto* use = std::get_if<ast::Use>(&item.node);
         use != nullptr && use->path.constant() != nullptr)
-      if (const auto path = sema::beside(side.sources[item.span.file].path, *use->path.constant()))
+      if (const auto path =
+              sema::resolve_relative_path(side.sources[item.span.file].path, *use->path.constant()))
         side.uses[*path] = item.span;
     if (const auto* remove = std::get_if<ast::Remove>(&item.node))
       side.removals.push_back(remove->target.span);
@@ -67,7 +68,7 @@ void add_layers(const std::vector<ast::Item>& items, plan::Side& side) {
 
 /// A compilation with provenance.
 struct Traced {
-  Origins origins;
+  ProvenanceGraph origins;
   std::unique_ptr<CompiledProject> run;
 };
 Traced trace(const Project& project, const Options& options, Environment& environment) {
@@ -120,16 +121,16 @@ class Comparison {
         old_names_(names_of(before.run->compilation.program)),
         names_(names_of(after.run->compilation.program)) {}
 
-  std::vector<plan::Chapter> chapters() {
+  std::vector<plan::ClusterPlan> cluster_plans() {
     Clusters clusters;
     for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
-    std::vector<plan::Chapter> chapters;
+    std::vector<plan::ClusterPlan> cluster_plans;
     for (const auto& [name, pair] : clusters)
-      chapters.push_back(
+      cluster_plans.push_back(
           {(pair.second ? pair.second : pair.first)->tree.name, steps(pair.first, pair.second)});
     check_successors(clusters);
-    return chapters;
+    return cluster_plans;
   }
 
  private:
@@ -140,10 +141,10 @@ class Comparison {
     return cluster.model[cluster.model.cluster].name;
   }
 
-  plan::Side side(const pipeline::Cluster* cluster, const Traced& traced,
-                  const std::map<std::string, Span>& names) const {
+  plan::Revision side(const pipeline::Cluster* cluster, const Traced& traced,
+                      const std::map<std::string, Span>& names) const {
     const auto& [model, graph, images, tree] = cluster != nullptr ? *cluster : empty_;
-    plan::Side side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
+    plan::Revision side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
     for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
     side.removed = traced.run->compilation.lowered.removed;
     return side;
@@ -200,7 +201,7 @@ void drop_undeclared_params(const CompiledProject& failed, Options& options, Not
   });
 }
 
-bool share_a_machine(const CompiledProject& before, const CompiledProject& after) {
+bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
   std::set<std::pair<std::string, std::string>> machines;
   for (const auto& cluster : before.compilation.clusters)
     for (const auto& host : cluster.model.hosts) machines.emplace(host.name, host.address);
@@ -223,7 +224,7 @@ std::optional<Traced> trace_renamed(const Project& baseline, Options options, co
     if (!name.starts_with(kind) || there.contains(name)) continue;
     options.choices.environment = name.substr(kind.size());
     auto traced = trace(baseline, options, environment);
-    if (traced.run->sink.has_errors() || !share_a_machine(*traced.run, now)) continue;
+    if (traced.run->sink.has_errors() || !share_a_host(*traced.run, now)) continue;
     notes.push_back(fmt::format("environment `{}` is compared with `{}` in {}, which has the same machines",
                                 chosen, options.choices.environment, options.from));
     return traced;
@@ -245,7 +246,7 @@ bool has_machines(const CompiledProject& run) {
 
 /// Returns true if the baseline describes entirely different machines.
 bool has_other_machines(const CompiledProject& before, const CompiledProject& now) {
-  return !before.sink.has_errors() && has_machines(before) && !share_a_machine(before, now);
+  return !before.sink.has_errors() && has_machines(before) && !share_a_host(before, now);
 }
 
 /// Compiles the baseline. Falls back to an empty one if it lacks the entry file or has only unrelated
@@ -292,12 +293,12 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
         added.insert(file.path);
   const auto ignored = platform::ignored_files(project.root, added, environment);
   if (!ignored.empty())
-    notes.push_back(
-        fmt::format("git ignores {}, so other checkouts will build differently", plan::some_of(ignored)));
+    notes.push_back(fmt::format("git ignores {}, so other checkouts will build differently",
+                                backend::abbreviated_list(ignored)));
 }
 
-bool changes_something(const std::vector<plan::Chapter>& chapters) {
-  return std::any_of(chapters.begin(), chapters.end(), [](const plan::Chapter& chapter) {
+bool changes_something(const std::vector<plan::ClusterPlan>& cluster_plans) {
+  return std::any_of(cluster_plans.begin(), cluster_plans.end(), [](const plan::ClusterPlan& chapter) {
     return std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const plan::Step& step) {
       return step.action != plan::Action::keep || !step.changes.empty();
     });
@@ -336,7 +337,7 @@ std::vector<plan::Finding> to_findings(const std::vector<diagnostics::Diagnostic
 std::vector<plan::Finding> all_findings(const CompiledProject& before, const CompiledProject& now) {
   auto findings = to_findings(plan_diagnostics(now), now);
   for (auto& gone : to_findings(plan_diagnostics(before), before)) {
-    gone.place += plan::in_earlier_sources;
+    gone.place += plan::old_revision_suffix;
     findings.push_back(std::move(gone));
   }
   return findings;
@@ -380,13 +381,13 @@ int run_plan(const Options& options, Environment& environment) {
     return report_fatal("cannot compare: the sources of --from " + options.from + " do not compile",
                         environment);
   }
-  const auto chapters = Comparison(before, now).chapters();
-  environment.out << show({chapters, notes, all_findings(*before.run, *now.run)}, options.format);
+  const auto cluster_plans = Comparison(before, now).cluster_plans();
+  environment.out << show({cluster_plans, notes, all_findings(*before.run, *now.run)}, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_plan_diagnostics(*run, options, environment);
   const int code = exit_code_of(*now.run);
   for (auto* side : {&before, &now})
     environment.retained.push_back(std::make_shared<Traced>(std::move(*side)));
-  return code == exit_success && options.exit_code && changes_something(chapters) ? exit_findings : code;
+  return code == exit_success && options.exit_code && changes_something(cluster_plans) ? exit_findings : code;
 }
 
 }  // namespace herdc::cli

@@ -13,7 +13,7 @@
 #include "compiler/syntax/tokens.h"
 #include "compiler/syntax/units.h"
 #include "compiler/types/declared_names.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::cli {
 namespace {
@@ -47,7 +47,7 @@ Value describe(const schema::BlockTypeInfo& shape) {
 Value describe_all(bool kinds) {
   Value::Object block_types;
   for (const auto& shape : schema::all_block_types())
-    if (shape.declares == kinds) block_types.emplace(shape.name, describe(shape));
+    if (shape.is_kind == kinds) block_types.emplace(shape.name, describe(shape));
   return block_types;
 }
 
@@ -93,7 +93,7 @@ std::vector<const BlockTypeInfo*> sorted_block_types() {
   std::vector<const BlockTypeInfo*> block_types;
   for (const bool declares : {true, false})
     for (const auto& shape : schema::all_block_types())
-      if (shape.declares == declares) block_types.push_back(&shape);
+      if (shape.is_kind == declares) block_types.push_back(&shape);
   return block_types;
 }
 
@@ -109,7 +109,7 @@ std::string row(const Field& field) {
 
 std::string section(const BlockTypeInfo& shape) {
   auto text =
-      fmt::format("\n## {}`{}`\n\n{}\n\n", shape.declares ? "" : "record ", shape.name, summary_of(shape));
+      fmt::format("\n## {}`{}`\n\n{}\n\n", shape.is_kind ? "" : "record ", shape.name, summary_of(shape));
   if (shape.fields.empty()) return text + "This block has no fields.\n";
   text += "| field | type | default | per host | description |\n|---|---|---|---|---|\n";
   for (const auto id : shape.fields) text += row(schema::info(id));
@@ -127,7 +127,7 @@ std::string markdown_page() {
 std::string list() {
   std::string text;
   for (const auto* shape : sorted_block_types())
-    text += fmt::format("{:<15}{}{}\n", shape->name, shape->declares ? "" : "(record) ", shape->doc);
+    text += fmt::format("{:<15}{}{}\n", shape->name, shape->is_kind ? "" : "(record) ", shape->doc);
   return text +
          "\nRun `herdc reference KIND` to list the fields of a block, or `herdc reference KIND.FIELD` for "
          "details.\n";
@@ -152,7 +152,7 @@ std::string describe_values(const Type& type) {
   if (type.form == Type::Form::record)
     return fmt::format("a record; run `herdc reference {0}` for its fields",
                        schema::info(type.shapes.front()).name);
-  return sema::type_title(type);
+  return sema::describe_field_type(type);
 }
 
 std::string details(const BlockTypeInfo& shape, const Field& field) {
@@ -160,7 +160,7 @@ std::string details(const BlockTypeInfo& shape, const Field& field) {
       fmt::format("{}.{}: {}\n\n  type      {}\n", shape.name, field.name, field.doc, field.type_text);
   text += fmt::format("  values    {}\n", describe_values(field.type));
   if (field.type.form == Type::Form::map)
-    text += fmt::format("  keys      {}\n", sema::scalar_title(field.type.key));
+    text += fmt::format("  keys      {}\n", sema::describe_scalar_type(field.type.key));
   if (!field.fallback.empty()) text += fmt::format("  default   {}\n", field.fallback);
   text += fmt::format("  required  {}\n", field.is(schema::required) ? "yes" : "no");
   text +=

@@ -27,7 +27,7 @@ json::Value object(const Loss& loss) {
   return json::Value::Object{
       {"machines", to_array(loss.machines)}, {"racks", to_array(loss.racks)},
       {"lost", to_array(loss.lost)},         {"no_majority", to_array(loss.no_majority)},
-      {"cut_off", to_array(loss.cut_off)},   {"more_than_its_parts", loss.more_than_its_parts}};
+      {"cut_off", to_array(loss.cut_off)},   {"more_than_its_parts", loss.is_minimal}};
 }
 
 json::Value object(const std::string& cluster, const std::vector<Loss>& losses) {
@@ -108,7 +108,7 @@ void add_row(std::string& table, const std::string& title, const FailureRow& row
 std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
   LossRows rows;
   for (const auto& loss : losses)
-    if (loss.more_than_its_parts)
+    if (loss.is_minimal)
       rows[{loss.machines.size() + loss.racks.size(), loss.racks.size(), loss.lost, loss.no_majority,
             loss.cut_off}]
           .push_back(&loss);
@@ -124,7 +124,7 @@ std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
 int show_table(const CompiledProject& run, std::size_t most, Environment& environment) {
   std::string text;
   for (const auto& cluster : run.compilation.clusters) {
-    const auto losses = checks::losses(cluster.model, most);
+    const auto losses = checks::find_losses(cluster.model, most);
     if (!losses) return report_fatal(losses.failure().message, environment);
     if (!text.empty()) text += "\n";
     if (run.compilation.clusters.size() > 1) text += cluster.tree.name + "\n\n";
@@ -137,7 +137,7 @@ int show_table(const CompiledProject& run, std::size_t most, Environment& enviro
 int show_json(const CompiledProject& run, std::size_t most, Environment& environment) {
   json::Value::Array clusters;
   for (const auto& cluster : run.compilation.clusters) {
-    const auto losses = checks::losses(cluster.model, most);
+    const auto losses = checks::find_losses(cluster.model, most);
     if (!losses) return report_fatal(losses.failure().message, environment);
     clusters.push_back(object(cluster.tree.name, *losses));
   }

@@ -13,7 +13,7 @@
 #include "compiler/eval/describe.h"
 #include "compiler/eval/expressions.h"
 #include "compiler/resolve/functions.h"
-#include "compiler/types/text_types.h"
+#include "compiler/types/string_types.h"
 
 namespace herdc::sema {
 
@@ -395,7 +395,7 @@ EvalResult builtin_cidr_host(const CallContext& call) {
   const auto* network = call.string(0);
   const auto* number = network == nullptr ? nullptr : call.integer(1);
   if (network == nullptr || number == nullptr) return std::nullopt;
-  if (!text_type_problem(schema::Scalar::cidr, *network).empty())
+  if (!validate_string_type(schema::Scalar::cidr, *network).empty())
     return call.wrong_argument(0, "a network such as \"10.0.0.0/24\"");
   std::uint64_t address = 0;
   const auto slash = network->find('/');

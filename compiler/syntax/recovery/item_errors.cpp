@@ -1,7 +1,7 @@
 #include "compiler/syntax/recovery/error_site.h"
 
 #include "compiler/base/text.h"
-#include "compiler/syntax/docker_ports.h"
+#include "compiler/syntax/recovery/docker_ports.h"
 
 namespace herdc::syntax {
 namespace {

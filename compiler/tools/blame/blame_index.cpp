@@ -76,7 +76,7 @@ std::vector<Line> lines_of(const artifact::Artifact& file) {
 }
 
 BlameIndex::BlameIndex(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster,
-                       const Origins& origins)
+                       const ProvenanceGraph& origins)
     : cluster_(cluster), origins_(origins) {
   add_owners();
   add_lock(compilation);
@@ -98,7 +98,7 @@ void BlameIndex::add_owners() {
       owners_["image " + model[edge.to].path].places.push_back(edge.span);
   for (const auto& [id, context] : cluster_.images.contexts) {
     auto& owner = owners_["image " + model[id].path];
-    append(owner.places, image::places_of_only_user(model, id));
+    append(owner.places, image::origins_of_only_user(model, id));
     for (const auto& [user, place] : image::users_of(model, id)) owner.users.push_back(model[user].span);
   }
   owners_["cluster " + cluster_block.name] = {{cluster_block.span}};
@@ -114,7 +114,7 @@ void BlameIndex::add_lock(const pipeline::Compilation& compilation) {
     const auto begin = static_cast<std::uint32_t>(at);
     recorded_[std::string(text.substr(at, size))].push_back(Span{*file, begin, begin + size});
   }
-  for (const auto& [row, place] : sema::ordinal_places(text, *file)) {
+  for (const auto& [row, place] : sema::ordinal_spans(text, *file)) {
     const auto& [tree, service, host] = row;
     const auto numbers = cluster_.model.ordinals.find(service);
     if (numbers == cluster_.model.ordinals.end() || !numbers->second.contains(host)) continue;
@@ -191,10 +191,11 @@ std::vector<const Aggregate*> BlameIndex::aggregates_in(const Line& line) const 
 std::vector<Span> BlameIndex::places_of(const Line& line) const {
   auto origins = origins_of(line);
   for (const auto* aggregate : aggregates_in(line)) append(origins, aggregate->origins);
-  return origins_.all_behind(origins);
+  return origins_.transitive_inputs(origins);
 }
 
-ImpactIndex::ImpactIndex(const BlameIndex& index, const Origins& origins, Origins::Wanted wanted)
+ImpactIndex::ImpactIndex(const BlameIndex& index, const ProvenanceGraph& origins,
+                         ProvenanceGraph::Predicate wanted)
     : index_(index), origins_(origins), wanted_(std::move(wanted)), reached_(origins.reached_by(wanted_)) {
   for (const auto& [text, aggregate] : index.aggregates())
     if (any(aggregate.origins)) aggregates_.insert(&aggregate);

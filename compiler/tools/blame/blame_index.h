@@ -31,7 +31,7 @@ struct Aggregate {
 class BlameIndex {
  public:
   BlameIndex(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster,
-             const Origins& origins);
+             const ProvenanceGraph& origins);
 
   /// Returns the direct origins of `line`: the primary one first, and the owning declaration last.
   std::vector<Span> origins_of(const Line& line) const;
@@ -57,7 +57,7 @@ class BlameIndex {
   void add_images_below(model::DeclId id, std::set<model::DeclId>& done);
 
   const pipeline::Cluster& cluster_;
-  const Origins& origins_;
+  const ProvenanceGraph& origins_;
   std::map<std::string, Owner> owners_;                ///< by `Artifact::owner`
   std::map<std::string, std::vector<Span>> recorded_;  ///< by digest, host or ordinal in herd.lock
   std::map<std::string, Aggregate> aggregates_;        ///< by image tag
@@ -66,15 +66,15 @@ class BlameIndex {
 /// The inverse of `BlameIndex`: finds the generated lines that depend on the spans accepted by `wanted`.
 class ImpactIndex {
  public:
-  ImpactIndex(const BlameIndex& index, const Origins& origins, Origins::Wanted wanted);
+  ImpactIndex(const BlameIndex& index, const ProvenanceGraph& origins, ProvenanceGraph::Predicate wanted);
   bool reaches(const Line& line) const;
 
  private:
   bool any(const std::vector<Span>& spans) const;
 
   const BlameIndex& index_;
-  const Origins& origins_;
-  Origins::Wanted wanted_;
+  const ProvenanceGraph& origins_;
+  ProvenanceGraph::Predicate wanted_;
   std::vector<bool> reached_;
   std::set<const Aggregate*> aggregates_;  ///< those that depend on a wanted span
 };

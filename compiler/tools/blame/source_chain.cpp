@@ -14,7 +14,7 @@ namespace {
 
 std::string name_of(const ast::Key& key) {
   if (const auto* name = std::get_if<ast::Name>(&key.value)) return name->text;
-  const auto* text = std::get<ast::Text>(key.value).constant();
+  const auto* text = std::get<ast::String>(key.value).constant();
   return text == nullptr ? "…" : *text;
 }
 
@@ -87,13 +87,13 @@ constexpr std::size_t most_shown = 24;
 
 class ChainBuilder {
  public:
-  ChainBuilder(const pipeline::Compilation& compilation, const Origins& origins)
+  ChainBuilder(const pipeline::Compilation& compilation, const ProvenanceGraph& origins)
       : program_(compilation.program), sources_(compilation.sources), origins_(origins) {}
 
   void follow(Span span) {
     if (!span.known() || !seen_.insert(span).second) return;
-    add(origins_.plain(span));
-    for (const auto from : origins_.behind(span)) follow(from);
+    add(span);
+    for (const auto from : origins_.direct_inputs(span)) follow(from);
   }
   std::vector<SourceLine> take() { return std::move(source_lines_); }
 
@@ -107,7 +107,7 @@ class ChainBuilder {
 
   const sema::Program& program_;
   const SourceMap& sources_;
-  const Origins& origins_;
+  const ProvenanceGraph& origins_;
   std::set<Span, ProvenanceLess> seen_;
   std::set<std::pair<FileId, std::uint32_t>> lines_;
   std::vector<SourceLine> source_lines_;
@@ -141,7 +141,7 @@ std::vector<SourceLine> nearest(const std::vector<SourceLine>& source_lines) {
 
 }  // namespace
 
-std::vector<SourceLine> source_lines(const pipeline::Compilation& compilation, const Origins& origins,
+std::vector<SourceLine> source_lines(const pipeline::Compilation& compilation, const ProvenanceGraph& origins,
                                      const std::vector<Span>& from) {
   ChainBuilder chain(compilation, origins);
   for (const auto span : from) chain.follow(span);

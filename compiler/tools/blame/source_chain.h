@@ -16,7 +16,7 @@ struct SourceLine {
 };
 
 /// Follows the provenance of `from` depth-first down to the literals. Returns each source line once.
-std::vector<SourceLine> source_lines(const pipeline::Compilation& compilation, const Origins& origins,
+std::vector<SourceLine> source_lines(const pipeline::Compilation& compilation, const ProvenanceGraph& origins,
                                      const std::vector<Span>& from);
 
 /// Formats source lines as a table, truncated to about one screen.

@@ -105,7 +105,7 @@ class MutationFinder {
   void walk(const ast::Number& number, Span span) {
     if (auto text = lowered(number); !text.empty()) add("number lowered", span, std::move(text));
   }
-  void walk(const ast::Text& text, Span span) {
+  void walk(const ast::String& text, Span span) {
     const auto* constant = text.constant();
     const auto shorter = constant == nullptr ? "" : shorter_pattern(*constant);
     if (!shorter.empty()) return add("last host removed", span, fmt::format("\"{}\"", shorter));

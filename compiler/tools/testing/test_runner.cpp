@@ -76,7 +76,7 @@ std::vector<sema::TestBlock> find_tests(const pipeline::Inputs& inputs) {
   DiagnosticSink ignored;  // the compilation reports these again
   const auto program =
       sema::load(inputs.entry, inputs.project, inputs.standard, sources, ignored, inputs.limits);
-  return sema::outline(program, ignored).project->tests;
+  return sema::collect_symbols(program, ignored).project->tests;
 }
 
 sema::BuildConfig choices_of(const sema::TestBlock& test, const sema::BuildConfig& given) {

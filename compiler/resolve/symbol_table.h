@@ -25,8 +25,8 @@ struct NameEntry {
   Span span;
   const ast::Param* param = nullptr;
   const ast::Binding* let = nullptr;
-  const BlockDecl* blueprint = nullptr;  ///< declaration or component
-  const Module* home = nullptr;          ///< package
+  const BlockDecl* block_decl = nullptr;  ///< declaration or component
+  const Module* home = nullptr;           ///< package
 };
 using Names = std::map<std::string, NameEntry, std::less<>>;
 
@@ -38,9 +38,9 @@ struct Target {
     const ast::Expr* key = nullptr;  ///< selects an element of a collection
   };
   std::vector<Step> path;
-  const BlockDecl* blueprint = nullptr;  ///< null if the target is a field or was not found
-  std::string field;                     ///< `remove env.X` in a change
-  std::string entry;                     ///< "" for the whole field
+  const BlockDecl* block_decl = nullptr;  ///< null if the target is a field or was not found
+  std::string field;                      ///< `remove env.X` in a change
+  std::string entry;                      ///< "" for the whole field
 };
 
 /// A `remove` item and its resolved target.
@@ -75,21 +75,21 @@ struct BlockDecl {
   /// Returns whether this is `change every KIND`.
   bool is_for_every() const { return change != nullptr && change->every.has_value(); }
   /// Returns false for a change whose target could not be resolved.
-  bool has_target() const { return is_for_every() || target.blueprint != nullptr; }
+  bool has_target() const { return is_for_every() || target.block_decl != nullptr; }
   /// Returns the next lower layer: the component, or the target of a change. May be null.
-  const BlockDecl* below() const { return role == Role::change ? target.blueprint : component; }
+  const BlockDecl* below() const { return role == Role::change ? target.block_decl : component; }
 };
 
 /// Returns whether the block is a policy or a test. These are evaluated last and can read the whole cluster.
-inline bool sees_everything(const BlockDecl& blueprint) {
-  return blueprint.kind == schema::BlockType::policy || blueprint.kind == schema::BlockType::test;
+inline bool is_policy_or_test(const BlockDecl& block_decl) {
+  return block_decl.kind == schema::BlockType::policy || block_decl.kind == schema::BlockType::test;
 }
 
 /// A `test` block and the compilation settings that it requests.
 struct TestBlock {
   std::string name;
   Span span;  ///< of the name
-  const BlockDecl* blueprint = nullptr;
+  const BlockDecl* block_decl = nullptr;
   std::vector<diagnostics::Code> diagnostics;   ///< the diagnostics that the test expects
   std::optional<std::string> environment = {};  ///< overrides `--env`
   struct Param {
@@ -108,7 +108,7 @@ struct Module {
   std::vector<TestBlock> tests;
   std::vector<const ast::Require*> requirements;  ///< at the top level of its files
   std::vector<BlockDecl*> environments;
-  std::deque<BlockDecl> blueprints;
+  std::deque<BlockDecl> block_decls;
   bool lacks_hosts = false;  ///< a block with `hosts` was dropped after an error
   bool lacks_names = false;  ///< a declaration was dropped after a syntax error
 
@@ -135,7 +135,7 @@ struct SymbolTable {
   std::vector<std::pair<const ast::Param*, const ast::Expr*>> given;  ///< the values from `--param`
   std::deque<ast::Expr> given_values;
   std::string environment_name() const { return environment == nullptr ? "" : environment->name.text; }
-  Span environment_place() const { return environment == nullptr ? Span{} : environment->name.span; }
+  Span environment_span() const { return environment == nullptr ? Span{} : environment->name.span; }
   std::unique_ptr<Module> project;
   std::map<std::string, std::unique_ptr<Module>, std::less<>> standard;
   std::map<std::string, std::unique_ptr<Module>, std::less<>> packages;  ///< by root
@@ -144,7 +144,7 @@ struct SymbolTable {
 /// Collects all declarations, components, params and lets. This is the first step of name resolution.
 ///
 /// Reports duplicate and invalid names, unknown kinds and misplaced items.
-SymbolTable outline(const Program& program, DiagnosticSink& sink);
+SymbolTable collect_symbols(const Program& program, DiagnosticSink& sink);
 
 /// Collects the declarations in the body of a `change`, once the kind of its target is known.
 void collect_change_body(BlockDecl& change, DiagnosticSink& sink);
@@ -158,13 +158,14 @@ inline constexpr std::string_view parameter_prefix = "--param ";
 
 /// Selects the environment and binds the `--param` values. Returns false after an error; evaluation must then
 /// be skipped.
-bool choose(SymbolTable& symbols, const BuildConfig& choices, SourceMap& sources, DiagnosticSink& sink);
+bool apply_build_config(SymbolTable& symbols, const BuildConfig& choices, SourceMap& sources,
+                        DiagnosticSink& sink);
 
 /// Returns the layers below a block, lowest first: its components, or for a change its target and the
 /// target's components.
-std::vector<const BlockDecl*> chain_of(const BlockDecl& blueprint);
+std::vector<const BlockDecl*> lower_layers(const BlockDecl& block_decl);
 /// Returns the entry for `name` of `kind` in the highest layer below the block that has one, or null.
-const NameEntry* find_below(const BlockDecl& blueprint, std::string_view name, NameEntry::Kind kind);
+const NameEntry* find_below(const BlockDecl& block_decl, std::string_view name, NameEntry::Kind kind);
 
 /// Checks that every name, field, function and type exists, including those in unused components. Returns the
 /// references that it found.

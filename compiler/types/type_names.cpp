@@ -1,4 +1,4 @@
-#include "compiler/types/wording.h"
+#include "compiler/types/type_names.h"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/replacing.h"
-#include "compiler/schema/other_words.h"
-#include "compiler/types/text_types.h"
+#include "compiler/schema/foreign_fields.h"
+#include "compiler/types/string_types.h"
 
 namespace herdc::sema {
 
@@ -65,8 +65,9 @@ std::optional<std::string_view> field_for_foreign_name(std::string_view word) {
 }
 
 Suggestion record_field_hint(schema::BlockType owner, const std::string& word) {
-  if (const auto sentence = schema::told_apart(owner, word); !sentence.empty()) return std::string(sentence);
-  if (const auto replacement = schema::same_field(owner, word))
+  if (const auto sentence = schema::hint_for_foreign_field(owner, word); !sentence.empty())
+    return std::string(sentence);
+  if (const auto replacement = schema::synonym_of(owner, word))
     // `container_port` and `max_file` have one meaning, but `port`, `host` and `test` have several.
     return diagnostics::safe_if(schema::snake_case(word).find('_') != std::string::npos,
                                 diagnostics::replacing(fmt::format("this field is named `{}`", *replacement),
@@ -89,8 +90,8 @@ Suggestion foreign_interpolation(std::string_view text) {
       fmt::format("\\({})", name));
 }
 
-std::string_view scalar_title(Scalar scalar) {
-  if (is_text_type(scalar)) return text_type_title(scalar);
+std::string_view describe_scalar_type(Scalar scalar) {
+  if (is_string_type(scalar)) return string_type_name(scalar);
   switch (scalar) {
     case Scalar::boolean:
       return "true or false";
@@ -121,10 +122,10 @@ std::string_view scalar_title(Scalar scalar) {
   }
 }
 
-std::string type_title(const Type& type) {
+std::string describe_field_type(const Type& type) {
   switch (type.form) {
     case Type::Form::scalar:
-      return std::string(scalar_title(type.scalar));
+      return std::string(describe_scalar_type(type.scalar));
     case Type::Form::list:
       return "a list";
     case Type::Form::map:

@@ -1,4 +1,4 @@
-#include "compiler/schema/other_words.h"
+#include "compiler/schema/foreign_fields.h"
 
 #include <fmt/format.h>
 
@@ -141,7 +141,7 @@ std::optional<std::string_view> find(const Table& table, BlockType owner, std::s
 
 }  // namespace
 
-std::optional<std::string> instead_of(BlockType owner, std::string_view word) {
+std::optional<std::string> replacement_for(BlockType owner, std::string_view word) {
   if (const auto replacement = find(foreign_constructs, owner, word)) return std::string(*replacement);
   const auto replacement = find(marathon_fields, owner, word);
   if (!replacement) return std::nullopt;
@@ -149,11 +149,11 @@ std::optional<std::string> instead_of(BlockType owner, std::string_view word) {
                               : std::string(*replacement);
 }
 
-std::optional<std::string_view> same_field(BlockType owner, std::string_view word) {
+std::optional<std::string_view> synonym_of(BlockType owner, std::string_view word) {
   return find(synonyms, owner, word);
 }
 
-std::string_view told_apart(BlockType owner, std::string_view word) {
+std::string_view hint_for_foreign_field(BlockType owner, std::string_view word) {
   return find(hints, owner, word).value_or("");
 }
 

@@ -12,7 +12,7 @@
 namespace herdc::image {
 
 /// The maximum line length in bytes. Depending on the builder, a longer line is dropped or rejected.
-inline constexpr std::size_t longest_dockerfile_line = 65535;
+inline constexpr std::size_t max_dockerfile_line_bytes = 65535;
 
 /// Quotes `value` for ENV, LABEL, WORKDIR and COPY, where `$`, quotes and `\` are special.
 /// Plain words are not quoted. `value` must pass `validate_dockerfile_word`.

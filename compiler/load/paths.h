@@ -18,11 +18,11 @@ std::string parent_of(const std::string& path);
 
 /// Suggests a similar name from the same directory if `path` does not exist. Otherwise returns an empty
 /// suggestion.
-Suggestion near_file(const FileSystem& files, const std::string& path);
+Suggestion suggest_file(const FileSystem& files, const std::string& path);
 
 /// Resolves `path` against the directory of `file`. Returns std::nullopt if `path` is empty or absolute, or
 /// leaves the project.
-std::optional<std::string> beside(const std::string& file, std::string_view path);
+std::optional<std::string> resolve_relative_path(const std::string& file, std::string_view path);
 
 /// Appends the regular files under `path` to `found`, depth first and sorted by name.
 ///

@@ -23,7 +23,7 @@ using ContextFiles = std::map<std::string, std::string_view>;
 std::string registry_of(std::string_view reference);
 
 /// The image declaration and the project that a user-written Dockerfile belongs to.
-struct Surroundings {
+struct DockerfileContext {
   Span image;  ///< The span of the declaration.
   std::string name;
   ContextFiles context;
@@ -36,7 +36,7 @@ struct Surroundings {
 /// Every image must trace back to a Dockerfile in this project or to a digest. A source must therefore be
 /// `scratch`, an earlier stage, `name@sha256:…` or a declared name, and no archive may be unpacked. Each line
 /// of the result is attributed to its line in `file`.
-artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surroundings& surroundings,
-                               DiagnosticSink& sink);
+artifact::Lines rewrite_user_dockerfile(const SourceMap& sources, FileId file,
+                                        const DockerfileContext& surroundings, DiagnosticSink& sink);
 
 }  // namespace herdc::image

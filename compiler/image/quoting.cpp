@@ -1,4 +1,4 @@
-#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/quoting.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "compiler/resolve/outline.h"
+#include "compiler/resolve/symbol_table.h"
 
 #include <fmt/format.h>
 
@@ -11,8 +11,8 @@
 #include "compiler/resolve/sub_blocks.h"
 #include "compiler/resolve/test_blocks.h"
 #include "compiler/types/declared_names.h"
-#include "compiler/types/text_types.h"
-#include "compiler/types/wording.h"
+#include "compiler/types/string_types.h"
+#include "compiler/types/type_names.h"
 
 namespace herdc::sema {
 namespace {
@@ -25,11 +25,11 @@ bool is_blank(std::string_view text) {
 std::string expiry_date(const ast::Allow& allow, DiagnosticSink& sink) {
   const auto* date = allow.until ? allow.until->constant() : nullptr;
   if (date == nullptr) return "";
-  const auto problem = text_type_problem(schema::Scalar::date, *date);
+  const auto problem = validate_string_type(schema::Scalar::date, *date);
   if (problem.empty()) return *date;
   sink.report(catalog::bad_text,
               allow.until->parts.empty() ? allow.code.span : allow.until->parts.front().span, *date,
-              text_type_title(schema::Scalar::date), problem);
+              string_type_name(schema::Scalar::date), problem);
   return "";
 }
 
@@ -57,12 +57,12 @@ bool copy_would_conflict(const NameEntry& entry) {
   constexpr std::array kinds = {BlockType::service, BlockType::app,     BlockType::proxy, BlockType::machines,
                                 BlockType::slaves,  BlockType::cluster, BlockType::policy};
   return entry.kind == NameEntry::Kind::declaration &&
-         std::find(kinds.begin(), kinds.end(), entry.blueprint->kind) != kinds.end();
+         std::find(kinds.begin(), kinds.end(), entry.block_decl->kind) != kinds.end();
 }
 
 /// Returns an unused variant of `name`: with `-2` for a block, with `_2` for a value.
 std::string free_name(const std::string& name, const Names& names, const NameEntry& entry) {
-  const auto sign = entry.blueprint != nullptr ? '-' : '_';
+  const auto sign = entry.block_decl != nullptr ? '-' : '_';
   auto number = 2;
   while (names.contains(fmt::format("{}{}{}", name, sign, number))) ++number;
   return fmt::format("{}{}{}", name, sign, number);
@@ -101,7 +101,7 @@ class SymbolCollector {
   void change(BlockDecl& change) { body(change); }
   void package(const ast::Name& alias, const Module* package) {
     if (!validate_variable_name(alias.text).empty())
-      check_name(alias, "a package", declared_name_problem(alias.text));
+      check_name(alias, "a package", validate_declared_name(alias.text));
     const auto kind = package == nullptr ? NameEntry::Kind::broken : NameEntry::Kind::package;
     add_name(module_.names, alias, {kind, alias.span, nullptr, nullptr, nullptr, package});
   }
@@ -131,7 +131,7 @@ class SymbolCollector {
   void top(const ast::Block& block, Span) {
     if (block.kind.text == schema::info(schema::BlockType::test).name) return add_test(block);
     if (block.kind.text == "environment") return environment(block);
-    if (auto* blueprint = declare(block, nullptr, module_.names)) module_.declarations.push_back(blueprint);
+    if (auto* block_decl = declare(block, nullptr, module_.names)) module_.declarations.push_back(block_decl);
   }
   void top(const ast::Component& component, Span) {
     const auto kind = kind_of(component.kind, sink_);
@@ -139,13 +139,13 @@ class SymbolCollector {
     if (*kind == schema::BlockType::test)
       return misplaced(component.kind.span, "a component for tests",
                        "a test cannot be an instance of a component");
-    check_name(component.name, "a component", declared_name_problem(component.name.text));
-    auto& blueprint = add_block_decl(*kind, component.name, nullptr, component.body, nullptr);
-    blueprint.role = BlockDecl::Role::component;
-    if (component.from) blueprint.from = &*component.from;
+    check_name(component.name, "a component", validate_declared_name(component.name.text));
+    auto& block_decl = add_block_decl(*kind, component.name, nullptr, component.body, nullptr);
+    block_decl.role = BlockDecl::Role::component;
+    if (component.from) block_decl.from = &*component.from;
     add_name(module_.names, component.name,
-             {NameEntry::Kind::component, component.name.span, nullptr, nullptr, &blueprint});
-    body(blueprint);
+             {NameEntry::Kind::component, component.name.span, nullptr, nullptr, &block_decl});
+    body(block_decl);
   }
   void top(const ast::Param& param, Span) { add_param(param, module_.names); }
   void top(const ast::Binding& binding, Span span) {
@@ -177,12 +177,12 @@ class SymbolCollector {
     }
     if (block.for_clause || block.condition || block.from)
       return misplaced(block.kind.span, "`for`, `if` or `from`", "an environment has only a name and a body");
-    check_name(*name, "an environment", declared_name_problem(name->text));
-    auto& blueprint = add_block_decl(schema::BlockType::cluster, *name, &block, block.body, nullptr);
-    blueprint.role = BlockDecl::Role::environment;
-    add_name(module_.names, *name, {NameEntry::Kind::environment, name->span, nullptr, nullptr, &blueprint});
-    module_.environments.push_back(&blueprint);
-    body(blueprint);
+    check_name(*name, "an environment", validate_declared_name(name->text));
+    auto& block_decl = add_block_decl(schema::BlockType::cluster, *name, &block, block.body, nullptr);
+    block_decl.role = BlockDecl::Role::environment;
+    add_name(module_.names, *name, {NameEntry::Kind::environment, name->span, nullptr, nullptr, &block_decl});
+    module_.environments.push_back(&block_decl);
+    body(block_decl);
   }
 
   void add_test(const ast::Block& block) {
@@ -193,95 +193,95 @@ class SymbolCollector {
     if (known != module_.tests.end())
       sink_.report(catalog::duplicate_name, test->span, test->name)
           .with_note(known->span, "first declared here");
-    auto& blueprint =
+    auto& block_decl =
         add_block_decl(schema::BlockType::test, {test->name, test->span}, &block, block.body, nullptr);
-    body(blueprint);
-    test->blueprint = &blueprint;
+    body(block_decl);
+    test->block_decl = &block_decl;
     module_.tests.push_back(std::move(*test));
   }
 
   // Inside a block or component.
-  void body(BlockDecl& blueprint) {
-    blueprint.broken = is_broken(*blueprint.body);
-    for (const auto& item : blueprint.body->items)
-      std::visit([&](const auto& node) { inner(node, item.span, blueprint); }, item.node);
+  void body(BlockDecl& block_decl) {
+    block_decl.broken = is_broken(*block_decl.body);
+    for (const auto& item : block_decl.body->items)
+      std::visit([&](const auto& node) { inner(node, item.span, block_decl); }, item.node);
   }
   void inner(const ast::Field&, Span, BlockDecl&) {}
-  void inner(const ast::Block& block, Span, BlockDecl& blueprint) {
-    const bool in_environment = blueprint.role == BlockDecl::Role::environment;
-    if (in_environment && (block.label || !schema::find_field(blueprint.kind, block.kind.text))) {
-      if (auto* added = declare(block, &blueprint, blueprint.names)) blueprint.owned.push_back(added);
+  void inner(const ast::Block& block, Span, BlockDecl& block_decl) {
+    const bool in_environment = block_decl.role == BlockDecl::Role::environment;
+    if (in_environment && (block.label || !schema::find_field(block_decl.kind, block.kind.text))) {
+      if (auto* added = declare(block, &block_decl, block_decl.names)) block_decl.owned.push_back(added);
       return;
     }
     if (in_environment)
       return misplaced(block.kind.span, fmt::format("`{}`", block.kind.text),
                        "an environment has no fields; use `change NAME { … }` to modify a block");
-    if (writes_field(block, blueprint.kind) || may_be_param(block, blueprint)) return;
-    if (report_invalid_sub_block(block, blueprint.kind, sink_)) {
-      blueprint.broken = true;
+    if (writes_field(block, block_decl.kind) || may_be_param(block, block_decl)) return;
+    if (report_invalid_sub_block(block, block_decl.kind, sink_)) {
+      block_decl.broken = true;
       return;
     }
-    if (auto* owned = declare(block, &blueprint, blueprint.names)) own(blueprint, *owned);
+    if (auto* owned = declare(block, &block_decl, block_decl.names)) own(block_decl, *owned);
   }
   void inner(const ast::Component& component, Span, BlockDecl&) {
     misplaced(component.name.span, "a `component`", "declare components at the top level of a file");
   }
-  void inner(const ast::Param& param, Span, BlockDecl& blueprint) {
-    if (!blueprint.is_component()) return report_misplaced_param(param, blueprint);
-    add_param(param, blueprint.names);
-    check_not_reserved(param.name, blueprint.kind);
+  void inner(const ast::Param& param, Span, BlockDecl& block_decl) {
+    if (!block_decl.is_component()) return report_misplaced_param(param, block_decl);
+    add_param(param, block_decl.names);
+    check_not_reserved(param.name, block_decl.kind);
   }
   /// Reports the first param of a block that is not a component, and suggests the missing `component`
   /// keyword.
-  void report_misplaced_param(const ast::Param& param, BlockDecl& blueprint) {
-    const auto* block = blueprint.role == BlockDecl::Role::declaration ? blueprint.block : nullptr;
-    if (block == nullptr || blueprint.parent != nullptr || only_requires(blueprint.kind))
+  void report_misplaced_param(const ast::Param& param, BlockDecl& block_decl) {
+    const auto* block = block_decl.role == BlockDecl::Role::declaration ? block_decl.block : nullptr;
+    if (block == nullptr || block_decl.parent != nullptr || only_requires(block_decl.kind))
       return misplaced(param.name.span, "a `param`",
                        "params belong to a component or the project; use `let` to name a value");
-    blueprint.names.emplace(param.name.text, broken_name(param.name.span));
-    if (std::exchange(blueprint.broken, true)) return;
+    block_decl.names.emplace(param.name.text, broken_name(param.name.span));
+    if (std::exchange(block_decl.broken, true)) return;
     const auto begin = block->kind.span.begin;
     sink_.report(catalog::misplaced_item, param.name.span, "a `param`")
         .with_hint(fmt::format("to make the block reusable, declare it as `component {} {} {{ … }}`",
-                               block->kind.text, blueprint.name.text))
+                               block->kind.text, block_decl.name.text))
         .with_fix({"write `component`", false, {{{block->kind.span.file, begin, begin}, "component "}}});
   }
-  void inner(const ast::Binding& binding, Span, BlockDecl& blueprint) {
-    if (binding.output && blueprint.role == BlockDecl::Role::environment)
+  void inner(const ast::Binding& binding, Span, BlockDecl& block_decl) {
+    if (binding.output && block_decl.role == BlockDecl::Role::environment)
       return misplaced(binding.name.span, "an `output`", "move it into the block that publishes the value");
-    if (binding.output) return add_output(binding, blueprint);
-    add_let(binding, blueprint.names);
+    if (binding.output) return add_output(binding, block_decl);
+    add_let(binding, block_decl.names);
   }
   void inner(const ast::Require&, Span, BlockDecl&) {}
   void inner(const ast::Use&, Span span, BlockDecl&) {
     misplaced(span, "`use`", "move `use` to the top level of the file");
   }
-  void inner(const ast::Allow& allow, Span, BlockDecl& blueprint) {
-    const auto begin = std::min(blueprint.name.span.begin, blueprint.body->span.begin);
-    add_suppression(allow, {blueprint.body->span.file, begin, blueprint.body->span.end}, sink_);
+  void inner(const ast::Allow& allow, Span, BlockDecl& block_decl) {
+    const auto begin = std::min(block_decl.name.span.begin, block_decl.body->span.begin);
+    add_suppression(allow, {block_decl.body->span.file, begin, block_decl.body->span.end}, sink_);
   }
-  void inner(const ast::Change& change, Span span, BlockDecl& blueprint) {
-    if (!may_change(blueprint)) return misplaced(span, "`change`", std::string(change_hint));
-    if (change.every && blueprint.role != BlockDecl::Role::environment)
+  void inner(const ast::Change& change, Span span, BlockDecl& block_decl) {
+    if (!may_change(block_decl)) return misplaced(span, "`change`", std::string(change_hint));
+    if (change.every && block_decl.role != BlockDecl::Role::environment)
       return misplaced(change.every->span, "`change every`",
                        "it is only allowed in an `environment`; use a component to share settings");
     const ast::Name name =
         change.every ? *change.every : ast::Name{change.target->first.text, change.target->span};
-    auto& made = add_block_decl(blueprint.kind, name, nullptr, change.body, &blueprint);
+    auto& made = add_block_decl(block_decl.kind, name, nullptr, change.body, &block_decl);
     made.role = BlockDecl::Role::change;
     made.change = &change;
-    blueprint.changes.push_back(&made);
+    block_decl.changes.push_back(&made);
   }
-  void inner(const ast::Remove& remove, Span span, BlockDecl& blueprint) {
-    if (!may_change(blueprint)) return misplaced(span, "`remove`", std::string(change_hint));
-    blueprint.removals.push_back({&remove, span, {}});
+  void inner(const ast::Remove& remove, Span span, BlockDecl& block_decl) {
+    if (!may_change(block_decl)) return misplaced(span, "`remove`", std::string(change_hint));
+    block_decl.removals.push_back({&remove, span, {}});
   }
 
   static constexpr std::string_view change_hint =
       "it is only allowed in a block with `from`, or in an `environment`";
-  static bool may_change(const BlockDecl& blueprint) {
-    return blueprint.from != nullptr || blueprint.role == BlockDecl::Role::change ||
-           blueprint.role == BlockDecl::Role::environment;
+  static bool may_change(const BlockDecl& block_decl) {
+    return block_decl.from != nullptr || block_decl.role == BlockDecl::Role::change ||
+           block_decl.role == BlockDecl::Role::environment;
   }
 
   static bool is_broken(const ast::Body& body) {
@@ -320,16 +320,16 @@ class SymbolCollector {
                 "policies and tests contain assertions, not declarations: `require CONDITION : \"why\"`");
       return nullptr;
     }
-    const auto problem = declared_name_problem(name->text);
+    const auto problem = validate_declared_name(name->text);
     const bool fits = problem.empty() || check_name(*name, with_article(block.kind.text), problem);
-    auto& blueprint = add_block_decl(*kind, *name, &block, block.body, parent);
-    add_name(names, *name, {NameEntry::Kind::declaration, name->span, nullptr, nullptr, &blueprint});
-    body(blueprint);
-    if (fits) return &blueprint;
-    blueprint.broken = true;  // other errors are reported after the name is fixed
+    auto& block_decl = add_block_decl(*kind, *name, &block, block.body, parent);
+    add_name(names, *name, {NameEntry::Kind::declaration, name->span, nullptr, nullptr, &block_decl});
+    body(block_decl);
+    if (fits) return &block_decl;
+    block_decl.broken = true;  // other errors are reported after the name is fixed
     if (const auto valid_name = suggest_declared_name(name->text); !valid_name.empty())
       names.emplace(valid_name, broken_name(name->span));  // references may already use the corrected name
-    return &blueprint;
+    return &block_decl;
   }
 
   static bool writes_hosts(const ast::Block& block) {
@@ -358,15 +358,15 @@ class SymbolCollector {
 
   BlockDecl& add_block_decl(schema::BlockType kind, const ast::Name& name, const ast::Block* block,
                             const ast::Body& body, const BlockDecl* parent) {
-    BlockDecl blueprint;
-    blueprint.kind = kind;
-    blueprint.name = name;
-    blueprint.block = block;
-    if (block != nullptr && block->from) blueprint.from = &*block->from;
-    blueprint.body = &body;
-    blueprint.home = &module_;
-    blueprint.parent = parent;
-    return module_.blueprints.emplace_back(std::move(blueprint));
+    BlockDecl block_decl;
+    block_decl.kind = kind;
+    block_decl.name = name;
+    block_decl.block = block;
+    if (block != nullptr && block->from) block_decl.from = &*block->from;
+    block_decl.body = &body;
+    block_decl.home = &module_;
+    block_decl.parent = parent;
+    return module_.block_decls.emplace_back(std::move(block_decl));
   }
 
   void own(BlockDecl& owner, const BlockDecl& owned) {
@@ -410,9 +410,9 @@ class SymbolCollector {
     check_name(let.name, "a let", validate_variable_name(let.name.text));
     add_name(names, let.name, {NameEntry::Kind::let, let.name.span, nullptr, &let, nullptr});
   }
-  void add_output(const ast::Binding& output, const BlockDecl& blueprint) {
+  void add_output(const ast::Binding& output, const BlockDecl& block_decl) {
     check_name(output.name, "an output", validate_variable_name(output.name.text));
-    check_not_reserved(output.name, blueprint.kind);
+    check_not_reserved(output.name, block_decl.kind);
   }
 
   void add_name(Names& names, const ast::Name& name, NameEntry entry) {
@@ -424,7 +424,7 @@ class SymbolCollector {
     if (inserted) return;
     report_duplicate(name, names, entry, sink_);
     const auto kind = [](const NameEntry& e) {
-      return e.blueprint == nullptr ? std::nullopt : std::optional(e.blueprint->kind);
+      return e.block_decl == nullptr ? std::nullopt : std::optional(e.block_decl->kind);
     };
     if (kind(known->second) != kind(entry))
       known->second.kind = NameEntry::Kind::broken;  // references to the name are ambiguous
@@ -496,7 +496,7 @@ void collect_change_body(BlockDecl& change, DiagnosticSink& sink) {
   SymbolCollector(*change.home, sink).change(change);
 }
 
-SymbolTable outline(const Program& program, DiagnosticSink& sink) {
+SymbolTable collect_symbols(const Program& program, DiagnosticSink& sink) {
   SymbolTable result;
   result.program = &program;
   check_package_names(program, sink);

@@ -1,4 +1,4 @@
-#include "compiler/types/text_types.h"
+#include "compiler/types/string_types.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "compiler/base/regex.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
-#include "compiler/schema/other_words.h"
+#include "compiler/schema/foreign_fields.h"
 #include "compiler/types/declared_names.h"
 #include "compiler/types/host_pattern.h"
 
@@ -113,9 +113,9 @@ std::string validate_domain(std::string_view text) {
   if (text.size() > 253) return "it is longer than 253 characters";
   if (text.size() > 1 && text.ends_with('.')) return "remove the trailing dot";
   if (text.find("${") != std::string_view::npos)
-    return host_name_problem(text);  // the variable may contain a dot
+    return validate_host_name(text);  // the variable may contain a dot
   for (const auto& label : split(text, "."))
-    if (auto problem = host_name_problem(label); !problem.empty())
+    if (auto problem = validate_host_name(label); !problem.empty())
       return label == text ? problem : fmt::format("in `{}`: {}", label, problem);
   return "";
 }
@@ -364,7 +364,7 @@ std::string validate_flag_name(std::string_view text) {
 std::string validate_marathon_field(std::string_view text) {
   if (is_name(text)) return "";
   const auto snake = schema::snake_case(text);
-  const auto instead = schema::instead_of(schema::BlockType::app, text).value_or("");
+  const auto instead = schema::replacement_for(schema::BlockType::app, text).value_or("");
   if (!instead.empty() && !instead.starts_with("marathon"))
     return fmt::format("use the app's `{}` field instead", instead);
   return fmt::format("write Marathon fields in snake_case: `{}`", is_name(snake) ? snake : "backoff_seconds");
@@ -432,7 +432,7 @@ struct StringType {
 };
 constexpr std::array string_types = {
     StringType{Scalar::path, "an absolute path", validate_path},
-    StringType{Scalar::host, "a host name", host_name_problem},
+    StringType{Scalar::host, "a host name", validate_host_name},
     StringType{Scalar::hosts, "a host pattern", validate_hosts},
     StringType{Scalar::address, "an IPv4 address", validate_address},
     StringType{Scalar::cidr, "a CIDR block", validate_cidr},
@@ -442,7 +442,7 @@ constexpr std::array string_types = {
     StringType{Scalar::regex, "a regular expression", validate_regex},
     StringType{Scalar::date, "a date", validate_date},
     StringType{Scalar::shell, "a shell command", validate_shell},
-    StringType{Scalar::name, "a name", declared_name_problem},
+    StringType{Scalar::name, "a name", validate_declared_name},
     StringType{Scalar::env_name, "an environment variable name", validate_env_name},
     StringType{Scalar::label_name, "a label name", validate_label_name},
     StringType{Scalar::port_name, "a port name", validate_port_name},
@@ -477,15 +477,15 @@ const StringType* find(Scalar type) {
 
 }  // namespace
 
-bool is_text_type(Scalar type) {
+bool is_string_type(Scalar type) {
   return find(type) != nullptr;
 }
 
-std::string_view text_type_title(Scalar type) {
+std::string_view string_type_name(Scalar type) {
   return find(type)->title;
 }
 
-std::string text_type_problem(Scalar type, std::string_view text) {
+std::string validate_string_type(Scalar type, std::string_view text) {
   return find(type)->problem(text);
 }
 

@@ -1,4 +1,4 @@
-#include "compiler/source/origins.h"
+#include "compiler/source/provenance.h"
 
 #include <algorithm>
 #include <iterator>
@@ -14,17 +14,17 @@ void sort_unique(std::vector<Span>& spans) {
 
 }  // namespace
 
-bool Origins::Node::operator==(const Node& other) const {
+bool ProvenanceGraph::Node::operator==(const Node& other) const {
   return location == other.location && std::ranges::equal(inputs, other.inputs, is_identical);
 }
 
-std::size_t Origins::Node::hash() const {
+std::size_t ProvenanceGraph::Node::hash() const {
   static_assert(std::has_unique_object_representations_v<Span>);
   const std::string_view bytes(reinterpret_cast<const char*>(inputs.data()), inputs.size() * sizeof(Span));
   return std::hash<std::string_view>{}(bytes) + location.begin + (std::size_t{location.file.index} << 24);
 }
 
-Span Origins::derive(Span span, std::span<const Span> inputs) {
+Span ProvenanceGraph::derive(Span span, std::span<const Span> inputs) {
   if (!span.known()) return span;
   Node node{span.without_provenance(), {}};
   std::ranges::copy_if(inputs, std::back_inserter(node.inputs), [&](Span input) {
@@ -37,19 +37,19 @@ Span Origins::derive(Span span, std::span<const Span> inputs) {
   return span;
 }
 
-ProvenanceId Origins::intern(Node node) {
+ProvenanceId ProvenanceGraph::intern(Node node) {
   const auto hash = node.hash();
   for (auto [candidate, end] = ids_by_hash_.equal_range(hash); candidate != end; ++candidate)
     if (nodes_[candidate->second] == node) return candidate->second;
   return ids_by_hash_.emplace(hash, nodes_.push(std::move(node)))->second;
 }
 
-std::span<const Span> Origins::behind(Span span) const {
+std::span<const Span> ProvenanceGraph::direct_inputs(Span span) const {
   if (!span.provenance.valid()) return {};
   return nodes_[span.provenance].inputs;
 }
 
-std::vector<Span> Origins::all_behind(std::span<const Span> spans) const {
+std::vector<Span> ProvenanceGraph::transitive_inputs(std::span<const Span> spans) const {
   std::vector<Span> pending(spans.begin(), spans.end()), found;
   std::vector<bool> visited(nodes_.size());
   while (!pending.empty()) {
@@ -67,7 +67,7 @@ std::vector<Span> Origins::all_behind(std::span<const Span> spans) const {
 }
 
 // A node is always created after its inputs, so one pass is enough.
-std::vector<bool> Origins::reached_by(const Wanted& predicate) const {
+std::vector<bool> ProvenanceGraph::reached_by(const Predicate& predicate) const {
   std::vector<bool> reached;
   reached.reserve(nodes_.size());
   const auto is_input_reached = [&](Span input) { return is_reached(input, reached, predicate); };

@@ -1,4 +1,4 @@
-#include "compiler/syntax/docker_ports.h"
+#include "compiler/syntax/recovery/docker_ports.h"
 
 #include <fmt/format.h>
 

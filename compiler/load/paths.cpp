@@ -1,4 +1,4 @@
-#include "compiler/load/file_trees.h"
+#include "compiler/load/paths.h"
 
 #include <fmt/format.h>
 
@@ -11,14 +11,14 @@ std::string parent_of(const std::string& path) {
   return slash == std::string::npos ? "" : path.substr(0, slash);
 }
 
-Suggestion near_file(const FileSystem& files, const std::string& path) {
+Suggestion suggest_file(const FileSystem& files, const std::string& path) {
   const auto parent = parent_of(path);
   const auto siblings = files.status(path).kind == FileKind::missing ? files.list(parent) : Failure{""};
   if (!siblings) return "";
   return did_you_mean(std::string_view(path).substr(parent.empty() ? 0 : parent.size() + 1), *siblings);
 }
 
-std::optional<std::string> beside(const std::string& file, std::string_view path) {
+std::optional<std::string> resolve_relative_path(const std::string& file, std::string_view path) {
   if (path.empty() || path.starts_with('/')) return std::nullopt;
   std::vector<std::string> parts;
   for (auto& part : split(fmt::format("{}/{}", parent_of(file), path), "/")) {

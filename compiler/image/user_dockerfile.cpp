@@ -1,4 +1,4 @@
-#include "compiler/image/own_dockerfile.h"
+#include "compiler/image/user_dockerfile.h"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@
 #include "compiler/dockerfile/parse.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/dockerfile/steps.h"
-#include "compiler/image/dockerfile_words.h"
+#include "compiler/image/quoting.h"
 #include "compiler/image/steps.h"
 
 namespace herdc::image {
@@ -27,7 +27,7 @@ struct Replacement {
 
 class DockerfileChecker {
  public:
-  DockerfileChecker(const SourceMap& sources, FileId file, const Surroundings& surroundings,
+  DockerfileChecker(const SourceMap& sources, FileId file, const DockerfileContext& surroundings,
                     DiagnosticSink& sink)
       : text_(sources[file].text),
         file_(file),
@@ -292,7 +292,7 @@ class DockerfileChecker {
   std::string_view text_;
   FileId file_;
   bool in_stdlib_;
-  const Surroundings& surroundings_;
+  const DockerfileContext& surroundings_;
   DiagnosticSink& sink_;
   State state_;
   std::string name_;  ///< The name of the current stage.
@@ -326,8 +326,8 @@ std::string registry_of(std::string_view reference) {
   return std::string(registry ? first : default_registry);
 }
 
-artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surroundings& surroundings,
-                               DiagnosticSink& sink) {
+artifact::Lines rewrite_user_dockerfile(const SourceMap& sources, FileId file,
+                                        const DockerfileContext& surroundings, DiagnosticSink& sink) {
   const auto replacements = DockerfileChecker(sources, file, surroundings, sink).run();
   const std::string_view text = sources[file].text;
   artifact::Lines lines(Span{file, 0, 0});
@@ -338,7 +338,7 @@ artifact::Lines own_dockerfile(const SourceMap& sources, FileId file, const Surr
     while (next != replacements.end() && next->range.begin < line.end) ++next;
     const Span origin{file, static_cast<std::uint32_t>(line.begin), static_cast<std::uint32_t>(line.end)};
     const auto emitted = rewritten(text, line, {first, next});
-    if (emitted.size() > longest_dockerfile_line)
+    if (emitted.size() > max_dockerfile_line_bytes)
       sink.report(catalog::dockerfile_line_too_long, origin, "this instruction", emitted.size());
     lines.add(emitted, origin);
     at = line.end + 1;

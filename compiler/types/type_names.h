@@ -26,10 +26,10 @@ Suggestion record_field_hint(schema::BlockType owner, const std::string& word);
 Suggestion foreign_interpolation(std::string_view text);
 
 /// Describes a scalar type for a message: "a size, such as 2GiB", "a port from 1 to 65535".
-std::string_view scalar_title(schema::Scalar scalar);
+std::string_view describe_scalar_type(schema::Scalar scalar);
 
 /// Describes a type for a message: "a list", "the name of a declared `volume`".
-std::string type_title(const schema::Type& type);
+std::string describe_field_type(const schema::Type& type);
 
 /// Returns the herd spelling of a literal from another language, such as "none" for `null`.
 std::optional<std::string_view> literal_for_foreign_name(std::string_view word);
