@@ -1,5 +1,5 @@
 # A layer is one folder of compiler/: a static library that may include the layers named after INCLUDES
-# (docs/architecture.md, "Who may include whom"). A library named after FENCE is visible to this folder only.
+# (see docs/architecture.md). A library named after FENCE is visible to this folder only.
 add_library(herdc_options INTERFACE)
 target_compile_options(herdc_options INTERFACE -Wall -Wextra -Wpedantic -Werror)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)

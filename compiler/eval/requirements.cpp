@@ -101,7 +101,7 @@ void check_requirement(Evaluator& ev, const ast::Require& require, const Frame& 
   if (std::ranges::any_of(result.dependencies.reads, is_invalid))
     ev.sink().take_since(mark);  // The invalid declaration has its own error.
   else if (!result.holds)
-    ev.sink().left_out(require.condition.span);
+    ev.sink().mark_skipped(require.condition.span);
   else if (!*result.holds)
     report_failure(ev, require, frame, subject, std::move(result.trace));
 }

@@ -158,7 +158,7 @@ class DeclarationBuilder {
         result_.valid &= add_field(schema::info(field));
     qualify_name_with_group();
     if (ev_.provenance().enabled()) derive_from_removals();
-    if (!result_.valid) ev_.sink().left_out(result_.span);
+    if (!result_.valid) ev_.sink().mark_skipped(result_.span);
     check_params(ev_, id_);
     add_outputs();
     if (!result_.library) ev_.budget().spend_edges(count_dependencies(ev_, id_), result_.span);
