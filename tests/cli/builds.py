@@ -135,7 +135,7 @@ class Stale(Builds):
         after = self.references()
         self.assertNotEqual(after["tool"], before["tool"])
         self.assertNotEqual(after["web"], before["web"])
-        self.assertIn("\nagain=(tool)\n", self.text(TREE + "images/build.sh"))
+        self.assertIn("\nrebuild=(tool)\n", self.text(TREE + "images/build.sh"))
         self.built(tool="e", web="f")
         self.fine("lock", "--built")
         self.fine("build")

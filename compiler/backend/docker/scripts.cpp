@@ -90,7 +90,8 @@ void add_names(artifact::Lines& lines, const Container& container) {
   add_build(lines, "recorded", container.build, {container.image_span});
   lines.add("hosts=" + literals(hosts), container.hosts_span);
   if (!container.former_hosts.empty())
-    lines.add("left=" + literals(container.former_hosts), {container.hosts_span, container.cluster_span});
+    lines.add("former_hosts=" + literals(container.former_hosts),
+              {container.hosts_span, container.cluster_span});
   if (!container.ready_port.empty())
     lines.add("ready_port=" + container.ready_port, {container.ports_span, container.network_span});
   if (container.settle_seconds != default_settle_seconds)
@@ -251,7 +252,7 @@ void add_uncached(artifact::Lines& lines, const std::vector<ImageBuilds::Image>&
     if (image.no_cache) names.push_back(literal(image.directory));
   if (names.empty()) return;
   lines.add("").add("# Images to rebuild without the layer cache, to get newer packages.");
-  lines.add("again=(" + join(names, " ") + ")");
+  lines.add("rebuild=(" + join(names, " ") + ")");
 }
 
 /// Renders a lib.sh from the given fragments.
@@ -269,12 +270,12 @@ artifact::Lines shared_lines(Span cluster, std::initializer_list<std::string_vie
 }  // namespace
 
 artifact::Lines library(Span cluster) {
-  return shared_lines(cluster, {"talk", "host", "image", "volumes", "containers", "start", "roll", "leave",
+  return shared_lines(cluster, {"log", "host", "image", "volumes", "containers", "start", "roll", "leave",
                                 "inputs", "commands", "members", "group"});
 }
 
 artifact::Lines images_library(Span cluster) {
-  return shared_lines(cluster, {"talk", "image", "build", "gc"});
+  return shared_lines(cluster, {"log", "image", "build", "gc"});
 }
 
 artifact::Lines group_script(const GroupServices& group) {
@@ -311,7 +312,7 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
     lines.add("  " + literal(directory.path), directory.span);
   lines.add(")").add("");
   add_table(lines, host_setup.hosts);
-  add_parts(lines, {"talk", "host", "daemon", "clock", "boot", "prepare"});
+  add_parts(lines, {"log", "host", "daemon", "clock", "boot", "prepare"});
   std::vector spans{host_setup.span, host_setup.cluster_span};
   spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
   if (!host_setup.boot_unit.empty())

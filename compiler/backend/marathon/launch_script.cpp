@@ -106,7 +106,7 @@ artifact::Lines launch_script(const LaunchPlan& launch) {
   artifact::Lines lines(launch.span);
   add_head(lines, launch);
   add_tables(lines, launch);
-  for (const auto* part : {"talk", "api", "normal", "launch", "commands", "options"}) add_part(lines, part);
+  for (const auto* part : {"log", "api", "normal", "launch", "commands", "options"}) add_part(lines, part);
   lines.add("").add("launch_main \"$@\"");
   return lines;
 }

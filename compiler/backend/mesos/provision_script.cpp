@@ -81,7 +81,7 @@ void add_row(artifact::Lines& lines, const AgentHost& host, std::size_t position
     words.insert(words.end(), {setting.file, setting.text});
     origins.insert(origins.end(), setting.origins.begin(), setting.origins.end());
   }
-  lines.add(fmt::format("    {}) place={} address={} own=({}) ;;", literal(host.name), position,
+  lines.add(fmt::format("    {}) host_index={} address={} host_flags=({}) ;;", literal(host.name), position,
                         literal(host.address), literals(words)),
             origins);
 }
@@ -92,7 +92,7 @@ void add_table(artifact::Lines& lines, const AgentPool& agents) {
       "pairs.");
   std::vector<Span> origins;
   for (const auto& host : agents.hosts) origins.push_back(host.span);
-  lines.add(fmt::format("places={}", agents.hosts.size()), origins);
+  lines.add(fmt::format("host_count={}", agents.hosts.size()), origins);
   lines.add("at_host() {").add("  case $1 in");
   for (std::size_t i = 0; i < agents.hosts.size(); ++i) add_row(lines, agents.hosts[i], i);
   lines.add("    *) return 1 ;;").add("  esac").add("}");
@@ -108,7 +108,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_package(lines, agents);
   add_table(lines, agents);
   for (const auto* part :
-       {"talk", "host", "differences", "init", "package", "defaults", "versions", "provision"})
+       {"log", "host", "differences", "init", "package", "defaults", "versions", "provision"})
     add_part(lines, part);
   lines.add("").add("provision_main \"$@\"");
   return lines;

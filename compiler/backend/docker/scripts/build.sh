@@ -6,7 +6,7 @@ registry=''          # registry to push to; may be empty
 bases=()             # external base images, pinned by digest
 images=()            # "directory reference [Dockerfile]", in build order
 declare -A recorded=() # "id [digest]" of the build that herd.lock records, by directory
-again=()             # directories of the images to rebuild without the build cache
+rebuild=()           # directories of the images to rebuild without the build cache
 
 images_directory=$(dirname -- "${BASH_SOURCE[0]}")
 plan=''
@@ -111,7 +111,7 @@ provide_image() {
 
 build_image() {
   local -a flags=()
-  [[ " ${again[*]} " != *" $directory "* ]] || flags=(--no-cache)
+  [[ " ${rebuild[*]} " != *" $directory "* ]] || flags=(--no-cache)
   if find_local_image "$reference"; then
     log "ignoring $found_id: it has the tag, but built.json has no record that this script built it"
     flags=(--no-cache) # the classic builder can take a committed container for a cached step

@@ -3,7 +3,7 @@
 
 adopting=''  # set by --adopt
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
-left=()      # hosts that were removed from the service
+former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
 
@@ -90,7 +90,7 @@ repair_adoption() {
 is_removed_host() {
   host=${HERD_HOST:-$(hostname -s)}
   host=${host,,}
-  [[ " ${left[*]} " == *" $host "* ]]
+  [[ " ${former_hosts[*]} " == *" $host "* ]]
 }
 
 # Replaces service_main on a removed host.

@@ -20,8 +20,8 @@ read_desired() {
     [[ -f $tree/etc/$program/$name ]] || die "$could_not_run" "$tree/etc/$program/$name is missing: the generated directory is incomplete"
     desired[$name]=$(one_line "$tree/etc/$program/$name")
   done
-  for ((i = 0; i < ${#own[@]}; i += 2)); do
-    desired[${own[i]}]=${own[i + 1]}
+  for ((i = 0; i < ${#host_flags[@]}; i += 2)); do
+    desired[${host_flags[i]}]=${host_flags[i + 1]}
   done
   desired[ip]=$ip
   desired[zk-address]=$(one_line "$tree/etc/mesos/zk")

@@ -2,9 +2,9 @@
 # --- Identifying this host ---
 
 host=''
-place=0
+host_index=0
 address=''
-own=()
+host_flags=()
 ip=''
 tree=$(cd "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 

@@ -142,8 +142,8 @@ change_files() {
 
 stagger_restart() {
   ((spread > 0)) || return 0
-  log "waiting $((spread * place / places)) s before the restart (--spread)"
-  sleep "$((spread * place / places))" 9>&- # an orphaned sleep must not hold the lock
+  log "waiting $((spread * host_index / host_count)) s before the restart (--spread)"
+  sleep "$((spread * host_index / host_count))" 9>&- # an orphaned sleep must not hold the lock
   spread=0
 }
 
