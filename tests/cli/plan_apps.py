@@ -39,7 +39,7 @@ class Apps(Plan):
         self.assertEqual(self.apps(), [])
 
     def test_what_marathon_takes_when_told_nothing(self):
-        """docs/decisions/0067: launch.sh compares the normal form."""
+        """launch.sh compares the normal form."""
         for more in ("disk = 0MiB", "upgrade { minimum_health_capacity = 1, maximum_over_capacity = 1 }",
                      "marathon { backoff_seconds = 1, backoff_factor = 1.15 }"):
             self.edit(("app cron {", "app cron { " + more + ","))

@@ -64,7 +64,7 @@ class ByHand(Shop):
 
 
 class Members(Plan):
-    """The order of docs/reference/scripts.md, `core/SERVICE-members.sh`."""
+    """The order of docs/how-to/zookeeper.md, `core/SERVICE-members.sh`."""
 
     def todo(self, old, new):
         self.edit((old, new))

@@ -125,7 +125,7 @@ void complete_machine_step(const backend::Transition&, const backend::Resource*,
   }
 }
 
-/// Lists the scripts that reconfigure a running ensemble, in the order of docs/reference/scripts.md.
+/// Lists the scripts that reconfigure a running ensemble, in the order of docs/how-to/zookeeper.md.
 void complete_membership_step(const backend::Transition& transition, const backend::Resource*,
                               backend::Step& step) {
   const auto members = domain::membership_change(transition.before.model, transition.after.model, step.name);

@@ -1,4 +1,4 @@
-# A new version of docker.io is released. No host upgrades automatically, and the procedure in docs/reference/scripts.md
+# A new version of docker.io is released. No host upgrades automatically, and the procedure in docs/how-to/upgrade-docker.md
 # upgrades one host at a time. The new package is Debian's own, with a higher version number.
 guard "containers survive a restart of dockerd" machines/ops/prepare.sh 's/ensure_setting live-restore true/ensure_setting live-restore false/'
 
