@@ -1,4 +1,4 @@
 # syntax=docker/dockerfile:1
-#<^^^^^^^^^^^^^^^^^^^^^^^^^^^^ error[HERD6022]: `# syntax=` would change how this Dockerfile is read
-#   help: leave the line out: no frontend but docker's own reads this file
+#<^^^^^^^^^^^^^^^^^^^^^^^^^^^^ error[HERD6022]: the parser directive `# syntax=` is not supported
+#   help: remove this line; herdc supports only Docker's default Dockerfile syntax
 FROM debian

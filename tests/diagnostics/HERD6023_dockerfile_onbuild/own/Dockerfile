@@ -1,3 +1,3 @@
 FROM debian
 ONBUILD RUN true
-#<^^^^^^^^^^^^^^^^ error[HERD6023]: ONBUILD runs in images that are built on this one, where nobody reads it
+#<^^^^^^^^^^^^^^^^ error[HERD6023]: ONBUILD is not allowed, because it adds hidden steps to derived images

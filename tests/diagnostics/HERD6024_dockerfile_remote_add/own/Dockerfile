@@ -1,4 +1,4 @@
 FROM debian
 ADD https://example.com/x.tar.gz /x
-#   ^^^^^^^^^^^^^^^^^^^^^^^^^^^^ error[HERD6024]: ADD fetches `https://example.com/x.tar.gz` over the network, and nothing here says what it must be
-#   help: put the file beside the Dockerfile, or say `--checksum=sha256:…`
+#   ^^^^^^^^^^^^^^^^^^^^^^^^^^^^ error[HERD6024]: ADD downloads `https://example.com/x.tar.gz` without a checksum
+#   help: add `--checksum=sha256:…`, or put the file next to the Dockerfile

@@ -1,6 +1,6 @@
 FROM debian
 RUN <<EOF
-#   ^^^^^ error[HERD6025]: versions of docker read this differently: a here-document
-#   help: put the text into a file beside the Dockerfile and COPY it
+#   ^^^^^ error[HERD6025]: Docker versions parse this differently: a here-document
+#   help: move the content to a file next to the Dockerfile and COPY it
 true
 EOF

@@ -1,3 +1,3 @@
 FROM debian
 LABEL a="‮turned"
-#        ^ error[HERD6029]: this Dockerfile holds the character U+202E, which builders drop, change or hide
+#        ^ error[HERD6029]: this Dockerfile contains the character U+202E, which builders drop, change or hide

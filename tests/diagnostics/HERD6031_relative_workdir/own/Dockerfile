@@ -1,6 +1,6 @@
 FROM debian
 WORKDIR app
-#       ^^^ error[HERD6031]: `app` is somewhere below the working directory of the image below, wherever that is
-#   help: begin it with `/`
+#       ^^^ error[HERD6031]: WORKDIR `app` is relative, so it depends on the base image
+#   help: use an absolute path
 WORKDIR /srv
 WORKDIR "$HOME"

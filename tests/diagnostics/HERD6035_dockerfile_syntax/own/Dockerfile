@@ -14,6 +14,6 @@ CMD ["a", 1]
  FROM somebody/pet:v1
 #<^ error[HERD6035]: invalid Dockerfile: non-ASCII whitespace U+00A0
 #   help: replace it with an ordinary space, or put it inside a quoted value
-#     ^^^^^^^^^^^^^^^ error[HERD6020]: `somebody/pet:v1` is neither pinned by digest nor declared here
-#   label: what stands behind this name can change from one build to the next
+#     ^^^^^^^^^^^^^^^ error[HERD6020]: image `somebody/pet:v1` is neither pinned by digest nor declared in this project
+#   label: this name can refer to a different image in each build
 #   help: declare `base NAME { repository = …, tag = … }`, write FROM NAME here, and run `herdc lock`
