@@ -104,6 +104,7 @@ class Contexts(Case):
         self.git("init", "--quiet")
         self.git("add", "generated")
         self.assertEqual(self.git("ls-files", CONTEXT).split(), [f"{CONTEXT}/{name}" for name in expected])
+        self.write("app/.gitignore", "*.log\n")  # so that `a.conf` causes no warning
         self.write("app/Dockerfile", "FROM debian\nCOPY .gitignore /app/\n")
         self.assert_one(self.herdc("build"), "HERD6010")
 

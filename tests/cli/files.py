@@ -23,7 +23,7 @@ class Inputs(Case):
         (self.directory / "cluster.herd").mkdir()
         self.assert_could_not_run(self.herdc("check"), "cluster.herd")
         self.assert_could_not_run(self.herdc("check", "cluster.herd/"))
-        self.assert_could_not_run(self.herdc("build"), "no `cluster.herd` in `cluster.herd`")
+        self.assert_could_not_run(self.herdc("build"), "no `cluster.herd` found in `cluster.herd`")
 
     def test_of_a_directory_its_cluster_is_meant(self):
         self.cluster()

@@ -31,7 +31,7 @@ class Reference(Case):
         self.assert_code(result, 0)
         for word in "a duration, such as 30s", "default   30s", "required  no", "per host  no":
             self.assertIn(word, result.out)
-        self.assertIn("`herdc reference port` lists", self.herdc("reference", "app.ports").out)
+        self.assertIn("`herdc reference port` for its fields", self.herdc("reference", "app.ports").out)
 
     def test_what_is_not_there(self):
         kind, field = self.herdc("reference", "servise"), self.herdc("reference", "service.memroy")
