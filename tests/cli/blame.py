@@ -241,7 +241,7 @@ service parts {
         self.assertRegex(result.err, r"core/web.sh has \d+ lines")
         result = self.herdc("blame", "core/web.sh:0")
         self.assert_code(result, 2)
-        self.assertRegex(result.err, r"core/web.sh has \d+ lines, from 1 on")
+        self.assertRegex(result.err, r"line number out of range: core/web.sh has \d+ lines")
         result = self.herdc("blame", "lib.sh:1")
         self.assertIn("core/lib.sh or images/lib.sh", result.err)
         self.assert_code(self.herdc("blame"), 2)
