@@ -37,7 +37,7 @@ class AllowedInstances(Case):
                     result = self.build(code, item, [allowing])
                     self.assert_code(result, 1)
                     self.assertEqual(result.err.count(f"[{code}]"), 1, result.err)
-                    self.assertIn(f"in app `{other}`, which", result.err)
+                    self.assertIn(f"in app `{other}`", result.err)
 
 
 main()

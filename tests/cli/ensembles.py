@@ -9,10 +9,10 @@ from plan import Plan
 HOSTS = """\
 cluster demo { domain = "example.com" }
 machines ops { hosts = "ops[1..6]", address = "10.0.0.\\(host.number)" }
-volume data { host_path = "/srv/data" }
 """
 
 ETCD = HOSTS + """\
+volume data { host_path = "/srv/data" }
 service etcd from etcd-server {
   on     = "ops[1..3]"
   memory = 1GiB

@@ -62,7 +62,7 @@ class Mutate(Case):
     def test_neither_tests_nor_requirements_are_changed(self):
         result = self.mutate(ALL + "require 3 == 3\npolicy p2 { require 7 > 2 }\n")
         self.assert_code(result, 0)
-        self.assertIn("8 changes", result.out)
+        self.assertIn("8 mutations", result.out)
 
     def test_a_value_that_is_written_over_changes_nothing(self):
         text = ALL + "component service base-web { memory = 1GiB }\nenvironment staging { }\n"

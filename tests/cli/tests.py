@@ -137,7 +137,7 @@ service broken { image = debian, on = ops, memory = 64MiB, cpus = nobody }
         self.assertEqual(bad.get("name"), 'more <memory> & "so on"\\u{7}')
         self.assertEqual(bad.get("classname"), "cluster.herd")
         failure = bad.find("failure")
-        self.assertTrue(failure.get("message").startswith("HERD4020: the test"))
+        self.assertTrue(failure.get("message").startswith("HERD4020: requirement of the test"))
         self.assertIn("web.memory = 64MiB\n", failure.text)
 
     def test_expected_diagnostics(self):
