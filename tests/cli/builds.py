@@ -125,7 +125,7 @@ class Stale(Builds):
         self.source("another")
         result = self.herdc("build", "--locked")
         self.assert_one(result, "HERD7005")
-        self.assertIn("an earlier `tool` and `web`", result.err)
+        self.assertIn("outdated image IDs for `tool` and `web`", result.err)
 
     def test_refresh_builds_the_same_source_again(self):
         before = self.references()

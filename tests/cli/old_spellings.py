@@ -36,7 +36,7 @@ KIND cows from pool { hosts = "cow[1..2]" }
 component group watcher { param watched : KIND }
 group watch from watcher { watched = cows }
 environment large { change every KIND { cpus = 8 } }
-policy sized { require all([for each in every(KIND): each.cpus == 8]) }
+policy sized { require all([for _name, each in every(KIND): each.cpus == 8]) }
 """
 
 

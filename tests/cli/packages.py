@@ -125,9 +125,9 @@ class Refused(Packages):
         self.assert_says('use "plain" as plain\nvolume data from plain.dated { }\n', "HERD2049", "herd.package")
 
     def test_a_name_that_nothing_can_have(self):
-        for text, words in (('{"name": "Metrics", "version": "1"}', "small letters"), ('{"name": "std", "version": "1"}', "language"),
-                            ('{"version": "1"}', "no `name`"), ('{"name": "metrics"}', "no `version`"), ("[]", "object"),
-                            ("{", "vendor/metrics/herd.package:1"), ('{"name": "metrics", "version": "1", "x": 1}', "no `x`")):
+        for text, words in (('{"name": "Metrics", "version": "1"}', "lowercase letters"), ('{"name": "std", "version": "1"}', "reserved"),
+                            ('{"version": "1"}', "missing `name`"), ('{"name": "metrics"}', "missing `version`"), ("[]", "object"),
+                            ("{", "vendor/metrics/herd.package:1"), ('{"name": "metrics", "version": "1", "x": 1}', "unknown key `x`")):
             with self.subTest(text):
                 self.write("vendor/metrics/herd.package", text)
                 self.assert_says('use "vendor/metrics" as metrics\n', "HERD2049", words)
@@ -161,16 +161,16 @@ class Refused(Packages):
 
     def test_names(self):
         for text, code, words in (("let x = metrics", "HERD3035", "metrics.NAME"), ("let x = metrics.nothing", "HERD2016", "interval"),
-                                  ("let x = metrics._secret", "HERD2016", "it has"), ("let metrics = 1", "HERD2003", "declared"),
+                                  ("let x = metrics._secret", "HERD2016", "its members are"), ("let metrics = 1", "HERD2003", "declared"),
                                   ("volume vol { host_path = interval }", "HERD2002", "interval"),
                                   ("service other from metrics._inner { }", "HERD2015", "private"),
                                   ("service other from metrics.sleper { }", "HERD2013", "metrics.sleeper"),
-                                  ("let x = 1\nvolume vol { let metrics = 2, host_path = \"/srv/\\(metrics)\" }", "HERD2004", "hide")):
+                                  ("let x = 1\nvolume vol { let metrics = 2, host_path = \"/srv/\\(metrics)\" }", "HERD2004", "shadows")):
             with self.subTest(text):
                 self.assert_says(USER + text + "\n", code, words)
 
     def test_an_alias_that_nothing_can_have(self):
-        self.assert_says('use "vendor/metrics" as std\n', "HERD2005", "language")
+        self.assert_says('use "vendor/metrics" as std\n', "HERD2005", "reserved")
         self.assert_says('use "vendor/metrics" as Metrics\n', "HERD2005", "Metrics")
 
 
