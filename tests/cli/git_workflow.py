@@ -112,7 +112,7 @@ class CleanMerges(Apps):
             "catalog": set_memory("catalog"),
             "new-app": add_row("news", "cata"),
             "database": ("cluster.herd", "memory   = 4GiB", "memory   = 8GiB"),
-            "comment": ("cluster.herd", "# --- rules ---", "# --- policies ---"),
+            "comment": ("cluster.herd", "# --- Policies ---", "# --- Rules ---"),
             "zookeeper": ("platform.herd", "memory = 2GiB", "memory = 3GiB"),
             "agents": ("platform.herd", "5min", "6min"),
         })
