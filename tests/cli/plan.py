@@ -176,11 +176,11 @@ class Changes(Plan):
         summary = self.herdc("plan").out.split("\n\n")[0]
         self.assertEqual(summary, """\
 zookeeper will be replaced on 3 of 3 ops machines, one at a time
-3 of 3 ops machines add a-service-with-a-much-longer-name-1,
-    a-service-with-a-much-longer-name-2 and a-service-with-a-much-longer-name-3
+a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
+    a-service-with-a-much-longer-name-3 will be added on 3 of 3 ops machines
 1 image will be added""")
         self.assertTrue(self.herdc("plan", "--format=markdown").out.startswith(
-            "**demo**:\n\n- zookeeper will be replaced on 3 of 3 ops machines, one at a time\n- 3 of 3 ops machines add a-"))
+            "**demo**:\n\n- zookeeper will be replaced on 3 of 3 ops machines, one at a time\n- a-service-"))
 
     def test_fewer_hosts_are_counted_among_those_before(self):
         self.edit(("ops[1..3]", "ops[1..2]"))
@@ -392,8 +392,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.write("cluster.herd", self.source() + "environment production {}\nparam size : int = 1\n")
         result = self.herdc("plan", "--exit-code", "--env=production", "--param=size=2")
         self.assert_code(result, 0)
-        self.assertIn("HEAD has no environment `production` yet", result.err)
-        self.assertIn("HEAD has no param `size` yet", result.err)
+        self.assertIn("HEAD does not declare environment `production`", result.err)
+        self.assertIn("HEAD does not declare param `size`", result.err)
 
     def test_the_first_environments(self):
         """One has the machines of before; nothing of them is removed by the other one."""
@@ -465,8 +465,8 @@ class Refused(Plan):
         self.edit(("heap * 2", "heap * 3"))
         found = json.loads(self.herdc("plan", "--format=json").out)["findings"]
         self.assertEqual([(one["code"], one["severity"], one["place"]) for one in found],
-                         [("HERD7032", "error", "cluster.herd:7")])
-        self.assertIn("- **error** HERD7032 cluster.herd:7: `` 3 of 3 members", self.herdc("plan", "--format=markdown").out)
+                         [("HERD7032", "error", "cluster.herd:8")])
+        self.assertIn("- **error** HERD7032 cluster.herd:8: `` 3 of 3 members", self.herdc("plan", "--format=markdown").out)
 
 
 class CannotRun(Plan):

@@ -99,7 +99,7 @@ class Members(Plan):
         self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041", "HERD7042"])  # the masters', too
         self.assertIn("`zookeeper` would start empty because no member is kept", result.err)
         self.assertIn("add ops4, ops5 and ops6 in one deployment and remove ops1, ops2 and ops3 in the next", result.err)
-        self.assertIn("; 1 ensemble will be replaced\n", result.out)
+        self.assertIn("\n1 ensemble will be replaced\n", result.out)
         self.assertNotIn("manual step: core/zookeeper", result.out)
 
     def test_fewer_than_half_stay(self):
@@ -114,8 +114,8 @@ class Members(Plan):
         """No member stays from whom the others could learn."""
         self.edit(("ops[1..3]", "core[1..3]"))
         result = self.herdc("plan")
-        self.assertIn("error[HERD7041]: no member of `zookeeper` stays", result.err)
-        self.assertNotIn("by hand", result.out)
+        self.assertIn("error[HERD7041]: `zookeeper` would start empty because no member is kept", result.err)
+        self.assertNotIn("manual step", result.out)
         self.assertIn("keep the names of a quorum", " ".join(result.err.split()))
 
     def test_another_name_for_most(self):
@@ -125,11 +125,11 @@ class Members(Plan):
         self.assert_code(result, 1)
         self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041"])
         words = " ".join(result.err.split())
-        self.assertIn("no majority of `zookeeper` stays", words)
+        self.assertIn("`zookeeper` would start empty because no quorum is kept", words)
         self.assertIn("or rename one host per deployment", words)
         self.assertIn("`master` loses its replicated log", words)
         self.assertNotIn("--init-volume", words)
-        self.assertNotIn("by hand", result.out)
+        self.assertNotIn("manual step", result.out)
 
     def test_another_name_for_two_of_five(self):
         """Three go on meanwhile."""
@@ -152,7 +152,7 @@ class Members(Plan):
 
     def test_other_machines_in_another_order(self):
         self.edit(('"ops[1..3]"', '["ops3", "ops1", "ops2"]'))
-        self.assertNotIn("by hand", self.herdc("plan").out)
+        self.assertNotIn("manual step", self.herdc("plan").out)
 
 
 class Quorum(Plan):
@@ -233,7 +233,7 @@ class Quorum(Plan):
                          "add or remove one host per deployment")
 
     def test_fewer_than_half_stay(self):
-        self.assert_lost('"ops[1..3]"', '"ops[3..5]"', "1 of its 3 members would have it", "add one host")
+        self.assert_lost('"ops[1..3]"', '"ops[3..5]"', "1 of its 3 members would have it", "add or remove one host")
 
     def test_a_master_alone(self):
         self.assert_lost('"ops1"', '"ops[1..3]"', "1 of its 3 members would have it", "stop the member, delete its replicated log")
@@ -251,7 +251,7 @@ class Quorum(Plan):
         self.write("cluster.herd", source[:source.index("service master")])
         self.commit()
         self.write("cluster.herd", source)
-        self.assertNotIn("by hand", self.herdc("plan").out)
+        self.assertNotIn("manual step", self.herdc("plan").out)
 
 
 class Renamed(Plan):
@@ -456,7 +456,7 @@ class Slaves(Plan):
     def test_slaves_of_another_name(self):
         """provision.sh finds their agents running, and they are to run on."""
         self.edit(("cow[1..9]", "ox[1..9]"))
-        self.assertNotIn("by hand", self.herdc("plan").out)
+        self.assertNotIn("manual step", self.herdc("plan").out)
 
     def test_agents_of_another_name(self):
         self.edit(('{ domain = "example.com" }', '{ domain = "example.com", targets { layout = "clusterd" } }'))

@@ -136,7 +136,7 @@ class Several(Plan):
     def test_instances_are_set_only_when_asked_for(self):
         self.assertIn("manual step: marathon/launch.sh --instances=set APP…, listing only these apps", self.plan(("instances = 2", "instances = 3")))
         self.commit()
-        self.assertNotIn("by hand", self.plan(("sleep 1", "sleep 2")))
+        self.assertNotIn("manual step", self.plan(("sleep 1", "sleep 2")))
 
 
 if __name__ == "__main__":
