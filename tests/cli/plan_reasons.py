@@ -361,7 +361,7 @@ class Behind(Plan):
         place = f"cluster.herd:{int(self.line('on      = homes').partition(':')[2]) + 2}"
         self.edit(("  on      = homes\n", f"  on      = homes\n{ports}"))
         self.commit()
-        for old, new, when in ((ports, ports + network, ""), (network, "", " before")):
+        for old, new, when in ((ports, ports + network, ""), (network, "", " in old revision")):
             self.edit((old, new))
             changes = {change["name"]: change.get("because") for step in self.steps() for change in step["changes"]}
             self.assertEqual({changes["publish"], changes["add-host"]}, {f"web.network changed, {place}{when}"})
