@@ -48,17 +48,20 @@ TEST_CASE("a triple-quoted string loses its first newline and the indentation of
 }
 
 TEST_CASE("interpolations alternate with literal parts and may contain strings") {
-  CHECK(literal_tree(R"h("a\(b)c")h") == "let x\n  text\n    \"a\"\n    \\()\n      name b\n    \"c\"\n");
-  CHECK(literal_tree(R"h("\(b)\(c)")h") == "let x\n  text\n    \\()\n      name b\n    \\()\n      name c\n");
-  CHECK(literal_tree(R"h("\(join([a, (b)], ","))")h") ==
-        "let x\n  text\n    \\()\n      call join\n        list\n          name a\n          name b\n        "
-        "text \",\"\n");
+  CHECK(literal_tree(R"h("a\(b)c")h") == "let x\n  string\n    \"a\"\n    \\()\n      name b\n    \"c\"\n");
+  CHECK(literal_tree(R"h("\(b)\(c)")h") ==
+        "let x\n  string\n    \\()\n      name b\n    \\()\n      name c\n");
   CHECK(
-      literal_tree(R"h("1\("2\("3")")")h") ==
-      "let x\n  text\n    \"1\"\n    \\()\n      text\n        \"2\"\n        \\()\n          text \"3\"\n");
-  CHECK(literal_tree("\"\"\"\n  a \\(b +\n    c) d\n  \"\"\"") ==
-        "let x\n  text\n    \"a \"\n    \\()\n      chain\n        name b\n        +\n          name c\n    "
-        "\" d\\n\"\n");
+      literal_tree(R"h("\(join([a, (b)], ","))")h") ==
+      "let x\n  string\n    \\()\n      call join\n        list\n          name a\n          name b\n        "
+      "string \",\"\n");
+  CHECK(literal_tree(R"h("1\("2\("3")")")h") ==
+        "let x\n  string\n    \"1\"\n    \\()\n      string\n        \"2\"\n        \\()\n          string "
+        "\"3\"\n");
+  CHECK(
+      literal_tree("\"\"\"\n  a \\(b +\n    c) d\n  \"\"\"") ==
+      "let x\n  string\n    \"a \"\n    \\()\n      chain\n        name b\n        +\n          name c\n    "
+      "\" d\\n\"\n");
 }
 
 TEST_CASE("numbers keep their digits and their unit") {
