@@ -2,7 +2,7 @@
 import re
 import shutil
 
-from herdc import ROOT, Case, main, reference
+from herdc import Case, main, reference
 
 HEAD = """\
 cluster demo { domain = "example.com", registry = "registry.example.com:5000" }
@@ -44,6 +44,7 @@ RECORDS = {
     "tmpfs": ("service", 'tmpfs {{ "/tmp" = {{ {field} }} }}'),
     "config": ("service", 'config {{ files = ["x"], to = "/etc/x", {field} }}'),
     "rolling_update": ("service", "rolling_update {{ {field} }}"),
+    "ensemble": ("service", "ensemble {{ {field} }}"),
     "log": ("service", "log {{ {field} }}"),
     "app_health": ("app", 'health {{ {field} }}'),
     "upgrade": ("app", "upgrade {{ {field} }}"),
@@ -118,8 +119,7 @@ class Secrets(Case):
                 self.assertEqual(result.err.count("error["), 1, result.err)
 
     def test_every_function_is_tried(self):
-        names = set(re.findall(r'Function\{"(\w+)"', "".join(
-            path.read_text() for path in (ROOT / "compiler/eval/builtins").glob("*.cpp"))))
+        names = set(reference()["functions"])
         tried = set(re.findall(r"(\w+)\(", " ".join(EXPRESSIONS)))
         alike = {"lower", "ends_with", "div", "mod", "ceil"}  # as upper, starts_with, floor
         special = {"exists", "at", "unordered", "artifact"}  # give back what they got, or look at names
