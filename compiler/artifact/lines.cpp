@@ -22,12 +22,6 @@ Lines& Lines::add(std::string_view text, std::span<const Span> origins) {
   return *this;
 }
 
-void Lines::start_over(Span fallback) {
-  fallback_ = fallback;
-  bytes_.clear();
-  origins_.clear();
-}
-
 Lines& Lines::append(const Lines& other, std::span<const Span> also) {
   bytes_ += other.bytes_;
   std::vector<Span> spans;

@@ -28,8 +28,6 @@ class Lines {
     bytes_ += '\n';
     origins_.add(origins, fallback_);
   }
-  /// Clears the builder but keeps its memory for the next file.
-  void start_over(Span fallback);
   /// Appends the lines of `other` and adds `also` to the origins of each.
   Lines& append(const Lines& other, std::span<const Span> also = {});
 

@@ -6,7 +6,7 @@
 
 namespace herdc {
 
-/// The resource limits of a compilation. Documented in docs/reference/language.md.
+/// The resource limits of a compilation. Documented in docs/reference/limits.md.
 struct Limits {
 #define LIMIT(name, value, most, doc) std::size_t name = value;
 #include "compiler/base/limits.def"

@@ -55,7 +55,7 @@ std::string_view level_of(const Finding& finding);
 std::string report_lines(const Report& report);
 /// Renders GitHub Actions workflow commands, which annotate the lines of a pull request.
 std::string report_github(const Report& report);
-/// Renders the JSON format described in docs/how-to/ci.md.
+/// Renders the JSON format described in docs/reference/reports.md.
 std::string report_json(const Report& report);
 /// Renders SARIF 2.1.0 for code scanning services.
 std::string report_sarif(const Report& report);
