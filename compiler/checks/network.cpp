@@ -418,7 +418,7 @@ class HostNameCheck {
       if (const auto& [prefix, last] = *series; prefix != endpoint.host && prefix != last)
         sink_
             .report(catalog::unresolvable_name, string.span, endpoint.host,
-                    fmt::format("it is named like `{}`, but there is no such host", last))
+                    fmt::format("there is no such host; did you mean `{}`?", last))
             .about(workload->span);
     }
   }

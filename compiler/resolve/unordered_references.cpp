@@ -59,7 +59,7 @@ void check_unordered(const ast::Expr& value, const Type& type, std::string_view 
   for (const auto span : unordered_in(value, type))
     if (field == "after")
       sink.report(catalog::unordered_reference, span, field, "which defines the start order")
-          .with_hint("write `x` to start after it, or omit it from `after` to start independently")
+          .with_hint("remove `unordered` to start after it, or omit it from `after` to start independently")
           .with_hint(
               "reading a value also creates a dependency; write `unordered(x.value)` where it is read");
     else

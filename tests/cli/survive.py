@@ -137,10 +137,10 @@ service store for n in 1..100 { name = "store\\(n)", image = debian, on = ["node
         result = self.herdc("check", "--survive", "3")
         self.assert_code(result, 0)
         self.assertEqual(result.out, """\
-FAILURE                                      AFFECTED
+FAILURE                       EFFECT         AFFECTED
 ops2                          stops          one
 ops1, ops2 and ops3           stops          one, web
-Other combinations affect only what their listed parts affect.
+Larger combinations with no additional effect are omitted.
 """)
 
     def test_an_own_address(self):

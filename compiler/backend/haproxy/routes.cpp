@@ -58,7 +58,7 @@ void build_allow_list(RouteBuilder& builder) {
   const auto networks = builder.source.allow_from();
   if (networks && networks.empty())
     builder.sink.report(catalog::empty_proxy_list, networks.span(), "allow_from")
-        .with_hint("remove `allow_from` to allow all clients")
+        .with_hint("list the allowed networks; without `allow_from`, the route is open to all clients")
         .with_fix(diagnostics::removal_fix(networks.span()));
   for (const auto cidr : networks) builder.route.allowed.push_back({*cidr, cidr.span()});
 }

@@ -130,7 +130,8 @@ class TaskPlacement {
     for (const auto& constraint : constraints)
       if (const auto maximum = constraint_limit(constraint, matching.agents);
           maximum && *maximum < limit.tasks)
-        limit = {*maximum, fmt::format("{} {} allows no more", constraint.field, constraint.operation),
+        limit = {*maximum,
+                 fmt::format("limited by the constraint `{} {}`", constraint.field, constraint.operation),
                  constraint.span, constraint.operation != "GROUP_BY"};
     return limit;
   }

@@ -115,10 +115,10 @@ std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
   if (rows.empty())
     return fmt::format("all services survive the failure of any {} of the machines and racks\n", most);
   std::string table;
-  add_line(table, "FAILURE", "", "AFFECTED");
+  add_line(table, "FAILURE", "EFFECT", "AFFECTED");
   for (const auto& [row, same] : rows)
     for (const auto& title : titles_of(row, same)) add_row(table, title, row);
-  return table + "Other combinations affect only what their listed parts affect.\n";
+  return table + "Larger combinations with no additional effect are omitted.\n";
 }
 
 int show_table(const CompiledProject& run, std::size_t most, Environment& environment) {
