@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Holds three tables of "who may include whom" against each other: the block ```layers of docs/architecture.md, the
-CMake files of compiler/, and the #include lines of the sources; then the fences around third-party headers.
+"""Checks that three sources of include rules agree: the ```layers block of docs/architecture.md, the CMake files
+in compiler/, and the #include lines. Also checks that only the wrappers include third-party headers.
 
-  layers.py ROOT              prints each disagreement; exit code 1 when there is one
-  layers.py --try ROOT        makes mistakes in a copy of ROOT, one at a time, and fails when one is not found
+  layers.py ROOT              prints each mismatch; exits with status 1 if there are any
+  layers.py --try ROOT        injects errors into a copy of ROOT, one at a time, and fails if one is not detected
 """
 import re
 import shutil
@@ -14,7 +14,7 @@ from pathlib import Path
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.MULTILINE)
 PAGE = "docs/architecture.md"
 
-# Third-party headers, by the beginning of their names, and the only files or folders (with a final /) that see them.
+# Maps third-party header prefixes to the only files or directories (with a trailing /) that may include them.
 FENCES = {
     "antlr4-runtime.h": ["compiler/syntax/antlr/"],
     "Herd.h": ["compiler/syntax/antlr/"],
@@ -52,7 +52,7 @@ def documented(root):
 
 
 def built(root):
-    """The same table from CMake: herdc_layer(NAME INCLUDES A B …), and what all backends link."""
+    """Reads the layer table from CMake: herdc_layer(NAME INCLUDES A B …) and the libraries that all backends link."""
     text = (root / "compiler/CMakeLists.txt").read_text(encoding="utf-8")
     table = {}
     for words in re.findall(r"^herdc_layer\(([^)]*)\)", text, re.MULTILINE):
@@ -68,7 +68,7 @@ def built(root):
 
 
 def closure(table, layer, path=()):
-    """All that a layer may include; None when it may include itself by way of others."""
+    """Returns everything that a layer may include, or None if the layer is part of a cycle."""
     found = set()
     for below in table.get(layer, ()):
         if below in path:
@@ -148,7 +148,7 @@ def replace(path, before, after):
     path.write_text(text.replace(before, after), encoding="utf-8")
 
 
-# What is done to the copy, and words of the sentence that must follow.
+# Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
     (lambda root: append(root / "compiler/base/text.h", '#include "compiler/source/span.h"\n'), "base may not include"),
     (lambda root: append(root / "compiler/graph/dependency_graph.h", '#include "compiler/syntax/ast.h"\n'),

@@ -3,8 +3,8 @@
 
   generate.py --apps N [--comprehension] [--hosts N]
 
-Apps are blocks, as people write them, or with --comprehension one `for`. --hosts adds as many slaves, and three machines
-with a ZooKeeper, masters and Marathon. The bases are pinned in herd.lock beside this file.
+Each app is a separate block, or with --comprehension one `for` declares them all. --hosts adds N agents, and three
+machines with ZooKeeper, Mesos masters and Marathon. Base images are pinned in the herd.lock next to this file.
 """
 import argparse
 

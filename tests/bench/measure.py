@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""What run.sh measures: each command five times, the median. All of one run, so that its figures may be compared.
+"""Runs the benchmarks for run.sh and reports the median of five runs. One session keeps the figures comparable.
 
-Every build writes into a directory that is new, and nothing is deleted before the end: on ext4, making files after as many
-were deleted takes up to ten times as long.
+Every build writes to a new directory, and nothing is deleted until the end: on ext4, creating files after a mass
+deletion takes up to ten times as long.
 """
 import argparse
 import json
@@ -19,7 +19,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 HERDC = os.environ["HERDC"]
 APPS_IN_A_FILE = 50_000
-# With `env { … }` and its like in place of List and Map, Pkl takes half as long again.
+# Pkl takes 50% longer with `env { … }` and similar syntax than with List and Map.
 PKL_BLOCK = """
 ["web-{n}"] {{
   image = module.debian
@@ -39,8 +39,8 @@ class Failed(Exception):
 
 
 def run(words, **options):
-    """Seconds, peak memory in MiB, and what it printed."""
-    os.sync()  # herdc waits for the disk: not for what others have left to write
+    """Runs a command and returns its time in seconds, its peak memory in MiB, and its output."""
+    os.sync()  # herdc syncs to disk, so flush other processes' pending writes first
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
         begin = time.monotonic()
         child = subprocess.Popen(words, stdout=out, stderr=err, stdin=subprocess.DEVNULL, **options)
@@ -69,7 +69,7 @@ class Bench:
         return self.work / f"{self.number}-{name}"
 
     def project(self):
-        """The sources, as if somebody had cloned them."""
+        """Creates the sources as in a fresh clone."""
         directory = self.fresh("project")
         directory.mkdir()
         shutil.copy(HERE / "herd.lock", directory)
@@ -78,7 +78,7 @@ class Bench:
 
     @staticmethod
     def write(directory, text):
-        """One file holds at most 16 MiB: what is more goes into others that it uses."""
+        """Writes the sources, split across imported files if they exceed the 16 MiB file size limit."""
         first, *rest = text.split("\napp ")
         if len(text) < 16 << 20:
             first, rest = text, []
@@ -121,23 +121,23 @@ class Bench:
             note("herdc --version", run([HERDC, "--version"]))
             note("the post's cluster", self.post())
             self.tree = copy / "bench/marathon"
-            for name, words in self.peers():  # in each round: a machine is faster in one minute than in the next
+            for name, words in self.peers():  # in every round, because machine speed varies
                 if sum(result[0] for result in rows.get(name, [])) < 60:  # jsonnet takes minutes
                     note(name, self.peer(name, words))
         self.phases = phases(self.herdc("build", self.project(), "--timings")[3])
         return rows
 
     def copy_to_disk(self, tree):
-        """What herdc has to wait for, and neither `cp` nor a peer does."""
+        """Measures a copy followed by a sync. herdc syncs its output; `cp` and the other tools do not."""
         return run(["sh", "-c", 'cp -r "$0" "$1" && sync --file-system "$1"', str(tree), str(self.fresh("synced"))])
 
     def post(self):
-        """The cluster that the first page of the documentation is about."""
+        """Builds examples/factual."""
         directory = self.fresh("post")
         shutil.copytree(ROOT / "examples/factual", directory, ignore=shutil.ignore_patterns("generated"))
         return run([HERDC, "build", str(directory / "cluster.herd")])
 
-    # The same apps by others. `image` names bits, so it is told to them.
+    # The same apps for the other tools. The `image` value is content-addressed, so it is passed in.
 
     def peers(self):
         if self.asked.no_peers or self.asked.hosts:
@@ -160,7 +160,7 @@ class Bench:
         return [(name, words) for name, words in commands.items() if name not in self.absent]
 
     def pkl_blocks(self):
-        """The other peers have a loop. This one reads what herdc does: a block with eight fields for each app."""
+        """Uses one eight-field block per app, like herdc's input. The other tools use a loop."""
         source = self.work / "blocks.pkl"
         blocks = (PKL_BLOCK.format(n=n, instances=1 + n % 5, team=n % 50) for n in range(1, self.asked.apps + 1))
         source.write_text(f'amends "{(HERE / "peers/blocks.pkl").as_uri()}"\napps {{{"".join(blocks)}}}\n')
@@ -174,7 +174,7 @@ class Bench:
         return seconds, memory
 
     def compare(self, name, directory, output):
-        """All of them have to say the same."""
+        """Checks that all tools produce the same output."""
         single = json.loads(output) if name == "nix-instantiate" else None
         for number in range(1, self.asked.apps + 1):
             file = f"web-{number}.json"
@@ -185,7 +185,7 @@ class Bench:
 
 
 def phases(errors):
-    """`--timings`, as shares."""
+    """Reports the `--timings` output as shares of the total."""
     found = [(float(ms), name) for ms, name in re.findall(r"([\d.]+) ms  (.*)", errors)]
     total = sum(ms for ms, _ in found) or 1
     return ", ".join(f"{name} {100 * ms / total:.0f} %" for ms, name in found)

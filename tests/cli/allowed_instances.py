@@ -1,4 +1,4 @@
-"""A block allows what is refused in its component: for itself, and all else goes on as if nothing had been."""
+"""An instance can suppress an error in its component. This affects only that instance, and compilation continues."""
 import shutil
 
 from herdc import Case, main

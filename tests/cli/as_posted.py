@@ -1,4 +1,4 @@
-"""examples/factual/as-posted.herd: each mistake of the post has its message, and nothing else has one."""
+"""examples/factual/as-posted.herd reports each error in the blog post, and nothing else."""
 import pathlib
 import re
 import subprocess
@@ -7,7 +7,7 @@ import unittest
 from herdc import HERDC
 
 EXAMPLE = pathlib.Path(__file__).resolve().parents[2] / "examples/factual"
-FOUND = [  # what the line says, and the code
+FOUND = [  # source line and diagnostic code
     ("host_path = \"/disk/ssd/data/zookeeper/data\"", "HERD4113"),
     ("restart = \"on-failure:10\"", "HERD4111"),
     ("ZK_SERVER_ID = (host.number", "HERD4114"),

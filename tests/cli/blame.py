@@ -1,4 +1,4 @@
-"""`herdc blame`: why a generated line is there, what a line of the sources reaches, and paths as people have them."""
+"""Tests `herdc blame`: the origin of generated lines, the impact of source lines, and path arguments."""
 import json
 import shutil
 
@@ -49,7 +49,7 @@ class Blame(Case):
         self.assertIn("component `worker`", text)
 
     def test_a_row_without_a_column(self):
-        """All hosts have the same number now, and with another literal they would not."""
+        """All hosts currently have the same value, but a different literal would make it vary."""
         self.cluster(more="let size = 10\nservice parts { image = debian, on = ops, memory = 64MiB, cpus = 0.1,\n"
                           "  env { PART = div(host.number, size) } }\n")
         self.assert_code(self.herdc("build"), 0)
@@ -93,7 +93,7 @@ proxy edge {
         self.assertNotIn(self.source_line("blue = 4"), lines)
 
     def test_the_only_user_of_an_image(self):
-        """Without the service nobody would build it; the second one makes both of them no reason."""
+        """An image is built because of its only service. With two services, neither is the sole cause."""
         row = lambda: self.blamed(f"images/build.sh:{self.line_of('images/build.sh', 'ruby ')}")["from"]
         service = "service %s {\n  image  = std.ruby.image\n  on = ops\n  memory = 64MiB\n  cpus = 0.1\n}\n"
         self.cluster(more=service % "first")
@@ -104,7 +104,7 @@ proxy edge {
         self.assertNotIn(self.source_line("std.ruby.image"), [reason["line"] for reason in row()])
 
     def test_mistakes_are_told_as_by_check(self):
-        """With no message more because of the places that only `blame` knows."""
+        """The extra locations that `blame` tracks cause no additional diagnostics."""
         self.cluster(more="""\
 proxy edge {
   on = ops
@@ -118,7 +118,7 @@ secret cert { file = "/etc/cert.pem" }
         self.assertEqual(told, self.herdc("build").err)
 
     def test_what_is_removed(self):
-        """`exists` says no because of the environment."""
+        """`exists` returns false because the environment removes the declaration."""
         self.cluster(more="""\
 environment small { remove second, remove spare["b"] }
 service second { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }
@@ -134,7 +134,7 @@ service asks { image = debian, on = ops, memory = 64MiB, cpus = 0.1,
             self.assertIn(self.source_line("environment small"), [row["line"] for row in answer["from"]])
 
     def test_conditions_with_the_same_on_both_sides(self):
-        """Another text in either branch would give some of the hosts a value of their own."""
+        """A different string in either branch would make the value vary by host."""
         self.cluster(more="""\
 service parts {
   image  = debian
@@ -164,7 +164,7 @@ service parts {
                 self.assertLessEqual({first[text], first[text] + 1, first[text] + 2}, blamed, f"{line}: {text}")
 
     def test_many_lines(self):
-        """Those of the project are shown, whatever stands between them."""
+        """The project's lines are shown even among many library lines."""
         self.cluster(more="service keeper from std.zookeeper.server { on = ops, memory = 1GiB, cpus = 1,\n"
                           "  mounts { \"/data\" = data, \"/data-log\" = log },\n  stop_timeout = 50s }\n"
                           "volume data { host_path = \"/srv/data\" }\nvolume log { host_path = \"/srv/log\" }\n")
@@ -178,7 +178,7 @@ service parts {
         self.assertIn(self.source_line("50s"), own)
 
     def test_what_goes_into_an_image(self):
-        """Its lines are shown when they are few."""
+        """The image's source lines are shown if there are only a few."""
         self.cluster(more="service user { image = tool, on = ops, memory = 64MiB, cpus = 0.1 }\n"
                           "image tool {\n  base = std.debian.base\n  env { COLOR = \"red\" }\n}\n")
         self.assert_code(self.herdc("build"), 0)
@@ -192,7 +192,7 @@ service parts {
         self.assertIn('COLOR = "red"', below)
 
     def test_who_uses_an_image(self):
-        """Of a shared one no declaration alone has a say in its lines, and yet one asks for whom it is there."""
+        """The users of a shared image are listed, although none of them alone affects its lines."""
         service = "service %s { image = shared, on = ops, memory = 64MiB, cpus = 0.1 }\n"
         self.cluster(more="image shared { base = std.debian.base }\n" + service % "first" + service % "second")
         self.assert_code(self.herdc("build"), 0)
@@ -211,7 +211,7 @@ service parts {
         self.assertEqual((row["file"], row["what"]), ("std:ruby/start.sh", "standard library file"))
 
     def test_what_a_file_is_written_for(self):
-        """An app knows Marathon's version, and nothing of how Mesos is packaged."""
+        """An app depends on the Marathon version, but not on how Mesos is packaged."""
         self.cluster(more='app job { cmd = "true", cpus = 1, memory = 64MiB }\n')
         path = self.directory / "cluster.herd"
         path.write_text(path.read_text().replace('example.com:5000"', 'example.com:5000", targets { mesos = "1.11" }'))
@@ -265,7 +265,7 @@ service parts {
         self.assertIn("generated/demo is out of date", self.herdc("blame", "core/web.sh:12").err)
 
     def test_a_whole_map_of_another_place(self):
-        """`env = common`: another map there would be another environment."""
+        """With `env = common`, the reference is a cause because it selects the map."""
         self.cluster(more="let common = {\n  COLOR = \"red\"\n}\nservice painted { image = debian, on = ops, memory = 64MiB, cpus = 0.1,\n"
                           "  env = common }\n")
         self.assert_code(self.herdc("build"), 0)
@@ -287,7 +287,7 @@ service parts {
         self.assertIn("did you mean `cluster.herd`?", self.herdc("blame", "--impact", "clutser.herd:1").err)
 
     def test_impact_of_other_sources(self):
-        """Numbers in herd.lock; a source below the project; and FILE with another name."""
+        """Covers ordinals in herd.lock, a source in a subdirectory, and another spelling of FILE."""
         self.cluster(more=COMPONENT + "service numbered { image = tool, on = ops, memory = 64MiB, cpus = 0.1, "
                      "env { ID = host.ordinal } }\nimage tool { base = std.debian.base }\nuse \"parts/more.herd\"\n")
         self.write("parts/more.herd", 'service small { image = tool, on = ops, memory = 32MiB, cpus = 0.1 }\n')

@@ -1,4 +1,4 @@
-"""What images/build.sh built, taken into herd.lock: which id counts, and until when."""
+"""Tests how image IDs from images/build.sh are recorded in herd.lock, and how long they stay valid."""
 import json
 
 from herdc import Case, main
@@ -46,12 +46,12 @@ class Builds(Case):
         return json.loads(self.text("herd.lock"))
 
     def references(self):
-        """As the tree's own table of images has them."""
+        """Returns the image references from the table in the generated images/build.sh."""
         rows = self.text(TREE + "images/build.sh").split("\nimages=(\n")[1].split("\n)")[0]
         return dict(row.strip().strip("'").split(" ")[:2] for row in rows.splitlines())
 
     def built(self, tool="a", web="b", pushed="d"):
-        """What images/build.sh writes; tests/integration/images.sh has the real one."""
+        """Fakes the output of images/build.sh. tests/integration/images.sh tests the real script."""
         ids = {"tool": digest(tool), "web": digest(web)}
         rows = {name: {"id": ids[name], "reference": reference, **({"digest": digest(pushed)} if pushed else {})}
                 for name, reference in self.references().items()}
@@ -84,7 +84,7 @@ class Taken(Builds):
         self.built()
         self.fine("lock", "--built")
         self.assertEqual(self.locked()["images"]["demo"]["web"]["digest"], digest("d"))
-        self.built(pushed="")  # by somebody who did not push
+        self.built(pushed="")  # built but not pushed
         self.fine("lock", "--built")
         self.assertEqual(self.locked()["images"]["demo"]["web"]["digest"], digest("d"))
 
@@ -95,14 +95,14 @@ class Taken(Builds):
         before = self.files()
         self.source("another")
         result = self.fine("build")
-        self.assertNotIn("one by one", result.out)  # exchanged as a whole, in spite of a directory that is not herdc's
+        self.assertNotIn("one by one", result.out)  # replaced as a whole despite the foreign directory
         for name in ("images/built.json", "images/bundle/web.tar", "images/bundle/.gitignore"):
             self.assertEqual(self.files()[TREE + name][0], before[TREE + name][0])
         self.assertNotIn("built.json", self.text(TREE + "herd.manifest.json"))
 
 
 class Stale(Builds):
-    """After the ids were taken."""
+    """Starts from the state after the IDs were recorded."""
 
     def setUp(self):
         super().setUp()

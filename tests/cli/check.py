@@ -1,4 +1,4 @@
-"""`herdc check`: forms of its report, what it tells, which projects it looks at."""
+"""Tests `herdc check`: output formats, diagnostics and project selection."""
 import json
 import xml.etree.ElementTree as ElementTree
 
@@ -15,7 +15,7 @@ class Check(Case):
         self.cluster()
 
     def mistakes(self, directory="."):
-        """An error with a note and a hint, one without a place, and a name that needs escapes."""
+        """Writes an error with a note and a hint, an error without a location, and a name that needs escaping."""
         self.write(f"{directory}/cluster.herd", 'cluster demo { domain = "example.com" }\n'
                    'machines ops { hosts = "ops[1..3]", address = "10.0.0.\\(host.number)", memroy = 1GiB }\n'
                    'volume "a: b,%\\u{1b}" { }\nvolume data { host_path = "/a" }\nvolume data { host_path = "/b" }\n')
@@ -109,7 +109,7 @@ class Selected(Check):
         self.assertEqual(self.told("--error-on=HERD4110")[0], 0)
         self.assertEqual(self.told("--error-on=warning", "--ignore=HERD41")[0], 0)
         factual = str(ROOT / "examples/factual/cluster.herd")
-        self.assert_code(self.herdc("check", "--error-on=HERD418", factual), 0)  # they are off
+        self.assert_code(self.herdc("check", "--error-on=HERD418", factual), 0)  # they are disabled
         self.assert_code(self.herdc("check", "--error-on=HERD4180", factual), 1)
         self.assertIn("treated as an error (--error-on)", self.herdc("check", "--error-on=warning").err)
 
@@ -151,7 +151,7 @@ class Selected(Check):
 
 class Fix(Check):
     def test_safe_ones_are_applied(self):
-        """All at once, in turns, once on the disk; the rest is as it was."""
+        """Fixes are applied in several passes and written once. The rest of the file is unchanged."""
         text = (self.directory / "cluster.herd").read_text()
         self.write("cluster.herd", text.replace("memory = 64MiB", "memroy = 64 Mi").replace("cpus   = 0.1", "cpus: '0.1'"))
         result = self.herdc("check", "--fix")
@@ -172,7 +172,7 @@ class Fix(Check):
         self.assertEqual(self.files(), before)
 
     def fixed(self, line, more=""):
-        """What `--fix` makes of the last line of a service."""
+        """Applies `--fix` to a service that ends with `line` and returns the result."""
         self.cluster(more=more)
         text = (self.directory / "cluster.herd").read_text()
         self.write("cluster.herd", text.replace("  env { ID = host.ordinal }\n", line + "\n"))
@@ -180,7 +180,7 @@ class Fix(Check):
         return (self.directory / "cluster.herd").read_text().split("cpus   = 0.1\n")[1].split("\n}")[0]
 
     def test_siblings_are_not_taken_for_each_other(self):
-        """A near name that may be another thing is only proposed."""
+        """A similar name that may refer to something else is only suggested."""
         for known, written in (("pg-east", "pg-west"), ("pg-rw", "pg-ro"), ("cert-a", "cert-b"), ("pga", "pgb"),
                                ("pg-data1", "pg-data2")):
             more = f'volume {known} {{ host_path = "/srv/pg" }}\n'
@@ -206,7 +206,7 @@ class Fix(Check):
                 ('entrypoint = "sleep 5; exec app"', []),
                 ('entrypoint = "sleep 5"', ['write `["sleep", "5"]`']),
                 ('volumes = ["/srv:/data"]', []),
-                ("mem_limit = 3GiB", [])):  # beside `memory`
+                ("mem_limit = 3GiB", [])):  # `memory` is already set
             self.cluster()
             text = (self.directory / "cluster.herd").read_text()
             self.write("cluster.herd", text.replace("  env { ID = host.ordinal }\n", f"  {written}\n"))
@@ -253,7 +253,7 @@ class Projects(Check):
             self.assert_code(self.herdc("check", name), 2)
 
     def test_every_environment(self):
-        """Where none is chosen, all are looked at; what is wrong in one only says so."""
+        """Without `--env`, all environments are checked. An error in only one of them names that environment."""
         self.cluster(more="environment staging { }\nenvironment production {\n  change web { cpus = \"one\" }\n}\n")
         result = self.herdc("check")
         self.assert_one(result, "HERD3004")

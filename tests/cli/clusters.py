@@ -1,4 +1,4 @@
-"""Several clusters: a tree for each, written or refused together, rows of herd.lock for each."""
+"""Each cluster has its own generated directory and herd.lock entries. Either all are written or none is."""
 import json
 
 from herdc import BASES, Case, main

@@ -1,4 +1,4 @@
-"""`herdc completion` and `herdc man`, tried by the shells and the reader that they are for."""
+"""Tests `herdc completion` and `herdc man` with real shells and a man page reader."""
 import os
 import pty
 import re
@@ -8,14 +8,14 @@ import time
 
 from herdc import HERDC, Case, main
 
-# What readline does for a word: sets the two variables, calls the function, takes COMPREPLY.
+# Emulates readline: sets the two variables, calls the function, and reads COMPREPLY.
 BASH = r"""
 source "$1"; shift
 compopt() { echo files; }
 COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1))
 _herdc; printf '%s\n' "${COMPREPLY[@]}"
 """
-EXPECTED = [  # what is typed, what is offered
+EXPECTED = [  # typed input and expected completions
     ("herdc bu", {"build"}),
     ("herdc build --loc", {"--locked"}),
     ("herdc plan --format ", {"text", "json", "markdown"}),
@@ -24,7 +24,7 @@ EXPECTED = [  # what is typed, what is offered
 
 
 class Typist:
-    """zsh at a terminal."""
+    """Runs zsh in a terminal."""
 
     def __init__(self, directory):
         self.child, self.terminal = pty.fork()
@@ -78,7 +78,7 @@ class Completion(Case):
     def test_the_manual_page_is_one(self):
         page = self.write("herdc.1", self.herdc("man").out)
         lint = subprocess.run(["mandoc", "-T", "lint", "-W", "warning", page], capture_output=True, text=True)
-        found = [line for line in lint.stdout.splitlines() if "missing date" not in line]  # no clock, no date
+        found = [line for line in lint.stdout.splitlines() if "missing date" not in line]  # omitted on purpose
         self.assertEqual(found, [])
         text = subprocess.run(["mandoc", "-T", "utf8", "-O", "width=200", page], capture_output=True, text=True).stdout
         text = re.sub(".\b", "", text)

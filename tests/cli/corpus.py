@@ -1,4 +1,4 @@
-"""Mistakes of tests/corpus/mistakes.txt, one at a time in a copy of an example: is each found, once, where it stands?"""
+"""Injects each error of tests/corpus/mistakes.txt into an example and checks that it is reported once, in place."""
 import json
 import os
 import re
@@ -10,7 +10,7 @@ from herdc import ROOT, Case, edited, main
 
 ENVIRONMENTS = {"apps": "production", "environments": "production"}
 EXAMPLES = ("apps", "environments", "factual", "one-machine", "two-datacentres")
-# Shares of all mistakes for which this has to be so.
+# The minimum share of errors that must meet each criterion.
 LEAST = {"found": 1, "the cause's line": 0.98, "exactly one diagnostic": 0.95, "a fix": 0.6}
 
 
@@ -20,7 +20,7 @@ def stands_at(finding, file, line):
 
 
 def decoded(text):
-    """`¶`, `\\xE9`, `\\u{7f}` and `N*{text}` as the table says; `\\u\\{…}` stands for itself."""
+    """Expands `¶`, `\\xE9`, `\\u{7f}` and `N*{text}` as the table defines them; `\\u\\{…}` is literal."""
     text = re.sub(r"(\d+)\*\{(.*?)\}", lambda m: m[2] * int(m[1]), text.replace("¶", "\n"))
     text = re.sub(r"\\u\{([0-9a-f]+)\}", lambda m: chr(int(m[1], 16)), text)
     text = text.replace("\\u\\{", "\\u{").encode()
@@ -40,7 +40,7 @@ class Mistake:
         self.find, self.replacement, self.cause = decoded(find), decoded(replacement), decoded(cause)
 
     def apply(self, text):
-        """The text with the mistake, and the number of its line."""
+        """Returns the source with the error injected, and the line number of the error."""
         if self.find == b"END":
             start, text = len(text) + 1, text + b"\n" + self.replacement + b"\n"
         else:
@@ -48,7 +48,7 @@ class Mistake:
             text = text[:start] + self.replacement + text[start + len(self.find):]
         if self.cause:
             start = text.index(self.cause) + len(self.cause) - len(self.cause.lstrip(b"\n"))
-        else:  # a replacement that only repeats what was there goes on to where it differs
+        else:  # skip the prefix that the replacement shares with the original
             same = len(os.path.commonprefix([self.replacement, self.find])) if self.find != b"END" else 0
             start += same + (same == len(self.find) and self.replacement[same:same + 1] == b"\n")
         return text, text.count(b"\n", 0, start) + 1
@@ -76,7 +76,7 @@ class Corpus(Case):
             self.assertEqual(self.findings(example, ENVIRONMENTS.get(example)), [], example)
 
     def look_at(self, mistake):
-        """What went well with one mistake, and what did not, in words."""
+        """Returns the criteria that one error meets and a description of the failures."""
         path = self.directory / mistake.example / mistake.file
         before = path.read_bytes()
         text, line = mistake.apply(before)

@@ -1,4 +1,4 @@
-"""The syntax files below editors/: their words are those of the compiler, and Vim sees in a file what stands there."""
+"""Checks that the syntax files in editors/ use the compiler's keywords and that Vim highlights a file correctly."""
 import json
 import os
 import re
@@ -18,7 +18,7 @@ service web-app from std.shop.web {
 image tools { steps = [{ run = "true" }] }
 '''
 
-# The n-th `word` of a line, and its group.
+# The n-th occurrence of `word` in a line, and its highlight group.
 GROUPS = [(1, "comment", "Comment"), (1, "quotes", "Comment"), (2, "service", "Kind"), (2, "web-app", "Name"),
           (2, "from", "Keyword"), (2, "std", "Root"), (3, "image", "Field"), (3, "tools", "Name"),
           (3, "behind", "Comment"), (4, "2GiB", "Number"), (5, "env", "Field"), (5, "a ", "Text"), (5, '\\"', "Escape"),
@@ -41,7 +41,7 @@ class Words(Case):
             self.assertIn(word, reference[group])
 
     def test_vscode(self):
-        """The files are JSON, name files that are there, and each pattern that is included exists."""
+        """The files are valid JSON, and all referenced files and included patterns exist."""
         folder = ROOT / "editors/vscode"
         package = json.loads((folder / "package.json").read_text())["contributes"]
         json.loads((folder / package["languages"][0]["configuration"]).read_text())

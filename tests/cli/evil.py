@@ -1,6 +1,6 @@
-"""Every row of tests/integration/evil.tsv ends as it says, through every field of the schema that takes such a text.
+"""Checks the expected outcome of each row of tests/integration/evil.tsv in every field that accepts such a string.
 
-A field is known by its row in compiler/schema/blocks.def: a new one is tested as soon as it stands there."""
+Fields come from compiler/schema/blocks.def, so a new field is tested automatically."""
 import json
 import os
 import re
@@ -23,7 +23,7 @@ service worker { image = debian, on = ops, memory = 64MiB, cpus = 0.1, ports { h
 secret hidden { file = "/etc/hidden" }
 """
 CLUSTER = b'cluster demo { domain = "example.com", registry = "registry.example.com:5000" }\n'
-# What a block or record has to say besides the field that is tested.
+# The fields that a block or record requires in addition to the field under test.
 GOOD = {
     "machines": {"hosts": '"m@"', "address": '"10.1.0.@"'},
     "slaves": {"hosts": '"s@"', "masters": "worker"},
@@ -40,11 +40,11 @@ GOOD = {
     "route": {"servers": '["10.0.0.9:80"]'},
     "agent_package": {"repository": '"https://example.com/apt"', "suite": '"trusty"', "key": '"key"', "version": '"1"'},
 }
-NUMBER = "@NUMBER@"  # what stands for `@` above
+NUMBER = "@NUMBER@"  # replaces `@` above
 KEYS = {"path": '"/k"', "domain": '"k.example.com"', "flag_name": '"work_dir"', "marathon_field": '"max_launch_delay"'}
 VALUES = {"port": "8080", "mount": "data", "route": '{ servers = ["10.0.0.9:80"] }', "scalar": '"x"', "any": '"x"'}
 RAW = re.compile(rb"[\x00-\x08\x0b-\x1f\x7f]|\xe2\x80[\xaa-\xae]|\xc2[\x80-\x9f]")
-# Seconds and bytes for one run. Sanitizers and a busy machine take their share.
+# Time and memory limits for one run, with headroom for sanitizers and a busy machine.
 SECONDS, BYTES = 60, 1 << 30
 
 
@@ -59,7 +59,7 @@ SCHEMA, RECORDS = schema()
 
 
 def in_type(kind, text):
-    """Expressions of a type with `text` in it: as the value, and as the key of a map."""
+    """Returns expressions of a type that contain `text`, as a value and as a map key."""
     if kind.startswith("list("):
         return [b"[" + one + b"]" for one in in_type(kind[5:-1], text)]
     if kind.startswith("map("):
@@ -72,7 +72,7 @@ def in_type(kind, text):
 
 
 def body(owner, field, value):
-    """The fields of a block or record in which `field` has this value."""
+    """Returns the body of a block or record in which `field` has this value."""
     fields = {name: good.replace("@", NUMBER).encode() for name, good in GOOD.get(owner, {}).items()}
     if owner == "app" and field in ("args", "image"):
         fields.pop("cmd")
@@ -87,7 +87,7 @@ def body(owner, field, value):
 
 
 def parents(record):
-    """Where a record stands: (owner, field, how its block is put into the value)."""
+    """Yields each use of a record as (owner, field, template that embeds the record in the value)."""
     for owner, fields in SCHEMA.items():
         for field, (kind, _) in fields.items():
             if re.search(rf"\b{record}\b", kind):
@@ -101,7 +101,7 @@ def parents(record):
 
 
 def blocks(owner, inner):
-    """(kind, body) of each way in which a record or block stands in a file."""
+    """Returns (kind, body) for each way in which a record or block can appear in a file."""
     if owner not in RECORDS:
         return [(owner, inner)]
     return [found for parent, field, how in parents(owner)
@@ -114,13 +114,13 @@ def written(kind, number, inner):
 
 
 def field_blocks(owner, field, text):
-    """Every block that has `text` in this field."""
+    """Returns every block that has `text` in this field."""
     kind = SCHEMA.get(owner, {}).get(field, ("text", ""))[0]
     return [block for value in in_type(kind, text) for block in blocks(owner, body(owner, field, value))]
 
 
 def shown(text):
-    """A text as `--print=model` writes it."""
+    """Escapes a string as `--print=model` does."""
     quoted = text.replace("\\", "\\\\").replace('"', '\\"')
     return re.sub(r"[\x00-\x1f\x7f]", lambda c: "\\u{%x}" % ord(c[0]), quoted)
 
@@ -150,16 +150,16 @@ class Evil(Case):
         return result
 
     def lines_refused(self, result):
-        """The lines of cluster.herd at which an error stands, or a note of one."""
+        """Returns the lines of cluster.herd that have an error or a note."""
         return {int(line) for line in re.findall(r"\bcluster\.herd:(\d+):", result.err)}
 
     def assert_outcome(self, name, action, code, with_allow):
-        """`with_allow(text)` is the source with that inside the block."""
+        """Checks the outcome. `with_allow(text)` returns the source with `text` inside the block."""
         result = self.run_herdc(with_allow(b""))
         said = f"{name}: {result}"[-1500:]
         if action in ("roundtrip", "accepted", "same"):
             self.assertEqual(result.code, 0, said)
-            self.assertNotRegex(result.err, r"warning\[HERD(?!5001|4160)", said)  # of what no backend reads
+            self.assertNotRegex(result.err, r"warning\[HERD(?!5001|4160)", said)  # fields that no backend reads
         elif action == "warn":
             self.assertEqual(result.code, 0, said)
             self.assertIn(f"warning[{code}]", result.err, said)
@@ -174,7 +174,7 @@ class Evil(Case):
             self.assertNotIn(code, allowed.err)
 
     def place(self, name, where, text, action, code):
-        """Runs one row that has a place of its own."""
+        """Runs one row that targets a specific location."""
         word, _, rest = where.partition(" ")
         if word == "own" or where == "dockerfile":
             return self.own(name, rest, text, action, code)
@@ -182,7 +182,7 @@ class Evil(Case):
             return getattr(self, word)(name, rest, text, action, code)
         bare, key = word == "bare", word == "key"
         owner, *path = (rest if bare or key else where).split(".")
-        while len(path) > 1:  # image.steps.run is step.run, by way of the type of image.steps
+        while len(path) > 1:  # image.steps.run resolves to step.run through the type of image.steps
             owner = next(r for r in RECORDS if re.search(rf"\b{r}\b", SCHEMA[owner][path[0]][0]))
             path.pop(0)
         known = path[0] in SCHEMA[owner]
@@ -276,7 +276,7 @@ class Evil(Case):
         self.assertLess(len(result.err), 100_000, name)
 
     def use(self, name, _, text, action, code):
-        """A file of the project, none of the machine, and nothing that never ends."""
+        """Only project files can be imported, not system files or endless streams."""
         if not (self.directory / "directory").exists():
             os.mkfifo(self.directory / "fifo")
             (self.directory / "directory").mkdir()
@@ -303,8 +303,8 @@ class Evil(Case):
             self.assertLess(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024, BYTES)
 
     def test_every_field(self):
-        """Free text in every field: one file with a block for each text. What a field's grammar refuses is refused at
-        its line, and what is left is accepted and arrives in the model."""
+        """Tests arbitrary strings in every field, one block per string. Invalid values are rejected at their line;
+        all other values are accepted and appear in the model."""
         texts = [(name, text, action) for name, where, text, action, _ in ROWS if where == "value"]
         accepted = 0
         for owner, fields in SCHEMA.items():
@@ -317,7 +317,7 @@ class Evil(Case):
         found = []  # (name, text, action, kind, body)
         for name, text, action in texts:
             if isinstance(text, bytes) and owner not in ("service", "image"):
-                continue  # refused before anybody knows in which field it stands
+                continue  # rejected before the field is known
             for kind, inner in field_blocks(owner, field, literal(text)):
                 if isinstance(text, bytes):
                     self.assert_refused(f"{name} in {owner}.{field}", written(kind, 10, inner))
@@ -326,7 +326,7 @@ class Evil(Case):
                 else:
                     found.append((name, text, action, kind, inner))
         first = (CLUSTER + BASE).count(b"\n")
-        for _ in range(6):  # a later phase has its own reasons
+        for _ in range(6):  # later phases may reject more values
             source = CLUSTER + BASE + b"".join(written(kind, 10 + n, inner) for n, (*_, kind, inner) in enumerate(found))
             result = self.run_herdc(source)
             if result.code == 0:
@@ -343,7 +343,7 @@ class Evil(Case):
     def arrived(self, owner, field, found, result):
         model = self.herdc("check", "--print=model").out if found else ""
         for name, text, action, _, _ in found:
-            if action == "reject":  # fine as long as nothing is made of it
+            if action == "reject":  # accepted as long as the value is unused
                 self.assertIn("HERD5001", result.err, f"{name} in {owner}.{field}")
             else:
                 self.assertIn(shown(text), model, f"{name} in {owner}.{field}")

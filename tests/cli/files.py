@@ -1,4 +1,4 @@
-"""Files that are not there, not readable, not files; streams that are closed or full."""
+"""Tests missing, unreadable and non-regular files, and closed or full streams."""
 import os
 import unittest
 
@@ -108,7 +108,7 @@ class Streams(Case):
             self.assert_code(result, 0)
 
     def test_a_build_with_closed_streams_leaves_a_whole_tree(self):
-        # A file that is opened while 0, 1 or 2 is closed gets that number; nothing may be printed into it.
+        # A file opened while descriptor 0, 1 or 2 is closed reuses that number. No output may be written to it.
         self.cluster()
         self.assert_ran(self.herdc("build", shell='"$@" <&- >&- 2>&-'))
         self.assert_code(self.herdc("build"), 0)

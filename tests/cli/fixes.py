@@ -1,5 +1,5 @@
-"""Every fix that herdc offers makes its diagnostic go away: for each mistake of tests/diagnostics it is applied to the
-text, as another program would by `--format json`, and the result compiled again. Prints how many mistakes have one."""
+"""Applies each fix for the errors in tests/diagnostics from `--format json`, as an external tool would, and checks
+that the diagnostic disappears. Prints how many errors have a fix."""
 import json
 import os
 import re
@@ -17,7 +17,7 @@ LOCK = (ROOT / "examples/factual/herd.lock").read_text()
 
 
 def mistake(path):
-    """A cluster with one edit, as tests/diagnostics/mistake_case.cpp has it."""
+    """Builds a cluster with one edit, as tests/diagnostics/mistake_case.cpp does."""
     text = "\n" + (path.parent / "cluster.herd").read_text()
     groups = re.findall(r"((?:^-.*\n)+)((?:^\+.*\n)*)", path.read_text().split("\n\n")[0] + "\n", re.MULTILINE)
     for before, after in groups:
@@ -37,7 +37,7 @@ def kinds(found):
 
 
 def look_at(case):
-    """Its name, its findings, and what is wrong with their fixes."""
+    """Returns the name of a case, its diagnostics, and any problems with their fixes."""
     with tempfile.TemporaryDirectory() as name:
         directory = Path(name)
         if case.is_dir():
@@ -72,7 +72,7 @@ def main():
     print("\n".join(wrong))
     seeded = [found for case, found, _ in results if case.suffix == ".txt"]
     fixed = sum(any(finding["fixes"] for finding in found) for found in seeded)
-    if "HERDC_KEEP" in os.environ:  # which have none
+    if "HERDC_KEEP" in os.environ:  # lists the cases without a fix
         print("\n".join(f"{case.stem}: {', '.join(finding['message'] for finding in found)}"
                         for case, found, _ in results if case.suffix == ".txt" and not any(f["fixes"] for f in found)))
     print(f"MEASURED: {fixed} of {len(seeded)} mistakes have a fix")

@@ -1,4 +1,4 @@
-"""`herdc fmt`: the canonical form, on good files, on spoilt ones, and on files that it must leave alone."""
+"""Tests `herdc fmt` on formatted files, mangled files, and files that it must not change."""
 import os
 import random
 import re
@@ -31,7 +31,7 @@ class Form(Case):
                 self.assert_code(self.herdc("fmt", "--check", "case.herd"), 0)
 
     def test_bytes(self):
-        """Other line ends, a byte order mark, no line end at the end, nothing at all."""
+        """Covers other line endings, a byte order mark, a missing final newline and an empty file."""
         for before, after in ((UGLY.replace("\n", "\r\n").encode(), NICE), (b"\xef\xbb\xbf" + UGLY.encode(), NICE),
                               (UGLY.strip().encode(), NICE), (b"let a = 1\rlet b = 2\r", "let a = 1\nlet b = 2\n"),
                               (b"", ""), (b"\n\n  \n", ""), (b"# only\n\n", "# only\n"),
@@ -43,8 +43,8 @@ class Form(Case):
 
 
 class Repository(Case):
-    """Everything that is shown to a reader is formatted. What is not: the inputs of `tests/format`, those of
-    `tests/diagnostics`, where each message stands as a comment below its place, and vendored packages."""
+    """All user-facing sources are formatted. The exceptions are the inputs in `tests/format`, the annotated
+    inputs in `tests/diagnostics`, and vendored packages."""
 
     def test_files(self):
         files = [str(path) for path in repository_files()
@@ -54,7 +54,7 @@ class Repository(Case):
         self.assertEqual((result.code, result.out), (0, ""), "`herdc fmt` with these files formats them")
 
     def test_pages(self):
-        """Blocks ```herd of all pages; those that show a mistake of syntax have no form."""
+        """Checks the ```herd blocks of all pages, except those that show a syntax error."""
         for page in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
             blocks = re.findall(r"^```herd([^\n]*)\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE)
             for number, (_, text) in enumerate(blocks):
@@ -65,15 +65,15 @@ class Repository(Case):
 
 
 def goes_on_in_its_column(text):
-    """Whether a comment behind a field goes on below: of that only its blanks tell."""
+    """Returns whether a trailing comment continues on the next line, which only its indentation shows."""
     lines = text.splitlines()
     return any(below.strip().startswith("#") and above.rfind(" # ") + 1 == below.find("#") > 0
                and not above.strip().startswith("#") for above, below in zip(lines, lines[1:]))
 
 
 class Spoilt(Case):
-    """All files of the repository that parse. The command itself compares trees and comments before it writes; here
-    they are compared once more from outside."""
+    """Covers all files in the repository that parse. The command compares syntax trees and comments before it
+    writes; these tests compare them again independently."""
 
     def setUp(self):
         super().setUp()
@@ -86,7 +86,7 @@ class Spoilt(Case):
         self.assertGreater(len(self.good), 250)
 
     def spoil(self, how):
-        """File by file what became of it, after a look at what must hold for all."""
+        """Mangles and formats each file, checks the common invariants, and returns the results."""
         spoilt = {name: how(text, random.Random(name)) for name, text in self.good.items()}
         for name, text in spoilt.items():
             self.write(f"bad/{name}", text)

@@ -1,4 +1,4 @@
-"""`herdc graph`: what is drawn, for whom, and that one can read it. docs/factual.svg is one of its pictures."""
+"""Tests the content, filters and layout of `herdc graph`, which also generates docs/factual.svg."""
 import json
 import os
 import re
@@ -23,7 +23,7 @@ app job for n in 1..140 { name = "job\\(n)", cmd = "true", cpus = 0.5, memory = 
 
 
 def curve(a, b, c, d):
-    """Points of a Bézier curve."""
+    """Yields points on a Bézier curve."""
     for step in range(1, 20):
         t = step / 20
         yield tuple((1 - t) ** 3 * p + 3 * (1 - t) ** 2 * t * q + 3 * (1 - t) * t * t * r + t ** 3 * s
@@ -31,7 +31,7 @@ def curve(a, b, c, d):
 
 
 def points(path):
-    """Points along a path of `M x y Cx y x y x y Lx y`."""
+    """Samples points along a path of the form `M x y Cx y x y x y Lx y`."""
     at = None
     for command, numbers in re.findall(r"([MLC])([^MLC]*)", path):
         values = [int(number) for number in NUMBER.findall(numbers)]
@@ -86,7 +86,7 @@ class Graph(Case):
         self.assertIn("17 of 16 cpus (106 %)", text)
 
     def test_the_environment(self):
-        """Two pictures of one source are told apart."""
+        """The graph names its environment, so that two graphs of one source can be distinguished."""
         source = str(ROOT / "examples/environments/cluster.herd")
         words = "--env=staging", source
         self.assertIn("cluster coordination in staging\n", self.graph(*words))
@@ -104,7 +104,7 @@ class Graph(Case):
         self.assertRegex(self.graph(), r"job +app, 1 task\n    starts after second\n")
 
     def test_services_without_a_common_machine(self):
-        """Their order is kept on one machine, so nobody waits here."""
+        """Start order applies only within a host, so services on different hosts do not wait for each other."""
         self.cluster(more="""
 machines far { hosts = "far[1..2]", address = "10.9.0.\\(host.number)" }
 service store { image = debian, on = ops, memory = 64MiB, cpus = 1, ports { http = 80 } }
@@ -119,7 +119,7 @@ service reader { image = debian, on = far, memory = 64MiB, cpus = 1, env { STORE
         self.assertIn(">apart relies on store<", self.graph("--format=svg"))
 
     def test_servers_outside(self):
-        """A proxy of which all routes lead away leads somewhere."""
+        """A proxy with only external backends still has an outgoing edge."""
         self.cluster(more="""
 proxy edge {
   on = ops
@@ -134,13 +134,13 @@ proxy edge {
         self.assertEqual([node["names"] for node in servers], [["10.9.0.1:80"], ["10.9.0.2:80"]])
 
     def test_images(self):
-        """A service uses that of the program that it asks, too, and is built on none."""
+        """A service also uses the image of its gate program. Only images have "is built on" edges."""
         text = self.graph("--all", FACTUAL)
         self.assertRegex(text, r"\n  marathon +service on 3 machines\n    uses std.marathon.image and std.zookeeper.image\n")
         self.assertRegex(text, r"\n  std.marathon.image +image\n    is built on ")
 
     def test_many_machines_in_rows(self):
-        """Graphviz would put all of them side by side."""
+        """Graphviz would otherwise put all machines in one row."""
         self.cluster(more="""
 machines node { hosts = "node[1..300]", address = "10.1.\\(div(host.number, 250)).\\(mod(host.number, 250) + 1)" }
 service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(n)", memory = 64MiB, cpus = 0.1 }
@@ -148,7 +148,7 @@ service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(
         self.assertEqual(self.graph("--format=dot").count("style=invis"), 300 - 12)
 
     def test_what_only_some_need(self):
-        """Folded, they would look like a circle."""
+        """When the collections are collapsed, their edges would look like a cycle."""
         self.cluster(more='app site for n in 1..13 { name = "site\\(n)", cmd = "true", cpus = 1, memory = 1GiB, after = if n == 1 then [job[1]] else [] }\n'
                      'app job for n in 1..13 { name = "job\\(n)", cmd = "true", cpus = 1, memory = 1GiB, after = if n == 2 then [site[2]] else [] }\n')
         text = self.graph()
@@ -164,20 +164,20 @@ service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(
         text = self.graph("--around=marathon", FACTUAL)
         for there in "edge", "marathon", "mesos-master", "zookeeper", "chronos", "ops120":
             self.assertIn(there, text)
-        self.assertNotIn("slaves, 200 machines", text)  # the pool needs no Marathon
+        self.assertNotIn("slaves, 200 machines", text)  # the pool does not depend on Marathon
         self.assertIn("4 of 16 cpus", self.graph("--around=zookeeper", FACTUAL))
-        volume = self.graph("--around=mesos-workdir", FACTUAL)  # of a kind that is drawn with --all only
+        volume = self.graph("--around=mesos-workdir", FACTUAL)  # only --all draws volumes
         self.assertIn("    mounts mesos-workdir\n", volume)
         self.assertNotIn("zookeeper", volume)
 
     def test_around_a_name_of_machines(self):
-        """`plan` and Marathon say `blog`, where the source has an element of a collection."""
+        """`--around` accepts `blog`, the name that `plan` and Marathon use for an element of a collection."""
         source = str(ROOT / "examples/apps/cluster.herd")
         self.assertEqual(self.graph("--around=blog", "--env=production", source),
                          self.graph('--around=site["blog"]', "--env=production", source))
 
     def test_a_proxy_with_an_address(self):
-        """Nobody sends requests to a secret, and the image that holds the address is not the proxy's."""
+        """A secret receives no requests, and the image that holds the virtual IP is not the proxy's image."""
         self.cluster(more="""
 secret staff { file = "/etc/staff" }
 proxy edge {
@@ -211,7 +211,7 @@ proxy edge {
         self.assertEqual(self.graph("--around", "demo"), self.graph())
 
     def test_names_that_differ_at_their_end(self):
-        """Where there is no room for all of a name."""
+        """Truncated names stay distinguishable."""
         self.cluster(more="".join(f"service payment-gateway-of-{colour} {{ image = debian, on = ops, memory = 64MiB, "
                                   "cpus = 0.1 }\n" for colour in ("blue", "green")))
         texts = [text.text or "" for text in xml.fromstring(self.graph("--format=svg")).iter(SVG + "text")]
@@ -226,7 +226,7 @@ proxy edge {
             self.assertIn("#dc2626", self.graph("--format", format))
 
     def test_around_an_agent(self):
-        """Mesos chooses: what is known of one agent is what is known of its pool."""
+        """Mesos places the tasks, so the graph around an agent is the graph around its pool."""
         text = self.graph("--around=cow00007", FACTUAL)
         self.assertEqual(text, self.graph("--around=cattle", FACTUAL))
         self.assertIn("cattle                      3 tasks", text)
@@ -272,7 +272,7 @@ proxy edge {
                 self.look_at(xml.fromstring(self.graph("--format=svg", *words)))
 
     def look_at(self, picture):
-        """Nothing is fetched or run; everything is on the page; no line crosses a box, no box another one."""
+        """Checks that the SVG has no scripts or links, fits the page, and has no line or box that overlaps a box."""
         text = xml.tostring(picture, encoding="unicode")
         self.assertNotRegex(text, r"<[^>]*:?script|href|@import|url\((?!#)")
         width, height = int(picture.get("width")), int(picture.get("height"))

@@ -1,4 +1,4 @@
-"""What the command-line tests share: each test has a directory of its own and the real binary, named by $HERDC."""
+"""Shared helpers for the CLI tests. Each test runs the binary named by $HERDC in its own directory."""
 import json
 import os
 import re
@@ -39,12 +39,12 @@ def reference():
 
 
 def unwrapped(text):
-    """Messages without the line feeds that make them fit 80 columns."""
+    """Removes the line breaks that wrap messages at 80 columns."""
     return re.sub(r"\n {4,}(?=[^\s|])", " ", text)
 
 
 def edited(text, edits):
-    """`text` with the edits of one fix of `herdc check --format=json`."""
+    """Returns `text` with one fix from `herdc check --format=json` applied."""
     starts = [0] + [match.end() for match in re.finditer(r"\r\n|\r|\n", text)]
     for edit in reversed(edits):
         begin, end = (starts[at["line"] - 1] + at["column"] - 1 for at in (edit["place"]["begin"], edit["place"]["end"]))
@@ -61,7 +61,7 @@ class Case(unittest.TestCase):
         self.directory = Path(holder.name)
 
     def herdc(self, *words, shell=None, **environment):
-        """Runs `herdc WORDS` here; `shell` is a line of bash in which "$@" stands for it."""
+        """Runs `herdc WORDS` in the test directory. `shell` is a bash command in which "$@" expands to that call."""
         variables = {key: value for key, value in os.environ.items() if key not in ("NO_COLOR", "HERDC_UPDATE")}
         command = ["bash", "-c", shell, "bash", HERDC, *words] if shell else [HERDC, *words]
         done = subprocess.run(command, cwd=self.directory, env={**variables, **environment}, timeout=240,
@@ -89,7 +89,7 @@ class Case(unittest.TestCase):
         return json.loads((self.directory / "herd.lock").read_text())["ordinals"]["demo"]["web"]
 
     def files(self):
-        """Every file of this directory with its inode and time of change: equal means that nothing was written."""
+        """Returns the inode and timestamp of every file. Equal results mean that nothing was written."""
         return {str(path.relative_to(self.directory)): (path.lstat().st_ino, path.lstat().st_mtime_ns)
                 for path in self.directory.rglob("*")}
 
@@ -97,11 +97,11 @@ class Case(unittest.TestCase):
         self.assertEqual(result.code, code, str(result))
 
     def assert_ran(self, result):
-        """It ended by itself, with one of the three codes: no signal, no abort."""
+        """Checks that herdc exited with one of its three statuses, not by a signal or an abort."""
         self.assertIn(result.code, (0, 1, 2), str(result))
 
     def assert_one(self, result, code):
-        """Exactly one diagnostic, and this one."""
+        """Checks that exactly one diagnostic was reported, with this code."""
         self.assert_code(result, 1)
         self.assertEqual(result.err.count("[HERD"), 1, str(result))
         self.assertIn(f"[{code}]", result.err)

@@ -1,4 +1,4 @@
-"""Inputs that kill parsers: a diagnostic or a result, never a signal, also on a stack of 1 MiB."""
+"""Pathological inputs produce a diagnostic or a result and never a crash, even with a 1 MiB stack."""
 from herdc import Case, main
 
 SMALL = 'cluster demo { domain = "example.com", registry = "registry.example.com:5000" }\n'
@@ -9,7 +9,7 @@ DEEP = 100_000
 
 class Hostile(Case):
     def check(self, text):
-        """The diagnostics of SMALL and `text`, the same on the usual stack and on a small one."""
+        """Returns the diagnostics for SMALL and `text`, which must be the same with a normal and a small stack."""
         self.write("cluster.herd", text if isinstance(text, bytes) else SMALL + text)
         usual = self.herdc("check")
         small = self.herdc("check", shell=STACK)
@@ -45,8 +45,8 @@ class Hostile(Case):
             self.assertIn("[HERD1012]", result.err)
 
     def test_no_memory(self):
-        """First there is no room for the stack of the compiler (512 MiB), then none for its work, then none for the
-        stack of a parser that may nest more than others."""
+        """Memory runs out for the compiler's stack (512 MiB), then for its working data, and then for the stack of
+        a parser with a higher nesting limit."""
         self.cluster()
         results = [self.herdc("check", "--limit", "nesting=10000", shell=f'ulimit -v {mebibytes << 10} && exec "$@"')
                    for mebibytes in [*range(512, 640, 8), *range(640, 1537, 128)]]
@@ -86,7 +86,7 @@ class Hostile(Case):
         self.assert_ran(self.check("let a = " + " and ".join(["true"] * MANY) + "\n"))
 
     def test_chain_of_values(self):
-        # Each value reads the next: as deep as the program is long. A result, or the limit of evaluation.
+        # Each value reads the next, so the depth grows with the program. Expect a result or the evaluation limit.
         for length in [1_000, 50_000]:
             lines = [f"let v{i} = v{i + 1} + 1\n" for i in range(length)] + [f"let v{length} = 1\n"]
             result = self.check("".join(lines) + 'machines ops { hosts = "ops\\(v0)", address = "10.0.0.1" }\n')

@@ -1,4 +1,4 @@
-"""Environments and params on the command line: what is asked for, what is written, and whose numbers are kept."""
+"""Tests environments and params on the command line: selection, output, and which ordinals are kept."""
 import json
 
 from herdc import Case, main

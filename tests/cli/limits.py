@@ -1,4 +1,4 @@
-"""Every published limit holds at N and not at N + 1, can be set, and what explodes ends soon and small."""
+"""Every documented limit is configurable, accepts N and rejects N + 1. Runaway inputs fail fast in little memory."""
 import re
 import resource
 import subprocess
@@ -20,7 +20,7 @@ class Limits(Case):
         return self.herdc("check", *words)
 
     def assert_bound(self, name, text, enough, code):
-        """`enough` is the lowest value with which the text compiles."""
+        """Checks that `enough` is the lowest limit with which the source compiles."""
         good = self.check(text, "--limit", f"{name}={enough}")
         self.assert_code(good, 0)
         bad = self.check(text, f"--limit={name}={enough - 1}")
@@ -30,7 +30,7 @@ class Limits(Case):
         self.assertEqual(bad.err.count("error["), 1, bad.err)
 
     def lowest(self, name, text):
-        """Bisection: what a text costs is not published, that it is counted exactly is."""
+        """Finds the lowest limit by bisection. The cost of a source is unspecified, but it is counted exactly."""
         low, high = 0, 50_000 if name == "depth" else 1_000_000
         while high - low > 1:
             middle = (low + high) // 2
@@ -61,7 +61,7 @@ class Limits(Case):
     def test_instances(self):
         text = volumes(100)
         lowest = self.lowest("instances", text)
-        self.assertTrue(100 < lowest < 120, lowest)  # what the standard library declares is counted, too
+        self.assertTrue(100 < lowest < 120, lowest)  # standard library declarations also count
         self.assert_bound("instances", text, lowest, "HERD3024")
 
     def test_hosts(self):

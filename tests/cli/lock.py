@@ -1,4 +1,4 @@
-"""herd.lock: what build adds, what stops it, and that hosts keep their numbers."""
+"""Tests herd.lock: entries that a build adds, errors that stop a build, and stable host ordinals."""
 import json
 
 from herdc import Case, main
@@ -115,7 +115,7 @@ class Locked(Case):
 
 
 class Trouble(Case):
-    """After a build of ops1 = 1, ops2 = 2, ops3 = 3."""
+    """Starts from a build with ops1 = 1, ops2 = 2 and ops3 = 3."""
 
     def setUp(self):
         super().setUp()

@@ -1,11 +1,11 @@
-"""Spoils the layout of .herd files without a change to what they say."""
+"""Mangles the layout of .herd files without changing their meaning."""
 import re
 
 TOKEN = re.compile(r"#[^\n]*|[ \t]+|\n|[A-Za-z_]\w*(?:-\w+)*|\d+(?:\.\d+)?\w*|\.\.|[=!<>+]=|.")
 
 
 def text_end(source, at):
-    """Behind the text that begins at `at`, with all that is interpolated into it."""
+    """Returns the end of the string that starts at `at`, including its interpolations."""
     quotes = '"""' if source.startswith('"""', at) else '"'
     at += len(quotes)
     while not source.startswith(quotes, at):
@@ -38,7 +38,7 @@ def blanks(random, before, after):
 
 
 def spoil_blanks(source, random):
-    """Other blanks between the tokens of a line, and in front of it."""
+    """Changes the indentation and the spaces between tokens."""
     result, before = "", "\n"
     for token in tokens(source):
         if re.fullmatch(r"[ \t]+", token):
@@ -55,7 +55,7 @@ def spoil_blanks(source, random):
 
 
 def spoil_lines(source, random):
-    """Line breaks and blank lines wherever the language allows them."""
+    """Inserts line breaks and blank lines wherever the language allows them."""
     result, before = [], ["", ""]
     for token in tokens(source):
         in_header = "for" in before  # the comma of `for key, value`
@@ -72,7 +72,7 @@ def spoil_lines(source, random):
 
 
 def spoil_comments(source, random):
-    """Numbered comments wherever a line may end."""
+    """Inserts numbered comments wherever a line may end."""
     result, before, count = [], ["", ""], 0
 
     def comment():

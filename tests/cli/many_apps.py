@@ -20,7 +20,7 @@ component app sized {
 }
 app first from sized { ports { http = 8080 } }
 """
-# Reads each other, what stands before it, and machines that stand behind it.
+# These apps read each other, earlier declarations, and machines that are declared later.
 TAIL = """\
 app store from sized { size = 3, ports { sql = 5432, admin = 5433 }, labels { near = first.name } }
 app front from sized {
@@ -52,14 +52,14 @@ MISTAKES = {
 
 
 def blocks(count, there=True):
-    """One a line, so that what follows has the same place when they are left out."""
+    """Returns one app per line, so that later line numbers stay the same when the apps are commented out."""
     return "".join(f'{"" if there else "# "}app filler-{n} {{ cmd = "sleep {n}", cpus = 1, memory = 64MiB }}\n'
                    for n in range(count))
 
 
 class ManyApps(Case):
     def compiled(self, text, *words):
-        """What herdc says, and what it writes for the apps of this test."""
+        """Returns herdc's output and the files that it generates for the apps under test."""
         self.write("cluster.herd", text)
         self.lock()
         shutil.rmtree(self.directory / "generated", ignore_errors=True)
@@ -119,7 +119,7 @@ class ManyApps(Case):
         return high
 
     def rows_of_data(self, count, **teams):
-        """examples/apps, with more rows than its own: `count`, and one of each name and team."""
+        """Copies examples/apps and adds `count` rows, plus one row for each given name and team."""
         shutil.copytree(ROOT / "examples/apps", self.directory, dirs_exist_ok=True)
         shutil.rmtree(self.directory / "generated", ignore_errors=True)
         teams |= {f"more-{n}": f"t{n % 7}" for n in range(count)}
@@ -153,7 +153,7 @@ class ManyApps(Case):
         self.assert_code(self.herdc("check", *words), 0)
 
     def test_thousands_beside_each_other(self):
-        """Who looked at all of them for each of them would be stopped by the limits."""
+        """A quadratic algorithm would exceed the limits."""
         routes = "".join(f'  route "r{n}.example.com" {{ servers = ["10.9.0.1:80"] }}\n' for n in range(3000))
         self.assert_fine(HEAD + TAIL + f"proxy edge {{\n  on = ops\n{routes}}}\n")
         changes = "".join(f"  change many[{n}] {{ memory = 32MiB }}\n" for n in range(1, 4001))

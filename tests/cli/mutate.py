@@ -1,4 +1,4 @@
-"""`herdc test --mutate`: which changes of the sources no test, rule or lint notices."""
+"""Tests `herdc test --mutate`, which reports source changes that no test, rule or lint detects."""
 from herdc import Case, main
 
 CLUSTER = """\
@@ -85,7 +85,7 @@ test "production" { environment = "production", require web.memory == 128MiB }
 """
         result = self.mutate(text, "--env", "staging", cluster=CLUSTER.replace("memory = 64MiB", "memory = size"))
         self.assert_code(result, 1)
-        self.assertIn("number lowered: 32MiB", result.out)  # of the param: no test looks at staging
+        self.assertIn("number lowered: 32MiB", result.out)  # the param: no test covers staging
         self.assertNotIn("number lowered: 64MiB", result.out)
 
 

@@ -1,4 +1,4 @@
-"""Packages: opened, recorded in herd.lock, verified by every command, and shut in their directory."""
+"""Packages are loaded, recorded in herd.lock, verified by every command, and confined to their directory."""
 import json
 import os
 
@@ -62,7 +62,7 @@ class Packages(Case):
         self.assertEqual(self.files(), before)
 
     def assert_changed(self):
-        """Until somebody accepts it by name."""
+        """Checks that every command fails until the changed package is refreshed by name."""
         for command in ("check",), ("build",), ("lock",), ("lock", "--refresh", "vendor/other"):
             before = self.files()
             result = self.herdc(*command)

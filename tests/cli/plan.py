@@ -1,4 +1,4 @@
-"""herdc plan: what a change of the source does to machines, and that it says nothing when nothing changes."""
+"""Tests that `herdc plan` shows the effect of a source change on hosts, and nothing if there is no change."""
 import json
 import subprocess
 
@@ -38,7 +38,7 @@ cluster west {
 
 
 class Plan(Case):
-    beside = ()  # files that the source names
+    beside = ()  # files that the source references
 
     def setUp(self):
         super().setUp()
@@ -90,7 +90,7 @@ class From(Plan):
         self.assertIn("`herdc plan --from HEAD`", result.err)
 
     def test_a_directory_called_like_a_branch(self):
-        """Neither is taken for the other."""
+        """A directory and a branch with the same name are not confused."""
         (self.directory / "old").mkdir()
         (self.directory / "old/cluster.herd").write_text(CLUSTER)
         (self.directory / "old/herd.lock").write_text((self.directory / "herd.lock").read_text())
@@ -111,7 +111,7 @@ class Empty(Plan):
         self.assert_empty()
 
     def test_the_order_of_hosts(self):
-        """Containers know their machines by name, in whatever order the source has them."""
+        """Containers identify their hosts by name, regardless of the order in the source."""
         for hosts in '["ops1", "ops3"]', '["ops3", "ops1"]':
             self.write("cluster.herd", self.source().replace("on        = ops", f"on        = {hosts}") + f"""\
 service web {{ image = std.debian.base, on = {hosts}, memory = 64MiB, cpus = 0.1, ports {{ http = 8080 }} }}
@@ -158,7 +158,7 @@ class Changes(Plan):
         self.assertTrue(any("gained ops4" in reason for reason in because), str(masters[0]))
 
     def test_an_argument_less(self):
-        """Those behind it are what they were."""
+        """The arguments after the removed one are unchanged."""
         args = '["--port", "80", "-v", "--quiet", "all"]'
         self.write("cluster.herd", self.source() + f"service web {{ image = std.debian.image, on = ops, memory = 64MiB, "
                                                    f"cpus = 0.1, args = {args} }}\n")
@@ -169,7 +169,7 @@ class Changes(Plan):
                          [("argument 3", "-v", ""), ("argument 4", "all", "some"), ("argument 5", "", "more")])
 
     def test_the_summary_comes_first(self):
-        """Too long for one line: in lines that fit a terminal, and a list in markdown."""
+        """A long summary is wrapped for a terminal and becomes a list in Markdown."""
         names = [f"a-service-with-a-much-longer-name-{number}" for number in (1, 2, 3)]
         self.write("cluster.herd", self.source().replace("cpus   = 1", "cpus   = 2") + "".join(
             f"service {name} {{ image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1 }}\n" for name in names))
@@ -194,7 +194,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         self.assertIn("only RUNBOOK.md and the scripts of service zookeeper change; ", self.herdc("plan").out)
 
     def test_only_the_runbook(self):
-        """No machine is told its rack."""
+        """The rack is not deployed to any host."""
         self.edit(('hosts = "ops[1..3]"', 'hosts = { "ops[1..3]" = { rack = "a" } }'))
         self.commit()
         self.edit(('rack = "a"', 'rack = "b"'))
@@ -232,7 +232,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         self.assertIn("add              service zookeeper on ops1, ops2 and ops3", result.out)
 
     def test_a_cluster_more(self):
-        """Each has a tree of its own."""
+        """Each cluster has its own generated directory."""
         self.write("both/cluster.herd", TWO)
         self.write("one/cluster.herd", TWO.split("# second")[0])
         for directory in ("both", "one"):
@@ -257,7 +257,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
 
 
 class Scripts(Plan):
-    """What runs stays, or only what is written beside it differs: that is in the plan all the same."""
+    """The plan includes changes that affect only generated files and leave running containers alone."""
     beside = ("mesos.asc", "run.sh", "web.conf")
 
     def source(self):
@@ -281,7 +281,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
 """
 
     def change(self, old, new):
-        """What the plan says of one edit, which is taken back."""
+        """Returns the plan for one edit, then reverts the edit."""
         self.edit((old, new))
         result = self.herdc("plan", "--exit-code", "--format=json")
         self.assert_code(result, 1)
@@ -294,7 +294,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         return next(number for number, line in enumerate(self.source().splitlines(), 1) if text in line)
 
     def place_of(self, name, old, new):
-        """Where the plan says that one difference is written; the edit is taken back."""
+        """Returns the location that the plan reports for one change, then reverts the edit."""
         self.edit((old, new))
         place = next(change["place"] for step in self.steps() for change in step["changes"] if change["name"] == name)
         self.write("cluster.herd", self.source())
@@ -323,7 +323,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
             self.write("cluster.herd", self.source())
 
     def test_a_service_on_some_machines(self):
-        """What the others start, and in which order, is as it was."""
+        """The services and start order of the other hosts are unchanged."""
         service = 'service extra { image = std.debian.image, on = ["ops1", "ops2"], memory = 64MiB, cpus = 0.1 }\n'
         self.write("cluster.herd", self.source() + service)
         orders = {step["host"]: change["because"] for step in self.steps() for change in step["changes"]
@@ -332,7 +332,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertIn("extra now runs on this host", orders["ops1"])
 
     def test_without_text(self):
-        """Nothing that is not run is a difference; a variable is, whatever it holds."""
+        """An absent command is not a change, but a variable is, even if it is empty."""
         self.edit((', validate = ["web", "--check"], reload = "SIGHUP"', ""))
         self.commit()
         self.edit(('config { files = ["web.conf"], to = "/etc/web" }', 'env { EMPTY = "" }'))
@@ -341,7 +341,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertEqual((changes["env EMPTY"]["before"], changes["env EMPTY"]["after"]), ("", "''"))
 
     def test_secrets(self):
-        """A process reads them again when it is told to, or when it starts."""
+        """A process rereads its secrets on a reload or a restart."""
         source = self.source()
         secrets = 'secret one { file = "/etc/one" }\nsecret two { file = "/etc/two" }\n'
         for reload, action in ((', reload = "SIGHUP"', "reload"), ("", "restart")):
@@ -368,7 +368,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
                       self.change('domain = "example.com"', 'domain = "example.com", targets { layout = "clusterd" }'))
 
     def test_a_machine_in_another_pool(self):
-        """It has one agent, whatever its pool is called."""
+        """A host has one agent, regardless of the name of its pool."""
         pool = self.source()[self.source().index("slaves cattle"):self.source().index("image tool")]
         flagged = pool.replace("slaves cattle", "slaves gpu").replace("cow[1..2]", "cow2").replace(
             "  masters", '  flags { attributes = { gpu = "yes" } }\n  masters')
@@ -396,7 +396,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertIn("HEAD does not declare param `size`", result.err)
 
     def test_the_first_environments(self):
-        """One has the machines of before; nothing of them is removed by the other one."""
+        """One environment keeps the previous hosts, and the other removes nothing from them."""
         self.write("cluster.herd", self.source() + """\
 environment production {}
 environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(host.number)" }, change cattle { hosts = "s-cow1" } }
@@ -419,7 +419,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         self.assertIn("add              service zookeeper on ops1, ops2 and ops3", result.out)
 
     def test_an_environment_of_another_name(self):
-        """Its machines say that it is the same one."""
+        """A renamed environment is recognized by its hosts."""
         live = "environment live { change zookeeper { cpus = 2 } }\n"
         self.write("cluster.herd", self.source() + live + "environment staging {}\n")
         self.assert_code(self.herdc("build", "--quiet", "--env=live"), 0)
@@ -454,14 +454,14 @@ class Refused(Plan):
         self.find("HERD7032", ("heap * 2", "heap * 3"))
 
     def test_all_members_stop_when_one_leaves(self):
-        """Three run, and the two that stay are replaced."""
+        """Three members are running, and the two that remain are replaced."""
         self.edit(("env { ID = host.ordinal }", 'env { ID = host.ordinal, PEERS = join(self.hosts, ",") }'))
         self.commit()
         self.find("HERD7032", ("on     = ops", 'on     = "ops[1..2]"'))
         self.assertIn("2 of 3 members", self.herdc("plan").err)
 
     def test_in_each_format(self):
-        """A summary of a pull request has nothing else."""
+        """Every format includes the findings, because a pull request summary shows no other output."""
         self.edit(("heap * 2", "heap * 3"))
         found = json.loads(self.herdc("plan", "--format=json").out)["findings"]
         self.assertEqual([(one["code"], one["severity"], one["place"]) for one in found],

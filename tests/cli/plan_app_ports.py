@@ -1,4 +1,4 @@
-"""herdc plan: Marathon counts the ports of an app, and a new one in front takes the number of another."""
+"""Tests `herdc plan` for app ports. Marathon indexes them, so inserting a port renumbers the later ones."""
 from herdc import main
 from plan import CLUSTER, Plan
 

@@ -1,4 +1,4 @@
-"""herdc plan of apps: what launch.sh would do to them."""
+"""Tests that `herdc plan` shows what launch.sh would do to apps."""
 import json
 
 from herdc import main
@@ -25,7 +25,7 @@ class Apps(Plan):
         return CLUSTER + MARATHONS
 
     def apps(self):
-        """What does not stay as it is."""
+        """Returns the action and name of each app that changes."""
         return [(step["action"], step["name"]) for step in self.steps() if step["kind"] == "app" and step["action"] != "keep"]
 
     def test_to_another_marathon(self):
@@ -39,7 +39,7 @@ class Apps(Plan):
         self.assertEqual(self.apps(), [])
 
     def test_what_marathon_takes_when_told_nothing(self):
-        """launch.sh compares the normal form."""
+        """launch.sh compares normalized definitions."""
         for more in ("disk = 0MiB", "upgrade { minimum_health_capacity = 1, maximum_over_capacity = 1 }",
                      "marathon { backoff_seconds = 1, backoff_factor = 1.15 }"):
             self.edit(("app cron {", "app cron { " + more + ","))
@@ -49,7 +49,7 @@ class Apps(Plan):
         self.assertEqual(self.apps(), [("replace", "cron")])
 
     def test_a_thing_of_a_list_as_a_whole(self):
-        """Of an app that is no longer asked whether it works, no protocol has changed; nor have the ports behind a new one."""
+        """A removed health check or an inserted port is one change, not a change to each field or later port."""
         app = "app cron { image = std.debian.base, ports { http = 80 },"
         for old, now, name, before, after in (
                 ('health { path = "/ping" }', "", "healthChecks.0", "path /ping, protocol MESOS_HTTP", ""),
@@ -73,12 +73,12 @@ class Apps(Plan):
                       self.herdc("plan").out)
 
     def test_another_order(self):
-        """Apps are launched in the order of their names, whatever the source calls them."""
+        """Apps are launched in the order of their Marathon names, not their declaration names."""
         self.edit(("app cron {", 'app zoo { name = "cron",'))
         self.assertIn("no changes", self.herdc("plan").out)
 
     def test_one_line_that_many_come_from(self):
-        """Each has a value of its own; a reader sees one row, and a program all of them."""
+        """Each app has its own value. The text output shows one row, and the JSON output shows all apps."""
         job = 'app job for n in 1..9 { on = marathon, name = "job\\(n)", cmd = "sleep 1", cpus = 0.1, memory = 32MiB, labels { n = "\\(n)" } }\n'
         self.write("cluster.herd", self.source() + job)
         self.commit()
@@ -90,20 +90,20 @@ class Apps(Plan):
         self.assertIn("<br>values shown for job1; they differ per app |", self.herdc("plan", "--format=markdown").out)
 
     def test_a_row_of_data(self):
-        """The line that declares the app is as it was."""
+        """The line that declares the app is unchanged."""
         rows = "shop: old blog\nblog: 2\n"
         self.write("rows.yml", rows)
         self.edit(("app shop {", 'app site for name, n in yaml("rows.yml") { on = marathon, name = "site-\\(name)", '
                                  'cmd = "sleep \\(n)", cpus = 0.1, memory = 32MiB }\napp shop {'))
         self.commit()
-        for name in "news", "weblog":  # which ends with the old one
+        for name in "news", "weblog":  # "weblog" ends with the old name
             self.write("rows.yml", rows.replace("blog:", name + ":"))
             self.assertEqual(
                 [(step["action"], step["name"], step.get("because")) for step in self.steps() if step["action"] != "keep"],
                 [("remove", "site-blog", "a line was removed, rows.yml:2 in old revision"), ("add", "site-" + name, "rows.yml:2 changed")])
 
     def test_what_is_new(self):
-        """In few words, since no difference says what it is."""
+        """A new resource gets a short description, because it has no diff."""
         self.write("cluster.herd", self.source() + """\
 image news-image { base = std.debian.image, steps = [{ apt = ["curl"] }] }
 app news {
@@ -130,7 +130,7 @@ app tick { on = marathon, cmd = "sleep 1", cpus = 1, memory = 32MiB }
             self.assertIn(f"<br>`{words}` |", markdown)
 
     def test_the_health_check_of_an_image(self):
-        """Also of one that somebody wrote by hand, or that it is built on; a container has it as well."""
+        """A health check also counts if it comes from a handwritten Dockerfile or a base image."""
         self.write("own/Dockerfile", """\
 FROM std.debian.base AS first
 HEALTHCHECK --interval=5s CMD curl --fail localhost
@@ -156,7 +156,7 @@ image declared { base = std.debian.base, health { command = ["ask", "me"] } }
 
 
 class Resident(Plan):
-    """Marathon's AppDefinition.residentUpdateIsValid refuses other resources, ports of the machine and volumes."""
+    """Marathon's AppDefinition.residentUpdateIsValid rejects changes to resources, host ports and volumes."""
 
     def source(self):
         return CLUSTER + """\
@@ -181,7 +181,7 @@ app maps {
             self.write("cluster.herd", self.source())
 
     def test_another_name(self):
-        """Its volume is reserved for the old id. Only the earlier sources have a place for it."""
+        """The volume is reserved for the old ID, so the warning points to the old revision."""
         line = self.source()[:self.source().index("app maps")].count("\n") + 1
         self.edit(("app maps {", "app geodata {"))
         found = self.herdc("plan").err

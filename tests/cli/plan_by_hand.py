@@ -1,4 +1,4 @@
-"""herdc plan: what a change needs and no script does, and what machines still have of before."""
+"""Tests `herdc plan` for manual steps that no script performs, and for state left behind on hosts."""
 import re
 
 from herdc import main
@@ -29,13 +29,13 @@ class Shop(Plan):
 
 class ByHand(Shop):
     def by_hand(self, name):
-        """Of each host the same."""
+        """Returns the manual steps, which must be the same for each host."""
         found = [step.get("by_hand", []) for step in self.steps() if step["name"] == name]
         self.assertEqual(found, [found[0]] * 3)
         return found[0]
 
     def test_a_port_at_which_members_are_asked(self):
-        """Those that run listen at the old one until they are replaced, and each is to be asked before."""
+        """Running members listen on the old port until they are replaced, but the gate queries them first."""
         self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { host_port = 2182 } }\n"))
         todo, = self.by_hand("zookeeper")
         self.assertTrue(todo.startswith("core/zookeeper.sh --force on one host at a time"), todo)
@@ -57,14 +57,14 @@ class ByHand(Shop):
         self.assertEqual(self.by_hand("zookeeper"), [])
 
     def test_the_owner_of_data(self):
-        """A directory that is there stays as it is, and its service could not write into it."""
+        """An existing directory keeps its owner, so the service could not write to it."""
         self.edit(('"33:33"', '"34:34"'))
         todo, = self.by_hand("shop")
         self.assertTrue(todo.startswith("chown -R 34:34 /srv/shop on each host"), todo)
 
 
 class Members(Plan):
-    """The order of docs/how-to/zookeeper.md, `core/SERVICE-members.sh`."""
+    """The steps follow the order in docs/how-to/zookeeper.md and use `core/SERVICE-members.sh`."""
 
     def todo(self, old, new):
         self.edit((old, new))
@@ -92,18 +92,18 @@ class Members(Plan):
             "then core/zookeeper.sh on ops2 and ops3, one at a time"])
 
     def test_all_others(self):
-        """Nobody has what the ensemble knows, whatever the order."""
+        """No new member has the ensemble's data, regardless of the order."""
         self.edit(("ops[1..3]", "ops[4..6]"))
         result = self.herdc("plan")
         self.assert_code(result, 1)
-        self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041", "HERD7042"])  # the masters', too
+        self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041", "HERD7042"])  # the masters too
         self.assertIn("`zookeeper` would start empty because no member is kept", result.err)
         self.assertIn("add ops4, ops5 and ops6 in one deployment and remove ops1, ops2 and ops3 in the next", result.err)
         self.assertIn("\n1 ensemble will be replaced\n", result.out)
         self.assertNotIn("manual step: core/zookeeper", result.out)
 
     def test_fewer_than_half_stay(self):
-        """Those that come learn everything from the one that stays, while the others still run."""
+        """The new members sync from the remaining member while the old ones are still running."""
         self.assertEqual(self.todo("ops[1..3]", "ops[3..5]"), [
             "core/zookeeper.sh on ops4 and ops5",
             "then core/zookeeper-members.sh on ops3",
@@ -111,7 +111,7 @@ class Members(Plan):
             "then core/zookeeper.sh on ops3"])
 
     def test_another_name(self):
-        """No member stays from whom the others could learn."""
+        """No member remains from which the new ones could sync."""
         self.edit(("ops[1..3]", "core[1..3]"))
         result = self.herdc("plan")
         self.assertIn("error[HERD7041]: `zookeeper` would start empty because no member is kept", result.err)
@@ -119,7 +119,7 @@ class Members(Plan):
         self.assertIn("keep the names of a quorum", " ".join(result.err.split()))
 
     def test_another_name_for_most(self):
-        """The old members cannot run beside the new ones, and one alone decides nothing."""
+        """The old members cannot run alongside the new ones, and one member is not a quorum."""
         self.edit(('"ops[1..3]"', '["ops1", "core[2..3]"]'))
         result = self.herdc("plan")
         self.assert_code(result, 1)
@@ -132,7 +132,7 @@ class Members(Plan):
         self.assertNotIn("manual step", result.out)
 
     def test_another_name_for_two_of_five(self):
-        """Three go on meanwhile."""
+        """Three members keep running during the change."""
         self.edit(("ops[1..3]", "ops[1..5]"))
         self.commit()
         self.edit(('"ops[1..5]"', '["ops[1..3]", "core[4..5]"]'))
@@ -141,7 +141,7 @@ class Members(Plan):
         self.assertIn("manual step: core/zookeeper.sh on core4 and core5\n", result.out)
 
     def test_a_new_machine_at_the_old_address(self):
-        """It is a new member, as at any address, and the old one cannot be asked to leave."""
+        """The host is a new member despite its address, and `--leave` cannot run on the old host."""
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3"]'))
         step, = [step for step in self.steps() if step["kind"] == "members of"]
         self.assertEqual(step["by_hand"], [
@@ -156,10 +156,10 @@ class Members(Plan):
 
 
 class Quorum(Plan):
-    """Members that are told how many make a quorum: the order that `zookeeper-roll --quorum` allows."""
+    """Members with a configured quorum size are changed in the order that `zookeeper-roll --quorum` allows."""
 
     def todo(self, hosts):
-        """Said once."""
+        """Returns the manual steps, which must be the same for all hosts."""
         self.edit(("ops[1..3]", hosts))
         found = {tuple(step["by_hand"]) for step in self.steps() if step["name"] == "master" and step.get("by_hand")}
         self.write("cluster.herd", self.source())
@@ -179,14 +179,14 @@ class Quorum(Plan):
             "then core/master.sh on ops1 and ops2, one at a time" + self.WAITS])
 
     def test_one_in_the_place_of_another(self):
-        """Two of three run at any time, since the new one comes before the others are replaced."""
+        """Two of three members always run, because the new one starts before the others are replaced."""
         self.assertEqual(self.todo("ops[2..4]"), [
             "core/master.sh --leave on ops1; if permanently down, --break-lock on another member",
             "then core/master.sh on ops4",
             "then core/master.sh on ops2 and ops3, one at a time"])
 
     def test_a_third(self):
-        """Two are a majority of two and of three."""
+        """Two members are a quorum of both two and three."""
         self.edit(("ops[1..3]", "ops[1..2]"))
         self.commit()
         self.edit(("ops[1..2]", "ops[1..3]"))
@@ -195,7 +195,7 @@ class Quorum(Plan):
             "then core/master.sh on ops1 and ops2, one at a time"])
 
     def test_from_five_to_three(self):
-        """Three are told that three are needed, until the first two of them are replaced."""
+        """The three remaining members require a quorum of three until the first two are replaced."""
         self.edit(("ops[1..3]", "ops[1..5]"))
         self.commit()
         self.edit(("ops[1..5]", "ops[1..3]"))
@@ -204,7 +204,7 @@ class Quorum(Plan):
             "then core/master.sh on ops1, ops2 and ops3, one at a time" + self.WAITS])
 
     def test_one_of_five_in_the_place_of_another(self):
-        """Three run at any time."""
+        """Three members are always running."""
         self.edit(("ops[1..3]", "ops[1..5]"))
         self.commit()
         self.edit(("ops[1..5]", "ops[1..3]"))
@@ -214,7 +214,7 @@ class Quorum(Plan):
             "then core/master.sh on ops2, ops3, ops4 and ops5, one at a time"])
 
     def assert_lost(self, before, after, said, help):
-        """The error, and nothing else that would have to be undone."""
+        """Checks that the plan reports the error and no step that would have to be undone."""
         self.edit(("ops[1..3]", "ops[1..6]"), ("on        = ops", f"on        = {before}"),
                   ("zookeeper = zookeeper\n}", 'zookeeper = zookeeper\n  mounts { "/workdir" = work }\n}\n'
                                                'volume work { host_path = "/srv/work" }'))
@@ -239,14 +239,14 @@ class Quorum(Plan):
         self.assert_lost('"ops1"', '"ops[1..3]"', "1 of its 3 members would have it", "stop the member, delete its replicated log")
 
     def test_a_master_alone_that_moves(self):
-        """Its data can be taken along."""
+        """The data of a single master can be moved with it."""
         self.edit(("on        = ops", 'on        = "ops1"'))
         self.commit()
         self.edit(('on        = "ops1"', 'on        = "ops2"'))
         self.assertNotIn("HERD7042", self.herdc("plan").err)
 
     def test_new_masters(self):
-        """Nobody runs them yet, so there is no order."""
+        """The masters are not running yet, so no order is required."""
         source = self.source()
         self.write("cluster.herd", source[:source.index("service master")])
         self.commit()
@@ -255,7 +255,7 @@ class Quorum(Plan):
 
 
 class Renamed(Plan):
-    """A service that moves and gets another name in one edit loses what it would lose under its own."""
+    """A service that is moved and renamed in one edit loses the same data as one that is only moved."""
     KEEPER = ("service zookeeper", "service keeper"), ("zookeeper = zookeeper", "zookeeper = keeper")
     TWIN = 'service {} from std.zookeeper.server {{ on = "ops[4..6]", memory = 1GiB, cpus = 1, mounts {{ "/data" = data, "/data-log" = log }} }}\n'
 
@@ -282,19 +282,19 @@ class Renamed(Plan):
         self.assertEqual(codes, ["HERD7041", "HERD7042"])
 
     def test_on_the_same_machines(self):
-        """Nothing is lost; the marks and the port are in the way."""
+        """No data is lost, but the marker files and the port conflict."""
         codes, _ = self.found(*self.KEEPER)
         self.assertEqual(codes, ["HERD7034", "HERD7038"])
 
     def test_another_one_beside_it(self):
-        """Who reads the service says which took its place."""
+        """The dependents of a service identify its replacement."""
         self.write("cluster.herd", self.source() + self.TWIN.format("other"))
         codes, words = self.found(*self.KEEPER, ('"ops[1..3]"', '"ops[4..6]"'), ('"ops[4..6]", memory', '"ops[1..3]", memory'))
         self.assertIn("HERD7041", codes)
         self.assertIn("`keeper` replaces `zookeeper`", words)
 
     def test_one_that_nobody_needed(self):
-        """Its readers went to an ensemble that was there."""
+        """The dependents switched to an existing ensemble."""
         self.write("cluster.herd", self.source().replace("ops[1..6]", "ops[1..9]") + self.TWIN.format("other"))
         self.commit()
         codes, _ = self.found(*self.KEEPER, ("zookeeper = keeper", "zookeeper = other"), ('"ops[1..3]"', '"ops[7..9]"'))
@@ -317,7 +317,7 @@ class Left(Shop):
         return result.err
 
     def test_a_proxy_of_another_name(self):
-        """The old one runs until somebody removes it, and has the port."""
+        """The old proxy holds the port until it is removed manually."""
         found = self.find("HERD7038", ("proxy edge", "proxy front"))
         self.assertIn("`front` cannot start while `edge` still uses port 80/tcp", found)
         self.assertIn("keep the old name; or, on each of ops1, ops2 and ops3: `docker stop edge && docker rm edge`, then `core/front.sh`",
@@ -328,7 +328,7 @@ class Left(Shop):
         self.assertNotIn("HERD7038", self.herdc("plan").err)
 
     def test_machines_of_another_name(self):
-        found = self.find("HERD7039", ("ops[1..3]", "core[1..3]"), exit_code=1)  # their ensemble is lost
+        found = self.find("HERD7039", ("ops[1..3]", "core[1..3]"), exit_code=1)  # the ensemble is lost
         self.assertIn("`core1`, `core2` and `core3` have the old addresses of `ops1`, `ops2` and `ops3`", found)
 
     def test_one_machine_of_another_name(self):
@@ -336,7 +336,7 @@ class Left(Shop):
         self.assertIn("`core3` has the old address of `ops3`, and the scripts will treat it as a different host", found)
 
     def test_rows_of_a_machine_of_another_name(self):
-        """Beside one that is new altogether."""
+        """A renamed host is distinguished from a new host."""
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3", "ops4"]'))
         self.assertEqual({(step["action"], step["host"]): step["because"].partition("; ")[2] for step in self.steps()
                           if step["kind"] == "machines" and step["action"] in ("add", "remove")},
@@ -344,7 +344,7 @@ class Left(Shop):
                           ("add", "core3"): "its address belonged to another host name", ("add", "ops4"): ""})
 
     def test_a_number_outside_of_an_ensemble(self):
-        """Nobody there would give back the data."""
+        """Without an ensemble, no peer can restore the data."""
         self.write("cluster.herd", self.source() + 'service broker { image = std.debian.image, on = "ops3", memory = 64MiB, cpus = 0.1, '
                    'env { ID = "\\(host.ordinal)" } }\n')
         self.commit()
@@ -354,7 +354,7 @@ class Left(Shop):
         self.assertNotIn("`broker` also finds the old member ID", found)
 
     def test_addresses_that_trade_places(self):
-        """All names are as they were, and the data and numbers of each are on another machine."""
+        """The names are unchanged, but the data and ordinal of each are on another machine."""
         found = self.find("HERD7039", ("host.number)", "if host.number == 3 then 3 else 3 - host.number)"))
         self.assertIn("`ops1` and `ops2` have the old addresses of `ops2` and `ops1`", found)
         self.assertIn("keep the address of each name", found)
@@ -373,7 +373,7 @@ class Left(Shop):
 
 
 class Ports(Plan):
-    """The scripts run in the start order, each for one service; one message says the order that works."""
+    """The scripts run in start order, one per service. One diagnostic gives an order that works."""
     SERVICE = "service {} {{ image = std.debian.image, on = {}, memory = 64MiB, cpus = 0.1, ports {{ http = {} }} }}\n"
 
     def services(self, hosts, ports):
@@ -408,7 +408,7 @@ class Ports(Plan):
         self.assertIn(": `docker stop bb`, then `core/aa.sh`, then `core/cc.sh`, then `core/bb.sh`", found)
 
     def test_one_that_leaves_the_machine(self):
-        """Nothing got another name, and its script can be told to leave."""
+        """Nothing was renamed, so the service's script can be run with `--leave`."""
         found = self.found((81, 81), (81, 81), hosts=('"ops1"', '"ops3"'), new_hosts=('"ops3"', '"ops1"'))
         self.assertEqual(len(found), 2)
         self.assertIn("help: on ops3: `core/bb.sh --leave`, then `core/aa.sh`", found[0])
@@ -416,7 +416,7 @@ class Ports(Plan):
 
 
 class Checked(Plan):
-    """A check that asks where the service listened."""
+    """Covers a check that queries the service's old address."""
     def source(self):
         return CLUSTER + """\
 service web {
@@ -432,7 +432,7 @@ service web {
     def test_a_port_that_was_changed(self):
         self.edit(("http = 8080", "http = 9000"))
         found = self.herdc("plan").err
-        self.assertEqual(found.count("HERD7040"), 2, found)  # with the line that says where to read more
+        self.assertEqual(found.count("HERD7040"), 2, found)  # includes the `herdc explain` line
         self.assertIn("`web` no longer listens on port 8080", found)
 
     def test_both_were_changed(self):
@@ -448,13 +448,13 @@ class Slaves(Plan):
         return next(step.get("by_hand", []) for step in self.steps() if step["kind"] == "slaves" and step["host"] == host)
 
     def test_removed_slaves(self):
-        """provision.sh knows only the machines of its pool."""
+        """provision.sh covers only the hosts in its pool."""
         self.edit(("cow[1..9]", "cow[1..8]"))
         todo, = self.todo("cow9")
         self.assertTrue(todo.startswith("systemctl disable --now mesos-slave on each"), todo)
 
     def test_slaves_of_another_name(self):
-        """provision.sh finds their agents running, and they are to run on."""
+        """provision.sh finds the agents running, and they should keep running."""
         self.edit(("cow[1..9]", "ox[1..9]"))
         self.assertNotIn("manual step", self.herdc("plan").out)
 

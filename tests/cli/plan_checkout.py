@@ -1,4 +1,4 @@
-"""herdc plan against a revision whose files git changes on the way to the disk, or keeps in a submodule."""
+"""Tests `herdc plan` against a revision that uses git checkout filters or submodules."""
 import subprocess
 
 from herdc import main
@@ -27,7 +27,7 @@ class Checkout(Plan):
         self.assertEqual(result.err, "")
 
     def lines(self):
-        """Of the file, as the plan has them."""
+        """Returns the changed lines that the plan shows."""
         return {line for step in self.steps() for change in step["changes"] for line in change.get("lines", [])}
 
 
@@ -35,7 +35,7 @@ class Filters(Checkout):
     beside = ("etc/web.conf",)
 
     def filtered(self, attribute, text, **filters):
-        """A clean checkout of the file with that attribute."""
+        """Creates a clean checkout of the file with the given attribute."""
         for name, command in filters.items():
             self.git("config", f"filter.case.{name}", command)
         self.write(".gitattributes", f"*.conf {attribute}\n")
@@ -52,14 +52,14 @@ class Filters(Checkout):
         self.assertEqual(len(self.lines()), 2, self.lines())
 
     def test_what_git_keeps_elsewhere(self):
-        """As Git LFS does."""
+        """The filter stores different content in git, as Git LFS does."""
         self.filtered("filter=case", "ONE\nTWO\n", clean="tr A-Z a-z", smudge="tr a-z A-Z")
         self.assert_nothing()
         self.write("etc/web.conf", "ONE\nTHREE\n")
         self.assertEqual({line.split("  (")[0] for line in self.lines()}, {"- TWO", "+ THREE"})
 
     def test_a_filter_that_fails(self):
-        """Without a network, say. What nobody edited needs none."""
+        """A filter can fail, for example without a network. Unedited files do not need the filter."""
         self.filtered("filter=case", "ONE\n", clean="tr A-Z a-z", smudge="tr a-z A-Z", required="true")
         self.git("config", "filter.case.smudge", "false")
         self.assert_nothing()
@@ -72,7 +72,7 @@ class Submodule(Checkout):
     beside = ("shared/web.conf",)
 
     def commit(self):
-        """What is in `shared` is in a repository of its own."""
+        """Makes a commit in which `shared` is a separate repository."""
         def git(*words):
             subprocess.run(["git", "-C", self.directory / "shared", "-c", "user.name=t", "-c", "user.email=t@example.com",
                             *words], check=True, capture_output=True)
@@ -89,7 +89,7 @@ class Submodule(Checkout):
         self.assertIn("+ two", {line.split("  (")[0] for line in self.lines()})
 
     def test_what_git_has_not_fetched(self):
-        """Another clone of it, which knows later revisions only."""
+        """The submodule is replaced by a clone that lacks the old revision."""
         (self.directory / "shared/.git").rename(self.directory / "away")
         subprocess.run(["git", "init", "--quiet", self.directory / "shared"], check=True)
         result = self.herdc("plan")

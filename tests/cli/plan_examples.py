@@ -1,4 +1,4 @@
-"""herdc plan: edits of the examples whose cause stands on another line than what they change."""
+"""Tests `herdc plan` with edits to the examples in which the cause and the changed value are on different lines."""
 import shutil
 
 from herdc import ROOT, Case, main
@@ -31,7 +31,7 @@ class Examples(Case):
         plan = self.plan("environments", ("  racks   = 3\n", "  racks   = 3\n  remove watch\n"), env="production")
         self.assertIn("because remove watch was added, cluster.herd:", plan.out)
         source = self.directory / "before/cluster.herd"
-        source.write_text(source.read_text().replace("  remove watch\n", ""))  # that of staging is new, too
+        source.write_text(source.read_text().replace("  remove watch\n", ""))  # also new in staging
         plan = self.herdc("plan", "--from=./before", "--env=production", "now/cluster.herd")
         self.assertIn("because remove watch was added, in 2 places", plan.out)
 

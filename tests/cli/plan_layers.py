@@ -1,4 +1,4 @@
-"""herdc plan and blame: what is taken away, or falls back to a default, has no line of its own."""
+"""Tests `herdc plan` and `blame` for removed and defaulted values, which have no source line of their own."""
 from herdc import main
 from plan import CLUSTER, Plan
 

@@ -1,13 +1,13 @@
-"""herdc plan says something exactly when a file changes: for every literal of the examples."""
+"""Mutates every literal in the examples and checks that `herdc plan` reports a change exactly if a file changes."""
 import json
 import re
 import shutil
 
 from herdc import ROOT, Case, main
 
-# Text, numbers and truth values; comments are found, too, so that nothing in them is taken for a literal.
+# Matches strings, numbers and booleans. Also matches comments, so that their content is not treated as a literal.
 LITERAL = re.compile(r'"(?:[^"\\]|\\.)*"|#[^\n]*|(?<![\w.\-])\d+(?:\.\d+)?|\b(?:true|false)\b')
-# It has digests of the sources.
+# The manifest contains digests of the sources.
 MANIFEST = "herd.manifest.json"
 
 

@@ -1,4 +1,4 @@
-"""herdc plan of what machines know by its name: data, clusters, directories; and of sources that were moved."""
+"""Tests `herdc plan` for renamed services, clusters and directories, and for moved sources."""
 import json
 
 from herdc import main
@@ -35,7 +35,7 @@ class Names(Plan):
         return result
 
     def test_a_service_with_data(self):
-        """Its script would refuse the data, as volumes.sh says."""
+        """The renamed service's script would reject the data; see volumes.sh."""
         self.edit(("service shop", "service store"))
         result = self.plan()
         self.assertIn("warning[HERD7034]: `store` will not start: `/srv/data` contains the data of shop", result.err)
@@ -60,7 +60,7 @@ class Names(Plan):
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_service_that_goes_to_another_machine(self):
-        """Its data does not go with it. It has any only where it wrote before."""
+        """Data does not move with the service, and exists only on hosts where the service ran."""
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'))
@@ -87,7 +87,7 @@ class Names(Plan):
         self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before you run `core/store.sh` there", result.err)
 
     def test_a_proxy_that_goes_to_another_machine(self):
-        """What it keeps in its directory, it learns again."""
+        """A proxy can rebuild the state in its directory."""
         self.write("cluster.herd", SHOP + 'proxy edge { on = "web1", route "example.com" { servers = ["10.0.9.1:80"] } }\n')
         self.commit()
         self.edit(('on = "web1"', 'on = "web2"'))
@@ -96,7 +96,7 @@ class Names(Plan):
         self.assertNotIn("HERD7036", result.err)
 
     def test_a_member_that_gets_the_data_from_the_others(self):
-        """As long as most of them stay."""
+        """Members recover the data as long as a quorum remains."""
         self.edit(("on     = web", 'on     = ["web1", "web2", "web3"]\n  rolling_update { gate = ["may-go"] }'))
         self.commit()
         for others, count in (('"web2", "web4"', 0), ('"web4"', 1)):
@@ -112,7 +112,7 @@ class Names(Plan):
         self.assertEqual(self.plan().err.count("warning[HERD7036]"), 2)
 
     def test_sources_that_do_not_compile(self):
-        """A program that reads the plan learns why there is none."""
+        """The JSON output explains why there is no plan."""
         self.edit(("memory = 64MiB", "memry = 64MiB"))
         findings = json.loads(self.plan("--format", "json", code=1).out)["findings"]
         self.assertEqual([finding["severity"] for finding in findings], ["error"] * len(findings))
@@ -131,14 +131,14 @@ class Names(Plan):
         self.assertIn("leave behind     machines web on web1, web2, web3 and web4\n    directory /srv: set -> left behind", result.out)
 
     def test_units_stay(self):
-        """What starts the services at boot is not disabled on a machine that went to another group."""
+        """The boot unit is not disabled on a host that moved to another group."""
         self.edit(("machines web", "machines shops"), ("on     = web", "on     = shops"))
         text = self.herdc("plan").out
         self.assertIn("machines/web/herd-demo-web.service: set -> left behind  (cluster.herd:2 in old revision)\n"
                       "    manual step: systemctl disable herd-demo-web on each host: it otherwise runs at every boot\n", text)
 
     def test_the_unit_of_machines_without_services(self):
-        """It is not removed: the row says so, and how to do it."""
+        """The unit is not removed automatically, so the plan shows a manual step."""
         source = self.source()
         self.write("cluster.herd", source + SPARE)
         self.commit()
@@ -176,7 +176,7 @@ class Moved(Plan):
         self.assertTrue(self.herdc("plan", "--from=HEAD~", "ops/cluster.herd").out.startswith("no changes"))
 
     def test_notes_are_in_the_output(self):
-        self.git("rm", "--quiet", "--cached", "-r", "ops")  # git does not know the new name
+        self.git("rm", "--quiet", "--cached", "-r", "ops")  # new name is untracked
         note = "cluster.herd does not exist in HEAD, so everything is new"
         self.assertEqual(json.loads(self.herdc("plan", "--format=json", "ops/cluster.herd").out)["notes"], [note])
         self.assertIn(f"- note: `{note}`\n", self.herdc("plan", "--format=markdown", "ops/cluster.herd").out)

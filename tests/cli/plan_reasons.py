@@ -1,4 +1,4 @@
-"""herdc plan: which change a difference comes from, when the line that wrote it is as it was."""
+"""Tests that `herdc plan` finds the edit that caused a change when the defining line itself is unchanged."""
 import json
 import shutil
 
@@ -43,12 +43,12 @@ class Allowed(Plan):
         return CLUSTER + ALLOWED
 
     def test_alone(self):
-        """A build succeeds, so there is a plan."""
+        """The build succeeds, so there is a plan."""
         self.edit(("heap = 512MiB", "heap = 768MiB"))
         self.assert_code(self.herdc("plan"), 0)
 
     def test_beside_an_error(self):
-        """What is allowed stays so."""
+        """A suppression still applies when there is another error."""
         self.edit(("let word", "service second { image = std.debian.base, on = ops, memory = 64MiB, cpus = 0.1, "
                                "ports { client = 2181 } }\nlet word"))
         result = self.herdc("plan")
@@ -68,7 +68,7 @@ class Reasons(Plan):
         self.git("commit", "--quiet", "--message=x")
 
     def because(self, name, resource):
-        """Of one difference: where it is written, and why."""
+        """Returns the location and the cause of one change."""
         changes = [change for step in self.steps("--env=production") if step["name"] == resource
                    for change in step["changes"] if change["name"] == name]
         self.assertTrue(changes, name)
@@ -79,7 +79,7 @@ class Reasons(Plan):
         return f"cluster.herd:{next(number for number, line in enumerate(lines, 1) if text in line)}"
 
     def test_lines_in_the_order_of_the_file(self):
-        """With what is gone beside what is there now."""
+        """Removed lines appear next to their replacements."""
         self.edit(("web.example.com", "www.example.com"), ("8080", "8081"))
         lines = next(change["lines"] for step in self.steps("--env=production") if step["name"] == "edge"
                      for change in step["changes"] if change["name"] == "haproxy/edge.cfg")
@@ -95,7 +95,7 @@ class Reasons(Plan):
                     at = file.index(line[2:].rpartition("  (")[0], at) + 1
 
     def test_another_order(self):
-        """HAProxy has a digest of its other lines in one: that is not what changed."""
+        """The HAProxy configuration contains a digest of its other lines, which is not reported as the change."""
         servers = 'route "old.example.com" { servers = ["10.0.9.8:80", "10.0.9.9:80"] }'
         self.edit(('  route "web', f'  {servers}\n  route "web'))
         self.commit()
@@ -107,7 +107,7 @@ class Reasons(Plan):
                       f"      ~   server 10.0.9.8:80 10.0.9.8:80 check  ({line})\n\n", text)
 
     def test_who_may_come_in_at_another_route(self):
-        """The same lines in other sections are no other order: one route is open to everybody now."""
+        """A line that moves to another section is not a reordering: one route is now unrestricted."""
         allowed = ', allow_from = ["10.0.0.0/8"]'
         route = 'route "old.example.com" { servers = ["10.0.9.8:80"] }'
         self.edit(('  route "web', f'  {route}\n  route "web'), ("to = web.ports.http", "to = web.ports.http" + allowed))
@@ -125,7 +125,7 @@ class Reasons(Plan):
 """, self.herdc("plan", "--env=production").out)
 
     def test_a_route_of_another_name(self):
-        """What is in its backend is shown only when that is another one, too."""
+        """The content of the backend is shown only if it also changed."""
         self.edit(("web.example.com", "www.example.com"))
         line = self.line("www.example.com")
         self.assertIn(f"""\
@@ -137,14 +137,14 @@ class Reasons(Plan):
         self.assertNotIn("only renamed", self.herdc("plan", "--env=production").out)
 
     def test_another_order_of_machines(self):
-        """prepare.sh writes /etc/hosts anew, so that is no `keep`."""
+        """prepare.sh rewrites /etc/hosts, so the action is not `keep`."""
         self.edit(('"ops[1..3]"', '["ops3", "ops1", "ops2"]'))
         step = next(step for step in self.steps("--env=production") if step["kind"] == "machines")
         self.assertEqual(step["action"], "update in place")
         self.assertEqual(self.because("/etc/hosts", "ops"), (self.line("machines ops"), ""))
 
     def test_one_machine_less(self):
-        """Written another way, the others are in the order of before."""
+        """The remaining hosts keep their order, although they are written differently."""
         self.edit(('"ops[1..3]"', '{ "ops[1..3]" = { rack = "a" }, "ops[4..5]" = { rack = "b" } }'))
         self.commit()
         self.edit(("ops[4..5]", "ops4"))
@@ -153,7 +153,7 @@ class Reasons(Plan):
         self.assertEqual([line.partition("  (")[0] for line in lines], ["- 10.0.0.5 ops5.example.com ops5"])
 
     def test_what_is_gone(self):
-        """Not each of its fields."""
+        """A removed block is reported once, not field by field."""
         before = self.line("service web")
         text = (self.directory / "cluster.herd").read_text()
         begin = text.index("service web")
@@ -173,7 +173,7 @@ class Reasons(Plan):
         self.assertEqual(self.because("env NAME", "web"), (f"{place} in old revision", ""))
 
     def test_after_fmt(self):
-        """A line whose blanks alone are others is as it was."""
+        """A line with only whitespace changes counts as unchanged."""
         self.edit(("heap = 512MiB", "heap = 768MiB"), ("  cpus   = 1\n", "  cpus   = 1\n  stop_timeout = 1min\n"))
         self.assert_code(self.herdc("fmt"), 0)
         reason = f"heap changed, {self.line('let heap')}"
@@ -213,7 +213,7 @@ class Reasons(Plan):
         self.assertRegex(self.because("images/haproxy/Dockerfile", "haproxy")[1], r"herd.lock:\d+ changed")
 
     def test_the_tag_of_a_base(self):
-        """Its new row in herd.lock only follows; a new digest in the row that was there is one of its own."""
+        """A new herd.lock entry is only a consequence, but a new digest in an existing entry is a cause."""
         row = '"docker.io/library/debian:bookworm-%s-slim": "sha256:%s"'
         base = 'base deb { repository = "docker.io/library/debian", tag = "bookworm-1-slim" }'
         lock = (self.directory / "herd.lock").read_text()
@@ -238,7 +238,7 @@ class Reasons(Plan):
         self.assertEqual(self.because("image", "edge")[1], "cluster.registry changed, cluster.herd:1")
 
     def test_two_causes(self):
-        """Both are named, and a third change that has no part in it is not."""
+        """Both causes are named, and a third, unrelated edit is not."""
         self.edit(("heap = 512MiB", "heap = 768MiB"), ("= heap * 2", "= heap * times"), ("cpus   = 0.5", "cpus   = 0.7"))
         self.write("cluster.herd", (self.directory / "cluster.herd").read_text() + "let times = 2\n")
         self.commit()
@@ -272,14 +272,14 @@ proxy edge {
 
 
 class Behind(Plan):
-    """What stands in another declaration than the one that a difference is shown with."""
+    """Covers causes in a different declaration from the one in which the change is shown."""
     beside = ("web.conf",)
 
     def source(self):
         return CLUSTER + BEHIND
 
     def because(self, name, resource, *edit):
-        """Of one difference after one edit, which is taken back."""
+        """Returns the causes of one change after one edit, then reverts the edit."""
         self.edit(edit)
         found = {change.get("because", "") for step in self.steps() if step["name"] == resource
                  for change in step["changes"] if change["name"] == name}
@@ -296,7 +296,7 @@ class Behind(Plan):
                          {f"token.file changed, {self.line('secret token')}"})
 
     def test_two_directories_that_trade_places(self):
-        """Each line is in the earlier source, in another block."""
+        """Each line also occurs in the old source, but in another block."""
         self.edit(("/srv/data", "/srv/x"), ("/srv/log", "/srv/data"), ("/srv/x", "/srv/log"))
         step = next(step for step in self.steps() if step["name"] == "zookeeper")
         mount = next(change for change in step["changes"] if change["name"] == "mount")
@@ -317,7 +317,7 @@ class Behind(Plan):
                          {f"cluster.herd:{line} changed"})
 
     def test_hosts_of_another_service(self):
-        """Where that runs is what was changed."""
+        """The cause is the change to the other service's hosts."""
         source = self.source().replace("on        = ops\n  memory    = 1GiB", "on        = web.hosts\n  memory    = 1GiB")
         self.write("cluster.herd", source)
         self.commit()
@@ -333,13 +333,13 @@ class Behind(Plan):
                          {f"cluster.domain changed, {self.line('cluster demo')}"})
 
     def test_names_of_other_machines(self):
-        """Each group is told where the others are."""
+        """Each group is configured with the addresses of the others."""
         self.edit(("10.0.0.", "10.0.7."))
         places = {change["place"] for step in self.steps() if step["name"] == "box" for change in step["changes"]}
         self.assertEqual(places, {self.line("machines ops")})
 
     def test_an_address_and_a_machine_more(self):
-        """What a port is published on has nothing to do with another machine."""
+        """The address on which a port is published does not depend on the added host."""
         self.edit(("ops[1..3]", "ops[1..4]"), ("10.0.0.", "10.0.7."))
         step = next(step for step in self.steps() if (step["name"], step["host"]) == ("master", "ops1"))
         publish = next(change for change in step["changes"] if change["name"] == "publish")
@@ -351,12 +351,12 @@ class Behind(Plan):
         self.assertEqual((step["host"], step["because"]), ("box3", f"homes changed, {self.line('param homes')}"))
 
     def test_a_vip(self):
-        """HAProxy listens on all addresses then, since it has to have that one."""
+        """With a virtual IP, HAProxy must listen on all addresses."""
         self.assertEqual(self.because("publish", "edge", '= "bridge"', '= "bridge", vip { address = "10.0.0.100" }'),
                          {f"{self.line('network = ')} changed"})
 
     def test_another_network(self):
-        """It decides which ports are published, and which names a container knows; none of their lines is another."""
+        """The network mode determines published ports and known host names, although their lines are unchanged."""
         ports, network = "  ports { http = 8080 }\n", '  network = "host"\n  allow HERD4110 because "it has to"\n'
         place = f"cluster.herd:{int(self.line('on      = homes').partition(':')[2]) + 2}"
         self.edit(("  on      = homes\n", f"  on      = homes\n{ports}"))
@@ -368,7 +368,7 @@ class Behind(Plan):
             self.commit()
 
     def test_a_mount_of_the_configuration(self):
-        """Not the line of `mounts`."""
+        """The location is the `config` block, not the `mounts` line."""
         self.edit(('to = "/etc/web"', 'to = "/etc/site"'))
         mount = next(change for step in self.steps() if step["name"] == "web" for change in step["changes"]
                      if change["name"] == "mount")
@@ -377,7 +377,7 @@ class Behind(Plan):
                          [f"{self.line('config {')} in old revision)", f"{self.line('config {')})"])
 
     def test_a_block_of_several_lines(self):
-        """Is one reason."""
+        """A multi-line block counts as one cause."""
         block = '  config {\n    files = ["web.conf"]\n    to = "/etc/web"\n    reload = "SIGHUP"\n  }\n'
         self.edit(('  config { files = ["web.conf"], to = "/etc/web" }\n', block))
         self.commit()
@@ -388,7 +388,7 @@ class Behind(Plan):
                          (f"cluster.herd:{line} in old revision", f"web.config changed, cluster.herd:{line + 1} in old revision"))
 
     def test_a_volume_that_is_gone(self):
-        """Nobody changed a path of it, and the lines are those of before."""
+        """The volume was removed rather than edited, so the locations are in the old revision."""
         self.edit(('volume files { host_path = "/srv/files" }\n', ""), ("  mounts { \"/files\" = files }\n", ""))
         volume, mounts = self.line("volume files"), self.line("= files")
         changes = {change["name"]: change for step in self.steps() for change in step["changes"]}
@@ -400,7 +400,7 @@ class Behind(Plan):
                       self.herdc("plan", "--format=markdown").out)
 
     def test_lines_that_say_nothing(self):
-        """What is a comment in a file of the project, herdc cannot know: no line is hidden."""
+        """herdc cannot recognize comments in a project file, so it hides no lines."""
         settings = "".join(f"setting{number} = 1\n" for number in range(1, 10))
         self.write("web.conf", "# of today\n#!strict\n" + settings)
         change, = [change for step in self.steps() if (step["name"], step["host"]) == ("web", "box1")
@@ -413,7 +413,7 @@ class Behind(Plan):
         self.assertIn("+ # of today", self.herdc("plan").out)
 
     def test_a_file_that_is_named_no_more(self):
-        """It is there as it was: its lines are no reason."""
+        """The file itself is unchanged, so its lines are not causes."""
         self.write("log.conf", "level = 1\nsize = 2\n")
         self.edit(('["web.conf"]', '["web.conf", "log.conf"]'))
         self.commit()
@@ -423,7 +423,7 @@ class Behind(Plan):
         self.assertEqual(found, {f"web.config changed, {self.line('config {')} in old revision"})
 
     def test_one_route_of_several(self):
-        """The place of a file is that of its line that differs, in the sources of now."""
+        """The location of a changed file is the current source of its changed line."""
         routes = "".join(f'  route "r{n}.example.com" {{ servers = ["10.0.8.{n}:80"] }}\n' for n in (1, 2, 3))
         self.edit(('  route "web', f'{routes}  route "web'))
         self.commit()
@@ -450,7 +450,7 @@ service shop-1 {
 
 
 class Images(Plan):
-    """A service says what made its image another one, be it in an image that this one is built on."""
+    """A service reports why its image changed, even if the cause is in a base image."""
     def source(self):
         self.write("web/Dockerfile", 'FROM std.debian.base\nCOPY web.conf /etc/\nCMD ["sleep", "infinity"]\n')
         self.write("web/web.conf", "workers = 1\nlisten = 80\n")
@@ -468,7 +468,7 @@ class Images(Plan):
         self.assert_because("web/web.conf:2 changed")
 
     def test_a_file_that_git_ignores(self):
-        """Nobody else has it, so it is the reader's own machine that differs."""
+        """An ignored file is not in other clones, so the difference is local."""
         self.write(".gitignore", "*.log\n")
         self.write("web/new.conf", "")
         self.assertNotIn("git ignores", self.herdc("plan").err)
@@ -485,7 +485,7 @@ class Images(Plan):
         self.assert_because(f"flavour changed, cluster.herd:{line}")
 
     def test_many_lines(self):
-        """A megabyte takes no minutes, and text that is none is JSON all the same."""
+        """A megabyte is compared quickly, and invalid UTF-8 still produces valid JSON."""
         rows = "".join(f"{number},a\n" for number in range(60_000))
         self.write("web/web.conf", rows)
         self.commit()
@@ -498,7 +498,7 @@ class Images(Plan):
         self.assertEqual((change["before"], change["after"]), ("trailing newline", ""))
 
     def test_a_mode(self):
-        """No line was changed."""
+        """Only the file mode changed."""
         (self.directory / "web/web.conf").chmod(0o755)
         self.assertEqual(self.because(), {("image", "the image web changed"), ("service", "the image shop changed")})
 

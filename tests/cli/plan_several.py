@@ -1,4 +1,4 @@
-"""herdc plan: edits that come together, and what is called otherwise in the source and the same on machines."""
+"""Tests `herdc plan` for combined edits, and for source renames that do not affect hosts."""
 from herdc import main
 from plan import CLUSTER, Plan
 

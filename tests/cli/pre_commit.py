@@ -1,5 +1,5 @@
-"""The hooks of .pre-commit-hooks.yaml with the real pre-commit: a repository pinned by commit, no network, a home of its
-own. Each stops a bad commit and lets a good one pass."""
+"""Tests .pre-commit-hooks.yaml with the real pre-commit, using a pinned commit, no network and a temporary home.
+Each hook must reject a bad commit and accept a good one."""
 import os
 import shutil
 import subprocess

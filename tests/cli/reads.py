@@ -1,15 +1,15 @@
-"""Each variable that a script of the standard library takes from its environment is one that its image says it reads."""
+"""Every environment variable that a standard library script reads must be declared by its image."""
 import re
 
 from herdc import ROOT, Case, main
 
-# `${NAME:-default}`, `${NAME-}` and `${NAME:?why}`: nobody writes that of a variable of his own.
+# `${NAME:-default}`, `${NAME-}` and `${NAME:?why}` indicate an environment variable rather than a local one.
 SHELL = re.compile(r"\$\{([A-Z][A-Z0-9_]*):?[-?]")
 PERL = re.compile(r"\$ENV\{([A-Z][A-Z0-9_]*)\}")
 
 
 def taken(module):
-    """By all of its scripts."""
+    """Returns the environment variables that the module's scripts read."""
     texts = [path.read_text() for path in module.rglob("*") if path.suffix in (".sh", ".pl")]
     return {name for text in texts for name in SHELL.findall(text) + PERL.findall(text)}
 
@@ -20,7 +20,7 @@ class Reads(Case):
         for module in sorted((ROOT / "stdlib").iterdir()):
             source = module / f"{module.name}.herd"
             lists = re.findall(r"^  reads +=(.*?)\]", source.read_text(), re.DOTALL | re.MULTILINE) if source.exists() else []
-            if not lists:  # it does not say, so nothing that it is given is reported
+            if not lists:  # the image declares no list, so its variables are not checked
                 continue
             looked_at += 1
             self.assertEqual(taken(module) - set(re.findall(r'"(\w+)"', "".join(lists))), set(), module.name)

@@ -1,4 +1,4 @@
-"""A secret goes where a field is made for it and nowhere else, and its value never goes anywhere."""
+"""A secret is accepted only in fields intended for secrets, and its value never appears in any output."""
 import re
 import shutil
 
@@ -11,11 +11,11 @@ secret sec { file = "/FILE" }
 secret mar { marathon = "web/token" }
 """
 
-# A block of each kind that lacks nothing; FIELD stands for what is tried.
+# A complete block of each kind. FIELD is the placeholder for the field under test.
 SERVICE = "on = ops, memory = 64MiB, cpus = 0.1, args = [\"sleep\"], image = std.debian.image"
 APP = "cmd = \"serve\", cpus = 0.1, memory = 64MiB"
 BLOCKS = {
-    "cluster": None,  # there is one already: written into HEAD below
+    "cluster": None,  # the field is added to the cluster in HEAD below
     "machines": 'machines more {{ hosts = "more1", address = "10.0.1.1", {field} }}',
     "slaves": 'slaves cattle {{ hosts = "cow1", masters = ms, {field} }}\nservice ms {{ ' + SERVICE
               + ', output zk = "zk://10.0.0.1:2181/mesos" }}',
@@ -29,7 +29,7 @@ BLOCKS = {
     "policy": None,
     "test": 'test "t" {{ {field} }}',
 }
-# Where records are written: owner of the record, and how one stands in its block.
+# For each record: its owner, and the syntax that embeds it in the owner's block.
 RECORDS = {
     "targets": ("cluster", "targets {{ {field} }}"),
     "agent_package": ("slaves", "package {{ {field} }}"),
@@ -67,7 +67,7 @@ EXPRESSIONS = [
 
 
 def fields():
-    """(owner, name, type) of each row of the schema."""
+    """Lists (owner, name, type) for each field in the schema."""
     table = reference()
     return [(owner, name, field["type"]) for owner, block in (table["kinds"] | table["records"]).items()
             for name, field in block["fields"].items()]
@@ -92,7 +92,7 @@ class Secrets(Case):
             field = form.format(field=field)
         if owner == "cluster":
             return HEAD.replace(" }", ", " + field + " }", 1)
-        # A field that the block has already is written once.
+        # Do not duplicate a field that the block already has.
         name = re.match(r"\w+", field)[0]
         block = re.sub(rf"(?<=[{{ ]){name} = (\"[^\"]*\"|\[[^\]]*\]|[^,}}\[]+), ", "", BLOCKS[owner])
         return HEAD + block.format(field=field) + "\n"
@@ -121,8 +121,8 @@ class Secrets(Case):
     def test_every_function_is_tried(self):
         names = set(reference()["functions"])
         tried = set(re.findall(r"(\w+)\(", " ".join(EXPRESSIONS)))
-        alike = {"lower", "ends_with", "div", "mod", "ceil"}  # as upper, starts_with, floor
-        special = {"exists", "at", "unordered", "artifact"}  # give back what they got, or look at names
+        alike = {"lower", "ends_with", "div", "mod", "ceil"}  # like upper, starts_with and floor
+        special = {"exists", "at", "unordered", "artifact"}  # return their input or inspect names
         self.assertEqual(names - tried - alike - special, set())
 
     def test_it_may_be_handed_on(self):
@@ -143,7 +143,7 @@ service xx from reader { token = if true then list[0] else given }
         self.assertEqual(result.err.count("error["), 1, result.err)
 
     def test_nothing_depends_on_the_value(self):
-        """Two values: the same bytes in tree, terminal, manifest, lock and every dump."""
+        """Two secret values produce identical generated files, output, manifest, lock file and dumps."""
         said = []
         holder = self.write("holder/value", "")
         for value in "first-value-of-the-secret", "second, a longer one\n" * 50:

@@ -1,4 +1,4 @@
-"""`herdc check --survive N` against brute force: each loss of random clusters, counted here by itself."""
+"""Compares `herdc check --survive N` with a brute-force simulation of every failure in random clusters."""
 import itertools
 import json
 import os
@@ -12,7 +12,7 @@ IN_ONE_FILE = 100
 
 
 class Cluster:
-    """Some machines in racks, services on some of them, and who reads whom, here and in an `other` cluster."""
+    """A random cluster with racks, machines, services and dependencies, both local and in an `other` cluster."""
 
     def __init__(self, number, chance, other=None):
         self.name = f"c{number}"
@@ -20,7 +20,7 @@ class Cluster:
         self.services = {}
         for i in range(chance.randint(1, 6)):
             on = chance.sample(sorted(self.machines), chance.randint(1, len(self.machines)))
-            reads = [(other, chance.randint(1, len(self.services[other][0])))  # and how many of its machines it knows
+            reads = [(other, chance.randint(1, len(self.services[other][0])))  # and how many of its hosts
                      for other in chance.sample(sorted(self.services), chance.randint(0, min(2, len(self.services))))]
             self.services[f"s{i}"] = (on, chance.random() < 0.5, reads)
         self.abroad = {name: f"{other.name}.{chance.choice(sorted(other.services))}" for name in self.services
@@ -45,7 +45,7 @@ class Cluster:
         return "\n".join(lines + ["}", ""])
 
     def taken(self, machines):
-        """What stops when these are lost: names of the lost, of those without a majority, and of who reads them."""
+        """Returns the services that are lost with these machines, those that lose quorum, and their dependents."""
         lost, no_majority = set(), set()
         for name, (on, decides, _) in self.services.items():
             left = len(set(on) - machines)
@@ -70,7 +70,7 @@ class Cluster:
                 yield f"{self.name}.{name}"
 
     def losses(self, most):
-        """Machines and racks, and all machines that are lost with them."""
+        """Yields each combination of machines and racks, with all machines that it takes down."""
         racks = sorted({rack for rack in self.machines.values() if rack})
         units = [("machine", name) for name in self.machines] + [("rack", name) for name in racks]
         for size in range(1, most + 1):
@@ -94,7 +94,7 @@ class Survive(Case):
             if chosen in listed:
                 self.assertEqual(listed[chosen], taken, f"{sorted(chosen)} of\n{cluster.text(0)}")
             else:
-                # One of its parts takes as much.
+                # An unlisted failure must have the same effect as one of its subsets.
                 within = [listed[part] for part in listed if part < chosen] + [nothing]
                 self.assertIn(taken, within, f"{sorted(chosen)} is missing for\n{cluster.text(0)}")
         self.assertNotIn(nothing, listed.values())
@@ -144,7 +144,7 @@ Larger combinations with no additional effect are omitted.
 """)
 
     def test_an_own_address(self):
-        """What a service says of itself is no way to another one; one host alone may be a value."""
+        """A service's own address is not a dependency, and a single host can be used as a value."""
         self.cluster(more="""
 machines bare { hosts = "bare[1..2]", address = "10.0.3.\\(host.number)" }
 service cache { image = debian, on = bare, memory = 64MiB, cpus = 0.1, ports { redis = 6379 } }

@@ -1,4 +1,4 @@
-"""`herdc test`: what passes, what fails and why, the form for build servers, exit codes."""
+"""Tests `herdc test`: passing and failing tests, failure messages, CI output and exit codes."""
 import xml.etree.ElementTree as xml
 
 from herdc import Case, main

@@ -1,4 +1,4 @@
-"""A build that would be the last one once more is recognised, and nothing else is, whatever it had read."""
+"""A build is skipped exactly if none of the inputs of the previous build has changed."""
 import json
 import shutil
 import tempfile
@@ -47,7 +47,7 @@ class Unchanged(Case):
         return self.herdc("build", *words, shell=f'shift; exec "{program}" "$@"', XDG_CACHE_HOME=str(self.cache))
 
     def notes(self):
-        """What builds have left for the next ones. A compilation that succeeds writes its own anew."""
+        """Returns the state of the build cache. A successful compilation rewrites its entry."""
         return {(path.name, path.stat().st_ino, path.stat().st_mtime_ns) for path in self.cache.glob("herdc/*")}
 
     def compiled(self, *words, **options):

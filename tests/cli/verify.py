@@ -1,5 +1,5 @@
-"""What a check of a commit asks: `herdc verify`, the tree against its manifest; `herdc build --check`, against the
-sources."""
+"""Tests the CI checks: `herdc verify` compares the generated directory with its manifest, and `herdc build --check`
+compares it with the sources."""
 import shutil
 import subprocess
 
@@ -25,7 +25,7 @@ class Verify(Tree):
         self.assertEqual(self.lines(result)[len(lines)], f"generated/demo: {len(lines)} difference{'s' * (len(lines) > 1)} from the manifest")
 
     def test_all_is_well(self):
-        """Without sources, wherever it stands, by the tree's name and by its parent's."""
+        """Verification needs no sources, works after a move, and accepts the directory or its parent."""
         (self.directory / "cluster.herd").unlink()
         self.tree.parent.rename(self.directory / "elsewhere")
         for name in "elsewhere", "elsewhere/demo":
@@ -128,7 +128,7 @@ class BuildCheck(Tree):
         self.assert_one(self.herdc("build", "--check"), "HERD7022")
 
     def test_a_clone(self):
-        """As a build server has it."""
+        """Verifies a fresh clone, as in CI."""
         def git(*words):
             subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
                            cwd=self.directory, check=True, capture_output=True)

@@ -1,36 +1,36 @@
 #!/bin/bash
-# Fills the servers of apps: asks Marathon which tasks run, and tells the running HAProxy through its socket.
+# Keeps HAProxy's server slots in sync with Marathon's tasks, through HAProxy's admin socket.
 #
-#   haproxy-refresh TABLE SOCKET MEMORY   for ever; MEMORY is the file that keeps what HAProxy was told last
-#   haproxy-refresh --once TABLE SOCKET MEMORY
-#   haproxy-refresh --check TABLE         0 when the table can be read
+#   haproxy-refresh TABLE SOCKET STATE          Poll forever, and save the server state to the file STATE
+#   haproxy-refresh --once TABLE SOCKET STATE   Poll once
+#   haproxy-refresh --check TABLE               Exit with status 0 if TABLE is valid
 #
-# While no Marathon answers, or what it answers makes no sense, everything stays as it is. A task that goes gets no new
-# requests, and its slot is free when its last connection has ended.
+# Servers are left unchanged while Marathon is unreachable or its responses are invalid. A task that disappears is
+# drained: it receives no new requests, and its slot is freed when its last connection closes.
 #
-# HAPROXY_REFRESH_SECONDS        time between two rounds (2)
-# HAPROXY_MARATHON_CREDENTIALS   file with `user:password` for Marathon
+#   HAPROXY_REFRESH_SECONDS        Polling interval (default: 2)
+#   HAPROXY_MARATHON_CREDENTIALS   File that contains `user:password` for Marathon
 set -euo pipefail
 export LC_ALL=C
 
 readonly library=${HAPROXY_LIBRARY:-/usr/local/lib}
-readonly pause=${HAPROXY_REFRESH_SECONDS:-2}
+readonly interval=${HAPROXY_REFRESH_SECONDS:-2}
 readonly credentials=${HAPROXY_MARATHON_CREDENTIALS:-}
-readonly largest_answer=$((64 << 20))
+readonly max_response_bytes=$((64 << 20))
 
-say() { printf 'haproxy-refresh: %s\n' "$*" >&2; }
+log() { printf 'haproxy-refresh: %s\n' "$*" >&2; }
 
-# Says a sentence once for as long as it stays true.
-declare -A said=()
-note() { # TOPIC SENTENCE
-  [[ ${said[$1]-} == "$2" ]] || say "$1: $2"
-  said[$1]=$2
+# Logs a message unless it repeats the last one for the same topic.
+declare -A last_message=()
+log_once() { # TOPIC SENTENCE
+  [[ ${last_message[$1]-} == "$2" ]] || log "$1: $2"
+  last_message[$1]=$2
 }
 
-# --- the table ---------------------------------------------------------------------------------------------
+# --- The app table ---
 
-declare -A marathons=() # name -> addresses, the one that answered last in front
-declare -A address_of=() # of machines
+declare -A marathons=() # addresses by name, the most recently responsive one first
+declare -A address_of=() # by host name
 apps=()                  # "BACKEND SLOTS"
 
 read_table() {
@@ -52,13 +52,13 @@ read_table() {
 }
 
 bad_table() {
-  say "line $1 of $table is not one that can be read"
+  log "line $1 of $table is invalid"
   exit 1
 }
 
 # --- Marathon ----------------------------------------------------------------------------------------------
 
-# The password goes through a pipe: a command line is everybody's to read.
+# Prints the credentials as a curl configuration. Passing it through a pipe keeps the password out of the process list.
 curl_settings() {
   local text
   [[ -n $credentials ]] || return 0
@@ -68,7 +68,7 @@ curl_settings() {
 }
 
 fetch() { # ADDRESS PATH FILE
-  curl_settings | curl --config - --silent --fail --max-time 10 --max-filesize "$largest_answer" \
+  curl_settings | curl --config - --silent --fail --max-time 10 --max-filesize "$max_response_bytes" \
     --header 'Accept: application/json' --output "$3" "http://$1$2"
 }
 
@@ -101,7 +101,7 @@ fetch_versions() { # NAME ADDRESS
         "$scratch/version" 2>/dev/null); then
       definitions[$key]=$json fetched=yes
     else
-      note "$id $version" "cannot fetch the definition of this version; its tasks are not added"
+      log_once "$id $version" "cannot fetch the definition of this version; its tasks are not added"
     fi
   done <<<"$answer"
   for key in "${!definitions[@]}"; do
@@ -110,24 +110,24 @@ fetch_versions() { # NAME ADDRESS
   [[ -z $fetched ]] || select_tasks "$1"
 }
 
-# Sets `answer` to what tasks.jq makes of the first Marathon that answers with sense.
-ask_marathon() { # NAME
+# Sets `answer` to the output of tasks.jq for the first address that returns a valid response.
+poll_marathon() { # NAME
   local address
   for address in ${marathons[$1]}; do
     rm -f "$scratch/apps" "$scratch/tasks"
     if fetch "$address" /v2/apps "$scratch/apps" && fetch "$address" /v2/tasks "$scratch/tasks" &&
       select_tasks "$1" && fetch_versions "$1" "$address"; then
-      answered "$1" "$address"
-      note "$1" "$address answers"
+      prefer_address "$1" "$address"
+      log_once "$1" "connected to $address"
       return 0
     fi
   done
-  note "$1" "none of ${marathons[$1]// /, } answers with sense; servers stay as they are"
+  log_once "$1" "no valid response from ${marathons[$1]// /, }; servers are unchanged"
   return 1
 }
 
-# The one that answered is asked first the next time.
-answered() { # NAME ADDRESS
+# Moves a responsive address to the front of the list.
+prefer_address() { # NAME ADDRESS
   local address order=$2
   for address in ${marathons[$1]}; do
     [[ $address == "$2" ]] || order+=" $address"
@@ -137,25 +137,26 @@ answered() { # NAME ADDRESS
 
 # --- HAProxy -----------------------------------------------------------------------------------------------
 
-ask() { printf '%s\n' "$1" | timeout 5 socat -t 5 - "UNIX-CONNECT:$socket"; }
+admin_command() { printf '%s\n' "$1" | timeout 5 socat -t 5 - "UNIX-CONNECT:$socket"; }
 
-# tell BACKEND SLOT WORDS: HAProxy answers nothing, or what it changed; anything else is a complaint.
-tell() {
-  local said_back
-  said_back=$(ask "set server $1/$2 $3") || return 1
-  case ${said_back//$'\n'/} in
+# set_server BACKEND SLOT ARGUMENTS: on success, HAProxy's reply is empty or describes the change. Other replies are
+# errors.
+set_server() {
+  local reply
+  reply=$(admin_command "set server $1/$2 $3") || return 1
+  case ${reply//$'\n'/} in
     '' | *' changed from '* | 'no need to change'*) ;;
-    *) say "$1/$2 $3: $said_back" && return 1 ;;
+    *) log "$1/$2 $3: $reply" && return 1 ;;
   esac
 }
 
-# The slots of the backend, by name.
+# The slots of the current backend, by name.
 declare -A slot_address=() slot_state=() slot_sessions=()
 read_slots() { # BACKEND COUNT
   local -a f
   local name text
   slot_address=() slot_state=() slot_sessions=()
-  text=$(ask "show servers state $1") || return 1
+  text=$(admin_command "show servers state $1") || return 1
   while read -r -a f; do
     if [[ ${f[3]-} == task[0-9]* ]] && ((${f[3]#task} <= $2)); then
       name=${f[3]}
@@ -164,22 +165,22 @@ read_slots() { # BACKEND COUNT
     fi
   done <<<"$text"
   ((${#slot_state[@]} > 0)) || return 1
-  text=$(ask "show stat $1 4 -1") || return 1
+  text=$(admin_command "show stat $1 4 -1") || return 1
   while IFS=, read -r -a f; do
     [[ ${f[1]-} != task* ]] || slot_sessions[${f[1]}]=${f[4]}
   done <<<"$text"
 }
 
-# Bits as HAProxy numbers them: 1 maintenance, 8 drain, both by command.
+# Decodes srv_admin_state: bit 1 is forced maintenance, and bit 8 is forced drain.
 admin_state() {
   if (($1 & 1)); then echo maint; elif (($1 & 8)); then echo drain; else echo ready; fi
 }
 
 changed=''
 
-# Compares what is with what should be. `wanted` maps addresses to ready or unknown. What comes is placed before what
-# goes is drained, so that the backend is not empty in between.
-declare -A wanted=() placed=()
+# Reconciles the slots with `desired`, which maps addresses to `ready` or `unknown`. New tasks are added before old ones
+# are drained, so that the backend is never empty.
+declare -A desired=() placed=()
 apply() { # BACKEND COUNT
   placed=()
   read_slots "$1" "$2" || return 1
@@ -189,22 +190,22 @@ apply() { # BACKEND COUNT
   place_new "$1" 'maint drain'
 }
 
-# Slots whose task is still wanted.
+# Keeps the slots whose tasks are still desired.
 keep_placed() { # BACKEND
   local name address
   for name in $(slot_names); do
     address=${slot_address[$name]}
-    [[ ${slot_state[$name]} != maint && -n ${wanted[$address]-} && -z ${placed[$address]-} ]] || continue
-    [[ ${slot_state[$name]} == ready || ${wanted[$address]} == ready ]] || continue
+    [[ ${slot_state[$name]} != maint && -n ${desired[$address]-} && -z ${placed[$address]-} ]] || continue
+    [[ ${slot_state[$name]} == ready || ${desired[$address]} == ready ]] || continue
     placed[$address]=$name
-    if [[ ${slot_state[$name]} == drain ]]; then change "$1" "$name" "state ready" "$address is back"; fi
+    if [[ ${slot_state[$name]} == drain ]]; then change "$1" "$name" "state ready" "$address is enabled again"; fi
   done
 }
 
 place_new() { # BACKEND STATES
   local address
-  for address in "${!wanted[@]}"; do
-    if [[ -z ${placed[$address]-} && ${wanted[$address]} == ready ]]; then place "$1" "$address" "$2"; fi
+  for address in "${!desired[@]}"; do
+    if [[ -z ${placed[$address]-} && ${desired[$address]} == ready ]]; then place "$1" "$address" "$2"; fi
   done
 }
 
@@ -218,27 +219,27 @@ retire_others() { # BACKEND
 slot_names() { printf '%s\n' "${!slot_state[@]}" | sort -V; }
 
 change() { # BACKEND SLOT WORDS SENTENCE
-  tell "$1" "$2" "$3" || return 0
+  set_server "$1" "$2" "$3" || return 0
   changed=yes
-  say "$1/$2: $4"
+  log "$1/$2: $4"
 }
 
 retire() { # BACKEND SLOT ADDRESS
   case ${slot_state[$2]} in
     ready)
-      change "$1" "$2" "state drain" "$3 is going: no new requests"
+      change "$1" "$2" "state drain" "$3 is draining"
       slot_state[$2]=drain
       ;;
     drain)
       if [[ ${slot_sessions[$2]-0} == 0 ]]; then
-        change "$1" "$2" "state maint" "$3 is gone"
+        change "$1" "$2" "state maint" "$3 is removed"
         slot_state[$2]=maint
       fi
       ;;
   esac
 }
 
-# A free slot; or one that still drains: its connections stay, and only what comes anew goes elsewhere.
+# Prints a slot in one of STATES. Reusing a draining slot is safe: its open connections stay with the old task.
 free_slot() { # STATES
   local state name
   for state in $1; do
@@ -255,19 +256,19 @@ place() { # BACKEND ADDRESS STATES
   local name
   name=$(free_slot "$3")
   if [[ -z $name ]]; then
-    [[ $3 == maint ]] || note "$1" "no slot is free for $2: raise \`slots\` of the route"
+    [[ $3 == maint ]] || log_once "$1" "no free slot for $2; increase \`slots\` of the route"
     return
   fi
-  # Through maintenance, so that no connection that is kept open for reuse leads to the earlier task.
-  if [[ ${slot_state[$name]} == drain ]]; then tell "$1" "$name" "state maint" || return 0; fi
-  tell "$1" "$name" "addr ${2%:*} port ${2##*:}" || return 0
-  change "$1" "$name" "state ready" "$2 gets requests"
+  # Going through maintenance closes idle connections to the previous task, which would otherwise be reused.
+  if [[ ${slot_state[$name]} == drain ]]; then set_server "$1" "$name" "state maint" || return 0; fi
+  set_server "$1" "$name" "addr ${2%:*} port ${2##*:}" || return 0
+  change "$1" "$name" "state ready" "$2 is enabled"
   slot_state[$name]=ready slot_address[$name]=$2 placed[$2]=$name
 }
 
-# --- one round ---------------------------------------------------------------------------------------------
+# --- Polling ---
 
-# The address of a machine: from the table, itself when it is one, or looked up.
+# Prints the address of a host, from the table, from the argument itself or from the resolver.
 resolve() {
   local found
   if [[ -n ${address_of[$1]-} ]]; then
@@ -282,50 +283,50 @@ resolve() {
   fi
 }
 
-# Sets `wanted` from the lines of one backend; fails when the servers should stay as they are.
-read_wanted() { # BACKEND
+# Sets `desired` from the lines for one backend. Fails if the servers should be left unchanged.
+read_desired() { # BACKEND
   local backend word host port state address lost=''
-  wanted=()
+  desired=()
   while read -r backend word host port state; do
     [[ $backend == "$1" ]] || continue
     case $word in
-      keep) note "$1" "$host $port $state; servers stay as they are" && return 1 ;;
+      keep) log_once "$1" "$host $port $state; servers are unchanged" && return 1 ;;
       task)
         if address=$(resolve "$host"); then
-          wanted[$address:$port]=$state
+          desired[$address:$port]=$state
         else
-          note "machine $host" "has no address"
+          log_once "host $host" "cannot be resolved"
           lost=yes
         fi
         ;;
-      lacks) note "$1 $host" "tasks of this version have no reachable port $port and get no requests" ;;
+      lacks) log_once "$1 $host" "tasks of this version have no reachable port $port and receive no requests" ;;
       is) lost=${lost:-no} ;;
     esac
   done <<<"$answer"
-  # Without the addresses of its machines an app would look as if it had no tasks.
-  [[ $lost == no ]] || ((${#wanted[@]} > 0))
+  # If no host could be resolved, the app would wrongly appear to have no tasks.
+  [[ $lost == no ]] || ((${#desired[@]} > 0))
 }
 
-round() {
+poll() {
   local name app
   changed=''
   for name in "${!marathons[@]}"; do
-    ask_marathon "$name" || continue
+    poll_marathon "$name" || continue
     for app in "${apps[@]}"; do
-      if grep -q "^${app% *} " <<<"$answer" && read_wanted "${app% *}"; then
-        apply "${app% *}" "${app##* }" || note "${app% *}" "HAProxy does not answer"
+      if grep -q "^${app% *} " <<<"$answer" && read_desired "${app% *}"; then
+        apply "${app% *}" "${app##* }" || log_once "${app% *}" "HAProxy is not responding"
       fi
     done
   done
-  [[ -z $changed ]] || remember
+  [[ -z $changed ]] || save_state
 }
 
-# Kept for the next start, whether or not Marathon is there then.
-remember() {
-  if ! { ask 'show servers state' >"$memory.new" && mv "$memory.new" "$memory"; }; then say "cannot write $memory"; fi
+# Saves the server state, so that HAProxy can start while Marathon is down.
+save_state() {
+  if ! { admin_command 'show servers state' >"$state_file.new" && mv "$state_file.new" "$state_file"; }; then log "cannot write $state_file"; fi
 }
 
-# --- the command -------------------------------------------------------------------------------------------
+# --- Command line ---
 
 once=''
 case ${1-} in
@@ -337,17 +338,17 @@ case ${1-} in
   --once) once=yes && shift ;;
 esac
 (($# == 3)) || {
-  say "usage: haproxy-refresh [--once] TABLE SOCKET MEMORY | --check TABLE"
+  log "usage: haproxy-refresh [--once] TABLE SOCKET STATE | --check TABLE"
   exit 1
 }
-table=$1 socket=$2 memory=$3
+table=$1 socket=$2 state_file=$3
 read_table
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 trap 'exit 0' TERM INT
 while :; do
-  round
+  poll
   [[ -z $once ]] || break
-  sleep "$pause" &
+  sleep "$interval" &
   wait "$!"
 done

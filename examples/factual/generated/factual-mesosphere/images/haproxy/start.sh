@@ -1,26 +1,25 @@
 #!/bin/bash
-# Entry point of the HAProxy image: runs HAProxy as master and worker, and the refresher beside it.
+# Entry point of the HAProxy image. Runs HAProxy in master-worker mode, together with haproxy-refresh.
 #
-#   haproxy-start             runs until it is told to stop
-#   haproxy-start check       0 when the files could be run with; says what is wrong otherwise
-#   haproxy-start check --running
-#                             0 as soon as the running process works with the files that lie there
-#   haproxy-start health      0 while the process answers
+#   haproxy-start                   Run until stopped
+#   haproxy-start check             Validate the configuration files
+#   haproxy-start check --running   Wait until the running process has loaded the current files
+#   haproxy-start health            Exit with status 0 if a worker responds
 #
-#   /etc/haproxy/herd/NAME.cfg    the configuration; exactly one
-#   /etc/haproxy/herd/NAME.apps   what the refresher fills; may be missing
-#   /run/secrets/NAME             certificates, and files of `user:hash` lines for `http_auth(NAME)`
-#   /var/lib/haproxy              remembers the servers of apps; best a volume
+#   /etc/haproxy/herd/NAME.cfg      The configuration; there must be exactly one
+#   /etc/haproxy/herd/NAME.apps     The app table for haproxy-refresh; optional
+#   /run/secrets/NAME               Certificates, and files of `user:hash` lines for `http_auth(NAME)`
+#   /var/lib/haproxy                Saved server state; should be a volume
 #
-# SIGUSR2 reads the files again without losing a connection; when they are wrong, what runs goes on. SIGTERM ends
-# when the last request has been answered, or after HAPROXY_STOP_SECONDS (50).
+# SIGUSR2 reloads the files without dropping connections. If they are invalid, the previous configuration stays active.
+# SIGTERM stops gracefully, after the last request or after HAPROXY_STOP_SECONDS (default: 50).
 #
-# HAPROXY_MARATHON_CREDENTIALS names a file `user:password` for Marathon; HAPROXY_REFRESH_SECONDS (2) is how often it
-# is asked.
+# HAPROXY_MARATHON_CREDENTIALS names a file that contains `user:password` for Marathon. HAPROXY_REFRESH_SECONDS is the
+# polling interval (default: 2).
 set -euo pipefail
 export LC_ALL=C
 
-# Where things are; other places are for tests.
+# Paths. The overrides are for tests.
 readonly config_directory=${HAPROXY_CONFIG_DIRECTORY:-/etc/haproxy/herd}
 readonly secrets=${HAPROXY_SECRETS:-/run/secrets}
 readonly run=${HAPROXY_RUN:-/run/haproxy}
@@ -29,25 +28,25 @@ readonly library=${HAPROXY_LIBRARY:-/usr/local/lib}
 readonly refresher=${HAPROXY_REFRESHER:-/usr/local/bin/haproxy-refresh}
 readonly account=haproxy
 
-say() { printf 'haproxy-start: %s\n' "$*" >&2; }
+log() { printf 'haproxy-start: %s\n' "$*" >&2; }
 
-refuse() {
-  say "$*"
+die() {
+  log "$*"
   exit 1
 }
 
 config=''
 find_config() {
   local -a found=("$config_directory"/*.cfg)
-  [[ -f ${found[0]} ]] || refuse "there is no configuration in $config_directory"
-  ((${#found[@]} == 1)) || refuse "there are several configurations in $config_directory: ${found[*]##*/}"
+  [[ -f ${found[0]} ]] || die "no configuration found in $config_directory"
+  ((${#found[@]} == 1)) || die "more than one configuration found in $config_directory: ${found[*]##*/}"
   config=${found[0]}
 }
 
-# --- users -------------------------------------------------------------------------------------------------
+# --- User lists ---
 
-# user_lists FILE: for each list of users that the configuration asks for, one section made from its secret. The hashes
-# go from file to file; no tree and no command line ever has them.
+# user_lists FILE: writes a `userlist` section for each list that the configuration refers to, from the secret of that
+# name. The hashes never appear in the generated directory or on a command line.
 user_lists() {
   local name
   : >"$1"
@@ -57,43 +56,43 @@ user_lists() {
   done < <(grep -o 'http_auth([A-Za-z0-9_.:-]*)' "$config" | sed 's/^http_auth(//; s/)$//' | sort -u)
 }
 
-# What crypt(3) knows, so what HAProxy can compare with: SHA-512, SHA-256, yescrypt, bcrypt. Of MD5 and DES, nothing.
-# shellcheck disable=SC2016 # these `$` are of the hash
+# The crypt(3) hashes that are accepted: SHA-512, SHA-256, yescrypt and bcrypt. MD5 and DES are rejected.
+# shellcheck disable=SC2016 # each `$` is literal
 readonly known_hash='^\$(5|6|y|2[aby])\$[A-Za-z0-9./$,=+-]+$'
 
 user_list() {
   local file=$secrets/$1 user hash number=0
-  [[ -f $file && -r $file ]] || refuse "the file of users $file is missing"
+  [[ -f $file && -r $file ]] || die "the user list $file is missing"
   printf 'userlist %s\n' "$1"
   while IFS=: read -r user hash || [[ -n $user ]]; do
     number=$((number + 1))
     hash=${hash%$'\r'}
     [[ -n $user && $user != '#'* ]] || continue
     [[ $user =~ ^[A-Za-z0-9][A-Za-z0-9._@+-]*$ ]] ||
-      refuse "line $number of $file: the name of a user holds letters, digits and . _ @ + -"
+      die "line $number of $file: a user name may contain only letters, digits and . _ @ + -"
     [[ $hash =~ $known_hash ]] ||
-      refuse "line $number of $file: the password of $user is not hashed in a form that works here: use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} are Apache's own)"
+      die "line $number of $file: unsupported password hash for $user; use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} work only in Apache)"
     printf '  user %s password %s\n' "$user" "$hash"
   done <"$file"
 }
 
-# --- the running process -----------------------------------------------------------------------------------
+# --- The running process ---
 
-ask() { printf '%s\n' "$1" | timeout 5 socat -t 5 - "UNIX-CONNECT:$run/admin.sock"; }
-worker() { ask 'show info' 2>/dev/null | sed -n 's/^Pid: //p'; }
+admin_command() { printf '%s\n' "$1" | timeout 5 socat -t 5 - "UNIX-CONNECT:$run/admin.sock"; }
+worker() { admin_command 'show info' 2>/dev/null | sed -n 's/^Pid: //p'; }
 
-# Everything that the process reads, as one number.
+# Prints one digest of all configuration files and secrets.
 files_digest() {
   local -a files=()
   mapfile -d '' -t files < <(find -L "$config_directory" "$secrets" -type f -print0 2>/dev/null | sort -z)
   sha256sum -- "${files[@]}" | sha256sum | cut -d ' ' -f 1
 }
 
-# Remembers which servers there are, and how they were. A port in such a file would win over that in a changed
-# configuration, so only what the configuration still says is kept.
+# Writes the server state file. A port in that file overrides the configuration, so only the servers that still match
+# the configuration are kept.
 save_state() {
   local dump
-  dump=$(ask 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
+  dump=$(admin_command 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
   awk -v fresh="$1" -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
@@ -101,13 +100,13 @@ save_state() {
   rm -f "$run/dump"
 }
 
-# --- commands ----------------------------------------------------------------------------------------------
+# --- Commands ---
 
 check() {
   local scratch status=0
   find_config
   scratch=$(mktemp -d)
-  # shellcheck disable=SC2064 # the name is known now
+  # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -rf '$scratch'" EXIT
   user_lists "$scratch/users.cfg"
   printf 'global\n' >>"$scratch/users.cfg"
@@ -116,30 +115,30 @@ check() {
   return "$status"
 }
 
-# Waits for the end of a reload; the process that runs as number 1 writes what came of it.
+# Waits for a reload to finish. PID 1 writes the result to $run/loaded.
 check_running() {
-  local wanted tries result=''
-  wanted=$(files_digest)
+  local expected tries result=''
+  expected=$(files_digest)
   for ((tries = 0; tries < 300; ++tries)); do
     read -r result <"$run/loaded" || true
     case $result in
-      "$wanted running") return 0 ;;
-      "$wanted refused") break ;;
+      "$expected running") return 0 ;;
+      "$expected refused") break ;;
     esac
     sleep 0.1
   done
-  say "the process does not run with the files in $config_directory: ${result:-it has not started}"
+  log "HAProxy has not loaded the files in $config_directory: ${result:-it has not started}"
   grep -F '[ALERT]' "$run/complaints" >&2 || true
   return 1
 }
 
-health() { [[ -n $(worker) ]] || refuse "no worker answers"; }
+health() { [[ -n $(worker) ]] || die "no worker is responding"; }
 
 master=''
 refresher_pid=''
 stopping=''
 
-# Complaints are kept for `check --running`, too: in the log they are lost among the requests.
+# Starts HAProxy. Its errors are also saved for `check --running`, because they are hard to find in the request log.
 start_master() {
   export HERD_RUN=$run
   exec 3> >(exec tee -a "$run/complaints" >&2)
@@ -147,7 +146,7 @@ start_master() {
   master=$!
 }
 
-# As the user that the workers have: what Marathon answers is nobody's we know.
+# Starts haproxy-refresh as the unprivileged user, because Marathon's responses are untrusted.
 start_refresher() {
   [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
   refresher_pid=''
@@ -159,7 +158,7 @@ start_refresher() {
   refresher_pid=$!
 }
 
-# await_worker OLD: 0 when another worker than OLD answers, 1 when the master gave up or none came.
+# await_worker OLD: returns 0 once a worker other than OLD responds, and 1 if the master fails or the wait times out.
 await_worker() {
   local tries now
   for ((tries = 0; tries < 150; ++tries)); do
@@ -197,7 +196,7 @@ reload() {
     mv "$run/users.new" "$run/users.cfg"
     save_state ''
     : >"$run/complaints"
-    kill -USR2 "$master" 2>/dev/null || return 0 # told to stop meanwhile, and has
+    kill -USR2 "$master" 2>/dev/null || return 0 # the master has stopped in the meantime
     if await_worker "$old"; then
       record "$digest" running
       start_refresher
@@ -205,14 +204,14 @@ reload() {
     fi
   fi
   [[ -z $stopping ]] || return 0
-  say "the files are not what HAProxy takes: it goes on with those before"
+  log "HAProxy rejected the new files and keeps the previous configuration"
   record "$digest" refused
 }
 
 stop() {
   stopping=yes
   [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
-  # No new connections; it ends with the last one. Said again, since HAProxy hears nothing while it starts anew.
+  # Stop gracefully. The signal is repeated, because HAProxy ignores it during a reload.
   (while kill -USR1 "$master"; do sleep 1; done) 2>/dev/null &
   (sleep "${HAPROXY_STOP_SECONDS:-50}" && kill -TERM "$master") 2>/dev/null &
 }
@@ -227,7 +226,7 @@ prepare_directories() {
 main() {
   find_config
   prepare_directories
-  # An extra `global` keeps the file from being empty, which HAProxy would not take.
+  # HAProxy rejects an empty file, so add a `global` section.
   user_lists "$run/users.cfg"
   printf 'global\n' >>"$run/users.cfg"
   save_state yes
@@ -236,7 +235,7 @@ main() {
   trap 'wake=reload' USR2
   trap stop TERM INT USR1
   start_master
-  await_worker '' || refuse "HAProxy did not start"
+  await_worker '' || die "HAProxy did not start"
   record "$digest" running
   start_refresher
   while :; do
@@ -249,19 +248,19 @@ main() {
     fi
     kill -0 "$master" 2>/dev/null || break
     if [[ -z $stopping && -n $refresher_pid ]] && ! kill -0 "$refresher_pid" 2>/dev/null; then
-      say "the refresher ended; another one is started"
+      log "haproxy-refresh exited; restarting it"
       sleep 1
       start_refresher
     fi
   done
   wait "$master" || code=$?
   [[ -z $stopping ]] || exit 0
-  refuse "HAProxy ended with $code"
+  die "HAProxy exited with status $code"
 }
 
 case "${1-}" in
   '') main ;;
   check) if [[ ${2-} == --running ]]; then check_running; else check; fi ;;
   health) health ;;
-  *) refuse "there is no command $(printf %q "$1"): check, check --running, health" ;;
+  *) die "unknown command $(printf %q "$1"); expected check, check --running or health" ;;
 esac

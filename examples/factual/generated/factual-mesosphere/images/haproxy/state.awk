@@ -1,11 +1,10 @@
-# Makes a server-state file for the configuration (first file) from a dump of `show servers state` (second file).
+# Creates a server state file from the configuration (first file) and a dump of `show servers state` (second file).
 #
-# - A server is taken over only where the configuration still says the same address: HAProxy would otherwise take the
-#   port from here.
-# - Slots (`server-template task ...`) are taken over when they have an address.
-# - Servers of which only the leader passes are down until their first check, unless they were seen before: otherwise
-#   each of them would count as working after a start, and get requests.
-# fresh = "yes" when HAProxy has only now been started: then nothing is known about servers but the slots.
+# - A static server is kept only if its address is unchanged, because the state file would override the configured port.
+# - A slot (`server-template task ...`) is kept if it has an address.
+# - An unseen server of a leader-only backend starts as down, so that it receives no requests before its first check.
+#
+# fresh is "yes" on a cold start. Only the slots are kept then.
 
 FNR == 1 { ++file }
 

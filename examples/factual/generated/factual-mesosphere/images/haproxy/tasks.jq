@@ -1,17 +1,16 @@
-# From Marathon's answers to /v2/apps ($apps) and /v2/tasks ($tasks), for each app of the table ($table) that $marathon
-# launches: its tasks that may get requests. One line each:
+# Selects the tasks that may receive requests. The inputs are Marathon's responses to /v2/apps ($apps) and /v2/tasks
+# ($tasks), and the apps in $table that belong to $marathon. Output lines:
 #
-#   BACKEND keep REASON           nothing is known that could be acted on: the servers stay as they are
-#   BACKEND is                    what follows is all there is
-#   BACKEND task HOST PORT ready
-#   BACKEND task HOST PORT unknown   not checked yet, as after another Marathon took over: stays if it is there, and
-#                                    is not added
-#   BACKEND lacks VERSION PORT    a task of this version has no reachable port of that name
-#   @version APP-ID VERSION       a task needs this definition, which the caller should supply in $versions
+#   BACKEND keep REASON              The data is unreliable, so the servers are left unchanged
+#   BACKEND is                       The following task list is complete
+#   BACKEND task HOST PORT ready     The task is healthy
+#   BACKEND task HOST PORT unknown   No health result yet, such as after a Marathon failover: keep, but do not add
+#   BACKEND lacks VERSION PORT       A task of this version has no reachable port of that name
+#   @version APP-ID VERSION          A task needs this definition, which the caller should supply in $versions
 #
 # A task lists port numbers without names, so the name is looked up in the definition of the task's own version.
 #
-# Fails when the answers are not what Marathon says.
+# Fails if the responses do not have Marathon's format.
 
 def one($list; $name):
   if ($list | length) == 1 and ($list[0] | type) == "object" and ($list[0][$name] | type) == "array"
@@ -21,7 +20,7 @@ def is_host: type == "string" and test("\\A[A-Za-z0-9][A-Za-z0-9.-]{0,252}\\z");
 def is_version: type == "string" and test("\\A[A-Za-z0-9][A-Za-z0-9:.+-]{0,63}\\z");
 def is_port: type == "number" and . == floor and . >= 1 and . <= 65535;
 
-# A task of an app without checks is as good as it says it is running.
+# Returns the health of a task. A running task of an app without health checks is ready.
 def health($checks):
   (.healthCheckResults // [] | map(select(type == "object"))) as $results
   | if $checks == 0 then "ready"
@@ -77,9 +76,9 @@ def lines($row; $all_apps; $all_tasks):
   ($row[1]) as $backend | ($row[3]) as $id
   | [$all_apps[] | select(type == "object" and .id == $id)][0] as $app
   | [$all_tasks[] | select(is_running($id))] as $tasks
-  | if ($all_apps | length) == 0 then "\($backend) keep Marathon knows no app at all"
+  | if ($all_apps | length) == 0 then "\($backend) keep Marathon lists no apps"
     elif $app != null and ($app.tasksRunning // 0 | type == "number" and . > 0) and ($tasks | length) == 0
-    then "\($backend) keep Marathon says that tasks run and lists none"
+    then "\($backend) keep Marathon reports running tasks but lists none"
     else "\($backend) is", ($tasks[] | task_lines($backend; $app; $row[4])) end;
 
 one($apps; "apps") as $all_apps

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Passes while this Marathon answers; a follower asks the leader, so it also says whether there is one.
+# Health check: succeeds if Marathon responds. A follower proxies the request, so this also requires a leader.
 set -euo pipefail
 
 exec 3<>"/dev/tcp/127.0.0.1/${MARATHON_HTTP_PORT:-8080}"

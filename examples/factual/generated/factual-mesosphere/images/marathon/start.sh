@@ -1,36 +1,36 @@
 #!/bin/bash
-# Entry point of the Marathon image: refuses settings that Marathon would take and come to grief over, then becomes
-# Marathon. Each variable MARATHON_FLAG becomes the flag --flag; its value stays one word, whatever it holds.
+# Entry point of the Marathon image. Rejects settings that Marathon accepts but cannot work with, and executes Marathon.
+# Each variable MARATHON_FLAG is passed as --flag, with its value as a single argument.
 #
-#   MARATHON_MASTER, MARATHON_ZK      where the masters are, and where Marathon keeps its state: zk://host:port,.../path
-#   MARATHON_HOSTNAME                 the machine's name, under which the other Marathons find this one
-#   MARATHON_HTTP_PORT                what it listens on
+#   MARATHON_MASTER     Address of the Mesos masters: zk://host:port,.../path
+#   MARATHON_ZK         Location of Marathon's state: zk://host:port,.../path
+#   MARATHON_HOSTNAME   Host name at which other Marathon instances reach this one
+#   MARATHON_HTTP_PORT  Listening port
 #   LIBPROCESS_ADVERTISE_IP, LIBPROCESS_ADVERTISE_PORT
-#                                     what Mesos reaches it under: the machine's, since a container has an address of
-#                                     its own
+#                       Address at which Mesos reaches this instance: the host's, not the container's
 set -euo pipefail
 export LC_ALL=C
 
-refuse() {
+die() {
   printf 'marathon: %s\n' "$*" >&2
   exit 1
 }
 
-require_zk() { # name, value
-  [[ $2 == zk://*/?* ]] || refuse "$1 is $(printf %q "$2"); it must be zk://host:port,.../path"
+require_zk() { # NAME VALUE
+  [[ $2 == zk://*/?* ]] || die "$1 is $(printf %q "$2"); it must be zk://host:port,.../path"
 }
 
-require_port() { # name, value
+require_port() { # NAME VALUE
   if [[ ! $2 =~ ^[1-9][0-9]{0,4}$ ]] || (($2 > 65535)); then
-    refuse "$1 is $(printf %q "$2"); it must be a port"
+    die "$1 is $(printf %q "$2"); it must be a port"
   fi
 }
 
-# A container's own address, a loopback address or 0.0.0.0 would be told to the master, which then reaches nothing.
-require_address() { # name, value
-  [[ $2 =~ ^([0-9]{1,3}\.){3}[0-9]{1,3}$ ]] || refuse "$1 is $(printf %q "$2"); it must be an IPv4 address"
+# Rejects loopback and wildcard addresses, which the master could not connect to.
+require_address() { # NAME VALUE
+  [[ $2 =~ ^([0-9]{1,3}\.){3}[0-9]{1,3}$ ]] || die "$1 is $(printf %q "$2"); it must be an IPv4 address"
   case $2 in
-    0.* | 127.*) refuse "$1 is $2, which no other machine can reach" ;;
+    0.* | 127.*) die "$1 is $2, which no other machine can reach" ;;
   esac
 }
 
@@ -46,8 +46,8 @@ flags=()
 while IFS= read -r name; do
   flag=${name#MARATHON_}
   flags+=("--${flag,,}" "${!name}")
-  unset "$name" # Marathon would read it a second time
+  unset "$name" # otherwise Marathon would receive the setting twice
 done < <(compgen -e MARATHON_ | LC_ALL=C sort)
 
-# Becomes process 1 of the container, so that docker's SIGTERM reaches it.
+# Run Marathon as PID 1, so that it receives Docker's SIGTERM.
 exec /opt/marathon/bin/marathon "${flags[@]}"

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Passes while this master answers, elected or not.
+# Health check: succeeds if this master responds, whether or not it is the leader.
 set -euo pipefail
 
 address=${MESOS_IP:-0.0.0.0}

@@ -1,19 +1,19 @@
 #!/usr/bin/perl
-# Who belongs to the ensemble: one change after the other, each only while every member that stays serves.
+# Changes the membership of the ensemble, one server at a time and only while all remaining members are serving.
 #
-#   zookeeper-members WANTED plan     says what is to be done; WANTED is 1@zk1,2@zk2,4@zk5
-#   zookeeper-members WANTED apply    does it, inside the container of a member
+#   zookeeper-members DESIRED plan       Show the changes. DESIRED has the form 1@zk1,2@zk2,4@zk5
+#   zookeeper-members DESIRED apply      Apply them. Must run in the container of a member
 #
-# For the start of server N, the list that it begins with:
+# These commands print the initial member list for server N at startup:
 #
-#   zookeeper-members WANTED first N    on an empty disk
-#   zookeeper-members WANTED again N    when the last list that it saw does not name it
-#   zookeeper-members WANTED earlier N  when it has data from before there was such a list
+#   zookeeper-members DESIRED first N    The disk is empty
+#   zookeeper-members DESIRED again N    The stored list does not contain server N
+#   zookeeper-members DESIRED earlier N  The data predates dynamic configuration
 #
-# A newcomer has to run before it is added. It does not vote until then, so nobody waits for it and nothing is lost when
-# it fails half-way. Who leaves is taken out of the ensemble first, and stopped afterwards (--leave of its script).
+# A new server must be running before it is added. Until then it is an observer, so its failure does not affect the
+# quorum. A departing server is removed from the ensemble first and stopped afterwards, with --leave.
 #
-# Exit codes: 0 as wanted, 1 failed, 2 wrong usage, 3 something has to happen first. A line says what.
+# Exit status: 0 success, 1 failure, 2 usage error, 3 another step is required first. The reason is printed.
 use strict;
 use warnings;
 use IO::Socket::INET;
@@ -21,33 +21,35 @@ use IO::Socket::INET;
 require '/usr/local/lib/zookeeper-client.pl';
 
 $| = 1;
-my ($wanted, $what, $own) = @ARGV;
-my %wanted = map { /^(\d+)\@([A-Za-z0-9.-]+)$/ ? ($1, $2) : () } split /,/, $wanted // '';
-if (!%wanted || ($what // '') !~ /^(plan|apply|first|again|earlier)$/) {
-    print "zookeeper-members: see the first lines of $0\n";
+my ($desired, $operation, $own) = @ARGV;
+my %desired = map { /^(\d+)\@([A-Za-z0-9.-]+)$/ ? ($1, $2) : () } split /,/, $desired // '';
+if (!%desired || ($operation // '') !~ /^(plan|apply|first|again|earlier)$/) {
+    print "zookeeper-members: invalid arguments; see the header of $0\n";
     exit 2;
 }
 
-my @others = grep { $_ ne ($own // '') } sort keys %wanted;
+my @others = grep { $_ ne ($own // '') } sort keys %desired;
 
-my $locked;    # set while no change is half-done: then the lock goes back however this ends
-sub stop_with { my $code = shift; print "@_\n"; eval { delete_node('/herd/lock') } if $locked; exit $code }
+my $locked;    # set while the lock is held, so that every exit releases it
+sub exit_with { my $code = shift; print "@_\n"; eval { delete_node('/herd/lock') } if $locked; exit $code }
 
-# The same on each member, as the ports of its service are.
+# All members use the same ports.
 my ($client, $peer, $election) = ($ENV{PORT_CLIENT} // 2181, $ENV{PORT_PEER} // 2888, $ENV{PORT_ELECTION} // 3888);
 
 sub server_line { my ($id, $name, $role) = @_; "server.$id=$name:$peer:$election:$role;$client" }
-sub line_of { my ($id, $role) = @_; server_line($id, $wanted{$id}, $role) }
+sub line_of { my ($id, $role) = @_; server_line($id, $desired{$id}, $role) }
 
-# --- the first start ---
+# --- Bootstrapping ---
 #
-# An empty server must not count votes by a list of its own while those with the data are away: they would come back and
-# be a second ensemble. So a new one begins when all of its servers have met, all of them empty.
+# An empty server must not form a quorum from its own list while the servers that have data are down, because they would
+# come back as a second ensemble. A new ensemble therefore starts only after all of its servers have confirmed to each
+# other that they are empty.
 #
-# Who answers "empty" has noted the caller before. So a server that all have answered may go: they all know of it. Who still
-# searches then finds a ZooKeeper without a quorum in its place, and knows that it was empty.
+# A server records each caller before it replies "empty". A server that has all replies may thus start, because all
+# others know about it. A server that is still waiting then finds a ZooKeeper without a quorum on that port, and knows
+# from its record that it was empty.
 
-my $met = '/run/zookeeper/met';    # .N: server N has called, and is empty
+my $empty_marker = '/run/zookeeper/met';    # the file with suffix .N records that server N is empty
 
 sub receive_from {
     my ($socket, $seconds) = @_;
@@ -55,149 +57,150 @@ sub receive_from {
     return <$socket> // '';
 }
 
-# Runs beside the search, on the port of the clients.
-sub greet {
-    my $door = IO::Socket::INET->new(LocalPort => $client, Listen => 9, ReuseAddr => 1) or exit 1;
-    while (my $caller = $door->accept) {
-        if (receive_from($caller, 1) =~ /^empty (\d+)$/) { open my $note, '>', "$met.$1" }
+# Answers the handshakes of other servers on the client port. Runs in a child process.
+sub serve_handshakes {
+    my $listener = IO::Socket::INET->new(LocalPort => $client, Listen => 9, ReuseAddr => 1) or exit 1;
+    while (my $caller = $listener->accept) {
+        if (receive_from($caller, 1) =~ /^empty (\d+)$/) { open my $note, '>', "$empty_marker.$1" }
         print $caller "empty\n";
     }
 }
 
-sub answer_of {
+sub query_server {
     my ($id, $question) = @_;
-    my $socket = connect_to("$wanted{$id}:$client") or return '';
+    my $socket = connect_to("$desired{$id}:$client") or return '';
     print $socket $question;
     return receive_from($socket, 5);
 }
 
-sub has_met {
+sub confirmed_empty {
     my ($id) = @_;
-    return answer_of($id, "empty $own\n") eq "empty\n" || -e "$met.$id" && answer_of($id, 'srvr') =~ /ZooKeeper/;
+    return query_server($id, "empty $own\n") eq "empty\n" || -e "$empty_marker.$id" && query_server($id, 'srvr') =~ /ZooKeeper/;
 }
 
-# Prints the members that a serving one names; who is not among them comes as an observer, until it is added.
+# Prints the live member list, if a server is serving. This server is appended as an observer if it is not in the list.
 sub print_live_members {
-    open_session(map { "$wanted{$_}:$client" } @others) or return 0;
+    open_session(map { "$desired{$_}:$client" } @others) or return 0;
     my @members = members() or return 0;
     print server_line($_->{id}, $_->{name}, $_->{role}), "\n" for @members;
     print line_of($own, 'observer'), "\n" if !grep { $_->{id} eq $own } @members;
     return 1;
 }
 
-sub print_wanted { print line_of($_, 'participant'), "\n" for sort keys %wanted }
+sub print_desired { print line_of($_, 'participant'), "\n" for sort keys %desired }
 
 sub again {
     until (print_live_members()) { sleep 1 }
 }
 
-sub earlier { print_live_members() or print_wanted() }
+sub earlier { print_live_members() or print_desired() }
 
 sub first {
-    my ($said, %seen) = '';
-    unlink glob "$met.*";
-    $SIG{PIPE} = 'IGNORE';    # who is called or calls may have given up
-    my $greeter = fork // die "cannot fork\n";
-    if (!$greeter) { greet(); exit }
+    my ($logged, %seen) = '';
+    unlink glob "$empty_marker.*";
+    $SIG{PIPE} = 'IGNORE';    # a peer may have closed the connection
+    my $responder = fork // die "cannot fork\n";
+    if (!$responder) { serve_handshakes(); exit }
     my $found;
     until ($found = print_live_members()) {
-        my @missing = grep { !($seen{$_} ||= has_met($_)) } @others or last;
-        my $names = join ' ', map { $wanted{$_} } @missing;
-        print STDERR "zookeeper: a new ensemble begins when all of its servers are there; not yet: $names\n" if $names ne $said;
-        $said = $names;
+        my @missing = grep { !($seen{$_} ||= confirmed_empty($_)) } @others or last;
+        my $names = join ' ', map { $desired{$_} } @missing;
+        print STDERR "zookeeper: a new ensemble starts only when all of its servers are up; waiting for: $names\n" if $names ne $logged;
+        $logged = $names;
         sleep 1;
     }
-    kill 'KILL', $greeter;
-    waitpid $greeter, 0;
-    print_wanted() if !$found;
+    kill 'KILL', $responder;
+    waitpid $responder, 0;
+    print_desired() if !$found;
 }
 
-# --- changes ---
+# --- Membership changes ---
 
-# Additions first, so that there are never fewer members than before; the leader is the last to leave.
+# Returns the pending changes. Additions come first, so that the ensemble never shrinks unnecessarily, and the leader is
+# removed last.
 sub changes {
     my ($leader) = @_;
     my %live = map { $_->{id} => $_ } grep { $_->{role} eq 'participant' } members();
-    my @add  = map { {how => 'add', id => $_, name => $wanted{$_}} } grep { !$live{$_} } sort { $a <=> $b } keys %wanted;
-    my @out  = map { {how => 'remove', id => $_, name => $live{$_}{name}} } grep { !$wanted{$_} } sort { $a <=> $b } keys %live;
-    my @moved = grep { $live{$_} && $live{$_}{name} ne $wanted{$_} } keys %wanted;
-    stop_with(1, "server $_ is $live{$_}{name} in the ensemble, and $wanted{$_} is wanted: a number is never given away") for @moved;
+    my @add  = map { {how => 'add', id => $_, name => $desired{$_}} } grep { !$live{$_} } sort { $a <=> $b } keys %desired;
+    my @out  = map { {how => 'remove', id => $_, name => $live{$_}{name}} } grep { !$desired{$_} } sort { $a <=> $b } keys %live;
+    my @moved = grep { $live{$_} && $live{$_}{name} ne $desired{$_} } keys %desired;
+    exit_with(1, "server $_ is $live{$_}{name} in the ensemble, but is declared as $desired{$_}; a server ID cannot be reassigned") for @moved;
     return (@add, (grep { $_->{name} ne $leader } @out), (grep { $_->{name} eq $leader } @out));
 }
 
-# wait_until TEST: TEST says what is missing, or nothing.
+# wait_until TEST: polls TEST, which returns a problem or an empty string. Exits with status 3 after 60 seconds.
 sub wait_until {
     my ($test) = @_;
-    my $deadline = uptime() + 60;    # each look may take seconds itself
+    my $deadline = uptime() + 60;    # a single poll can take seconds
     my $reason;
     while (uptime() < $deadline) {
         $reason = eval { $test->() } // $@ or return;
         sleep 1;
     }
-    stop_with(3, "waited in vain: $reason");
+    exit_with(3, "timed out: $reason");
 }
 
-# One that runs as an observer has the data of the leader as soon as it serves.
-sub newcomer_problem {
+# Returns why a server cannot be added yet. An observer is in sync with the leader once it is serving.
+sub new_server_problem {
     my ($name) = @_;
-    return "this server does not know where $name is: run the script of the service here first" if !gethostbyname $name;
-    return measure("$name:$client")->{zk_server_state} ? '' : "$name does not serve yet: run the script of the service there first";
+    return "cannot resolve $name; run the service's script on this host first" if !gethostbyname $name;
+    return read_metrics("$name:$client")->{zk_server_state} ? '' : "$name is not serving yet; run the service's script on that host first";
 }
 
 sub change {
     my ($change) = @_;
     print "$change->{how} $change->{name} (server $change->{id})\n";
     if ($change->{how} eq 'add') {
-        my $problem = newcomer_problem($change->{name});
-        print "waiting: $problem\n" if $problem;    # after a change of leader it comes back by itself
-        wait_until(sub { newcomer_problem($change->{name}) });
+        my $problem = new_server_problem($change->{name});
+        print "waiting: $problem\n" if $problem;    # it reconnects by itself after a leader change
+        wait_until(sub { new_server_problem($change->{name}) });
         reconfigure(line_of($change->{id}, 'participant'), '');
     } else {
         reconfigure('', $change->{id});
     }
 }
 
-# A server knows its own password only, so changes go by way of the one in this container.
+# Opens a session with the local server, because only its password is available in this container.
 sub session {
-    open_session("127.0.0.1:$client") or return 'the server here has no quorum';
-    authenticate() if $what eq 'apply';
+    open_session("127.0.0.1:$client") or return 'the local server has no quorum';
+    authenticate() if $operation eq 'apply';
     return '';
 }
 
 my $lock = 'members of the ensemble';
 
-# Why nothing may be changed now, and who leads. Members that leave may be gone for good.
-sub look_at_those_who_stay {
-    my %stays = reverse %wanted;
+# Returns why the membership cannot be changed now, and the leader. Departing members are allowed to be down.
+sub check_remaining_members {
+    my %stays = reverse %desired;
     my %voter = voters();
-    return look_at_ensemble(grep { !$stays{$_} } keys %voter);
+    return check_ensemble(grep { !$stays{$_} } keys %voter);
 }
 
 sub apply {
     create_node('/herd', '');
     create_node('/herd/lock', $lock) or (get_node('/herd/lock') // '') eq $lock
-        or stop_with(3, 'a member is being replaced (' . get_node('/herd/lock') . ' has the roll lock): run me again later');
+        or exit_with(3, 'a member is being replaced (' . get_node('/herd/lock') . ' holds the rolling-update lock); try again later');
     $locked = 1;
     while (1) {
         my ($problem, $leader);
-        # The leader may change with the members: each step has a session of its own.
-        wait_until(sub { session() || do { ($problem, $leader) = look_at_those_who_stay(); $problem } });
+        # Each step opens a new session, because a change can trigger a leader election.
+        wait_until(sub { session() || do { ($problem, $leader) = check_remaining_members(); $problem } });
         my ($next) = changes($leader) or last;
-        # When the leader leaves, connections are cut before the answer comes: the next look says what was done.
+        # Removing the leader drops the connection before the reply. The next iteration reads the result.
         eval { change($next); 1 } or $@ eq "connection lost\n" or die $@;
         close_session();
     }
     delete_node('/herd/lock');
 }
 
-if (my $start = {first => \&first, again => \&again, earlier => \&earlier}->{$what}) {
+if (my $start = {first => \&first, again => \&again, earlier => \&earlier}->{$operation}) {
     $start->();
     exit 0;
 }
 my $problem = session();
-stop_with(3, $problem) if $problem;
-if ($what eq 'plan') {
+exit_with(3, $problem) if $problem;
+if ($operation eq 'plan') {
     print "$_->{how} $_->{name} (server $_->{id})\n" for changes('');
 } else {
-    eval { apply(); 1 } or stop_with(1, "ZooKeeper: $@");
+    eval { apply(); 1 } or exit_with(1, "ZooKeeper: $@");
 }

@@ -1,44 +1,45 @@
 #!/bin/bash
-# Entry point of the ZooKeeper image: writes zoo.cfg from the environment, then becomes the server.
+# Entry point of the ZooKeeper image. Writes zoo.cfg from the environment and executes the server.
 #
-#   ZK_SERVER_ID          this server's number, 1 to 255; must agree with /data/myid once that exists
-#   HOSTS                 all servers, separated by commas: `zk1,zk2,zk3`. A server's number is its place in
-#                         this list, or is written before it: `1@zk1,4@zk2,5@zk3`. Only a new ensemble is made from
-#                         it; afterwards zookeeper-members changes who belongs to it
-#   HOSTNAME              this server's name in HOSTS
-#   PORT_CLIENT, PORT_PEER, PORT_ELECTION  where it listens (2181, 2888, 3888)
-#   ZK_HEAP_MIB           size of the Java heap in MiB; absent: what Java takes by itself
-#   ZK_AUTOPURGE_INTERVAL hours between purges of old snapshots (24); the last three are always kept
+#   ZK_SERVER_ID           ID of this server, 1 to 255. Must match /data/myid if that file exists
+#   HOSTS                  All servers, comma-separated: `zk1,zk2,zk3`. A server's ID is its position in the list,
+#                          unless it is given explicitly: `1@zk1,4@zk2,5@zk3`. Used only to bootstrap a new
+#                          ensemble; zookeeper-members makes later changes
+#   HOSTNAME               Name of this server in HOSTS
+#   PORT_CLIENT, PORT_PEER, PORT_ELECTION
+#                          Listening ports (default: 2181, 2888, 3888)
+#   ZK_HEAP_MIB            Java heap size in MiB (default: chosen by the JVM)
+#   ZK_AUTOPURGE_INTERVAL  Hours between purges of old snapshots (default: 24). The last three are always kept
 #
-# /data holds the snapshots and myid, /data-log the transaction log. Both survive the container.
+# /data contains the snapshots and myid, and /data-log the transaction log. Both are volumes.
 set -euo pipefail
 export LC_ALL=C
 
-# ZooKeeper writes into this directory who belongs to the ensemble, after every change of that.
+# ZooKeeper writes the dynamic membership configuration to this directory after every change.
 readonly config=/data/conf/zoo.cfg
 
-refuse() {
+die() {
   printf 'zookeeper: %s\n' "$*" >&2
   exit 1
 }
 
-require_number() { # name, value, least, most
+require_number() { # NAME VALUE MIN MAX
   if [[ ! $2 =~ ^[1-9][0-9]{0,5}$|^0$ ]] || (($2 < $3 || $2 > $4)); then
-    refuse "$1 is $(printf %q "$2"); it must be a number from $3 to $4"
+    die "$1 is $(printf %q "$2"); it must be a number from $3 to $4"
   fi
 }
 
-# Prints one `number name` line for each server in HOSTS.
+# Prints `ID NAME` for each server in HOSTS.
 servers() {
   local -a entries
-  local entry place=0
+  local entry position=0
   IFS=, read -r -a entries <<<"$HOSTS"
   for entry in "${entries[@]}"; do
-    place=$((place + 1))
+    position=$((position + 1))
     if [[ $entry == *@* ]]; then
       printf '%s %s\n' "${entry%%@*}" "${entry#*@}"
     else
-      printf '%s %s\n' "$place" "$entry"
+      printf '%s %s\n' "$position" "$entry"
     fi
   done
 }
@@ -47,35 +48,36 @@ check_servers() {
   local number name mine=''
   local -A names=()
   while read -r number name; do
-    require_number "the number of a server in HOSTS" "$number" 1 255
-    [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$ ]] || refuse "$(printf %q "$name") in HOSTS is no host name"
-    [[ -z ${names[$number]-} ]] || refuse "HOSTS gives number $number to both ${names[$number]} and $name"
+    require_number "a server ID in HOSTS" "$number" 1 255
+    [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$ ]] || die "$(printf %q "$name") in HOSTS is not a valid host name"
+    [[ -z ${names[$number]-} ]] || die "HOSTS assigns ID $number to both ${names[$number]} and $name"
     names[$number]=$name
     [[ $name != "$HOSTNAME" ]] || mine=$number
   done < <(servers)
-  [[ -n $mine ]] || refuse "HOSTS does not name this server, $(printf %q "$HOSTNAME")"
-  # The other servers number this one by their own copy of HOSTS: two numberings would be two ensembles.
+  [[ -n $mine ]] || die "HOSTS does not contain this server, $(printf %q "$HOSTNAME")"
+  # The other servers take this server's ID from their own HOSTS, and inconsistent IDs would split the ensemble.
   ((mine == ZK_SERVER_ID)) ||
-    refuse "ZK_SERVER_ID is $ZK_SERVER_ID, but HOSTS makes $HOSTNAME number $mine; write the numbers into HOSTS: 1@${names[$mine]},..."
+    die "ZK_SERVER_ID is $ZK_SERVER_ID, but HOSTS assigns ID $mine to $HOSTNAME; use explicit IDs in HOSTS: 1@${names[$mine]},..."
 }
 
-# The number on the disk belongs to the data beside it. Another one would let this server vote twice.
+# Checks or writes /data/myid. Running existing data under another ID would let it vote twice.
 claim_data() {
   local id
   if [[ -e /data/myid ]]; then
-    read -r id </data/myid || [[ -n $id ]] || refuse "/data/myid is empty"
+    read -r id </data/myid || [[ -n $id ]] || die "/data/myid is empty"
     [[ $id == "$ZK_SERVER_ID" ]] ||
-      refuse "/data belongs to server $(printf %q "$id") (see /data/myid), and this is server $ZK_SERVER_ID"
+      die "/data belongs to server $(printf %q "$id") (see /data/myid), but this is server $ZK_SERVER_ID"
   elif [[ -e /data/version-2 ]]; then
-    refuse "/data holds a database but no myid, so nothing says whose it is; write the number into /data/myid yourself"
+    die "/data contains a database but no myid file; write the ID of the server that owns the data to /data/myid"
   else
     printf '%s\n' "$ZK_SERVER_ID" >/data/.myid.new
     mv /data/.myid.new /data/myid
   fi
 }
 
-# Who belongs to the ensemble is what its members agreed on, and lies beside the data. HOSTS only says it once, on an
-# empty disk. A list that follows an edit would let two halves of an ensemble count with two lists, and both win.
+# Prints the path of the dynamic configuration. The membership that the ensemble agreed on is stored with the data, and
+# HOSTS is used only on an empty disk. If the list followed every edit, two halves of an ensemble could each reach a
+# quorum with different lists.
 find_members() {
   local file='' how=first
   if [[ -e $config ]]; then file=$(sed -n 's/^dynamicConfigFile=//p' "$config"); fi
@@ -84,9 +86,9 @@ find_members() {
       printf '%s\n' "$file"
       return
     fi
-    how=again # it left, or was never made a voter
+    how=again # this server was removed, or never became a voter
   elif [[ -e /data/version-2 ]]; then
-    how=earlier # an ensemble from before the list lay here
+    how=earlier # the data predates dynamic configuration
   fi
   mkdir -p "${config%/*}"
   /usr/local/bin/zookeeper-members "$(servers | sed 's/ /@/' | paste -sd,)" "$how" "$ZK_SERVER_ID" >"$config.members.new"
@@ -98,8 +100,8 @@ find_members() {
 write_config() {
   local members
   members=$(find_members)
-  # The admin server would take port 8080, and nothing here uses it. In a bridged container the machine's own address,
-  # which the list names, cannot be bound.
+  # The admin server is unused and would occupy port 8080. A bridged container cannot bind the host address from the
+  # member list, so the server listens on all addresses.
   printf '%s\n' \
     'dataDir=/data' \
     'dataLogDir=/data-log' \
@@ -117,13 +119,14 @@ write_config() {
   mv "$config.new" "$config"
 }
 
-# Members are changed only by who may read this file in the container of a member. Each server has a password of its
-# own, since a follower hands on to the leader who was let in. Java gets its digest.
+# Creates the superuser password and prints its digest for ZooKeeper. Only a process that can read the file in a
+# member's container can change the membership. Each server can have its own password, because a follower forwards the
+# authenticated identity to the leader.
 make_password() {
   local password
   password=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
   (umask 077 && printf '%s\n' "$password" >/run/zookeeper/password)
-  # shellcheck disable=SC2059 # the format is the bytes of the hash
+  # shellcheck disable=SC2059 # the format string contains the bytes of the hash
   printf 'super:%s' "$(printf "$(printf 'super:%s' "$password" | sha1sum | cut -d ' ' -f 1 | sed 's/../\\x&/g')" | base64)"
 }
 
@@ -141,12 +144,12 @@ claim_data
 write_config
 digest=$(make_password)
 
-# A new leader sends a follower the writes that it lacks, and waits for one answer. When the confirmation of a write overtakes
-# that answer, Debian's ZooKeeper takes it for a wrong one, and serves nobody for initLimit, 20 s (ZOOKEEPER-4685). It does so
-# where a disk writes in no time; so a write that follows another one waits 5 ms for more before it is confirmed.
+# Works around ZOOKEEPER-4685. A new leader synchronizes a follower and waits for its acknowledgement. If the
+# acknowledgement of a write arrives first, Debian's ZooKeeper treats it as an error and serves no clients for initLimit
+# (20 s). This happens on very fast disks, so consecutive writes are batched for 5 ms before they are acknowledged.
 in_order=(-Dzookeeper.flushDelay=100 -Dzookeeper.maxWriteQueuePollTime=5)
 
-# Becomes process 1 of the container, so that docker's SIGTERM reaches Java.
+# Run Java as PID 1, so that it receives Docker's SIGTERM.
 exec java "${heap[@]}" "${in_order[@]}" -XX:+ExitOnOutOfMemoryError \
   -Dzookeeper.DigestAuthenticationProvider.superDigest="$digest" \
   -Dorg.slf4j.simpleLogger.defaultLogLevel=info -Dorg.slf4j.simpleLogger.showDateTime=true \

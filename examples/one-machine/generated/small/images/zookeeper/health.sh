@@ -1,6 +1,6 @@
 #!/bin/bash
-# Passes while this ZooKeeper server takes part in a quorum (or stands alone) and serves clients.
-# Without a quorum the port is open as well, but `srvr` is then answered without a mode.
+# Health check: succeeds if this server is serving clients, in a quorum or standalone. Without a quorum the port is
+# still open, but the reply to `srvr` has no `Mode:` line.
 set -euo pipefail
 
 exec 3<>"/dev/tcp/127.0.0.1/${PORT_CLIENT:-2181}"

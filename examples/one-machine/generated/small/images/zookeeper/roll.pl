@@ -1,95 +1,95 @@
 #!/usr/bin/perl
-# Who may be replaced next? Asked by the run scripts before they stop a member of a quorum, and told when it works again.
+# Rolling-update gate. The service scripts call it before they stop a member of a quorum, and again with the outcome.
 #
-#   zookeeper-roll [KIND] SERVERS take WORDS     may HOST go? takes the roll lock
-#   zookeeper-roll [KIND] SERVERS works WORDS    HOST works again: gives the lock back
-#   zookeeper-roll [KIND] SERVERS failed WORDS   HOST runs as before, the new one failed
-#   zookeeper-roll [KIND] SERVERS back WORDS     HOST runs as before, nothing was tried
-#   zookeeper-roll [KIND] SERVERS join WORDS     may HOST start, which never ran the service?
-#   zookeeper-roll [KIND] SERVERS leave WORDS    may HOST go for good?
-#   zookeeper-roll [KIND] SERVERS data WORDS     is what lies in /data that of HOST?
-#   zookeeper-roll [KIND] SERVERS break WORDS    takes the lock from whoever has it, and forgets hosts that are not in WORDS
+#   zookeeper-roll [KIND] SERVERS take ARGS     Check that HOST may be stopped, and take the lock
+#   zookeeper-roll [KIND] SERVERS works ARGS    Record that HOST is healthy, and release the lock
+#   zookeeper-roll [KIND] SERVERS failed ARGS   Record that the new definition failed and was rolled back
+#   zookeeper-roll [KIND] SERVERS back ARGS     Record a rollback of a definition that was never tested
+#   zookeeper-roll [KIND] SERVERS join ARGS     Check that HOST may start for the first time
+#   zookeeper-roll [KIND] SERVERS leave ARGS    Check that HOST may be removed permanently
+#   zookeeper-roll [KIND] SERVERS data ARGS     Check that /data belongs to HOST
+#   zookeeper-roll [KIND] SERVERS break ARGS    Release the lock, and delete the records of hosts that are not in ARGS
 #
-# WORDS are SERVICE HOST DEFINITION SECONDS HOST@ADDRESS:PORT,... where the members of the service answer.
-# SERVERS is host:port,host:port,... of the ensemble.
+# ARGS is SERVICE HOST DEFINITION SECONDS MEMBERS, where MEMBERS is HOST@ADDRESS:PORT,... for the service. SERVERS is
+# host:port,host:port,... for the ZooKeeper ensemble.
 #
-# KIND is --member when the ensemble itself is replaced: its leader goes last. It is --quorum for services whose members
-# are told how many make a quorum, such as Mesos masters. Those that leave are gone before anybody else changes. When the
-# number grows, those that run get the new one before others join; otherwise two majorities need not share a member. When it
-# stays the same, others join first, so that a majority runs while the rest are replaced.
+# KIND is --member when ZooKeeper itself is updated; its leader is then updated last. KIND is --quorum for services that
+# are configured with a quorum size, such as Mesos masters. For those, departing members must be removed before any
+# other change. If the quorum size grows, running members must receive it before new ones join, or two quorums might not
+# overlap. If it stays the same, new members join first, so that a quorum is running while the rest are replaced.
 #
-# Kept in ZooKeeper: /herd/lock, "HOST SERVICE" of who has the lock (or that members are changed), and /herd/SERVICE@HOST,
-# the definition that HOST runs, or "failed" and the one that it did not. With --quorum the number that HOST runs with
-# follows, as in "DEFINITION quorum 2"; older scripts did not write it.
+# State in ZooKeeper: /herd/lock contains "HOST SERVICE" of the lock holder, or a note that the membership is being
+# changed. /herd/SERVICE@HOST contains the definition that HOST runs, or "failed" and the definition that failed. With
+# --quorum, the quorum size follows, as in "DEFINITION quorum 2"; records from older scripts lack it.
 #
-# Exit codes: 0 yes, 1 no ZooKeeper answers, 2 wrong usage, 3 not within SECONDS. A line says why.
+# Exit status: 0 allowed, 2 usage error, 3 not allowed within SECONDS. The reason is printed.
 use strict;
 use warnings;
 
 require '/usr/local/lib/zookeeper-client.pl';
 
-# --- the questions ---
+# --- Operations ---
 
 my ($member, $quorum, @servers, $service, $host, $definition, %peer);
 
 sub record_of { "/herd/$service\@$_[0]" }
 
-# Hosts that run the service, or did when they were last seen.
+# Returns the other hosts that have a record for the service.
 sub others { sort grep { $_ ne $host } map { /^\Q$service\E\@(.*)/ ? $1 : () } children('/herd') }
 
 sub record_on     { get_node(record_of($_[0])) // '' }
 sub definition_on { record_on($_[0]) =~ s/ quorum \d+$//r }
 sub quorum_on     { record_on($_[0]) =~ / quorum (\d+)$/ ? $1 : '' }
 
-sub majority { int(keys(%peer) / 2) + 1 }
+sub quorum_size { int(keys(%peer) / 2) + 1 }
 
-# Those that may still count by another number. The same definition has the same one.
-sub of_other_quorum {
-    return grep { quorum_on($_) ne majority() && definition_on($_) ne $definition } @_;
+# Returns those of the given hosts that may use a different quorum size. An equal definition implies an equal size.
+sub with_other_quorum {
+    return grep { quorum_on($_) ne quorum_size() && definition_on($_) ne $definition } @_;
 }
 
-# Those that are not in the source any more: nobody may count on them, and nobody knows whether they still run.
+# Returns the hosts that have a record but are no longer declared. They may or may not still be running.
 sub departed { grep { !$peer{$_} } others() }
 
 sub departed_problem {
     my ($other) = @_;
-    return "$other does not belong to $service any more, and still runs it: remove it there first (--leave); "
-        . "if $other is gone for good, --break-lock forgets it";
+    return "$other was removed from $service but may still run it; run the script with --leave there first, "
+        . "or use --break-lock if $other is permanently lost";
 }
 
-# A container has the names of members from its script, and could not follow a leader that it cannot name. An ensemble
-# that somebody else made may have other names altogether.
+# Returns the voters that the script does not list, because the new container could not resolve them. Returns nothing if
+# no voter is listed, since an adopted ensemble may use entirely different names.
 sub unknown_members {
     my @unknown = grep { !$peer{$_} } @_;
     return @unknown < @_ ? @unknown : ();
 }
 
-# Members that never ran, when those that do are a majority with HOST, and none without. Where these may not join before
-# HOST has the new quorum, HOST does not wait for them.
-sub needed_newcomers {
-    return if of_other_quorum($host, others());
+# Returns the members that must start first because the running ones have a quorum only together with HOST. Returns
+# nothing if they cannot join until HOST has the new quorum size.
+sub required_new_members {
+    return if with_other_quorum($host, others());
     my @absent = sort grep { $_ ne $host && !connect_to($peer{$_}) } keys %peer;
-    return keys(%peer) - @absent == majority() ? @absent : ();
+    return keys(%peer) - @absent == quorum_size() ? @absent : ();
 }
 
-# Why HOST must not go now; empty when it may.
-sub objection {
-    my ($problem, $leader, @voters) = look_at_ensemble($member ? $host : ());
+# Returns why HOST must not be stopped now, or an empty string.
+sub stop_blocker {
+    my ($problem, $leader, @voters) = check_ensemble($member ? $host : ());
     my @unknown = $member ? unknown_members(@voters) : ();
-    return "@unknown of the ensemble " . (@unknown > 1 ? 'are' : 'is') . ' not in this script: take the newest checkout; '
-        . "when the source has no such host any more, run core/$service-members.sh first" if @unknown;
+    return "@unknown " . (@unknown > 1 ? 'are' : 'is') . ' in the ensemble but not in this script; use the latest generated directory, '
+        . "or run core/$service-members.sh first if the host was removed from the source" if @unknown;
     return $problem if $problem;
-    # Who has never run is no loss: it is about to be added.
+    # Hosts without a record are ignored: they are about to be added.
     for my $other (others()) {
         return departed_problem($other) if $quorum && !$peer{$other};
-        return "$other does not answer" if $peer{$other} && !connect_to($peer{$other});
-        return "the new definition failed on $other: mend it there first" if definition_on($other) eq "failed $definition";
+        return "$other is unreachable" if $peer{$other} && !connect_to($peer{$other});
+        return "the new definition failed on $other; fix it there first" if definition_on($other) eq "failed $definition";
     }
-    my @needed = $quorum ? needed_newcomers() : ();
-    return "too few members for a majority would run without $host: run me on @needed first" if @needed;
+    my @needed = $quorum ? required_new_members() : ();
+    return "stopping $host would lose the quorum; run this script on @needed first" if @needed;
     return '' if !$member || $leader ne $host;
     my @before = grep { $_ ne $host && definition_on($_) ne $definition } @voters;
-    return @before ? "$host leads the ensemble and goes last, after @before" : '';
+    return @before ? "$host is the leader and is updated last, after @before" : '';
 }
 
 sub lock_owner { get_node('/herd/lock') // '' }
@@ -100,30 +100,30 @@ sub release {
 
 sub lock_problem {
     my ($owner) = @_;
-    return 'the roll lock was just given back' if !$owner;
-    return "$2 is being replaced on $1, which has the roll lock" if $owner =~ /^(\S+) (\S+)$/;
-    return "the $owner are being changed, which takes the roll lock; if that was cut off, run core/*-members.sh again";
+    return 'the rolling-update lock was just released' if !$owner;
+    return "$2 is being replaced on $1, which holds the rolling-update lock" if $owner =~ /^(\S+) (\S+)$/;
+    return "the $owner are being changed under the rolling-update lock; if that was interrupted, run core/*-members.sh again";
 }
 
-# Looks before it takes the lock, so that who has to wait is in nobody's way, and again when it has it.
+# Checks before taking the lock, so that a waiting host does not block others, and checks again with the lock held.
 sub take {
-    my $reason = objection();
+    my $reason = stop_blocker();
     return $reason if $reason;
     create_node('/herd', '');
     if (!create_node('/herd/lock', "$host $service") && lock_owner() ne "$host $service") {
         return lock_problem(lock_owner());
     }
-    $reason = objection();
+    $reason = stop_blocker();
     release() if $reason;
     return $reason;
 }
 
-# The lock goes back when nobody is missing any more. Who does not have it only leaves word of what it runs.
-sub give_back {
+# Writes this host's record, and releases the lock once all members are serving. A host without the lock only writes.
+sub release_and_record {
     my ($record) = @_;
     my $owns = lock_owner() eq "$host $service";
     if ($owns) {
-        my ($problem) = look_at_ensemble();
+        my ($problem) = check_ensemble();
         return $problem if $problem;
     }
     create_node('/herd', '');
@@ -132,36 +132,35 @@ sub give_back {
     return '';
 }
 
-# The number is the one that HOST runs with now; after a failure that is the one of before.
-sub give_back_with_quorum {
+# Like release_and_record, but appends the quorum size that HOST now uses. After a failure, that is the previous size.
+sub release_with_quorum {
     my ($record, $number) = @_;
-    return give_back($quorum && $number ? "$record quorum $number" : $record);
+    return release_and_record($quorum && $number ? "$record quorum $number" : $record);
 }
 
-sub join_others {
+sub check_join {
     my @departed = $quorum ? departed() : ();
     return departed_problem($departed[0]) if @departed;
-    my @earlier = $quorum ? of_other_quorum(others()) : ();
-    return @earlier ? "@earlier must have the new quorum before another member joins: run me there first" : '';
+    my @earlier = $quorum ? with_other_quorum(others()) : ();
+    return @earlier ? "@earlier must have the new quorum size before another member joins; run this script there first" : '';
 }
 
-# Who leaves is taken out of the ensemble first, so that it is never waited for, and never the last one.
+# Deletes this host's record. A ZooKeeper member must have been removed from the ensemble first.
 sub leave {
-    return "$host still belongs to the ensemble: run core/$service-members.sh on a host that stays"
+    return "$host is still a member of the ensemble; run core/$service-members.sh on a remaining host"
         if $member && grep { $_->{name} eq $host } members();
     delete_node(record_of($host));
     return '';
 }
 
-# The number on a disk belongs to the data beside it; ZK_SERVER_ID is the one that HOST has in the source. Asked of this
-# machine alone, whether or not an ensemble is there.
-sub look_at_data {
+# Compares /data/myid with the declared ZK_SERVER_ID. The check is local and needs no ensemble.
+sub check_data {
     my $own = $ENV{ZK_SERVER_ID};
     open my $file, '<', '/data/myid' or return '';
     chomp(my $there = <$file> // '');
     return '' if !$member || $there eq $own;
-    return "the data here is that of server $there (myid), and $host is server $own: mount the disk of server $own; or, if "
-        . "server $there is right, give $host the number $there in herd.lock, delete the generated tree and build";
+    return "the data belongs to server $there (myid), but $host is server $own; mount the disk of server $own, or, if "
+        . "server $there is correct, give $host the number $there in herd.lock, delete the generated directory and rebuild";
 }
 
 sub break_lock {
@@ -172,22 +171,22 @@ sub break_lock {
     return '';
 }
 
-my %question = (
-    data   => \&look_at_data,
-    join   => \&join_others,
+my %operations = (
+    data   => \&check_data,
+    join   => \&check_join,
     leave  => \&leave,
     take   => \&take,
-    works  => sub { give_back_with_quorum($definition, majority()) },
-    failed => sub { give_back_with_quorum("failed $definition", quorum_on($host)) },
-    back   => sub { give_back('') },
+    works  => sub { release_with_quorum($definition, quorum_size()) },
+    failed => sub { release_with_quorum("failed $definition", quorum_on($host)) },
+    back   => sub { release_and_record('') },
     break  => \&break_lock,
 );
 
-sub ask {
-    my ($what) = @_;
-    return look_at_data() if $what eq 'data';
-    open_session(@servers) or return $what eq 'join' ? '' : 'the ensemble has no quorum';
-    my $reason = eval { $question{$what}->() } // "ZooKeeper: $@";
+sub run_operation {
+    my ($operation) = @_;
+    return check_data() if $operation eq 'data';
+    open_session(@servers) or return $operation eq 'join' ? '' : 'the ensemble has no quorum';
+    my $reason = eval { $operations{$operation}->() } // "ZooKeeper: $@";
     close_session();
     chomp $reason;
     return $reason;
@@ -197,17 +196,17 @@ my $kind = @ARGV && $ARGV[0] =~ /^--(member|quorum)$/ ? $1 : '';
 shift @ARGV if $kind;
 $member = $kind eq 'member';
 $quorum = $kind eq 'quorum';
-my ($servers, $what, $seconds, $peers);
-($servers, $what, $service, $host, $definition, $seconds, $peers) = @ARGV;
+my ($servers, $operation, $seconds, $peers);
+($servers, $operation, $service, $host, $definition, $seconds, $peers) = @ARGV;
 %peer = map { split /\@/, $_, 2 } split /,/, $peers // '';
-if (!$what || !$question{$what} || ($what ne 'break' && !defined $seconds)) {
-    print "zookeeper-roll: see the first lines of $0\n";
+if (!$operation || !$operations{$operation} || ($operation ne 'break' && !defined $seconds)) {
+    print "zookeeper-roll: invalid arguments; see the header of $0\n";
     exit 2;
 }
 @servers = split /,/, $servers;
 my $deadline = uptime() + ($seconds // 0);
 my $reason;
-while ($reason = ask($what)) {
+while ($reason = run_operation($operation)) {
     last if uptime() >= $deadline;
     sleep 1;
 }

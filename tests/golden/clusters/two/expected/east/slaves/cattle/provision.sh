@@ -52,34 +52,34 @@ package_source=''
 package_key=''
 
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
-places=20
+host_count=20
 at_host() {
   case $1 in
-    east-cow001) place=0 address='' own=() ;;
-    east-cow002) place=1 address='' own=() ;;
-    east-cow003) place=2 address='' own=() ;;
-    east-cow004) place=3 address='' own=() ;;
-    east-cow005) place=4 address='' own=() ;;
-    east-cow006) place=5 address='' own=() ;;
-    east-cow007) place=6 address='' own=() ;;
-    east-cow008) place=7 address='' own=() ;;
-    east-cow009) place=8 address='' own=() ;;
-    east-cow010) place=9 address='' own=() ;;
-    east-cow011) place=10 address='' own=() ;;
-    east-cow012) place=11 address='' own=() ;;
-    east-cow013) place=12 address='' own=() ;;
-    east-cow014) place=13 address='' own=() ;;
-    east-cow015) place=14 address='' own=() ;;
-    east-cow016) place=15 address='' own=() ;;
-    east-cow017) place=16 address='' own=() ;;
-    east-cow018) place=17 address='' own=() ;;
-    east-cow019) place=18 address='' own=() ;;
-    east-cow020) place=19 address='' own=() ;;
+    east-cow001) host_index=0 address='' host_flags=() ;;
+    east-cow002) host_index=1 address='' host_flags=() ;;
+    east-cow003) host_index=2 address='' host_flags=() ;;
+    east-cow004) host_index=3 address='' host_flags=() ;;
+    east-cow005) host_index=4 address='' host_flags=() ;;
+    east-cow006) host_index=5 address='' host_flags=() ;;
+    east-cow007) host_index=6 address='' host_flags=() ;;
+    east-cow008) host_index=7 address='' host_flags=() ;;
+    east-cow009) host_index=8 address='' host_flags=() ;;
+    east-cow010) host_index=9 address='' host_flags=() ;;
+    east-cow011) host_index=10 address='' host_flags=() ;;
+    east-cow012) host_index=11 address='' host_flags=() ;;
+    east-cow013) host_index=12 address='' host_flags=() ;;
+    east-cow014) host_index=13 address='' host_flags=() ;;
+    east-cow015) host_index=14 address='' host_flags=() ;;
+    east-cow016) host_index=15 address='' host_flags=() ;;
+    east-cow017) host_index=16 address='' host_flags=() ;;
+    east-cow018) host_index=17 address='' host_flags=() ;;
+    east-cow019) host_index=18 address='' host_flags=() ;;
+    east-cow020) host_index=19 address='' host_flags=() ;;
     *) return 1 ;;
   esac
 }
 
-<<< embedded: compiler/backend/mesos/scripts/talk.sh >>>
+<<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>
 

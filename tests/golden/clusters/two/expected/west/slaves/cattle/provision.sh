@@ -52,18 +52,18 @@ package_source=''
 package_key=''
 
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
-places=4
+host_count=4
 at_host() {
   case $1 in
-    west-cow001) place=0 address='' own=() ;;
-    west-cow002) place=1 address='' own=() ;;
-    west-cow003) place=2 address='' own=() ;;
-    west-cow004) place=3 address='' own=() ;;
+    west-cow001) host_index=0 address='' host_flags=() ;;
+    west-cow002) host_index=1 address='' host_flags=() ;;
+    west-cow003) host_index=2 address='' host_flags=() ;;
+    west-cow004) host_index=3 address='' host_flags=() ;;
     *) return 1 ;;
   esac
 }
 
-<<< embedded: compiler/backend/mesos/scripts/talk.sh >>>
+<<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>
 

@@ -51,18 +51,18 @@ package_source=''
 package_key=''
 
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
-places=4
+host_count=4
 at_host() {
   case $1 in
-    cow1) place=0 address=127.0.3.1 own=() ;;
-    cow2) place=1 address=127.0.3.2 own=() ;;
-    cow3) place=2 address=127.0.3.3 own=() ;;
-    cow4) place=3 address=127.0.3.4 own=() ;;
+    cow1) host_index=0 address=127.0.3.1 host_flags=() ;;
+    cow2) host_index=1 address=127.0.3.2 host_flags=() ;;
+    cow3) host_index=2 address=127.0.3.3 host_flags=() ;;
+    cow4) host_index=3 address=127.0.3.4 host_flags=() ;;
     *) return 1 ;;
   esac
 }
 
-<<< embedded: compiler/backend/mesos/scripts/talk.sh >>>
+<<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>
 

@@ -52,54 +52,54 @@ package_source=''
 package_key=''
 
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
-places=40
+host_count=40
 at_host() {
   case $1 in
-    cow001) place=0 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow002) place=1 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow003) place=2 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow004) place=3 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow005) place=4 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow006) place=5 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow007) place=6 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow008) place=7 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow009) place=8 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow010) place=9 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow011) place=10 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow012) place=11 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow013) place=12 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow014) place=13 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow015) place=14 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow016) place=15 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow017) place=16 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow018) place=17 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow019) place=18 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow020) place=19 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow021) place=20 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow022) place=21 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow023) place=22 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow024) place=23 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow025) place=24 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow026) place=25 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow027) place=26 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow028) place=27 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow029) place=28 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow030) place=29 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow031) place=30 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow032) place=31 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow033) place=32 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow034) place=33 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow035) place=34 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow036) place=35 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow037) place=36 address='' own=(attributes 'disk:ssd;rack:r2') ;;
-    cow038) place=37 address='' own=(attributes 'disk:ssd;rack:r3') ;;
-    cow039) place=38 address='' own=(attributes 'disk:ssd;rack:r1') ;;
-    cow040) place=39 address='' own=(attributes 'disk:ssd;rack:r2') ;;
+    cow001) host_index=0 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow002) host_index=1 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow003) host_index=2 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow004) host_index=3 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow005) host_index=4 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow006) host_index=5 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow007) host_index=6 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow008) host_index=7 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow009) host_index=8 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow010) host_index=9 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow011) host_index=10 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow012) host_index=11 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow013) host_index=12 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow014) host_index=13 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow015) host_index=14 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow016) host_index=15 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow017) host_index=16 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow018) host_index=17 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow019) host_index=18 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow020) host_index=19 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow021) host_index=20 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow022) host_index=21 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow023) host_index=22 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow024) host_index=23 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow025) host_index=24 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow026) host_index=25 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow027) host_index=26 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow028) host_index=27 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow029) host_index=28 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow030) host_index=29 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow031) host_index=30 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow032) host_index=31 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow033) host_index=32 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow034) host_index=33 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow035) host_index=34 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow036) host_index=35 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow037) host_index=36 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
+    cow038) host_index=37 address='' host_flags=(attributes 'disk:ssd;rack:r3') ;;
+    cow039) host_index=38 address='' host_flags=(attributes 'disk:ssd;rack:r1') ;;
+    cow040) host_index=39 address='' host_flags=(attributes 'disk:ssd;rack:r2') ;;
     *) return 1 ;;
   esac
 }
 
-<<< embedded: compiler/backend/mesos/scripts/talk.sh >>>
+<<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>
 

@@ -77,17 +77,17 @@ package_source='https://repos.example.com/debian bookworm main extra'
 package_key=etc/apt/keyrings/herd-mesos-slave.asc
 
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
-places=3
+host_count=3
 at_host() {
   case $1 in
-    cow1) place=0 address='' own=(advertise_ip 10.66.0.11 attributes 'half:0.5;level:10;rack:r1;span:[1-5,7-9];ssd:true;zone:eu-west:1a' domain '{"fault_domain":{"region":{"name":"eu"},"zone":{"name":"z1"}}}' executor_environment_variables '{"GREETING":"it'\''s \"so\" \\ é","HOST":"cow1","PATH":"/usr/bin:/bin"}' hostname cow1.example.com '?strict' '') ;;
-    cow2) place=1 address='' own=(advertise_ip 10.66.0.12 attributes 'half:0.5;level:10;rack:r2;span:[1-5,7-9];ssd:true;zone:eu-west:1a' domain '{"fault_domain":{"region":{"name":"eu"},"zone":{"name":"z2"}}}' executor_environment_variables '{"GREETING":"it'\''s \"so\" \\ é","HOST":"cow2","PATH":"/usr/bin:/bin"}' hostname cow2.example.com '?no-strict' '') ;;
-    cow3) place=2 address='' own=(advertise_ip 10.66.0.13 attributes 'half:0.5;level:10;rack:r3;span:[1-5,7-9];ssd:true;zone:eu-west:1a' domain '{"fault_domain":{"region":{"name":"eu"},"zone":{"name":"z3"}}}' executor_environment_variables '{"GREETING":"it'\''s \"so\" \\ é","HOST":"cow3","PATH":"/usr/bin:/bin"}' frameworks_home /opt/frameworks hostname cow3.example.com '?strict' '') ;;
+    cow1) host_index=0 address='' host_flags=(advertise_ip 10.66.0.11 attributes 'half:0.5;level:10;rack:r1;span:[1-5,7-9];ssd:true;zone:eu-west:1a' domain '{"fault_domain":{"region":{"name":"eu"},"zone":{"name":"z1"}}}' executor_environment_variables '{"GREETING":"it'\''s \"so\" \\ é","HOST":"cow1","PATH":"/usr/bin:/bin"}' hostname cow1.example.com '?strict' '') ;;
+    cow2) host_index=1 address='' host_flags=(advertise_ip 10.66.0.12 attributes 'half:0.5;level:10;rack:r2;span:[1-5,7-9];ssd:true;zone:eu-west:1a' domain '{"fault_domain":{"region":{"name":"eu"},"zone":{"name":"z2"}}}' executor_environment_variables '{"GREETING":"it'\''s \"so\" \\ é","HOST":"cow2","PATH":"/usr/bin:/bin"}' hostname cow2.example.com '?no-strict' '') ;;
+    cow3) host_index=2 address='' host_flags=(advertise_ip 10.66.0.13 attributes 'half:0.5;level:10;rack:r3;span:[1-5,7-9];ssd:true;zone:eu-west:1a' domain '{"fault_domain":{"region":{"name":"eu"},"zone":{"name":"z3"}}}' executor_environment_variables '{"GREETING":"it'\''s \"so\" \\ é","HOST":"cow3","PATH":"/usr/bin:/bin"}' frameworks_home /opt/frameworks hostname cow3.example.com '?strict' '') ;;
     *) return 1 ;;
   esac
 }
 
-<<< embedded: compiler/backend/mesos/scripts/talk.sh >>>
+<<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>
 

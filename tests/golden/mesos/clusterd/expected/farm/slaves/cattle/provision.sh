@@ -51,16 +51,16 @@ package_source=''
 package_key=''
 
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
-places=2
+host_count=2
 at_host() {
   case $1 in
-    cow1) place=0 address=10.0.1.1 own=() ;;
-    cow2) place=1 address=10.0.1.2 own=() ;;
+    cow1) host_index=0 address=10.0.1.1 host_flags=() ;;
+    cow2) host_index=1 address=10.0.1.2 host_flags=() ;;
     *) return 1 ;;
   esac
 }
 
-<<< embedded: compiler/backend/mesos/scripts/talk.sh >>>
+<<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>
 
