@@ -27,5 +27,5 @@ mkdir "$work/shop"
 (cd "$work/shop" && "$work/root/usr/bin/herdc" build --quiet)
 [[ -s $(find "$work/shop/generated" -name herd.manifest.json) ]] || fail "the installed herdc wrote nothing"
 page=$(gzip -dc "$work/root/usr/share/man/man1/herdc.1.gz" | mandoc -T utf8)
-[[ $page == *'compiles the description'* ]] || fail "no manual page: ${page:0:300}"
+[[ $page == *'infrastructure-as-code compiler'* ]] || fail "no manual page: ${page:0:300}"
 printf '%s: %s\n' "$(basename "${packages[0]}")" "$depends"

@@ -111,14 +111,14 @@ TEST_CASE("output never exceeds the requested width") {
   }
 }
 
-TEST_CASE("carets count characters, stop at the line's end and are at least one") {
+TEST_CASE("carets count columns, stop at the line's end and are at least one") {
   Shown shown("é漢 = 🐑\nnext\n");
   shown.sink.report(catalog::unknown_name, shown.span(0, 5), "a");
   shown.sink.report(catalog::unknown_name, shown.span(8, 14), "b");
   shown.sink.report(catalog::unknown_name, shown.span(17, 17), "c");
   const auto text = shown.text();
-  CHECK(text.find("   | ^^\n") != std::string::npos);
-  CHECK(text.find("   |      ^\n") != std::string::npos);
+  CHECK(text.find("   | ^^^\n") != std::string::npos);
+  CHECK(text.find("   |       ^^\n") != std::string::npos);
   CHECK(text.find("2:5:") != std::string::npos);
 }
 

@@ -92,8 +92,8 @@ TEST_CASE("every member of a manifest is validated") {
   CHECK(refusal(with_file("a", entry("0644", std::string(64, 'A')))).find("SHA-256") != std::string::npos);
   CHECK(refusal(with_file("a", "[]")).find("not an object") != std::string::npos);
   CHECK(refusal(with_file("a", "{}")).starts_with("HERD7024"));
-  CHECK(refusal(with_file("a", entry("0644", digest) + R"(, "a": )" + entry("0644", digest))).find("twice") !=
-        std::string::npos);
+  CHECK(refusal(with_file("a", entry("0644", digest) + R"(, "a": )" + entry("0644", digest)))
+            .find("duplicate key") != std::string::npos);
   CHECK(refusal(std::string(100000, '[')).starts_with("HERD7024"));
   CHECK(refusal("[]").starts_with("HERD7024"));
   CHECK(refusal("<<<<<<< HEAD").starts_with("HERD7024"));
