@@ -9,7 +9,7 @@ from client import check, get, status, until, up
 
 def stated_bound(proxy, backend):
     text = proxy.file.read_text().split(f"backend {backend}\n")[1].split("\nbackend ")[0]
-    return int(re.search(r"at most (\d+)s after its election", text)[1])
+    return int(re.search(r"leader within (\d+)s", text)[1])
 
 
 def test_start(plain, started, **_):
