@@ -446,6 +446,32 @@ std::string validate_server_address(std::string_view text) {
   return validate_address(text.substr(0, colon));
 }
 
+// The next three values become arguments of ssh, so they must not look like options or contain shell syntax.
+
+std::string validate_ssh_host(std::string_view text) {
+  static const Regex grammar("[A-Za-z0-9][A-Za-z0-9._-]*");
+  return matches(text, grammar) ? "" : "write a host name or an IPv4 address, such as ops1.example.com";
+}
+
+std::string validate_ssh_user(std::string_view text) {
+  static const Regex grammar("[A-Za-z0-9_][A-Za-z0-9._-]*");
+  return matches(text, grammar) ? "" : "a user name may contain only letters, digits and . _ -";
+}
+
+std::string validate_ssh_jump(std::string_view text) {
+  for (auto hop : split(text, ",")) {
+    std::string_view rest = hop;
+    const auto at = rest.find('@');
+    bool valid = at == std::string_view::npos || validate_ssh_user(rest.substr(0, at)).empty();
+    rest.remove_prefix(at + 1);
+    const auto colon = rest.find(':');
+    valid = valid && validate_ssh_host(rest.substr(0, colon)).empty() &&
+            (colon == std::string_view::npos || is_number_up_to(rest.substr(colon + 1), 65535));
+    if (!valid) return "write [user@]host[:port], and separate several jump hosts with commas";
+  }
+  return text.empty() ? "the jump host must not be empty" : "";
+}
+
 struct StringType {
   Scalar type;
   std::string_view title;
@@ -487,6 +513,9 @@ constexpr std::array string_types = {
     StringType{Scalar::app_label_name, "a label name", validate_app_label_name},
     StringType{Scalar::url_path, "a URL path", validate_url_path},
     StringType{Scalar::server_address, "a server address with a port", validate_server_address},
+    StringType{Scalar::ssh_host, "an SSH host", validate_ssh_host},
+    StringType{Scalar::ssh_user, "an SSH user", validate_ssh_user},
+    StringType{Scalar::ssh_jump, "an SSH jump host", validate_ssh_jump},
     StringType{Scalar::capability, "a capability", validate_capability},
     StringType{Scalar::owner, "an owner", validate_owner},
     StringType{Scalar::sysctl_name, "a namespaced kernel parameter", validate_sysctl_name},
