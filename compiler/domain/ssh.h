@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "compiler/model/model.h"
+
+namespace herdc::domain {
+
+/// How to connect to a host. An empty or absent setting is left to the user's SSH configuration.
+struct SshTarget {
+  std::string host, user, jump_host;
+  std::optional<std::int64_t> port;
+};
+
+/// Returns the `ssh` settings of the group that declares `host`. The target is `ssh.host`, or else the host's
+/// address, or else its name.
+SshTarget ssh_target(const model::Model& model, model::HostId host);
+
+}  // namespace herdc::domain
