@@ -38,6 +38,8 @@ test_set=(
   python3-jsonschema                    # validates Marathon apps and SARIF
   python3-yaml python3-ruamel.yaml      # YAML 1.1 and 1.2 parsers for the test of the YAML printer
   pre-commit                            # the hooks of .pre-commit-hooks.yaml
+  ansible-core ansible-lint             # `herdc deploy` and the generated playbooks
+  openssh-client                        # the test machines install openssh-server and systemd themselves
 )
 
 # Units that installing these packages would enable.
