@@ -3,6 +3,7 @@
 
   clients.py ask FILE ADDRESS NAME    Requests the virtual host NAME until killed, on new and keep-alive connections.
                                       Writes `start end new|kept response` per request, with `-reason` on failure.
+  clients.py browse FILE ADDRESS NAME Like `ask` with fewer requests, but some are for /slow, with the kind `slow`.
   clients.py talk FILE ADDRESS NAME   Sends ten lines per second on one connection, and exits if one is not echoed.
   clients.py holders FILE ADDRESS     Writes `time count` whenever the number of hosts with ADDRESS changes.
 """
@@ -21,12 +22,12 @@ def record(file, *words):
     print(*words, file=file, flush=True)
 
 
-def get(connection, name, headers):
+def get(connection, name, path, headers):
     if not connection.sock:
         connection.timeout = 1
         connection.connect()
         connection.sock.settimeout(10)
-    connection.request("GET", "/", headers={"Host": name, **headers})
+    connection.request("GET", path, headers={"Host": name, **headers})
     answer = connection.getresponse()
     text = answer.read().decode()
     return text if answer.status == 200 else f"-{answer.status}"
@@ -35,18 +36,18 @@ def get(connection, name, headers):
 def ask_once(file, connection, name, kind, headers):
     began = time.time()
     try:
-        answer = get(connection, name, headers)
+        answer = get(connection, name, "/slow" if kind == "slow" else "/", headers)
     except (OSError, http.client.HTTPException) as reason:
         connection.close()
         answer = f"-{type(reason).__name__}"
     record(file, f"{began:.3f} {time.time():.3f} {kind} {answer}")
 
 
-def ask_again(file, address, name):
+def ask_again(file, address, name, kind="kept"):
     """Uses a keep-alive connection that is mostly idle, like a browser's."""
     connection = http.client.HTTPConnection(address)
     while True:
-        ask_once(file, connection, name, "kept", {})
+        ask_once(file, connection, name, kind, {})
         time.sleep(0.2)
 
 
@@ -58,6 +59,14 @@ def ask(file, address, name):
         connection = http.client.HTTPConnection(address)
         threading.Thread(target=ask_once, args=(file, connection, name, "new", {"Connection": "close"})).start()
         time.sleep(0.02)
+
+
+def browse(file, address, name):
+    for kind in ("kept", "kept", "slow", "slow", "slow"):
+        threading.Thread(target=ask_again, args=(file, address, name, kind), daemon=True).start()
+    while True:
+        ask_once(file, http.client.HTTPConnection(address), name, "new", {"Connection": "close"})
+        time.sleep(0.1)
 
 
 def talk(file, address, name):
@@ -104,4 +113,4 @@ def holders(file, address):
 if __name__ == "__main__":
     what, where, *rest = sys.argv[1:]
     with open(where, "a") as lines:
-        {"ask": ask, "talk": talk, "holders": holders}[what](lines, *rest)
+        {"ask": ask, "browse": browse, "talk": talk, "holders": holders}[what](lines, *rest)

@@ -31,14 +31,9 @@ key_of() { sha256sum | cut -c 1-16; }
 
 # Sets $machine_tree and $images, and writes herd.lock to $source.
 prepare_fixtures() {
-  mkdir -p "$cache"
-  debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
-  local stamp
-  stamp=$(stat -c '%s %Y' "$debian")
+  prepare_base
   cached machine "$(key_of <<<"$stamp ${machine_packages[*]}")" make_machine_tree
   machine_tree=$cached
-  cached base "$(key_of <<<"$stamp $base_tag")" make_base
-  base=$cached
   cp "$base/herd.lock" "$source/"
   compile
   cached images "$(cd "$tree/images" && find . -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_images
@@ -46,14 +41,28 @@ prepare_fixtures() {
   cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
 }
 
+# Sets $debian to the tarball of a minimal Debian, $stamp to its version, and $base to the base image's cache entry.
+prepare_base() {
+  mkdir -p "$cache"
+  debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
+  stamp=$(stat -c '%s %Y' "$debian")
+  cached base "$(key_of <<<"$stamp $base_tag")" make_base
+  base=$cached
+}
+
+# make_machine_tree DIRECTORY [DOWNLOAD…]: installs Debian with $machine_packages. The packages DOWNLOAD and their
+# dependencies are left in its var/cache/apt/archives.
 make_machine_tree() {
   tar --numeric-owner -C "$1" -xf "$debian"
   cp -L /etc/resolv.conf "$1/etc/"
   apt-config dump Acquire | grep -Ei '^Acquire::(ftp|https?)::' >"$1/etc/apt/apt.conf.d/01host" || true
   printf '#!/bin/sh\nexit 101\n' | install -m 0755 /dev/stdin "$1/usr/sbin/policy-rc.d"
-  chroot "$1" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive sh -c "
-    apt-get -q update && apt-get -q install --yes --no-install-recommends ${machine_packages[*]}
-    apt-get clean" >"$WORK/machine-tree.log" 2>&1 || fail "failed to install packages for the hosts: $(tail "$WORK/machine-tree.log")"
+  chroot "$1" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive sh -ec "
+    apt-get -q update
+    apt-get -q install --yes --no-install-recommends ${machine_packages[*]}
+    apt-get clean
+    apt-get -q install --yes --no-install-recommends --download-only ${*:2}" >"$WORK/machine-tree.log" 2>&1 ||
+    fail "failed to install packages for the hosts: $(tail "$WORK/machine-tree.log")"
   echo '# docker finds its cgroups mounted' >"$1/etc/fstab"
   rm -rf "$1/usr/sbin/policy-rc.d" "$1/etc/resolv.conf" "$1/var/lib/apt/lists"/*
 }
@@ -64,8 +73,8 @@ make_base() {
   base "$registry/$base_tag"
   "$docker" push --quiet "$registry/$base_tag" >/dev/null
   mirror_for_skopeo "$WORK/home"
-  HOME=$WORK/home "$HERDC" lock "$source/cluster.herd"
-  cp "$source/herd.lock" "$1/"
+  cp "$scenarios/cluster.herd" "$1/"
+  HOME=$WORK/home "$HERDC" lock "$1/cluster.herd"
   end_builder
 }
 

@@ -79,13 +79,14 @@ power_off() {
   at_switch ip link delete "$1" 2>/dev/null || true
 }
 
-# on HOST COMMAND…: runs a command as root on the host, in the generated directory.
+# on HOST COMMAND…: runs a command as root on the host, in /srv/herd and with the variables that
+# /root/environment exports.
 on() {
   local host=$1
   shift
   nsenter --target "${machine_pid[$host]}" --mount --uts --ipc --net --pid -- \
     /usr/bin/env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin \
-    sh -c 'cd /srv/herd 2>/dev/null || cd /; exec "$@"' - "$@"
+    sh -c 'cd /srv/herd 2>/dev/null || cd /; [ ! -e /root/environment ] || . /root/environment; exec "$@"' - "$@"
 }
 
 # Starts Docker with Debian's init script, because systemd is not running. dockerd.log records every API call.

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Usage: run.sh NAME
-# Runs the scenario cases/NAME.sh on three new virtual hosts. See tests/README.md for how to write one.
+# Usage: run.sh NAME|PATH
+# Runs the scenario cases/NAME.sh, or the one in PATH, on three new virtual hosts.
+# See tests/README.md for how to write one.
 set -euo pipefail
 scenarios=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=tests/integration/lib.sh
@@ -24,7 +25,9 @@ keep_logs() {
   printf 'logs: %s\n' "$logs"
 }
 
-scenario=$1
+scenario=$(basename "$1" .sh)
+case_file=$scenarios/cases/$1.sh
+if [[ $1 == */* ]]; then case_file=$1; fi
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables
 isolate "$@"
@@ -33,7 +36,7 @@ source=$WORK/cluster
 tree=$source/generated/e2e
 disks=$WORK/disks
 
-run_scenario() {
+set_up() {
   mkdir "$source"
   local own=$scenarios/cases/${scenario%%-*}.herd # scenarios with a common prefix can share a cluster
   if [[ ! -e $own ]]; then own=$scenarios/cluster.herd; fi
@@ -41,8 +44,17 @@ run_scenario() {
   prepare_fixtures
   start_switch
   for host in "${machines[@]}"; do new_machine "$host"; done
+}
+
+run_scenario() {
+  if [[ $scenario == deploy-* ]]; then # these create their own hosts
+    # shellcheck source=tests/scenarios/deploy/lib.sh
+    source "$scenarios/deploy/lib.sh"
+  else
+    set_up
+  fi
   # shellcheck source=/dev/null
-  source "$scenarios/cases/$scenario.sh"
+  source "$case_file"
 }
 
 # Prints checksums of the real host's /etc, which no scenario may change.

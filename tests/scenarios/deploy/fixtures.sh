@@ -1,0 +1,78 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # variables are shared with the scripts that source this file
+# Cached fixtures of the deployment scenarios: a Debian server without Docker, a package repository for it, and a Docker
+# data directory with the images from the standard library.
+
+server_packages=(systemd systemd-sysv openssh-server sudo iproute2)
+repository_packages=(docker.io chrony python3) # only the benchmark installs Python, for Ansible's ping module
+
+# Units that would change the real host's kernel or wait for hardware.
+masked_units=(
+  systemd-{sysctl,binfmt,modules-load,timesyncd,udevd,random-seed,pstore}.service
+  proc-sys-fs-binfmt_misc.{automount,mount} sys-kernel-{config,debug,tracing}.mount
+  sys-fs-fuse-connections.mount dev-hugepages.mount getty.target console-getty.service
+  {fstrim,e2scrub_all,apt-daily,apt-daily-upgrade}.timer e2scrub_reap.service
+)
+
+# Sets $base, $server and $images.
+prepare_deploy_fixtures() {
+  prepare_base
+  cached server "$({ echo "$stamp ${server_packages[*]} ${repository_packages[*]} ${masked_units[*]}" &&
+    declare -f make_server make_repository; } | key_of)" make_server
+  server=$cached
+  # The scenarios build the web image themselves, so the cache has the project's other images.
+  local library=$WORK/library
+  mkdir "$library"
+  sed '/^image web/,$d' "$scenarios/deploy/project/cluster.herd" >"$library/cluster.herd"
+  echo 'proxy edge { on = ops, route "example.com" { servers = ["10.77.0.1:80"] } }' >>"$library/cluster.herd"
+  cp "$base/herd.lock" "$library/"
+  source=$library compile
+  library=$library/generated/e2e/images
+  cached library "$(cd "$library" && find . -mindepth 2 -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_library
+  images=$cached
+}
+
+make_server() {
+  local system=$1/root
+  mkdir "$system"
+  machine_packages=("${server_packages[@]}")
+  make_machine_tree "$system" "${repository_packages[@]}"
+  make_repository "$system/var/cache/apt/archives" "$system/srv/packages"
+  echo 'deb [trusted=yes] file:/srv/packages ./' >"$system/etc/apt/sources.list"
+  printf '%s\n' force-unsafe-io 'path-exclude /usr/share/'{doc,man,locale}'/*' >"$system/etc/dpkg/dpkg.cfg.d/fast"
+  chroot "$system" systemctl --quiet mask "${masked_units[@]}"
+  chroot "$system" useradd --create-home --shell /bin/bash admin
+  echo 'admin ALL=(ALL) NOPASSWD: ALL' >"$system/etc/sudoers.d/admin"
+  rm "$system"/etc/ssh/ssh_host_*
+}
+
+# make_repository FROM TO: moves packages into a new repository, uncompressed, which halves the time to install Docker.
+make_repository() {
+  local package
+  mkdir "$2"
+  for package in "$1"/*.deb; do
+    dpkg-deb --raw-extract "$package" "$WORK/package"
+    dpkg-deb --build -Znone "$WORK/package" "$2" >/dev/null
+    rm -r "$package" "$WORK/package"
+  done
+  (cd "$2" && dpkg-scanpackages . >Packages 2>/dev/null)
+}
+
+# Keeps the builder's data directory, because `docker save` would drop the digest of the base image.
+make_library() {
+  builder "$(mirror)"
+  "$library/build.sh" --network host >"$WORK/images.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
+  cp "$library/built.json" "$1/"
+  "$docker" builder prune --all --force >/dev/null
+  stop "$dockerd"
+  mv "$data" "$1/docker"
+  end_builder
+  share_layers "$1"
+}
+
+# Prints the directory of a registry that serves the base image.
+mirror() {
+  mkdir -p "$WORK/mirror"
+  ln -sfn "$base/registry/data" "$WORK/mirror/data"
+  echo "$WORK/mirror"
+}

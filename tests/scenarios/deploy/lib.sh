@@ -1,0 +1,81 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
+# Helpers for the deployment scenarios, which run herdc on a workstation and reach the servers over SSH.
+
+# shellcheck source=tests/scenarios/deploy/fixtures.sh
+source "$scenarios/deploy/fixtures.sh"
+# shellcheck source=tests/scenarios/deploy/machines.sh
+source "$scenarios/deploy/machines.sh"
+
+# start_machines [blank]: starts the workstation, with the project in a Git repository, and the servers.
+start_machines() {
+  local host
+  prepare_deploy_fixtures
+  cp -r "$scenarios/deploy/project" "$source"
+  cp "$base/herd.lock" "$source/"
+  compile
+  cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
+  mkdir "$disks"
+  mount -t tmpfs -o size=12g tmpfs "$disks"
+  start_switch
+  start_workstation
+  for host in "${machines[@]}"; do new_server "$host" "$@"; done
+  on workstation git init --quiet
+  log "the machines are up"
+}
+
+# change FILE OLD NEW: replaces OLD in a file of the project.
+change() {
+  local text
+  text=$(<"$source/$1")
+  [[ $text == *"$2"* ]] || fail "cannot edit $1: '$2' not found"
+  printf '%s\n' "${text/"$2"/"$3"}" >"$source/$1"
+}
+
+commit() { on workstation sh -c 'git add --all && git commit --quiet --message "$1"' - "$1"; }
+
+# deploy OPTION…: runs `herdc deploy`, which must succeed. Sets $output.
+deploy() { expect 0 workstation herdc deploy --yes "$@"; }
+
+# refused COMMAND…: runs a command on the workstation, which must fail. Sets $output.
+refused() {
+  run workstation "$@"
+  ((code)) || fail "$* succeeded"
+}
+
+playbook=(env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml)
+
+# assert_matches REGEX: asserts that a line of the last output matches an extended regular expression.
+assert_matches() { grep -qE -- "$1" <<<"$output" || fail "no line of the output matches '$1'"; }
+
+# Prints the state of the servers: their containers, and the files that a deployment writes.
+snapshot() {
+  local host
+  for host in "${machines[@]}"; do
+    on "$host" sh -c 'find /etc /var/lib/herd /var/lib/dpkg /disk ! -type d ! -path "/disk/ssd/*/zookeeper/*" \
+      -printf "%p %s %T@ %l\n" 2>/dev/null | sort'
+  done
+  instances zookeeper web edge
+}
+
+# instances SERVICE…: prints a line for each container, which changes when the container is replaced or restarted.
+instances() {
+  local host
+  for host in "${machines[@]}"; do
+    on "$host" docker container inspect --format "$host {{.Name}} {{.Id}} {{.State.StartedAt}}" "$@" 2>/dev/null || true
+  done
+}
+
+# page HOST: requests the web page through the proxy on HOST.
+page() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.test.example.com' "http://$(address_of "$1")/"; }
+
+# Prints the version of the web service on each host, bypassing the proxies.
+versions() {
+  local host
+  for host in "${machines[@]}"; do
+    at_switch curl --silent --max-time 10 "http://$(address_of "$host"):8080/" || printf down
+    echo
+  done | paste -s -d ' '
+}
+
+all_members_serve() { for host in "${machines[@]}"; do [[ $(member_serves "$host") == *Mode:* ]] || return; done; }

@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # variables are shared with the scripts that source this file
+# Servers that boot with systemd and accept SSH, and the workstation that deploys to them.
+
+home=$WORK/workstation/home # the workstation's /root
+
+# new_server HOST [blank]: boots a server without Docker, and adds its host key to the workstation's known_hosts. To save
+# time, its disk already has the images from the standard library, unless it is `blank`.
+new_server() {
+  local disk=$disks/$1 system=$disks/$1/root/upper
+  mkdir -p "$WORK/$1" "$disk/data" "$system/etc/ssh"
+  if [[ ${2-} == blank ]]; then mkdir "$disk/docker"; else cp -a "$images/docker" "$disk/"; fi
+  tr -d - </proc/sys/kernel/random/uuid >"$system/etc/machine-id"
+  ssh-keygen -q -t ed25519 -N '' -f "$system/etc/ssh/ssh_host_ed25519_key"
+  echo "$1,$(address_of "$1") $(<"$system/etc/ssh/ssh_host_ed25519_key.pub")" >>"$home/.ssh/known_hosts"
+  boot_server "$1"
+  on "$1" runuser -u admin -- sh -c 'mkdir ~/.ssh && cat >~/.ssh/authorized_keys' <"$home/.ssh/id_ed25519.pub"
+}
+
+# boot_server HOST: powers on a server and waits for its SSH server.
+boot_server() {
+  local disk=$disks/$1
+  cp "$scenarios/deploy/init.sh" "$WORK/$1/"
+  start "$1" "$here/machine.sh" --name "$1" --address "$(address_of "$1")/24" --switch "$switch" --work "$WORK/$1" \
+    --tree "$server/root" --disk "$disk/root" --bind "$disk/docker:/var/lib/docker" --bind "$disk/data:/disk/ssd" \
+    --bind "$images/layers:/var/lib/layers" -- "$WORK/$1/init.sh" "${WORK##*/}-$1"
+  machine_process[$1]=$started
+  wait_for 60 "sshd on $1" runs_sshd "$1"
+}
+
+runs_sshd() { machine_pid[$1]=$(pgrep -x systemd -P "${machine_process[$1]}") && on "$1" systemctl is-active ssh; }
+
+# reboot_server HOST: shuts a server down in order and boots it again. `power_off HOST` cuts the power instead.
+reboot_server() {
+  on "$1" systemctl start --no-block reboot.target
+  wait_for 120 "$1 to shut down" test ! -e "/proc/${machine_pid[$1]}"
+  wait "${machine_process[$1]}" || true
+  at_switch ip link delete "$1" 2>/dev/null || true
+  boot_server "$1"
+}
+
+# Starts the workstation: an overlay of the real host with its own home directory, SSH key and dockerd, and the project
+# in /srv/herd. A registry on its loopback interface mirrors Docker Hub and has only the base image.
+start_workstation() {
+  local disk=$disks/workstation registry=127.0.0.1:5000
+  mkdir -p "$home/.ssh" "$disk"
+  cp -a "$images/docker" "$disk/"
+  ssh-keygen -q -t ed25519 -N '' -f "$home/.ssh/id_ed25519"
+  printf '[user]\nname = Test\nemail = test@example.com\n' >"$home/.gitconfig"
+  mirror_for_skopeo "$home"
+  start workstation "$here/machine.sh" --name workstation --address "$network.2/24" --switch "$switch" \
+    --work "$WORK/workstation" --bind "$home:/root" --bind "$source:/srv/herd" --bind "$disk/docker:/var/lib/docker" \
+    --bind "$images/layers:/var/lib/layers" --bind "$base/registry/data:/var/lib/docker-registry" -- \
+    bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
+  machine_process[workstation]=$started
+  wait_for 20 "the workstation" booted workstation
+  on workstation install /dev/stdin /usr/bin/herdc <"$HERDC"
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /var/lib/docker-registry } }, http: { addr: '$registry' } }" \
+    >"$home/registry.yml"
+  start workstation-registry on workstation docker-registry serve /root/registry.yml
+  start workstation-dockerd on workstation dockerd --bridge=none --iptables=false --registry-mirror "http://$registry" \
+    --cgroup-parent "/${WORK##*/}"
+  wait_for 60 "dockerd on the workstation" on workstation docker version
+}
