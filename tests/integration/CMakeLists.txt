@@ -20,6 +20,7 @@ add_test(NAME integration/yaml_printer COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/yaml_
 set_tests_properties(integration/yaml_printer PROPERTIES SKIP_RETURN_CODE 77 LABELS compiler)
 
 herdc_integration_test(faults 1200 "integration;script")
+herdc_integration_test(ansible 1200 "integration;smoke;script")
 herdc_integration_test(audit 1200 "integration;smoke")
 herdc_integration_test(boot 1800 "integration;script")
 herdc_integration_test(checkout 1200 "integration;script")

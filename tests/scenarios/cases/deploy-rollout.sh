@@ -1,0 +1,66 @@
+# The web service is updated under load, breaks, and is rolled back. Then a server reboots, and another is changed
+# manually.
+start_machines
+deploy
+commit v1
+first_image=$(on ops100 docker inspect --format '{{.Image}}' web)
+others=$(instances zookeeper edge)
+
+requests=$WORK/monitor/requests
+mkdir "$WORK/monitor"
+load=()
+for host in "${machines[@]}"; do
+  start "client-$host" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of "$host")" www.test.example.com
+  load+=("$started")
+done
+wait_for 30 "a slow response" grep -q 'slow v1' "$requests"
+
+change web/server.pl "'v1'" "'v2'"
+deploy
+commit v2
+assert_equal "the versions" "v2 v2 v2" "$(versions)"
+
+untouched=$(instances web | tail -n 2)
+change web/server.pl "'v2';" "'v3'; die 'broken on purpose';"
+refused herdc deploy --yes
+assert_output "broken on purpose"
+assert_equal "the versions after a broken one" "v2 v2 v2" "$(versions)"
+assert_equal "a host after the first" "$untouched" "$(instances web | tail -n 2)"
+
+# The image of the first commit is now only on the servers.
+on workstation git reset --quiet --hard HEAD~
+on workstation docker image rm --force "$first_image" >/dev/null
+deploy --locked
+assert_equal "the versions after the rollback" "v1 v1 v1" "$(versions)"
+assert_equal "the image after the rollback" "$first_image" "$(on ops120 docker inspect --format '{{.Image}}' web)"
+
+kill "${load[@]}"
+assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+for kind in new kept slow; do grep -q "$kind v2" "$requests" || fail "no $kind request reached the new version"; done
+report "$(wc -l <"$requests") requests during an update, a failed update and a rollback; none failed"
+
+# The change to ZooKeeper is not selected, so the reboot must not apply it either.
+change web/server.pl "'v1'" "'v4'"
+change cluster.herd 512MiB 640MiB
+deploy --limit ops110 --only web
+assert_equal "the versions with --limit" "v1 v4 v1" "$(versions)"
+assert_equal "another service" "$others" "$(instances zookeeper edge)"
+
+deployed=$(instances zookeeper web edge | cut -d ' ' -f 1-3)
+reboot_server ops110
+wait_for 180 "the boot unit" on ops110 systemctl is-active herd-e2e-ops
+wait_for 60 "the ensemble" all_members_serve
+wait_for 60 "the page" page ops110
+assert_equal "the versions after the reboot" "v1 v4 v1" "$(versions)"
+assert_equal "a container after the reboot" "$deployed" "$(instances zookeeper web edge | cut -d ' ' -f 1-3)"
+
+change cluster.herd 640MiB 512MiB
+deploy
+expect 0 workstation herdc status
+on ops120 docker update --memory 64m --memory-swap 64m web >/dev/null
+on ops100 docker run --detach --name stranger "$first_image" >/dev/null
+refused herdc status
+assert_matches '^ops120 +web .*memory'
+assert_matches '^ops100 +stranger '
+refused sh -c 'herdc status --format json >/root/status.json'
+jq --exit-status '.. | select(. == "stranger")' "$home/status.json" || fail "the JSON status lacks the foreign container"
