@@ -13,15 +13,18 @@ int run_blame(const Options& options, Environment& environment);
 int run_build(const Options& options, Environment& environment);
 int run_check(const Options& options, Environment& environment);
 int run_completion(const Options& options, Environment& environment);
+int run_deploy(const Options& options, Environment& environment);
 int run_explain(const Options& options, Environment& environment);
 int run_fmt(const Options& options, Environment& environment);
 int run_graph(const Options& options, Environment& environment);
 int run_init(const Options& options, Environment& environment);
 int run_lineage(const Options& options, Environment& environment);
 int run_lock(const Options& options, Environment& environment);
+int run_logs(const Options& options, Environment& environment);
 int run_man(const Options& options, Environment& environment);
 int run_plan(const Options& options, Environment& environment);
 int run_reference(const Options& options, Environment& environment);
+int run_status(const Options& options, Environment& environment);
 int run_test(const Options& options, Environment& environment);
 int run_verify(const Options& options, Environment& environment);
 /// Runs `herdc lock --built`.

@@ -8,6 +8,7 @@
 
 #include "compiler/base/line_diff.h"
 #include "compiler/base/text.h"
+#include "compiler/cli/overlay_file_system.h"
 #include "compiler/platform/disk.h"
 
 namespace herdc::cli {
@@ -18,33 +19,6 @@ using diagnostics::Fix;
 using FileContents = std::map<std::string, std::string>;  // new contents by path
 
 constexpr int max_passes = 50;
-
-/// Overlays a project with edited files that have not been written yet.
-class OverlayFileSystem : public FileSystem {
- public:
-  explicit OverlayFileSystem(std::unique_ptr<FileSystem> files) : files_(std::move(files)) {}
-
-  FileStatus status(const std::string& path) const override {
-    auto status = files_->status(path);
-    if (const auto found = contents.find(path); found != contents.end()) status.size = found->second.size();
-    return status;
-  }
-  Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
-    const auto found = contents.find(path);
-    return found == contents.end() ? files_->read(path, max_bytes) : Result<std::string>(found->second);
-  }
-  Result<std::vector<std::string>> list(const std::string& path) const override { return files_->list(path); }
-  Result<std::string> read_part(const std::string& path, std::uint64_t offset,
-                                std::size_t size) const override {
-    return files_->read_part(path, offset, size);
-  }
-  Result<std::string> read_link(const std::string& path) const override { return files_->read_link(path); }
-
-  FileContents contents;
-
- private:
-  std::unique_ptr<FileSystem> files_;
-};
 
 /// One pass of `--fix`: collects the safe fixes that do not overlap.
 class FixPass {

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <memory>
-#include <ostream>
 
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
+#include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/picture_output.h"
 #include "compiler/pipeline/compile.h"
@@ -92,7 +92,7 @@ void add_limits(CLI::App& app, Options& options) {
       ->allow_extra_args(false);
 }
 
-void add_build_config(CLI::App& app, Options& options) {
+void add_choices(CLI::App& app, Options& options) {
   app.add_option("--env", options.choices.environment, "Environment to compile for")->type_name("NAME");
   const auto add = [&options](const std::string& word) {
     const auto equals = word.find('=');
@@ -108,6 +108,10 @@ void add_build_config(CLI::App& app, Options& options) {
          "Set a project parameter, overriding its value in the source")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
+}
+
+void add_build_config(CLI::App& app, Options& options) {
+  add_choices(app, options);
   add_limits(app, options);
 }
 
@@ -386,20 +390,86 @@ void add_verify(CLI::App& app, Options& options) {
   app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
 }
 
-struct Command {
-  std::string_view name;
-  std::string_view summary;
-  void (*add_options)(CLI::App& app, Options& options);
-  int (*run)(const Options& options, Environment& environment);
-};
+/// Adds the options of the commands that contact hosts.
+void add_remote(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  add_choices(app, options);
+  app.add_option("--cluster", options.remote.cluster, "Cluster to use, if the project has several")
+      ->type_name("NAME");
+  add_color(app, options);
+}
 
-constexpr std::array all_commands = {
+/// Adds a repeatable option that takes comma-separated names.
+CLI::Option* add_names(CLI::App& app, const char* name, const char* value, std::vector<std::string>& names,
+                       const char* help) {
+  return app.add_option(name, names, help)->type_name(value)->delimiter(',')->allow_extra_args(false);
+}
+
+void add_host_limit(CLI::App& app, Options& options) {
+  const auto add = [&options](const std::vector<std::string>& words) {
+    for (const auto& word : words)
+      if (word.find('=') != std::string::npos)
+        set_limit(word, options.limits);
+      else
+        options.remote.hosts.push_back(word);
+  };
+  app.add_option_function<std::vector<std::string>>(
+         "--limit", add, "Select hosts by name, group or Ansible pattern; NAME=N overrides a resource limit")
+      ->type_name("HOSTS")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+}
+
+void add_deploy(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  add_remote(app, options);
+  add_host_limit(app, options);
+  add_names(app, "--only", "NAME", remote.only, "Deploy only these services, proxies, agent pools or apps");
+  app.add_flag("--dry-run", options.dry_run, "Show the changes; change no host, image or project file");
+  auto* locked =
+      app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
+  app.add_flag("-y,--yes", remote.yes, "Do not ask for confirmation");
+  app.add_flag("--prune", remote.prune, "Remove services and members that are no longer in the source");
+  app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
+  add_names(app, "--rebuild", "IMAGE", remote.rebuild, "Rebuild these images even if they are up to date")
+      ->excludes(locked);
+  app.add_option("--wait", remote.wait, "Time limit for a service to become healthy on a host")
+      ->check(CLI::Range(1, 86400).description(""))
+      ->type_name("SECONDS");
+  app.add_option("--build-network", remote.build_network, "Network for image builds, such as host")
+      ->type_name("MODE");
+}
+
+void add_status(CLI::App& app, Options& options) {
+  add_remote(app, options);
+  add_host_limit(app, options);
+  app.add_option("--format", options.format, "Output format")
+      ->check(one_of({"text", "json"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+}
+
+void add_logs(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  app.add_option("SERVICE", remote.service, "Service or proxy")->type_name("")->required();
+  add_remote(app, options);
+  app.add_option("--host", remote.host, "Show only the logs of this host or group")->type_name("HOST");
+  app.add_flag("-f,--follow", remote.follow, "Keep printing new lines");
+  app.add_option("-n,--tail", remote.tail, "Show only the last N lines of each host")
+      ->check(CLI::Range(0, 1'000'000'000).description(""))
+      ->type_name("N");
+  add_limits(app, options);
+}
+
+constexpr std::array commands = {
     Command{"audit", "Check that built images come from their Dockerfiles and from herd.lock", add_audit,
             run_audit},
     Command{"blame", "Show which source lines produced a generated line", add_blame, run_blame},
     Command{"build", "Compile the project and write the generated files", add_build, run_build},
     Command{"check", "Report errors and warnings without generating files", add_check, run_check},
     Command{"completion", "Print a completion script for bash, zsh or fish", add_completion, run_completion},
+    Command{"deploy", "Build the images and deploy the cluster to its hosts over SSH", add_deploy, run_deploy,
+            "ansible-playbook"},
     Command{"explain", "Explain a diagnostic code, or search the explanations by keyword", add_explain,
             run_explain},
     Command{"fmt", "Format .herd files", add_fmt, run_fmt},
@@ -409,132 +479,21 @@ constexpr std::array all_commands = {
             run_lineage},
     Command{"lock", "Pin third-party images and packages in herd.lock (uses the network)", add_lock,
             run_lock},
+    Command{"logs", "Show the logs of a service on its hosts", add_logs, run_logs, "ssh"},
     Command{"man", "Print the man page in roff format", add_man, run_man},
     Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
     Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},
+    Command{"status", "Show the health, version and drift of each service on each host", add_status,
+            run_status, "ansible-playbook"},
     Command{"test", "Run the project's tests", add_test, run_test},
     Command{"verify", "Check generated files against their manifest, without the sources", add_verify,
             run_verify},
 };
 
-constexpr const char* help_summary = "Show this help and exit";
-
-std::vector<std::string> command_names() {
-  std::vector<std::string> names;
-  for (const auto& command : all_commands) names.emplace_back(command.name);
-  return names;
-}
-
-std::vector<std::string> option_names(const CLI::App& app) {
-  std::vector<std::string> names;
-  for (const auto* option : app.get_options())
-    for (const auto& name : split(option->get_name(false, true), ","))
-      if (name.starts_with('-')) names.push_back(name);
-  return names;
-}
-
-/// Suggests a command or option for the first unrecognized argument.
-std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::vector<std::string>& words) {
-  if (chosen == nullptr) {
-    for (const auto& word : words)
-      if (!word.starts_with('-')) return did_you_mean(word, command_names()).text;
-    return words.empty() ? "" : did_you_mean(words.front(), option_names(app)).text;
-  }
-  const auto known = option_names(*chosen);
-  for (const auto& word : words) {
-    const auto name = word.substr(0, word.find('='));
-    if (word.starts_with('-') && std::find(known.begin(), known.end(), name) == known.end())
-      return did_you_mean(name, known).text;
-  }
-  return "";
-}
-
-int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<std::string>& words,
-                Environment& environment) {
-  const auto chosen = app.get_subcommands();
-  const auto* command = chosen.empty() ? nullptr : chosen.front();
-  std::string message = error.what();
-  if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr)  // CLI11 lists them in reverse order
-    message = fmt::format("unexpected argument: {}", join(app.remaining(true), " "));
-  const bool unknown_command = command == nullptr && !words.empty() && !words.front().starts_with('-');
-  if (unknown_command) message = fmt::format("unknown command `{}`", words.front());
-  environment.err << fmt::format("herdc: {}\n", printable(message));
-  if (const auto near = suggestion(app, command, words); !near.empty())
-    environment.err << fmt::format("  help: {}\n", near);
-  environment.err << fmt::format("  help: run `herdc {}--help` for usage\n",
-                                 command == nullptr ? "" : command->get_name() + " ");
-  return exit_fatal;
-}
-
-OptionUsage usage_of(const CLI::Option& option) {
-  OptionUsage usage{
-      {}, option.get_items_expected_max() > 0 ? option.get_type_name() : "", {}, option.get_description()};
-  for (const auto& name : option.get_snames()) usage.names.push_back("-" + name);
-  for (const auto& name : option.get_lnames()) usage.names.push_back("--" + name);
-  // CLI11 appends the validator's description, as in "WHEN:{auto,always,never}".
-  if (const auto brace = usage.value.find(":{"); brace != std::string::npos) {
-    usage.words = split(usage.value.substr(brace + 2, usage.value.size() - brace - 3), ",");
-    usage.value.resize(brace);
-  }
-  if (usage.names.empty()) usage.value = option.get_name(true);
-  return usage;
-}
-
 }  // namespace
 
-std::vector<CommandUsage> usage() {
-  std::vector<CommandUsage> commands;
-  for (const auto& command : all_commands) {
-    Options options;
-    CLI::App app;
-    app.set_help_flag("-h,--help", help_summary);
-    command.add_options(app, options);
-    commands.push_back({std::string(command.name), std::string(command.summary), {}});
-    for (const auto* option : app.get_options()) commands.back().options.push_back(usage_of(*option));
-  }
+std::span<const Command> all_commands() {
   return commands;
-}
-
-int run(const std::vector<std::string>& words, Environment& environment) {
-  Options options;
-  options.line = words;
-  CLI::App app(
-      "Compile a cluster definition into Dockerfiles, container scripts, and Mesos, Marathon and HAProxy "
-      "configuration.",
-      "herdc");
-  app.set_version_flag("--version", fmt::format("herdc {}", pipeline::version()),
-                       "Show the version and exit");
-  app.set_help_flag("-h,--help", help_summary);
-  app.require_subcommand(1);
-  app.failure_message(CLI::FailureMessage::simple);
-  app.footer(
-      "Exit status:\n  0  success\n  1  errors or differences were reported\n  2  invalid usage, or the "
-      "command could not run\n\n"
-      "Run `herdc init` to create a project, and `herdc explain CODE` for help with a diagnostic.");
-  const Command* selected = nullptr;
-  for (const auto& command : all_commands) {
-    auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
-    command.add_options(*subcommand, options);
-    subcommand->callback([&selected, &command] { selected = &command; });
-  }
-  if (words.empty()) {
-    environment.err << app.help();
-    return exit_fatal;
-  }
-  std::vector<std::string> reversed(words.rbegin(), words.rend());
-  try {
-    app.parse(reversed);
-  } catch (const CLI::CallForVersion& version_text) {
-    environment.out << version_text.what() << "\n";
-    return exit_success;
-  } catch (const CLI::CallForHelp&) {
-    const auto chosen = app.get_subcommands();
-    environment.out << (chosen.empty() ? app.help() : chosen.front()->help("herdc"));
-    return exit_success;
-  } catch (const CLI::ParseError& error) {
-    return usage_error(app, error, words, environment);
-  }
-  return selected->run(options, environment);
 }
 
 }  // namespace herdc::cli

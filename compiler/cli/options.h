@@ -26,6 +26,24 @@ struct AuditOptions {
   bool running = false;
 };
 
+/// The options of `herdc deploy`, `herdc status` and `herdc logs`.
+struct RemoteOptions {
+  std::string cluster;                 ///< "" selects the only cluster
+  std::vector<std::string> hosts;      ///< --limit
+  std::vector<std::string> forwarded;  ///< the arguments after `--`
+  std::vector<std::string> only;
+  std::vector<std::string> rebuild;
+  std::string build_network;
+  std::optional<int> wait;  ///< in seconds
+  bool yes = false;
+  bool prune = false;
+  bool break_lock = false;
+  std::string service;  ///< logs
+  std::string host;     ///< logs
+  std::optional<int> tail;
+  bool follow = false;
+};
+
 /// The parsed command line. Comments name the option, or the command that uses a field.
 struct Options {
   std::vector<std::string> line;  ///< all arguments; part of the build cache key
@@ -56,7 +74,7 @@ struct Options {
   std::string picture_format;        ///< graph, lineage: "" infers the format from `output`
   bool everything = false;           ///< graph
   std::string image;                 ///< lineage
-  bool dry_run = false;              ///< fmt: --check
+  bool dry_run = false;              ///< deploy; fmt: --check
   bool diff = false;                 ///< fmt
   std::string directory = ".";       ///< init
   std::vector<std::string> refresh;  ///< lock
@@ -68,6 +86,7 @@ struct Options {
   bool update = false;                                   ///< lock
   bool built = false;                                    ///< lock
   AuditOptions audit;
+  RemoteOptions remote;
 };
 
 inline constexpr int exit_success = 0;

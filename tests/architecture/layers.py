@@ -21,7 +21,7 @@ FENCES = {
     "nlohmann/": ["compiler/base/json.cpp", "compiler/base/data_json.cpp"],
     "openssl/": ["compiler/base/hash.cpp"],
     "boost/": ["compiler/graph/dependency_graph.cpp"],
-    "CLI/": ["compiler/cli/options.cpp"],
+    "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp"],
     "toml++/": ["compiler/tools/report/selection.cpp"],
     "yaml-cpp/": ["compiler/base/data_yaml.cpp", "compiler/artifact/document.cpp"],
     "re2/": ["compiler/base/regex.cpp"],

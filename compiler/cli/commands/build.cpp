@@ -183,6 +183,9 @@ int write_trees(const Project& project, CompiledProject& run, const std::string&
   if (code != exit_success) return code;
   for (const auto& [tree, report] : reports)
     show_report(report, fmt::format("{}/{}", directory, tree), options, environment);
+  if (environment.terminal && !options.quiet &&
+      std::ranges::any_of(reports, [](const auto& tree) { return tree.second.wrote; }))
+    environment.err << "next: commit the generated files, and run `herdc deploy` to update the hosts\n";
   if (!report_orphaned(project, run.compilation, directory, environment))
     update_cache(run, std::move(reports), files, options, environment);
   return code;

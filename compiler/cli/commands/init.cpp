@@ -40,7 +40,7 @@ int run_init(const Options& options, Environment& environment) {
   }
   const auto prefix = options.directory == "." ? "" : options.directory + "/";
   environment.out << fmt::format(
-      "Next, set the host name and address in cluster.herd, then run: herdc build {}cluster.herd\n", prefix);
+      "Next, set the host name and address in cluster.herd, then run: herdc deploy {}cluster.herd\n", prefix);
   return exit_success;
 }
 

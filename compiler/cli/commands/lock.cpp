@@ -8,6 +8,7 @@
 #include "compiler/base/text.h"
 #include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
+#include "compiler/cli/lock_steps.h"
 #include "compiler/cli/pin_images.h"
 
 namespace herdc::cli {
@@ -87,16 +88,11 @@ std::optional<std::string> unknown_refresh(const Options& options, const Pinnabl
 }
 
 /// Increments the rebuild counter of each refreshed image, which changes its tag and those of derived images.
-void force_rebuilds(const std::set<std::string>& images, const Options& options, sema::Lock& lock,
-                    Environment& environment) {
+void force_rebuilds(const std::set<std::string>& images, const Options& options, sema::Lock& lock) {
   for (const auto& image : images) {
     if (!refresh_names(options, image)) continue;
     ++lock.rebuilds[image];
     for (auto& [tree, builds] : lock.builds) builds.erase(image);
-    if (!options.quiet)
-      environment.out << fmt::format(
-          "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
-          image);
   }
 }
 
@@ -143,13 +139,11 @@ int report_provenance(const Project& project, const Options& options, Environmen
 
 }  // namespace
 
-int run_lock(const Options& options, Environment& environment) {
-  if (options.built) return run_lock_built(options, environment);
-  const auto project = open_project(options.file, environment);
-  if (!project) return exit_fatal;
+int update_lock(const Project& project, const Options& options, Environment& environment,
+                const LockWriter& write) {
   auto compile_only = options;
   compile_only.print = pipeline::Phase::graph;
-  const auto check = check_project(*project, compile_only, environment);
+  const auto check = check_project(project, compile_only, environment);
   for (const auto& run : check.runs)
     if (!can_lock(*run, options)) return show_diagnostics(*run, options, environment);
   const auto& first = check.runs.front()->compilation;
@@ -162,15 +156,28 @@ int run_lock(const Options& options, Environment& environment) {
   const bool complete = pin_images(pinnable.third_party, options, lock, environment);
   const bool pinned_any = lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts;
   if (!complete && !pinned_any) return exit_fatal;
-  if (complete && sees_all_users(*project, first, options))
+  if (complete && sees_all_users(project, first, options))
     prune_pins(pinnable.third_party, options, lock, environment);
-  force_rebuilds(pinnable.images, options, lock, environment);
-  if (const int status = save_lock(*project, lock, first.lock, options, environment); status != exit_success)
-    return status;
+  force_rebuilds(pinnable.images, options, lock);
+  return std::max(write(lock, first.lock), complete ? exit_success : exit_fatal);
+}
 
-  const int status =
-      std::max(report_provenance(*project, options, environment), complete ? exit_success : exit_fatal);
-  if (status == exit_success && lock.bases != first.lock.bases && !options.quiet)
+int run_lock(const Options& options, Environment& environment) {
+  if (options.built) return run_lock_built(options, environment);
+  const auto project = open_project(options.file, environment);
+  if (!project) return exit_fatal;
+  bool has_new_pins = false;
+  const int status = update_lock(*project, options, environment, [&](const auto& lock, const auto& previous) {
+    for (const auto& [image, count] : lock.rebuilds)
+      if (refresh_names(options, image) && !options.quiet)
+        environment.out << fmt::format(
+            "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
+            image);
+    has_new_pins = lock.bases != previous.bases;
+    const int saved = save_lock(*project, lock, previous, options, environment);
+    return saved != exit_success ? saved : report_provenance(*project, options, environment);
+  });
+  if (status == exit_success && has_new_pins && !options.quiet)
     environment.out << "run `herdc build` to use the new pins\n";
   return status;
 }

@@ -6,7 +6,7 @@
 #include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/image_sources.h"
-#include "compiler/cli/project.h"
+#include "compiler/cli/lock_steps.h"
 #include "compiler/diagnostics/catalog_audit.h"
 #include "compiler/image/source_context.h"
 #include "compiler/output/paths.h"
@@ -35,11 +35,13 @@ class BuildImporter {
       if (cluster.images.missing_pins.contains(id)) continue;  // build.sh skips it
       const auto& image = cluster.model[id];
       const auto found = built_.find(image.name);
-      if (found == built_.end() || found->second.reference != context.reference ||
-          found->second.context != context.checkout_digest)
-        report_not_built(image);
-      else
+      if (found != built_.end() && found->second.reference == context.reference &&
+          found->second.context == context.checkout_digest)
         taken[image.name] = merged(image.name, context.build, found->second);
+      else if (is_recorded(context))  // build.sh --outdated skips it
+        taken[image.name] = *context.build;
+      else
+        report_not_built(image);
     }
     return taken;
   }
@@ -155,6 +157,29 @@ void show(const Builds& builds, const Builds& before, Environment& environment) 
 
 }  // namespace
 
+Status record_builds(const pipeline::Cluster& cluster, const std::string& directory, CompiledProject& run,
+                     sema::Lock& lock, const Options& options, Environment& environment) {
+  const auto trees = environment.open(directory);
+  if (!trees) return trees.failure();
+  const auto name = join_path(cluster.tree.name, output::builds_name);
+  const auto path = fmt::format("{}/{}", directory, name);
+  const auto text = (*trees)->read(name, max_builds_bytes);
+  if (!text) return text.failure();
+  const auto built = sema::parse_builds(*text);
+  if (!built) {
+    run.sink.report(catalog::bad_builds, Span{}, path, built.failure().message)
+        .with_hint("run images/build.sh to regenerate it");
+    return success();
+  }
+  auto& builds = lock.builds[cluster.tree.name];
+  auto taken = BuildImporter(run.compilation, path, *built, run.sink).take(cluster);
+  if (!run.sink.has_errors())
+    audit_new_builds(cluster.tree.name, taken, builds, directory, run, options, environment);
+  if (!options.quiet && !run.sink.has_errors()) show(taken, builds, environment);
+  builds = std::move(taken);
+  return success();
+}
+
 int run_lock_built(const Options& options, Environment& environment) {
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
@@ -173,23 +198,10 @@ int run_lock_built(const Options& options, Environment& environment) {
   bool any = false;
   for (const auto& cluster : c.clusters) {
     const auto name = fmt::format("{}/{}", cluster.tree.name, output::builds_name);
-    const auto path = fmt::format("{}/{}", directory, name);
     if ((*trees)->status(name).kind == FileKind::missing) continue;
     any = true;
-    const auto text = (*trees)->read(name, max_builds_bytes);
-    if (!text) return report_fatal(text.failure().message, environment);
-    const auto built = sema::parse_builds(*text);
-    if (!built) {
-      run->sink.report(catalog::bad_builds, Span{}, path, built.failure().message)
-          .with_hint("run images/build.sh to regenerate it");
-      continue;
-    }
-    auto& builds = lock.builds[cluster.tree.name];
-    auto taken = BuildImporter(c, path, *built, run->sink).take(cluster);
-    if (!run->sink.has_errors())
-      audit_new_builds(cluster.tree.name, taken, builds, directory, *run, options, environment);
-    if (!options.quiet && !run->sink.has_errors()) show(taken, builds, environment);
-    builds = std::move(taken);
+    if (const auto recorded = record_builds(cluster, directory, *run, lock, options, environment); !recorded)
+      return report_fatal(recorded.failure().message, environment);
   }
   if (!any)
     return report_fatal(fmt::format("no generated directory in `{}` contains {}; run images/build.sh first",

@@ -16,7 +16,8 @@ constexpr std::string_view introduction = R"(.SH DESCRIPTION
 images) into Dockerfiles, \fBdocker run\fR scripts, Mesos agent configuration, Marathon app definitions and HAProxy
 configuration. The generated files are meant to be reviewed, committed and then deployed from the repository.
 .PP
-Only \fBherdc lock\fR uses the network.
+Only \fBherdc lock\fR, \fBherdc deploy\fR, \fBherdc status\fR and \fBherdc logs\fR use the network. \fBdeploy\fR and
+\fBstatus\fR pass the arguments after \fB\-\-\fR to \fBansible\-playbook\fR, and \fBlogs\fR passes them to \fBssh\fR.
 )";
 
 constexpr std::string_view closing_sections = R"(.SH EXIT STATUS
@@ -25,10 +26,13 @@ constexpr std::string_view closing_sections = R"(.SH EXIT STATUS
 Success.
 .TP
 .B 1
-Errors, test failures or differences were reported.
+Errors, test failures or differences were reported, or a deployment failed or was declined.
 .TP
 .B 2
 The command could not run, for example because of an invalid option or an I/O error.
+.TP
+.B 130
+\fBdeploy\fR, \fBstatus\fR or \fBlogs\fR was interrupted.
 .SH ENVIRONMENT
 .TP
 .B NO_COLOR
@@ -54,6 +58,7 @@ The build cache. Safe to delete.
 herdc init shop && cd shop
 herdc build
 herdc plan \-\-from main
+herdc deploy
 herdc explain HERD3001
 .EE
 )";

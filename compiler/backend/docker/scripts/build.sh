@@ -11,17 +11,19 @@ rebuild=()           # directories of the images to rebuild without the build ca
 images_directory=$(dirname -- "${BASH_SOURCE[0]}")
 plan=''
 push=''
+outdated=''
 bundle='' # `all`, or image names with a space on both sides
 network=''
 declare -A built=() # image IDs by reference: images that this script built, or fetched for herd.lock
 declare -A built_from=() # the checkout digest of each image in `built`, by reference
 declare -A references=() checkout_digests=() # by directory
+declare -A needed=()  # by directory: set for the images that are out of date, and for their parents
 builds_file=$images_directory/built.json
 builds_changed=''
 
 build_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
+Usage: ${0##*/} [--plan] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
 Build the images of cluster $cluster in dependency order, and store them in the local Docker engine.
 
@@ -32,6 +34,7 @@ that merely carries the tag, such as the result of \`docker commit\`, is rebuilt
 
 Options:
   --plan            Show what would be done (dry run)
+  --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources [default: the parent of generated/, or the working directory]
   --builder NAME    docker (BuildKit) or buildah [default: docker, unless it is too old for an image]
   --network MODE    Network for RUN instructions, such as host; hermetic images never have one
@@ -95,14 +98,16 @@ find_known_build() {
 
 # Finds the images that must be built and chooses their builders, so that no build starts unless all are possible.
 inspect_images() {
-  local row status=0
+  local row parent status=0
   for row in "${images[@]}"; do
     select_image "$row"
     [[ -z ${missing_pins[$directory]-} ]] || continue
     digest_image
     checkout_digests[$directory]=$checkout_digest
     find_known_build
-    if [[ -n $id ]] || { [[ -n $known ]] && find_local_image "$known"; }; then continue; fi
+    [[ -z $id ]] || continue
+    for parent in "$directory" "${parents[@]}"; do needed[$parent]=yes; done
+    if [[ -n $known ]] && find_local_image "$known"; then continue; fi
     choose_builder || status=$could_not_run
   done
   ((status == 0)) || exit "$status"
@@ -113,6 +118,11 @@ build_images() {
   for row in "${images[@]}"; do
     select_image "$row"
     require_pins "$directory" || continue
+    if [[ -n $outdated && -z ${needed[$directory]-} ]]; then
+      # Another build of the same source in built.json would contradict herd.lock.
+      [[ ${built[$reference]-} == "$id" ]] || built[$reference]=''
+      continue
+    fi
     provide_image
     [[ -z $push ]] || push_image
     [[ $bundle != all && $bundle != *" $directory "* ]] || bundle_image
@@ -263,6 +273,7 @@ build_main() {
   while (($# > 0)); do
     case $1 in
       --plan) plan=yes ;;
+      --outdated) outdated=yes ;;
       --push) push=yes ;;
       --bundle) bundle=all ;;
       --bundle=*) select_bundle "${1#*=}" ;;
@@ -285,9 +296,9 @@ build_main() {
   require_docker
   read_builds
   inspect_images
-  fetch_bases
+  [[ -n $outdated ]] || fetch_bases # the builder pulls the ones that it needs
   build_images
   [[ -n $plan || ${#images[@]} == 0 ]] || write_builds
-  [[ -z $builds_changed ]] || print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
+  [[ -z $builds_changed || -n $outdated ]] || print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
   [[ -z ${missing_pins[*]-} ]] || exit "$failed"
 }

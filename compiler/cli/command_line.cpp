@@ -1,0 +1,153 @@
+// Parses the command line, and runs the selected command. options.cpp defines the commands.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <ostream>
+
+#include "compiler/base/spelling.h"
+#include "compiler/base/text.h"
+#include "compiler/cli/command_table.h"
+#include "compiler/cli/commands.h"
+
+namespace herdc::cli {
+namespace {
+
+constexpr const char* help_summary = "Show this help and exit";
+
+std::vector<std::string> command_names() {
+  std::vector<std::string> names;
+  for (const auto& command : all_commands()) names.emplace_back(command.name);
+  return names;
+}
+
+std::vector<std::string> option_names(const CLI::App& app) {
+  std::vector<std::string> names;
+  for (const auto* option : app.get_options())
+    for (const auto& name : split(option->get_name(false, true), ","))
+      if (name.starts_with('-')) names.push_back(name);
+  return names;
+}
+
+/// Suggests a command or option for the first unrecognized argument.
+std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::vector<std::string>& words) {
+  if (chosen == nullptr) {
+    for (const auto& word : words)
+      if (!word.starts_with('-')) return did_you_mean(word, command_names()).text;
+    return words.empty() ? "" : did_you_mean(words.front(), option_names(app)).text;
+  }
+  const auto known = option_names(*chosen);
+  for (const auto& word : words) {
+    const auto name = word.substr(0, word.find('='));
+    if (word.starts_with('-') && std::find(known.begin(), known.end(), name) == known.end())
+      return did_you_mean(name, known).text;
+  }
+  return "";
+}
+
+int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<std::string>& words,
+                Environment& environment) {
+  const auto chosen = app.get_subcommands();
+  const auto* command = chosen.empty() ? nullptr : chosen.front();
+  std::string message = error.what();
+  if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr)  // CLI11 lists them in reverse order
+    message = fmt::format("unexpected argument: {}", join(app.remaining(true), " "));
+  const bool unknown_command = command == nullptr && !words.empty() && !words.front().starts_with('-');
+  if (unknown_command) message = fmt::format("unknown command `{}`", words.front());
+  environment.err << fmt::format("herdc: {}\n", printable(message));
+  if (const auto near = suggestion(app, command, words); !near.empty())
+    environment.err << fmt::format("  help: {}\n", near);
+  environment.err << fmt::format("  help: run `herdc {}--help` for usage\n",
+                                 command == nullptr ? "" : command->get_name() + " ");
+  return exit_fatal;
+}
+
+/// Moves the arguments after `--` to `options` if the command forwards them. Returns the other arguments.
+std::vector<std::string> take_forwarded(const std::vector<std::string>& words, Options& options) {
+  const auto commands = all_commands();
+  const auto command = std::ranges::find(commands, words.front(), &Command::name);
+  const auto separator = std::ranges::find(words, "--");
+  if (command == commands.end() || command->forwards_to.empty() || separator == words.end()) return words;
+  options.remote.forwarded.assign(separator + 1, words.end());
+  return {words.begin(), separator};
+}
+
+OptionUsage usage_of(const CLI::Option& option) {
+  OptionUsage usage{
+      {}, option.get_items_expected_max() > 0 ? option.get_type_name() : "", {}, option.get_description()};
+  for (const auto& name : option.get_snames()) usage.names.push_back("-" + name);
+  for (const auto& name : option.get_lnames()) usage.names.push_back("--" + name);
+  // CLI11 appends the validator's description, as in "WHEN:{auto,always,never}".
+  if (const auto brace = usage.value.find(":{"); brace != std::string::npos) {
+    usage.words = split(usage.value.substr(brace + 2, usage.value.size() - brace - 3), ",");
+    usage.value.resize(brace);
+  }
+  if (usage.names.empty()) usage.value = option.get_name(true);
+  return usage;
+}
+
+}  // namespace
+
+std::vector<CommandUsage> usage() {
+  std::vector<CommandUsage> commands;
+  for (const auto& command : all_commands()) {
+    Options options;
+    CLI::App app;
+    app.set_help_flag("-h,--help", help_summary);
+    command.add_options(app, options);
+    commands.push_back({std::string(command.name), std::string(command.summary), {}});
+    for (const auto* option : app.get_options()) commands.back().options.push_back(usage_of(*option));
+  }
+  return commands;
+}
+
+int run(const std::vector<std::string>& words, Environment& environment) {
+  Options options;
+  options.line = words;
+  CLI::App app(
+      "Compile a cluster definition into Dockerfiles, container scripts, and Mesos, Marathon and HAProxy "
+      "configuration, and deploy it.",
+      "herdc");
+  app.set_version_flag("--version", fmt::format("herdc {}", pipeline::version()),
+                       "Show the version and exit");
+  app.set_help_flag("-h,--help", help_summary);
+  app.require_subcommand(1);
+  app.failure_message(CLI::FailureMessage::simple);
+  app.footer(
+      "Exit status:\n  0  success\n  1  errors or differences were reported\n  2  invalid usage, or the "
+      "command could not run\n\n"
+      "Run `herdc init` to create a project, and `herdc explain CODE` for help with a diagnostic.");
+  const Command* selected = nullptr;
+  for (const auto& command : all_commands()) {
+    auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
+    command.add_options(*subcommand, options);
+    if (!command.forwards_to.empty())
+      subcommand->footer(
+          fmt::format("Arguments after `--` are passed to {}.\n\nExit status:\n  0    success\n"
+                      "  1    a host failed or has a problem, or a deployment was declined\n"
+                      "  2    the command could not start, and no host was changed\n  130  interrupted",
+                      command.forwards_to));
+    subcommand->callback([&selected, &command] { selected = &command; });
+  }
+  if (words.empty()) {
+    environment.err << app.help();
+    return exit_fatal;
+  }
+  const auto own = take_forwarded(words, options);
+  std::vector<std::string> reversed(own.rbegin(), own.rend());
+  try {
+    app.parse(reversed);
+  } catch (const CLI::CallForVersion& version_text) {
+    environment.out << version_text.what() << "\n";
+    return exit_success;
+  } catch (const CLI::CallForHelp&) {
+    const auto chosen = app.get_subcommands();
+    environment.out << (chosen.empty() ? app.help() : chosen.front()->help("herdc"));
+    return exit_success;
+  } catch (const CLI::ParseError& error) {
+    return usage_error(app, error, own, environment);
+  }
+  return selected->run(options, environment);
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "compiler/cli/options.h"
+
+namespace CLI {
+class App;
+}
+
+namespace herdc::cli {
+
+struct Command {
+  std::string_view name;
+  std::string_view summary;
+  void (*add_options)(CLI::App& app, Options& options);
+  int (*run)(const Options& options, Environment& environment);
+  std::string_view forwards_to = "";  ///< the program that receives the arguments after `--`, if any
+};
+
+/// Returns all commands, sorted by name.
+std::span<const Command> all_commands();
+
+}  // namespace herdc::cli

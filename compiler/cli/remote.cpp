@@ -1,0 +1,165 @@
+#include "compiler/cli/remote.h"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <ostream>
+
+#include "compiler/base/spelling.h"
+#include "compiler/base/text.h"
+#include "compiler/cli/lock_steps.h"
+#include "compiler/image/source_context.h"
+#include "compiler/output/write.h"
+#include "compiler/platform/process.h"
+
+namespace herdc::cli {
+namespace {
+
+/// The exit status of ansible-playbook after Ctrl-C. Source: ansible-core 2.14,
+/// `lib/ansible/cli/__init__.py`.
+constexpr int ansible_interrupted = 99;
+
+/// A generated directory that is deleted with this object.
+class TemporaryTree {
+ public:
+  TemporaryTree() = default;
+  TemporaryTree(const TemporaryTree&) = delete;
+  ~TemporaryTree() {
+    std::error_code ignored;
+    if (!directory_.empty()) std::filesystem::remove_all(directory_, ignored);
+  }
+
+  /// Writes the files of `cluster`, and returns the directory that contains its tree.
+  Result<std::string> write(const Project& project, const pipeline::Cluster& cluster) {
+    auto name = (std::filesystem::temp_directory_path() / "herdc-XXXXXX").string();
+    if (::mkdtemp(name.data()) == nullptr) return platform::system_failure("create", name);
+    directory_ = name;
+    DiagnosticSink no_conflicts;  // the directory is empty
+    const auto written =
+        output::write_tree(cluster.tree, facts_of(project, cluster), directory_, no_conflicts);
+    if (!written) return written.failure();
+    return directory_;
+  }
+
+ private:
+  std::string directory_;
+};
+
+std::string absolute_path(const std::string& path) {
+  return std::filesystem::canonical(path).string();
+}
+
+}  // namespace
+
+Status require_program(const std::string& program, const std::string& package,
+                       const Environment& environment) {
+  if (platform::is_installed(program, environment.variable("PATH").value_or("/usr/bin:/bin")))
+    return success();
+  return Failure{fmt::format("`{}` was not found; install it with `apt-get install {}`", program, package)};
+}
+
+Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options) {
+  const auto& wanted = options.remote.cluster;
+  if (wanted.empty() && compilation.clusters.size() == 1) return &compilation.clusters.front();
+  std::vector<std::string> names;
+  for (auto& cluster : compilation.clusters) {
+    names.push_back(cluster.model[cluster.model.cluster].name);
+    if (names.back() == wanted) return &cluster;
+  }
+  if (wanted.empty())
+    return Failure{
+        fmt::format("the project has several clusters; select {} with `--cluster`", enumerate(names, "or"))};
+  return Failure{
+      fmt::format("unknown cluster `{}`; {}", wanted, suggest(wanted, names, "the clusters are").text)};
+}
+
+Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
+                                                const std::vector<model::HostId>& candidates,
+                                                const std::string& name) {
+  std::vector<model::HostId> selected;
+  std::vector<std::string> names;
+  for (const auto id : candidates) {
+    const auto& host = model.hosts[id];
+    const auto& group = model[host.machines].name;
+    if (host.name == name) return std::vector{id};
+    if (group == name || host.name.substr(0, host.name.find('.')) == name) selected.push_back(id);
+    if (std::ranges::find(names, group) == names.end()) names.push_back(group);
+  }
+  if (!selected.empty()) return selected;
+  for (const auto id : candidates) names.push_back(model.hosts[id].name);
+  return Failure{suggest(name, names, "possible values are").text};
+}
+
+Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options) {
+  if (options.remote.hosts.empty()) return std::vector<std::string>{};
+  std::vector<model::HostId> all;
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+    for (const auto group : model.of_kind(kind))
+      std::ranges::copy(model.hosts_of(group), std::back_inserter(all));
+  std::vector<std::string> patterns;
+  for (const auto& name : options.remote.hosts) {
+    if (name.find_first_of("*?[!&:~@") != std::string::npos) {
+      patterns.push_back(name);
+      continue;
+    }
+    const auto hosts = select_hosts(model, all, name);
+    if (!hosts)
+      return Failure{fmt::format("`--limit`: unknown host or group `{}`; {}", name, hosts.failure().message)};
+    for (const auto id : *hosts) patterns.push_back(model.hosts[id].name);
+  }
+  return std::vector{"--limit=" + join(patterns, ",")};
+}
+
+Result<std::vector<std::string>> outdated_images(const Project& project, pipeline::Cluster& cluster) {
+  if (const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
+      !hashed)
+    return hashed.failure();
+  std::vector<std::string> names;
+  for (const auto id : cluster.graph.build_order)
+    if (const auto found = cluster.images.contexts.find(id);
+        found != cluster.images.contexts.end() && !is_recorded(found->second))
+      names.push_back(cluster.model[id].name);
+  return names;
+}
+
+bool is_generated(const Project& project, const pipeline::Cluster& cluster, const Options& options) {
+  DiagnosticSink conflicts;
+  auto report = output::plan_tree(cluster.tree, facts_of(project, cluster),
+                                  output_directory(project, options), conflicts);
+  if (!report || report->interrupted || conflicts.has_errors()) return false;
+  report->changes.modes.clear();  // git does not track them, and they depend on the umask
+  return report->changes.nothing();
+}
+
+json::Value untemplated(std::string text) {
+  return json::Value::Object{{"__ansible_unsafe", std::move(text)}};
+}
+
+int run_playbook(Playbook playbook, const Project& project, const pipeline::Cluster& cluster,
+                 const Options& options, Environment& environment) {
+  TemporaryTree temporary;
+  const auto trees = is_generated(project, cluster, options)
+                         ? Result<std::string>(output_directory(project, options))
+                         : temporary.write(project, cluster);
+  if (!trees) return report_fatal(trees.failure().message, environment);
+  const auto directory = fmt::format("{}/{}/ansible", absolute_path(*trees), cluster.tree.name);
+  playbook.variables["herd_project"] = untemplated(absolute_path(project.root));
+
+  std::vector<std::string> words = {"env", "ANSIBLE_CONFIG=" + directory + "/ansible.cfg",
+                                    "ANSIBLE_STDOUT_CALLBACK=herd", "PYTHONDONTWRITEBYTECODE=1"};
+  if (options.color != Color::automatic)
+    words.push_back(options.color == Color::always ? "ANSIBLE_FORCE_COLOR=1" : "ANSIBLE_NOCOLOR=1");
+  words.insert(words.end(), {"ansible-playbook", directory + "/" + playbook.name, "--extra-vars",
+                             json::write(playbook.variables)});
+  words.insert(words.end(), playbook.arguments.begin(), playbook.arguments.end());
+  words.insert(words.end(), options.remote.forwarded.begin(), options.remote.forwarded.end());
+  environment.out.flush();
+  const auto status = platform::run_attached(words);
+  if (!status) return report_fatal(status.failure().message, environment);
+  if (*status == ansible_interrupted || *status == platform::interrupted_status)
+    return platform::interrupted_status;
+  return *status == 0 ? exit_success : exit_findings;
+}
+
+}  // namespace herdc::cli

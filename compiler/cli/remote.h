@@ -1,0 +1,48 @@
+#pragma once
+
+#include "compiler/base/json.h"
+#include "compiler/cli/project.h"
+
+/// What `herdc deploy`, `herdc status` and `herdc logs` share. These are the only commands that contact
+/// hosts.
+namespace herdc::cli {
+
+/// Fails with installation instructions if `program` is not in PATH. `package` is its Debian package.
+Status require_program(const std::string& program, const std::string& package,
+                       const Environment& environment);
+
+/// Returns the cluster that `--cluster` names. The option is required if there are several.
+Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
+
+/// Returns the hosts among `candidates` that `name` selects: a host's name, the first label of that name, or
+/// the name of a group. The failure suggests a similar name.
+Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
+                                                const std::vector<model::HostId>& candidates,
+                                                const std::string& name);
+
+/// Translates `--limit` to Ansible's option of that name, or to no arguments. Fails for an unknown name.
+/// Leaves Ansible's patterns, such as `web*` and `!web1`, unchanged.
+Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options);
+
+/// Returns the images that herd.lock has no up-to-date build of, in build order. Reads their contexts.
+Result<std::vector<std::string>> outdated_images(const Project& project, pipeline::Cluster& cluster);
+
+/// Returns whether the generated directory of `cluster` has the files that `herdc build` would write.
+bool is_generated(const Project& project, const pipeline::Cluster& cluster, const Options& options);
+
+/// Wraps `text` for an extra variable, so that Ansible does not evaluate it as a template.
+json::Value untemplated(std::string text);
+
+/// One run of ansible-playbook.
+struct Playbook {
+  std::string name;                    ///< such as "site.yml"
+  json::Value::Object variables;       ///< `herd_project` is added
+  std::vector<std::string> arguments;  ///< the user's own options are added
+};
+
+/// Runs a playbook of `cluster` on the terminal. Uses a temporary copy of the generated directory if the one
+/// in the project is out of date. Returns 0, 1 if the playbook failed, 2 if it could not start, or 130.
+int run_playbook(Playbook playbook, const Project& project, const pipeline::Cluster& cluster,
+                 const Options& options, Environment& environment);
+
+}  // namespace herdc::cli
