@@ -128,7 +128,8 @@ class MemberListCheck {
       if (const auto number = published_number(port))
         for (const auto id : service.on()) {
           const auto& host = model_.hosts[*id];
-          for (const auto& alias : {host.name, host.address, zone ? host.name + "." + *zone : host.name})
+          const bool is_short = zone && host.name.find('.') == std::string::npos;
+          for (const auto& alias : {host.name, host.address, is_short ? host.name + "." + *zone : host.name})
             members_[fmt::format("{}:{}", alias, *number)] = {service, *id};
         }
   }

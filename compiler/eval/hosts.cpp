@@ -43,6 +43,8 @@ Suggestion unknown_host_hint(Evaluator& ev, const std::string& name, const Frame
     return diagnostics::replacing(fmt::format("`{}` is a declaration; refer to it without quotes", name),
                                   fmt::format("\"{}\"", name), name);
   const auto names = key_list(ev.hosts().by_name());
+  for (const auto& known : names)
+    if (known.starts_with(name + ".")) return fmt::format("use the name as it is declared: `{}`", known);
   std::string last;
   for (const auto& known : names)
     if (in_range && strip_trailing_digits(known) == strip_trailing_digits(name) &&
@@ -183,8 +185,9 @@ EvalResult machine_field(Evaluator& ev, HostId host, std::string_view name) {
   return value;
 }
 
-/// Returns the number that `name` ends with, if any.
+/// Returns the number that the first label of `name` ends with, if any.
 std::optional<std::int64_t> trailing_number(std::string_view name) {
+  name = name.substr(0, name.find('.'));
   const auto digits = name.substr(name.find_last_not_of("0123456789") + 1);
   if (digits.empty()) return std::nullopt;
   return parse_integer(digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1)));

@@ -73,9 +73,7 @@ HostNames combine_names(const HostNames& heads, const HostNames& tails, std::siz
   return result;
 }
 
-}  // namespace
-
-std::string validate_host_name(std::string_view name) {
+std::string validate_label(std::string_view name) {
   if (name.empty()) return "it is empty";
   if (name.size() > 63) return "it is longer than 63 characters";
   const auto fits = [](char c) { return is_lower(c) || is_digit(c) || c == '-'; };
@@ -87,6 +85,28 @@ std::string validate_host_name(std::string_view name) {
   if (!std::all_of(name.begin(), name.end(), fits))
     return "a host name may only contain lowercase letters, digits and dashes";
   if (name.front() == '-' || name.back() == '-') return "a host name must not start or end with a dash";
+  return "";
+}
+
+}  // namespace
+
+std::string validate_domain(std::string_view text) {
+  if (text.size() > 253) return "it is longer than 253 characters";
+  if (text.size() > 1 && text.ends_with('.')) return "remove the trailing dot";
+  if (text.find("${") != std::string_view::npos)
+    return validate_label(text);  // the variable may contain a dot
+  for (const auto& label : split(text, "."))
+    if (auto problem = validate_label(label); !problem.empty())
+      return label == text ? problem : fmt::format("in `{}`: {}", label, problem);
+  return "";
+}
+
+std::string validate_host_name(std::string_view name) {
+  if (name.find_first_of(",{") != std::string_view::npos) return validate_label(name);  // such as "ops{1..3}"
+  if (auto problem = validate_domain(name); !problem.empty()) return problem;
+  const auto dot = name.rfind('.');
+  if (dot != std::string_view::npos && std::ranges::all_of(name.substr(dot + 1), is_digit))
+    return "an IP address belongs in `address`; give the host a name";
   return "";
 }
 

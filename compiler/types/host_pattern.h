@@ -15,7 +15,10 @@ namespace herdc::sema {
 /// Fails if the pattern is malformed or yields an invalid host name.
 Result<std::vector<std::string>> expand_hosts(std::string_view pattern, std::size_t limit);
 
-/// Validates a lowercase DNS label. Returns an error message, or "" if it is valid.
+/// Validates a name of lowercase DNS labels. Returns an error message, or "" if it is valid.
+std::string validate_domain(std::string_view text);
+
+/// Validates a short or fully qualified host name like `validate_domain`, but rejects an IPv4 address.
 std::string validate_host_name(std::string_view name);
 
 }  // namespace herdc::sema

@@ -109,17 +109,6 @@ std::string validate_mac(std::string_view text) {
                                                                                : "";
 }
 
-std::string validate_domain(std::string_view text) {
-  if (text.size() > 253) return "it is longer than 253 characters";
-  if (text.size() > 1 && text.ends_with('.')) return "remove the trailing dot";
-  if (text.find("${") != std::string_view::npos)
-    return validate_host_name(text);  // the variable may contain a dot
-  for (const auto& label : split(text, "."))
-    if (auto problem = validate_host_name(label); !problem.empty())
-      return label == text ? problem : fmt::format("in `{}`: {}", label, problem);
-  return "";
-}
-
 std::string validate_registry(std::string_view text) {
   if (text.find("://") != std::string_view::npos) return "remove the scheme: a registry is host[:port]";
   if (text.find('/') != std::string_view::npos) return "remove the path: a registry is host[:port]";

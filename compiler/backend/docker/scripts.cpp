@@ -48,8 +48,22 @@ void add_part(artifact::Lines& lines, std::string_view name) {
   lines.add(text);
 }
 
+std::string literals(const std::vector<std::string>& strings) {
+  std::vector<std::string> words;
+  for (const auto& text : strings) words.push_back(literal(text));
+  return "(" + join(words, " ") + ")";
+}
+
 /// Adds the function `at_host NAME`, which sets the variables of one host.
 void add_rows(artifact::Lines& lines, const std::vector<Row>& rows) {
+  std::vector<std::string> qualified;
+  std::vector<Span> origins;
+  for (const auto& row : rows)
+    if (row.host.find('.') != std::string::npos) {
+      qualified.push_back(row.host);
+      origins.insert(origins.end(), row.origins.begin(), row.origins.end());
+    }
+  if (!qualified.empty()) lines.add("qualified_hosts=" + literals(qualified), origins);
   lines.add("at_host() {").add("  case $1 in");
   for (const auto& row : rows) {
     auto text = "    " + literal(row.host) + ") address=" + literal(row.address);
@@ -67,12 +81,6 @@ void add_table(artifact::Lines& lines, const std::vector<HostAddress>& hosts) {
 
 /// The default of scripts/containers.sh.
 const auto default_settle_seconds = Container{}.settle_seconds;
-
-std::string literals(const std::vector<std::string>& strings) {
-  std::vector<std::string> words;
-  for (const auto& text : strings) words.push_back(literal(text));
-  return "(" + join(words, " ") + ")";
-}
 
 /// Adds PREFIX_id and PREFIX_digest, which identify the recorded build of an image.
 void add_build(artifact::Lines& lines, const std::string& prefix, const std::optional<model::Build>& build,
@@ -213,12 +221,6 @@ void add_parts(artifact::Lines& lines, std::initializer_list<std::string_view> n
   }
 }
 
-/// Returns a line of /etc/hosts. The fully qualified name comes first, so that `hostname -f` finds it.
-std::string hosts_line(const HostAddress& machine, const std::string& domain) {
-  const auto full = domain.empty() ? "" : machine.name + "." + domain + " ";
-  return machine.address + " " + full + machine.name;
-}
-
 void add_images(artifact::Lines& lines, std::string_view name,
                 const std::vector<ImageBuilds::Image>& images) {
   lines.add(fmt::format("{}=(", name));
@@ -298,6 +300,21 @@ artifact::Lines group_script(const GroupServices& group) {
   return lines;
 }
 
+std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, const std::string& domain) {
+  const auto first_label = [](const HostAddress& host) { return host.name.substr(0, host.name.find('.')); };
+  std::map<std::string, int> uses;
+  for (const auto& host : hosts) ++uses[first_label(host)];
+  std::vector<std::string> entries;
+  for (const auto& host : hosts) {
+    // The fully qualified name comes first, so that `hostname -f` finds it.
+    auto& entry = entries.emplace_back(host.address + " " + host.name);
+    const auto label = first_label(host);
+    if (label == host.name && !domain.empty()) entry += "." + domain + " " + label;
+    if (label != host.name && uses[label] == 1) entry += " " + label;
+  }
+  return entries;
+}
+
 artifact::Lines prepare_script(const HostSetup& host_setup) {
   artifact::Lines lines(host_setup.span);
   add_head(lines,
@@ -306,8 +323,9 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
            {host_setup.span, host_setup.cluster_span});
   lines.add("").add("cluster=" + literal(host_setup.cluster), {host_setup.span, host_setup.cluster_span});
   lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
-  for (const auto& machine : host_setup.machines)
-    lines.add("  " + literal(hosts_line(machine, host_setup.domain)), {machine.span, host_setup.domain_span});
+  const auto entries = hosts_entries(host_setup.machines, host_setup.domain);
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    lines.add("  " + literal(entries[i]), {host_setup.machines[i].span, host_setup.domain_span});
   lines.add(")");
   lines.add("").add("directories=(");
   for (const auto& directory : host_setup.directories)

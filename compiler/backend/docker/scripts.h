@@ -63,6 +63,10 @@ std::string boot_unit_name(const GroupServices& group);
 /// The result is empty if the group has several services.
 std::vector<Span> origins_of_only_service(const GroupServices& group);
 
+/// Returns the line of /etc/hosts for each host. Appends `domain`, which may be empty, to short names. A
+/// fully qualified name gets its first label as an alias, unless another host has the same one.
+std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, const std::string& domain);
+
 /// The one-time setup of a group of machines.
 struct HostSetup {
   std::string cluster;

@@ -4,6 +4,7 @@
 
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
+#include "compiler/backend/docker/scripts.h"
 #include "compiler/base/text.h"
 
 namespace herdc::docker {
@@ -241,12 +242,18 @@ Span address_span(const model::Declaration& machines) {
 /// Returns the lines that prepare.sh writes to /etc/hosts on every host.
 Property hosts_file(const model::Model& model) {
   const auto domain = model::ClusterView(model[model.cluster]).domain();
-  backend::LineList lines;
+  std::vector<HostAddress> hosts;
+  std::vector<Span> address_spans;
   for (const auto group : groups(model))
     for (const auto id : model.hosts_of(group))
-      if (const auto& host = model.hosts[id]; !host.address.empty())
-        lines.add(host.address + " " + (domain ? host.name + "." + *domain + " " : "") + host.name,
-                  std::array{host.span, address_span(model[group]), domain.span()});
+      if (const auto& host = model.hosts[id]; !host.address.empty()) {
+        hosts.push_back({host.name, host.address, host.span});
+        address_spans.push_back(address_span(model[group]));
+      }
+  const auto entries = hosts_entries(hosts, domain.value_or(""));
+  backend::LineList lines;
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    lines.add(entries[i], std::array{hosts[i].span, address_spans[i], domain.span()});
   return backend::property("/etc/hosts", std::move(lines), Effect::update_in_place, {});
 }
 

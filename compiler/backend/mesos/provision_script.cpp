@@ -93,6 +93,10 @@ void add_table(artifact::Lines& lines, const AgentPool& agents) {
   std::vector<Span> origins;
   for (const auto& host : agents.hosts) origins.push_back(host.span);
   lines.add(fmt::format("host_count={}", agents.hosts.size()), origins);
+  std::vector<std::string> qualified;
+  for (const auto& host : agents.hosts)
+    if (host.name.find('.') != std::string::npos) qualified.push_back(host.name);
+  if (!qualified.empty()) lines.add(fmt::format("qualified_hosts=({})", literals(qualified)), origins);
   lines.add("at_host() {").add("  case $1 in");
   for (std::size_t i = 0; i < agents.hosts.size(); ++i) add_row(lines, agents.hosts[i], i);
   lines.add("    *) return 1 ;;").add("  esac").add("}");

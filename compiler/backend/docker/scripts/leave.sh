@@ -88,9 +88,15 @@ repair_adoption() {
 # --- Hosts that were removed from the service ---
 
 is_removed_host() {
-  host=${HERD_HOST:-$(hostname -s)}
-  host=${host,,}
-  [[ " ${former_hosts[*]} " == *" $host "* ]]
+  local name
+  identify_host
+  ! at_host "$host" || return 1
+  for name in "${former_hosts[@]}"; do
+    [[ $host == "$name" || $host == "${name%%.*}" ]] || continue
+    host=$name
+    return 0
+  done
+  return 1
 }
 
 # Replaces service_main on a removed host.
