@@ -14,6 +14,7 @@ set(subjects
     contexts
     corpus
     dangerous_values
+    deploy
     dockerfiles
     docs
     editors
@@ -24,12 +25,14 @@ set(subjects
     fmt
     git_workflow
     graph
+    host_names
     hostile
     large_tree
     layers
     limits
     lineage
     lock
+    logs
     many_apps
     marathon_apps
     mutate

@@ -59,6 +59,14 @@ grep -qx "FROM docker.io/library/tiny@$digest" generated/lock/images/small/Docke
   fail "no pinned FROM: $(cat generated/lock/images/small/Dockerfile)"
 cp -p herd.lock first.lock
 
+log "the other compile-time commands open no socket"
+for command in check 'build --check' 'plan --from .' test graph lineage verify 'fmt --diff' 'blame images/small/Dockerfile'; do
+  # shellcheck disable=SC2086 # the command has several words
+  ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -e signal=none -o calls "$HERDC" $command >out 2>&1 ||
+    (($? == 1)) || fail "herdc $command: $(cat out)"
+  [[ ! -s calls ]] || fail "herdc $command used the network: $(head -n 3 calls)"
+done
+
 log "another image under the same tag changes nothing that is built"
 other=$(pushed 1.0 second)
 [[ $other != "$digest" ]] || fail "the test pushed the same image twice"

@@ -109,10 +109,11 @@ Result<oci::Image> fetch_build(const tools::ExpectedBuild& expected, const model
   return Failure{join(reasons, "\n")};
 }
 
-/// Reports an error unless `build` matches the Dockerfile of `expected`.
-void audit_build(const tools::ExpectedBuild& expected, const model::Build& build,
-                 const tools::Expectations& expectations, const std::string& directory, DiagnosticSink& sink,
-                 const Options& options, Environment& environment) {
+/// Reports an error unless `build` matches the Dockerfile of `expected`. Returns the image's ID in Docker's
+/// classic image store, which is the digest of its configuration.
+std::string audit_build(const tools::ExpectedBuild& expected, const model::Build& build,
+                        const tools::Expectations& expectations, const std::string& directory,
+                        DiagnosticSink& sink, const Options& options, Environment& environment) {
   if (environment.terminal && !options.quiet) environment.err << fmt::format("auditing {}\n", expected.name);
   const auto bundle = fmt::format("{}/{}/images/bundle/{}.tar", directory, expected.cluster, expected.name);
   auto image = fetch_build(expected, build, bundle, options, environment);
@@ -123,24 +124,33 @@ void audit_build(const tools::ExpectedBuild& expected, const model::Build& build
     diagnostic.with_hint("run `herdc lock --built` on the build host, or set DOCKER_HOST to its engine")
         .with_hint(
             "or run images/build.sh with --push or --bundle, and copy built.json and the bundles again");
-    return;
+    return build.id;
   }
   image->names = {build.reference};
   for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations).diagnostics)
     sink.add(std::move(diagnostic));
+  return image->id;
 }
 
 /// Audits the builds of `cluster` that are not among the `known` ones, which have already passed.
-void audit_new_builds(const std::string& cluster, const Builds& builds, const Builds& known,
+void audit_new_builds(const pipeline::Cluster& cluster, const Builds& builds, const Builds& known,
                       const std::string& directory, CompiledProject& run, const Options& options,
                       Environment& environment) {
   const auto expectations = tools::expectations_of(run.compilation);
   for (const auto& expected : expectations.builds) {
-    if (expected.cluster != cluster || !builds.contains(expected.name)) continue;
+    if (expected.cluster != cluster.tree.name || !builds.contains(expected.name)) continue;
     const auto& build = builds.at(expected.name);
     const auto before = known.find(expected.name);
-    if (before == known.end() || before->second.id != build.id || before->second.reference != build.reference)
-      audit_build(expected, build, expectations, directory, run.sink, options, environment);
+    if (before != known.end() && before->second.id == build.id && before->second.reference == build.reference)
+      continue;
+    const auto classic_id =
+        audit_build(expected, build, expectations, directory, run.sink, options, environment);
+    if (classic_id != build.id && !model::ClusterView(cluster.model[cluster.model.cluster]).registry())
+      environment.err << fmt::format(
+          "herdc: warning: image `{}` has an ID of Docker's containerd image store, so hosts with the "
+          "classic "
+          "store will reject it; give the cluster a `registry`, or build with the classic store\n",
+          expected.name);
   }
 }
 
@@ -173,8 +183,7 @@ Status record_builds(const pipeline::Cluster& cluster, const std::string& direct
   }
   auto& builds = lock.builds[cluster.tree.name];
   auto taken = BuildImporter(run.compilation, path, *built, run.sink).take(cluster);
-  if (!run.sink.has_errors())
-    audit_new_builds(cluster.tree.name, taken, builds, directory, run, options, environment);
+  if (!run.sink.has_errors()) audit_new_builds(cluster, taken, builds, directory, run, options, environment);
   if (!options.quiet && !run.sink.has_errors()) show(taken, builds, environment);
   builds = std::move(taken);
   return success();

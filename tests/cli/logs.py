@@ -1,0 +1,73 @@
+"""Tests `herdc logs`. A fake ssh runs the remote command locally, with a fake sudo, id and docker."""
+from herdc import ROOT, Case, main
+
+CLUSTER = """\
+cluster demo { domain = "example.com" }
+machines ops { hosts = "ops[9..10]", address = "10.0.0.\\(host.number)" }
+machines far {
+  hosts   = "far1.example.org"
+  address = "10.0.1.1"
+  ssh { host = "gate.example.org", user = "deploy", port = 2200 + host.number, jump_host = "me@bastion:22" }
+}
+base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
+service site { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }
+service lone { image = debian, on = far, memory = 64MiB, cpus = 0.1 }
+"""
+PROGRAMS = {
+    "ssh": 'echo "${*:1:$#-1}" >>ssh.log; export TARGET=${*: -2:1}; [[ $TARGET != "$DOWN" ]] || exit 255; exec bash -c "${*: -1}"',
+    "id": 'echo "${REMOTE_UID:-0}"',
+    "sudo": 'echo "sudo $1"; exec "${@:2}"',
+    "docker": 'eval "${OUTPUT:-echo docker $* on $TARGET}"',
+}
+CHECKED = "-T -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
+
+
+class Logs(Case):
+    def setUp(self):
+        super().setUp()
+        self.write("cluster.herd", CLUSTER)
+        for name, text in PROGRAMS.items():
+            self.write(f"bin/{name}", f"#!/bin/bash\n{text}\n").chmod(0o755)
+
+    def logs(self, *words, code=0, **variables):
+        result = self.herdc("logs", *words, **{"PATH": f"{self.directory}/bin:/usr/bin:/bin", **variables})
+        self.assert_code(result, code)
+        return result
+
+    def test_hosts_run_concurrently_and_lines_have_a_prefix(self):
+        both_started = 'touch "$TARGET"; timeout 60 sh -c "until [ -e 10.0.0.9 -a -e 10.0.0.10 ]; do sleep 0.05; done"'
+        result = self.logs("site", OUTPUT=f'{both_started} && printf "at $TARGET" && echo oops >&2')
+        self.assertCountEqual(result.out.splitlines(), ["ops9  | at 10.0.0.9", "ops10 | at 10.0.0.10"])
+        self.assertCountEqual(result.err.splitlines(), ["ops9  | oops", "ops10 | oops"])
+
+    def test_one_host(self):
+        self.assertEqual(self.logs("site", "--host", "ops9", "--follow", "--tail", "0").out,
+                         "docker logs --follow --tail=0 site on 10.0.0.9\n")
+        self.assertEqual((self.directory / "ssh.log").read_text(), f"{CHECKED} -- 10.0.0.9\n")
+
+    def test_ssh_settings_and_sudo(self):
+        self.assertEqual(self.logs("lone", "--host", "far1", "--", "-i", "key", REMOTE_UID="1000").out,
+                         "sudo -n\ndocker logs lone on gate.example.org\n")
+        self.assertEqual((self.directory / "ssh.log").read_text(),
+                         f"-i key {CHECKED} -l deploy -p 2201 -o ProxyJump=me@bastion:22 -- gate.example.org\n")
+
+    def test_control_characters_are_escaped(self):
+        result = self.logs("lone", OUTPUT=r"printf 'a\e[2J\tb\rc\xff\r\n' | tee /dev/stderr")
+        self.assertEqual([result.out, result.err], ["a\\u{1b}[2J\tb\\u{d}c\\xff\n"] * 2)
+
+    def test_unreachable_host_does_not_hide_the_others(self):
+        result = self.logs("site", code=1, DOWN="10.0.0.9")
+        self.assertEqual(result.out, "ops10 | docker logs site on 10.0.0.10\n")
+        self.assertEqual(result.err, "herdc: cannot connect to ops9\n")
+
+    def test_errors(self):
+        self.assertIn("did you mean `site`?", self.logs("stie", code=2).err)
+        self.assertIn("`site` does not run on `far1`", self.logs("site", "--host", "far1", code=2).err)
+        self.assertIn("apt-get install openssh-client", self.logs("site", code=2, PATH=str(self.directory)).err)
+
+    def test_app(self):
+        self.assertIn("Mesos sandbox", self.logs("chronos", str(ROOT / "examples/factual/cluster.herd"), code=2).err)
+
+
+if __name__ == "__main__":
+    main()
