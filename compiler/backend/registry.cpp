@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/ansible/backend.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/marathon/backend.h"
@@ -16,7 +17,7 @@ namespace herdc::backend {
 namespace {
 
 constexpr std::array registered = {
-    docker::backend, mesos::backend, marathon::backend, haproxy::backend, runbook::backend,
+    docker::backend, mesos::backend, marathon::backend, haproxy::backend, runbook::backend, ansible::backend,
 };
 
 /// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.

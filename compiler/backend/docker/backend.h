@@ -28,6 +28,7 @@ inline constexpr std::array fields = {
     field::machines::hosts,
     field::machines::address,
     field::machines::directories,
+    field::machines::ssh,  // used by the Ansible backend, which runs these scripts
     field::slaves::hosts,
     field::slaves::address,
     field::slaves::directories,

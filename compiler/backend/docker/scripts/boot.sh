@@ -12,7 +12,8 @@ prepare_boot() {
   [[ -n $boot_unit ]] || return 0
   here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd -P)
   tree=${here%/machines/*}
-  if [[ $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $cluster start at boot"; then
+  # The Ansible playbook sets HERD_RELEASE and manages the link itself.
+  if [[ -z ${HERD_RELEASE-} && $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $cluster start at boot"; then
     mkdir -p -- "${link%/*}"
     ln -sfn -- "$tree" "$link.herd-new"
     mv -T -- "$link.herd-new" "$link"

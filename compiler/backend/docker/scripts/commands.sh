@@ -34,6 +34,41 @@ status() {
   fi
 }
 
+# Prints the state and the pending action as lines of "KEY VALUE", which docs/reference/scripts.md lists.
+porcelain() {
+  local change mode=plan # for the checks of a dry run
+  [[ -z ${HERD_SECRETS-} ]] || find_inputs # a deployment needs every file, so a missing one is an error
+  list_containers
+  require_same_mounts
+  directories >/dev/null
+  if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
+    print_line 'unfinished yes'
+  fi
+  decide
+  print_line "action ${action/adopt/replace}"
+  for change in "${changes[@]}"; do print_line "change $change"; done
+  if exists "$service"; then
+    print_line "state $live_state"
+    print_line "health $live_health"
+    print_line "image $(docker container inspect --format '{{.Image}}' "${id_of[$service]}")"
+  else
+    print_line 'state absent'
+  fi
+  for_each_image find_local_image || print_line 'needs_image yes'
+}
+
+# for_each_image COMMAND: calls COMMAND REFERENCE ID DIGEST for the images of the service and its gate.
+for_each_image() {
+  local code=0
+  "$1" "$image" "$recorded_id" "$recorded_digest" || code=$?
+  [[ -z $gate_image || $gate_image == "$image" ]] || "$1" "$gate_image" "$gate_id" "$gate_digest" || code=$?
+  return "$code"
+}
+
+pull() { for_each_image pull_or_report || return "$could_not_run"; }
+
+pull_or_report() { get_image "$@" || { print_line "missing_image $1 $2" && return 1; }; }
+
 up() {
   acquire_lock "$cluster-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
@@ -94,7 +129,7 @@ remove_previous() {
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status | --leave | --break-lock] [OPTION...]
+Usage: ${0##*/} [--plan | --status | --porcelain | --pull | --leave | --break-lock] [OPTION...]
 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
@@ -105,7 +140,11 @@ container. It keeps too many members of an ensemble from stopping at once.
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the status of the container
+  --porcelain     Print the status and the pending action in a stable format for programs
+  --pull          Only fetch the images that the service needs
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
+  --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
   --leave         Remove the container from a host that was removed from the service; data is kept
   --force         Bypass the rolling-update gate, for example when the other members are permanently lost
@@ -121,24 +160,26 @@ for the rolling-update gate.
 END
 }
 
-parse_wait() {
-  if [[ ! $1 =~ ^[0-9]{1,5}$ ]]; then
-    die "$could_not_run" "--wait requires a number of seconds, got $1"
+parse_seconds() { # VARIABLE OPTION VALUE
+  if [[ ! $3 =~ ^[0-9]{1,5}$ ]]; then
+    die "$could_not_run" "$2 requires a number of seconds, got $3"
   fi
-  wait_seconds=$((10#$1))
+  printf -v "$1" %d "$((10#$3))"
 }
 
 parse_options() {
   while (($# > 0)); do
     case $1 in
-      --plan | --status) mode=${1#--} ;;
+      --plan | --status | --porcelain | --pull) mode=${1#--} ;;
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
       --force | --ungated) force=yes ;; # --ungated is an undocumented alias
       --init-volume) init_volume=yes ;;
-      --wait) parse_wait "${2-}" && shift ;;
-      --wait=*) parse_wait "${1#*=}" ;;
+      --wait) parse_seconds wait_seconds --wait "${2-}" && shift ;;
+      --wait=*) parse_seconds wait_seconds --wait "${1#*=}" ;;
+      --gate-wait=*) parse_seconds gate_seconds --gate-wait "${1#*=}" ;;
+      --require-peers) require_peers=yes ;;
       --help | -h) usage && exit 0 ;;
       *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac
@@ -152,11 +193,15 @@ service_main() {
     removed_host_main
     return
   fi
-  [[ $mode != up && $mode != plan ]] || require_pins "$service" || exit "$failed"
+  [[ $mode != up && $mode != plan && $mode != pull ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
   find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
   compute_desired
-  find_inputs
+  case $mode in
+    pull) ;;
+    porcelain) mode=status find_inputs ;;
+    *) find_inputs ;;
+  esac
   "$mode"
 }

@@ -3,6 +3,7 @@
 
 group=''    # name of the machine group
 pruning=''  # set by --prune
+removing='' # set by --remove
 directory='' # directory of the service scripts
 services=() # "service host host ...", in start order
 
@@ -21,6 +22,7 @@ Options:
   --status        Print the status of each container
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
   --prune         Remove this cluster's containers that are no longer declared for this host; data is kept
+  --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --force         Bypass the rolling-update gates, for example when the other members are permanently lost
   --help          Show this help and exit
 
@@ -63,6 +65,7 @@ handle_orphans() {
   while read -r names owner; do
     pick_primary_name "$names"
     [[ -n $names && " ${host_services[*]} " != *" $owner "* ]] || continue
+    [[ -z $removing || $owner == "$removing" ]] || continue
     code=0
     handle_orphan "$name" "$owner" </dev/null || code=$?
     worst=$(worse_of "$worst" "$code")
@@ -104,13 +107,31 @@ prune() { # CONTAINER SERVICE
   remove_container "$1" "$2"
 }
 
+# Runs a service's script. In a directory that the Ansible playbook delivered, this is the script that last deployed
+# the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
+run_service() { # SERVICE [OPTION...]
+  local script=$directory/$1.sh links=$state_root/releases/$cluster/services
+  if [[ $directory/../../services -ef $links ]]; then
+    script=$links/$1/core/$1.sh
+    [[ -e $script ]] || { print_line "$host $1: skipped, because its first deployment has not finished" && return; }
+  fi
+  HERD_HOST=$host "$script" "${@:2}"
+}
+
 group_main() {
   local name code worst=0
   local -a passed=()
-  for name in "$@"; do
+  while (($# > 0)); do
+    name=$1
+    shift
     case $name in
       --help | -h) group_usage && return ;;
       --prune) pruning=yes ;;
+      --remove)
+        [[ -n ${1-} ]] || die "$could_not_run" "--remove requires the name of a service"
+        pruning=yes removing=$1
+        shift
+        ;;
       --init-volume) die "$could_not_run" "--init-volume applies to a single service; pass it to the script of that service" ;;
       *) passed+=("$name") ;;
     esac
@@ -121,11 +142,15 @@ group_main() {
   require_docker
   find_services
   directory=$(dirname -- "$0")
+  if [[ -n $removing ]]; then
+    handle_orphans
+    return
+  fi
   [[ ${#host_services[@]} -gt 0 ]] || print_line "$host: no services are declared for this host"
   trap 'die "$failed" "interrupted; the remaining services were skipped"' INT # runs after the current script has rolled back
   for name in "${host_services[@]}"; do
     code=0
-    HERD_HOST=$host "$directory/$name.sh" "$@" || code=$?
+    run_service "$name" "$@" || code=$?
     worst=$(worse_of "$worst" "$code")
   done
   code=0

@@ -9,6 +9,8 @@ gate_image='' # image that contains the gate command
 gate_id='' gate_digest='' # its ID and digest from herd.lock; may be empty
 gate=()       # gate command and its first arguments; empty if the service has no gate
 force=''    # set by --force
+gate_seconds='' # set by --gate-wait
+require_peers='' # set by --require-peers
 roll_digest=''
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
@@ -23,6 +25,13 @@ write_roll_state() {
 }
 
 read_roll_state() { cat -- "$roll_state_dir/$service" 2>/dev/null || true; }
+
+# Tests whether this host runs the desired definition but has not reported that to the gate.
+has_unreported_outcome() {
+  ((${#gate[@]} > 0)) && exists "$service" && [[ $(read_roll_state) != "$roll_digest" ]] || return 1
+  inspect "$service"
+  [[ $live_digest == "$desired_digest" ]]
+}
 
 # Sets `roll_digest`, a hash of the definition that is equal on all hosts. The gate uses it to update the leader last.
 # It covers the image reference, because locally built images have a different ID on each host. Changing the version in
@@ -102,6 +111,10 @@ is_gated() { ((${#gate[@]} > 0)) && [[ $live_state == running ]]; }
 # refuses.
 enter_gate() {
   local reason code=0
+  if [[ -n $require_peers && -z $force && $live_state == running ]] && ! is_gated && some_host_is_missing; then
+    log_error "update postponed: port $ready_port is unreachable on ${missing[*]}"
+    return "$waiting"
+  fi
   is_gated || return 0
   if [[ -n $force ]]; then
     log "bypassing the rolling-update gate (--force)"
@@ -111,7 +124,7 @@ enter_gate() {
     log_error "update postponed: cannot write to $roll_state_dir"
     return "$waiting"
   fi
-  reason=$(run_gate take "$service" "$host" "$roll_digest" "$wait_seconds") || code=$?
+  reason=$(run_gate take "$service" "$host" "$roll_digest" "${gate_seconds:-$wait_seconds}") || code=$?
   ((code != 0)) || return 0
   log_error "update postponed: ${reason:-${gate[0]} exited with status $code}"
   log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"

@@ -1,0 +1,24 @@
+#include "compiler/backend/ansible/backend.h"
+
+#include <herdc/embedded_ansible_scripts.h>
+
+#include "compiler/backend/ansible/documents.h"
+
+namespace herdc::ansible {
+
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
+  if (input.model.hosts.size() == 0 || tree.is_too_large()) return;
+  const auto& cluster = input.model[input.model.cluster];
+  const auto add = [&](std::string_view path, const artifact::Lines& lines) {
+    tree.add(lines.finish("ansible/" + std::string(path), "cluster " + cluster.name, false));
+  };
+  const auto with_banner = [&] { return artifact::Lines(cluster.span).add(image::banner); };
+
+  add("cluster.json", artifact::print_json(cluster_data(input, tree)));
+  add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input.model))));
+  add(".gitignore", with_banner().add("__pycache__/"));  // Python caches the plugins next to them
+  for (const auto& file : embedded::ansible_scripts)
+    add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
+}
+
+}  // namespace herdc::ansible

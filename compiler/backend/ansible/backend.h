@@ -1,0 +1,28 @@
+#pragma once
+
+#include <array>
+
+#include "compiler/backend/registry.h"
+
+namespace herdc::ansible {
+
+/// Adds `ansible/` to `tree`: an inventory, `cluster.json`, and the playbooks and plugins of scripts/, which
+/// are the same for every cluster. Reports no diagnostics.
+///
+/// It must run after the other backends, because it lists the files that they generate for each service.
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+
+inline constexpr std::array honoured_fields = {
+    schema::field::secret::from_env,
+    schema::field::secret::vault,
+    schema::field::secret::command,
+};
+
+inline constexpr backend::Backend backend = {
+    .name = "ansible",
+    .summary = "an inventory and playbooks that deploy the other generated files",
+    .honours = honoured_fields,
+    .emit = &emit,
+};
+
+}  // namespace herdc::ansible

@@ -1,0 +1,143 @@
+#include <fmt/format.h>
+
+#include "compiler/backend/ansible/documents.h"
+#include "compiler/domain/ensemble.h"
+#include "compiler/domain/marathons.h"
+#include "compiler/model/views.h"
+
+namespace herdc::ansible {
+namespace {
+
+using artifact::Document;
+using model::DeclId;
+using schema::BlockType;
+
+/// Appends `item` to the array `name` of `object`, and creates the array if it is missing.
+void append(Document& object, const std::string& name, Document item) {
+  auto& array = object.as_object()->try_emplace(name, Document::array(item.span)).first->second;
+  array.add(std::move(item));
+}
+
+/// Describes where a secret comes from. Returns std::nullopt unless a deployment delivers it.
+std::optional<Document> secret_source(model::SecretView secret) {
+  auto source = Document::object(secret->span);
+  if (const auto variable = secret.from_env())
+    source.put("from_env", Document::string(*variable, variable.span()));
+  for (const auto word : secret.command()) append(source, "command", Document::string(*word, word.span()));
+  if (const auto vault = secret.vault()) {
+    auto& own = source.object_at("vault", vault.span());
+    own.put("file", Document::string(vault.file()->path, vault.file().span()));
+    if (const auto key = vault.key()) own.put("key", Document::string(*key, key.span()));
+  }
+  return source.as_object()->empty() ? std::nullopt : std::optional(std::move(source));
+}
+
+class ClusterData {
+ public:
+  ClusterData(const backend::Input& input, const artifact::Tree& tree)
+      : model_(input.model), graph_(input.graph), span_(model_[model_.cluster].span) {
+    for (const auto& [path, file] : tree.artifacts)
+      if (file.owner.starts_with("service ")) files_by_owner_[file.owner].push_back(path);
+  }
+
+  Document build() && {
+    root_.put("name", Document::string(model_[model_.cluster].name, span_));
+    root_.put("services", Document::array(span_));
+    root_.put("urls", Document::array(span_));
+    root_.object_at("secrets", span_);
+    for (const auto kind : {BlockType::machines, BlockType::slaves})
+      for (const auto id : model_.of_kind(kind))
+        root_.object_at("groups", span_)
+            .put(model_[id].name,
+                 Document::string(kind == BlockType::slaves ? "agents" : "machines", model_[id].span));
+    for (const auto id : model_.of_kind(BlockType::proxy)) add_routes(model::ProxyView(model_[id]));
+    for (const auto id : graph_.start_order) append(root_, "services", describe_service(id));
+    return std::move(root_);
+  }
+
+ private:
+  Document describe_service(DeclId id) {
+    const model::ServiceView service(model_[id]);
+    auto result = Document::object(service->span);
+    result.extra_origins = graph_.order_origins_for(id);
+    result.extra_origins.insert(result.extra_origins.end(), {service.name().span(), service.after().span()});
+    result.put("name", Document::string(service->name, service->span));
+    result.put("hosts", Document::array(service.on().span()));
+    for (const auto host : service.on())
+      append(result, "hosts", Document::string(model_.hosts[*host].name, model_.hosts[*host].span));
+    result.as_object()->at("hosts").extra_origins = {service.on().span()};
+    add_files(service, id, result);
+    for (const auto secret : service.secrets()) add_secret(*secret, secret.span(), result);
+    for (const auto& [name, value] : service.env())
+      for (const auto variant : value.variants())
+        if (const auto secret = variant.as<DeclId>()) add_secret(*secret, secret.span(), result);
+    for (auto& route : routes_[id]) append(result, "routes", std::move(route));
+    if (const auto update = service.rolling_update())
+      result.put("gated", Document::boolean(true, update.span()));
+    if (domain::ensemble_of(model_, service))
+      result.put("ensemble", Document::boolean(true, (service.ensemble() ? service.ensemble().span()
+                                                                         : service.image().span())));
+    if (domain::is_marathon(service))
+      result.put("marathon", Document::boolean(true, service.provides().span()));
+    return result;
+  }
+
+  void add_files(model::ServiceView service, DeclId id, Document& result) {
+    auto paths = files_by_owner_["service " + service->path];
+    if (const auto found = model_.configurations.find(id); found != model_.configurations.end())
+      paths.insert(paths.end(), found->second.files.begin(), found->second.files.end());
+    auto& files = result.put("files", Document::array(service->span));
+    files.extra_origins = {service.config().span(), service.config().files().span(),
+                           service.rolling_update().span()};
+    for (auto& path : paths) files.add(Document::string(std::move(path), service->span));
+  }
+
+  void add_secret(DeclId id, Span use, Document& service) {
+    const auto& name = model_[id].name;
+    const auto is_listed = [&](const Document& item) { return *item.as_string() == name; };
+    auto source = secret_source(model::SecretView(model_[id]));
+    if (!source || std::ranges::any_of(service.array_at("secrets"), is_listed)) return;
+    append(service, "secrets", Document::string(name, use));
+    source->extra_origins = {use};
+    root_.object_at("secrets", span_).put(name, std::move(*source));
+  }
+
+  /// Adds the URLs of a proxy, and records the routes from which a service is drained during an update. A
+  /// route to a single host or to a leader is left out, because no other server could take its requests.
+  void add_routes(model::ProxyView proxy) {
+    for (const auto& [domain, route] : proxy.route()) {
+      append(root_, "urls", url_of(proxy, domain, route.key_span()));
+      const auto port = route.to();
+      if (!port || route.only() || model_.hosts_of(port->owner).size() < 2) continue;
+      auto entry = Document::object(route.key_span());
+      entry.extra_origins = {port.span(), proxy->span, proxy.name().span()};
+      entry.put("proxy", Document::string(proxy->name, proxy->span));
+      entry.put("domain", Document::string(domain, route.key_span()));
+      routes_[port->owner].push_back(std::move(entry));
+    }
+  }
+
+  static Document url_of(model::ProxyView proxy, const std::string& domain, Span span) {
+    const bool secure = proxy.tls().exists();
+    const auto port = secure ? proxy.tls().port() : proxy.port();
+    const auto suffix = *port == (secure ? 443 : 80) ? "" : fmt::format(":{}", *port);
+    auto url = Document::string(fmt::format("{}://{}{}/", secure ? "https" : "http", domain, suffix), span);
+    url.extra_origins = {port.span(), proxy.tls().span()};
+    return url;
+  }
+
+  const model::Model& model_;
+  const graph::DependencyGraph& graph_;
+  Span span_;
+  Document root_ = Document::object(span_);
+  std::map<std::string, std::vector<std::string>> files_by_owner_;
+  std::map<DeclId, std::vector<Document>> routes_;  ///< by target service
+};
+
+}  // namespace
+
+Document cluster_data(const backend::Input& input, const artifact::Tree& tree) {
+  return ClusterData(input, tree).build();
+}
+
+}  // namespace herdc::ansible

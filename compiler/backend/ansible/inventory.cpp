@@ -1,0 +1,67 @@
+#include <algorithm>
+#include <set>
+
+#include "compiler/backend/ansible/documents.h"
+#include "compiler/base/text.h"
+#include "compiler/domain/ssh.h"
+#include "compiler/model/views.h"
+
+namespace herdc::ansible {
+namespace {
+
+using artifact::Document;
+
+/// Converts a declaration's name to a group name, which must be an identifier and not be in `taken`. Names
+/// contain no underscores, so different names stay different.
+std::string group_name(std::string name, const std::set<std::string_view>& taken) {
+  std::ranges::replace(name, '-', '_');
+  if (is_digit(name.front())) name.insert(0, "_");
+  return taken.contains(name) ? name + "_" : name;
+}
+
+Document inventory_group(const model::Model& model, model::DeclId id) {
+  const auto& declaration = model[id];
+  const auto pool = model::as<model::SlavesView>(declaration);
+  const auto ssh = pool ? pool.ssh() : model::MachinesView(declaration).ssh();
+  auto group = Document::object(declaration.span);
+  auto& shared = group.object_at("vars", declaration.span);
+  shared.put("herd_group", Document::string(declaration.name, declaration.span));
+  if (const auto user = ssh.user()) shared.put("ansible_user", Document::string(*user, user.span()));
+  if (const auto jump = ssh.jump_host())
+    shared.put("ansible_ssh_common_args", Document::string("-o ProxyJump=" + *jump, jump.span()));
+
+  auto& hosts = group.object_at("hosts", declaration.span);
+  for (const auto host_id : model.hosts_of(id)) {
+    const auto& host = model.hosts[host_id];
+    const auto target = domain::ssh_target(model, host_id);
+    auto& own = hosts.object_at(host.name, host.span);
+    own.extra_origins = {host.span, ssh.host().span(), ssh.port().span()};
+    if (target.host != host.name) own.put("ansible_host", Document::string(target.host, host.span));
+    if (target.port) own.put("ansible_port", Document::integer(*target.port, ssh.port().span()));
+  }
+  return group;
+}
+
+}  // namespace
+
+Document inventory(const model::Model& model) {
+  std::set<std::string_view> taken = {"all", "ungrouped", "localhost"};
+  for (const auto& host : model.hosts) taken.insert(host.name);
+
+  const auto span = model[model.cluster].span;
+  auto root = Document::object(span);
+  auto& all = root.object_at("all", span);
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+    for (const auto id : model.of_kind(kind)) {
+      all.object_at("children", span).put(group_name(model[id].name, taken), inventory_group(model, id));
+      const auto hosts = model.hosts_of(id);
+      if (hosts.empty() || all.find("vars") != nullptr) continue;
+      const auto& first = model.hosts[hosts.front()];
+      auto& lock_host =
+          all.object_at("vars", span).put("herd_lock_host", Document::string(first.name, first.span));
+      lock_host.extra_origins = {model[id].span};
+    }
+  return root;
+}
+
+}  // namespace herdc::ansible

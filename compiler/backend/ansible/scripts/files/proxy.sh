@@ -1,0 +1,83 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # host.sh sets `cluster`
+# Drains servers from the proxies on this host, through HAProxy's runtime API. A server is written as
+# PROXY/BACKEND/HOST. Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
+
+# Lists the servers that a deployment has drained, so that the next one can restore them after an interruption.
+readonly drained_file=/run/herd/$cluster.drained
+readonly drain_seconds=30
+
+# Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
+haproxy_command() { timeout 10 docker exec --interactive "$1" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<"$2"; } # PROXY COMMAND
+
+set_server() { haproxy_command "${1%%/*}" "set server ${1#*/} $2" >/dev/null; } # SERVER SETTING
+
+# Prints "SERVER SESSIONS STATUS" for each server in the backend of SERVER.
+list_servers() {
+  local proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  haproxy_command "$proxy" "show stat $backend 4 -1" |
+    awk -F , -v proxy="$proxy" -v backend="$backend" '$1 == backend { print proxy "/" $1 "/" $2, $5, $18 }'
+}
+
+# state_of SERVER: prints "SESSIONS STATUS", or nothing if the proxy does not have that server.
+state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3 }'; }
+
+is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
+
+passes_check() { [[ $(state_of "$1") != *DOWN ]]; }
+
+wait_until() { # SECONDS COMMAND...
+  local deadline=$((SECONDS + $1))
+  until "${@:2}"; do
+    ((SECONDS < deadline)) || return 1
+    sleep 0.5
+  done
+}
+
+list_drained() { cat "$drained_file" 2>/dev/null || true; }
+
+# drain PEERS SERVER...: stops sending requests to the SERVERs, and waits for those in progress. Exits with status 3 if
+# a SERVER is up while one of the PEERS, a comma-separated list of hosts, is not.
+drain() {
+  local peers=$1 server table peer
+  resume 0 || true
+  for server in "${@:2}"; do
+    [[ $(docker container inspect --format '{{.State.Status}}' "${server%%/*}" 2>/dev/null) == running ]] || continue
+    table=$(list_servers "$server") || die 1 "cannot reach the runtime API of proxy ${server%%/*}"
+    if grep -q "^$server [0-9]* UP" <<<"$table"; then
+      for peer in ${peers//,/ }; do
+        ! grep -q "^${server%/*}/$peer [0-9]* DOWN" <<<"$table" || die 3 "$peer fails the health check of route ${server%/*}"
+      done
+      grep -v "^$server " <<<"$table" | grep -q ' UP' || continue # no other server could take the requests
+    elif ! grep -q "^$server [0-9]* DOWN" <<<"$table"; then
+      continue # unknown to this proxy, or an operator has disabled it
+    fi
+    mkdir -p "${drained_file%/*}"
+    echo "$server" >>"$drained_file"
+    set_server "$server" 'state drain'
+  done
+  for server in $(list_drained); do
+    wait_until "$drain_seconds" is_idle "$server" || echo "$server still has connections after $drain_seconds s"
+  done
+}
+
+# Marks the drained servers as down, because their last successful check may have reached the previous container.
+recheck() {
+  local server
+  for server in $(list_drained); do set_server "$server" 'health down'; done
+}
+
+# resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
+resume() {
+  local server status=0
+  for server in $(list_drained); do
+    if ! wait_until "$1" passes_check "$server"; then
+      echo "${server##*/} fails the health check of route ${server%/*}"
+      status=1
+    fi
+    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
+  done
+  rm -f "$drained_file"
+  return "$status"
+}

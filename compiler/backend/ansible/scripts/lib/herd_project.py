@@ -1,0 +1,139 @@
+"""Reads what a deployment needs from the deploying machine: generated files, secrets and images."""
+
+import fcntl
+import gzip
+import hashlib
+import json
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+ANSIBLE_DIRECTORY = Path(__file__).resolve().parent.parent
+TREE = ANSIBLE_DIRECTORY.parent
+
+
+class DeployError(Exception):
+    """An error whose message is shown to the user as it is."""
+
+
+class Cluster:
+    """The contents of cluster.json and of the manifest. They bypass Ansible's variables, so nothing is templated."""
+
+    def __init__(self):
+        data = json.loads((ANSIBLE_DIRECTORY / 'cluster.json').read_bytes())
+        self.name = data['name']
+        self.groups = data['groups']
+        self.secrets = data['secrets']
+        self.urls = data['urls']
+        self.services = {service['name']: service for service in data['services']}  # in start order
+        owners = json.loads((TREE / 'herd.manifest.json').read_bytes())['files']
+        self.manifest = {path: record for files in owners.values() for path, record in files.items()}
+
+    def services_on(self, host):
+        return [name for name, service in self.services.items() if host in service['hosts']]
+
+    def apps(self):
+        return [path[len('marathon/'):-len('.json')] for path in self.manifest
+                if path.startswith('marathon/') and path.endswith('.json')]
+
+    def marathon_hosts(self):
+        return [host for service in self.services.values() if service.get('marathon') for host in service['hosts']]
+
+    def read(self, path):
+        """Returns the bytes of a generated file. Raises DeployError unless they match the manifest."""
+        try:
+            content = (TREE / path).read_bytes()
+        except OSError as error:
+            raise DeployError(f'cannot read {TREE / path}: {error.strerror}; run `herdc build`') from error
+        if hashlib.sha256(content).hexdigest() != self.manifest[path]['sha256']:
+            raise DeployError(f'{TREE / path} differs from the manifest; restore it, or delete it and run `herdc build`')
+        return content
+
+    def paths_for(self, host, group, launches_apps):
+        """Returns the sorted paths of the files that a host needs."""
+        paths = {'core/lib.sh', f'core/{group}-up.sh'}
+        prefixes = [f'machines/{group}/', f'slaves/{group}/'] + (['marathon/'] if launches_apps else [])
+        for name in self.services_on(host):
+            paths.update(self.services[name]['files'], ['images/lib.sh', 'images/gc.sh', 'RUNBOOK.md'])
+        return sorted(path for path in self.manifest if path in paths or path.startswith(tuple(prefixes)))
+
+    def checksums(self, paths):
+        """Returns the manifest's entries for `paths` in the format of sha256sum."""
+        return ''.join(f"{self.manifest[path]['sha256']}  {path}\n" for path in paths).encode()
+
+
+def resolve_secret(name, source, project, loader):
+    """Returns the bytes of a secret. `loader` is Ansible's DataLoader, which has the vault passwords.
+
+    Raises DeployError, whose message never contains the value.
+    """
+    try:
+        if 'from_env' in source:
+            value = os.environb.get(source['from_env'].encode())
+            if value is None:
+                raise DeployError(f"the environment variable {source['from_env']} is not set")
+        elif 'command' in source:
+            value = _run_secret_command(source['command'], project)
+        else:
+            value = _read_vault(Path(project, source['vault']['file']), source['vault'].get('key'), loader)
+        if not value:
+            raise DeployError('the value is empty')
+        return value
+    except (DeployError, OSError) as error:
+        raise DeployError(f'cannot resolve secret {name}: {error}') from None
+
+
+def _run_secret_command(command, project):
+    result = subprocess.run(command, cwd=project, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    if result.returncode != 0:
+        reason = result.stderr.decode(errors='replace').strip()
+        raise DeployError(f'{command[0]} exited with status {result.returncode}' + (f': {reason}' if reason else ''))
+    return result.stdout[:-1] if result.stdout.endswith(b'\n') else result.stdout
+
+
+def _read_vault(path, key, loader):
+    content = path.read_bytes()
+    try:
+        if content.startswith(b'$ANSIBLE_VAULT;'):
+            content = loader._vault.decrypt(content)  # the public methods would write a temporary file
+        if key is None:
+            return content
+        values = loader.load(content.decode(), show_content=False)
+        value = values.get(key) if isinstance(values, dict) else None
+        if value is not None and not isinstance(value, (bool, int, float, list, dict)):
+            return str(value).encode()  # this decrypts an inline `!vault` value
+    except Exception:  # the message of a YAML error could quote the decrypted file
+        raise DeployError(f'cannot decrypt or parse {path}; set ANSIBLE_VAULT_PASSWORD_FILE, '
+                          'or pass --ask-vault-pass to Ansible') from None
+    raise DeployError(f'{path} has no string with the key {key}')
+
+
+def export_image(reference, image_id, directory):
+    """Returns the path of an archive of an image, from its bundle or from the local Docker engine.
+
+    `image_id` is empty if herd.lock records no build. All hosts share one archive in `directory`.
+    """
+    name = reference.rsplit('/', 1)[-1].split('@')[0].split(':')[0]
+    bundle = TREE / 'images' / 'bundle' / f'{name}.tar'
+    label = Path(f'{bundle}.sha256')
+    if bundle.exists() and label.exists() and (image_id or reference) in label.read_text().split():
+        return bundle
+    archive = Path(directory, hashlib.sha256((image_id or reference).encode()).hexdigest() + '.tar.gz')
+    with open(f'{archive}.lock', 'w') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not archive.exists() and not _save_image(image_id or reference, archive):
+            raise DeployError(f'image {name} ({image_id or reference}) is not on this host, in the registry or on the '
+                              f'deploying machine; to build it again, run `herdc deploy --rebuild {name}`')
+    return archive
+
+
+def _save_image(image, archive):
+    if not shutil.which('docker'):
+        return False
+    with subprocess.Popen(['docker', 'save', image], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as docker:
+        with gzip.open(f'{archive}.new', 'wb', compresslevel=1) as output:
+            shutil.copyfileobj(docker.stdout, output, 1 << 20)
+    if docker.returncode == 0:
+        os.rename(f'{archive}.new', archive)
+    return docker.returncode == 0
