@@ -58,11 +58,10 @@ bool matches_disk(const Fingerprint& fingerprint, const std::string& output_dire
 
 namespace {
 
-/// Returns true for paths that generated scripts write, or that Python writes for the Ansible plugins.
+/// Returns true for paths that generated scripts write.
 bool is_script_output(const std::string& path) {
   return path == builds_name || path == bundle_directory ||
-         path.starts_with(std::string(bundle_directory) + "/") ||
-         (path.starts_with("ansible/") && path.find("/__pycache__") != std::string::npos);
+         path.starts_with(std::string(bundle_directory) + "/");
 }
 
 std::string kind_problem(FileKind kind) {

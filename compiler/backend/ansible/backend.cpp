@@ -16,7 +16,6 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
 
   add("cluster.json", artifact::print_json(cluster_data(input, tree)));
   add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input.model))));
-  add(".gitignore", with_banner().add("__pycache__/"));  // Python caches the plugins next to them
   for (const auto& file : embedded::ansible_scripts)
     add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
 }

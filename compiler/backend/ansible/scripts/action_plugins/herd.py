@@ -20,6 +20,7 @@ import io
 import json
 import os
 import shlex
+import shutil
 import socket
 import sys
 import tarfile
@@ -32,7 +33,9 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
+# Keep Python's bytecode cache out of the generated directory.
 sys.dont_write_bytecode = True
+shutil.rmtree(Path(__file__).parent / '__pycache__', ignore_errors=True)
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / 'lib'))
 import herd_plan  # noqa: E402
 from herd_project import TREE, Cluster, DeployError, export_image, resolve_secret  # noqa: E402

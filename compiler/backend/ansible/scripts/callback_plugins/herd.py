@@ -1,7 +1,9 @@
 """The output of `herdc deploy` and `herdc status`. Select it with ANSIBLE_STDOUT_CALLBACK=herd."""
 
 import json
+import shutil
 import time
+from pathlib import Path
 
 from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
@@ -13,6 +15,9 @@ short_description: Changes, progress and status of a herdc cluster
 description:
   - Prints the planned changes, one line for each step on each host, and a summary.
 '''
+
+# Keep Python's bytecode cache out of the generated directory.
+shutil.rmtree(Path(__file__).parent / '__pycache__', ignore_errors=True)
 
 PLAN_COLORS = {'+': constants.COLOR_DIFF_ADD, '-': constants.COLOR_DIFF_REMOVE, '~': constants.COLOR_CHANGED}
 
