@@ -1,0 +1,1 @@
+<<< embedded: stdlib/zookeeper/roll.pl >>>
