@@ -369,7 +369,7 @@ void check_unique_ids(const Model& model, DiagnosticSink& sink) {
     std::map<std::string, HostId> owners;
     for (const auto host : found.hosts) {
       const auto id = found.variable(found.ensemble.id_env).at(host);
-      if (!id) continue;
+      if (!id || id.as<DeclId>()) continue;  // The value of a secret is unknown.
       const auto [owner, inserted] = owners.emplace(model::word(model, *id), host);
       if (inserted) continue;
       sink.report(catalog::duplicate_member_id, id.span(), found.service->path, owner->first,

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "compiler/base/text.h"
 #include "compiler/checks/queries.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
@@ -223,6 +224,22 @@ void validate_addresses(const Model& model, DiagnosticSink& sink) {
   }
 }
 
+void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
+  if (!secret->valid) return;  // A field may be missing as the result of another error.
+  std::vector<std::string> sources;
+  for (const auto& field : secret->fields)
+    sources.push_back(fmt::format("`{}`", schema::info(field.field).name));
+  if (sources.empty())
+    sink.report(catalog::secret_form, secret->span, std::string_view("none"))
+        .with_hint(
+            "add `from_env`, `vault`, `command` or `file` for services and proxies, or `marathon` for apps");
+  else if (sources.size() > 1)
+    sink.report(catalog::secret_form, secret->span, enumerate(sources)).with_hint("keep only one of them");
+  else if (const auto command = secret.command(); command && (command.empty() || command.front()->empty()))
+    sink.report(catalog::empty_command, command.span())
+        .with_hint("list the program and its arguments: `command = [\"pass\", \"show\", \"NAME\"]`");
+}
+
 }  // namespace
 
 std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
@@ -253,11 +270,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   }
   for (const auto volume : all<VolumeView>(model))
     if (!validate_volume(volume, sink)) invalid.push_back(model.id_of(*volume));
-  for (const auto secret : all<model::SecretView>(model))
-    if (!validate_exactly_one(
-            *secret, secret.file(), secret.marathon(), catalog::secret_form,
-            "add `file = \"/etc/…\"` for services and proxies, or `marathon = \"…\"` for apps", sink))
-      invalid.push_back(model.id_of(*secret));
+  for (const auto secret : all<model::SecretView>(model)) validate_one(secret, validate_secret);
   return invalid;
 }
 

@@ -278,6 +278,7 @@ bool is_environment_file(std::string_view path) {
 }  // namespace
 
 std::optional<std::string_view> secret_file_kind(std::string_view path, std::string_view bytes) {
+  if (bytes.starts_with("$ANSIBLE_VAULT;")) return std::nullopt;  // encrypted, whatever its name
   if (is_private_key(bytes)) return "a private key";
   if (is_environment_file(path)) return "an environment file";
   return std::nullopt;

@@ -189,7 +189,7 @@ EvalResult Conversion::convert_any_scalar(const Value& value) {
   return std::nullopt;
 }
 
-/// Also accepts a secret, which stays a reference that the scheduler resolves.
+/// Also accepts a secret, which stays a reference that Marathon or the service's script resolves.
 EvalResult Conversion::convert_env_value(const Value& value) {
   const auto* id = value.get<DeclId>();
   if (id == nullptr || ev_.instance(*id).kind() != schema::BlockType::secret)

@@ -95,8 +95,8 @@ void report_no_string_form(Evaluator& ev, const Value& value, Span span, const F
   if (id == nullptr) return;
   if (ev.instance(*id).kind() == schema::BlockType::secret)
     diagnostic.with_hint(
-        fmt::format("a secret cannot be used as a string; add `secrets = [{}]` to the service and "
-                    "read the file /run/secrets/{}",
+        fmt::format("a secret cannot be used as a string; make it the whole value of a variable in `env`, or "
+                    "add `secrets = [{}]` to the service and read the file /run/secrets/{}",
                     ev.instance(*id).path, emitted_name(ev, *id)));
   else
     diagnostic.with_hint("read one of its fields, such as `.name`");

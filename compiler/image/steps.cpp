@@ -69,8 +69,7 @@ void report_root(const dockerfile::RootFileSystem& root, Span span, Span image, 
 
 void report_secret(std::string_view name, Span span, Span image, DiagnosticSink& sink) {
   with_image(sink.report(catalog::secret_in_image, span, std::string(name)), image)
-      .with_hint(
-          "store it in a file on the host and declare a `secret`, which is mounted at /run/secrets/NAME");
+      .with_hint("declare a `secret`, and pass it to the service in `env` or `secrets`");
 }
 
 void report_secret_files(const model::Model& model, model::Typed<model::Files> value,

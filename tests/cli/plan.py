@@ -356,6 +356,19 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
                 self.assertEqual([change["name"] for change in steps[0]["changes"]], names)
                 self.write("cluster.herd", text)
 
+    def test_secrets_in_variables(self):
+        """A container is replaced if a variable gets another secret, or its secret gets another source."""
+        text = self.source().replace("ready  = 5s", "env { SEED = one }") + 'secret one { from_env = "ONE" }\n'
+        self.write("cluster.herd", text)
+        self.commit()
+        for old, new, after in (('from_env = "ONE"', 'command = ["pass", "one"]', "secret one (command pass one)"),
+                                ("SEED = one", 'SEED = "public"', "public")):
+            self.edit((old, new))
+            step = next(step for step in self.steps() if step["name"] == "web")
+            self.assertEqual((step["action"], [(c["name"], c["before"], c["after"]) for c in step["changes"]]),
+                             ("replace", [("env SEED", "secret one (from_env ONE)", after)]))
+            self.write("cluster.herd", text)
+
     def test_where_packages_come_from(self):
         self.assertEqual(self.change('"stretch"', '"buster"'), [("update in place", "cattle", "package source")] * 2)
         self.write("mesos.asc", "-----BEGIN PGP PUBLIC KEY BLOCK-----\nanother\n")

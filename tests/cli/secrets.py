@@ -1,6 +1,7 @@
 """A secret is accepted only in fields intended for secrets, and its value never appears in any output."""
 import re
 import shutil
+import subprocess
 
 from herdc import Case, main, reference
 
@@ -51,8 +52,10 @@ RECORDS = {
     "route": ("proxy", 'route "b.example.com" {{ servers = ["10.0.9.9:80"], {field} }}'),
     "tls": ("proxy", "tls {{ {field} }}"),
     "vip": ("proxy", "vip {{ {field} }}"),
+    "vault": ("secret", "vault {{ {field} }}"),
+    "ssh": ("machines", "ssh {{ {field} }}"),
 }
-TAKEN = {("service", "secrets"), ("route", "auth"), ("tls", "certificates")}
+TAKEN = {("service", "secrets"), ("service", "env"), ("route", "auth"), ("tls", "certificates")}
 TAKEN_FROM_MARATHON = {("app", "env")}
 
 EXPRESSIONS = [
@@ -171,6 +174,34 @@ test "t" {{ require contains(artifact("core/xx.sh").text, "secret") }}
             said.append(([(r.out, r.err) for r in results], tree))
             self.assertNotIn(value.encode(), b"".join(tree.values()))
         self.assertEqual(said[0], said[1])
+
+    def test_delivered_secrets(self):
+        """Services and proxies accept every source. The vault is not copied, and each host gets its own secret."""
+        self.write("secrets.env", "$ANSIBLE_VAULT;1.1;AES256\n6231336539666234\n")
+        self.write("cluster.herd", HEAD + f"""
+secret one {{ from_env = "ONE" }}
+secret two {{ vault = "secrets.env" }}
+secret three {{ command = ["pass", "show", "three"] }}
+service xx {{ {SERVICE}, env {{ A = sec, B = if host.number == 1 then one else two }} }}
+proxy edge {{
+  on = ops
+  route "a.example.com" {{ servers = ["10.0.9.9:80"], auth = one }}
+  tls {{ certificates = [two, three] }}
+}}
+""")
+        self.lock()
+        self.assert_code(self.herdc("build"), 0)
+        generated = self.directory / "generated"
+        self.assertFalse([path for path in generated.rglob("*") if path.is_file() and b"6231336539666234" in path.read_bytes()])
+        # Replace the last line, which runs the script.
+        script = (generated / "demo/core/xx.sh").read_text().replace('service_main "$@"', """
+for name in "${hosts[@]}"; do at_host "$name"; definition; echo "${secret_env[*]} ${secret_env_files[0]}"; done""")
+        path = self.write("generated/demo/core/show.sh", script)
+        self.assertEqual(subprocess.check_output(["bash", path], text=True).splitlines(),
+                         ["A=sec B=one /FILE", "A=sec B=two /FILE", "A=sec B=two /FILE"])
+        graph = self.herdc("graph", "--all", "--format", "dot").out
+        user, secret = (re.search(rf'(\w+) \[label="{name}\\n', graph)[1] for name in ("xx", "two"))
+        self.assertIn(f"{user} -> {secret} ", graph)
 
     def test_the_file_is_not_opened(self):
         holder = self.write("holder/value", "x")

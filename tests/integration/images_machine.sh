@@ -241,12 +241,39 @@ compile
 expect 0 here "$service"
 third=$(here image_of)
 [[ $third != "$second" ]] || fail "the previous build was reused"
+expect 0 here "$tree/images/gc.sh"
+here "$docker" image inspect "$first" >/dev/null || fail "the third-newest image was removed: $(cat "$WORK/out")"
+
+log "images/gc.sh keeps the last three images, also on a host that pulls them by digest"
+there without_image
+expect 0 there "$service"
+builds=("$third")
+for _ in 1 2 3; do
+  herdc lock --refresh tool "$project/cluster.herd"
+  compile
+  expect 0 here "$tree/images/build.sh" --push
+  record_builds
+  compile
+  expect 0 there "$service"
+  builds+=("$(there image_of)")
+done
+# An image that was pulled but never ran has no tag.
+there "$docker" pull --quiet "$(here "$docker" image inspect --format '{{index .RepoDigests 0}}' "$second")" >/dev/null
+expect 0 there "$tree/images/gc.sh"
+there "$docker" image prune --force >/dev/null
+[[ $(there "$docker" image ls --quiet --no-trunc | sort -u) == "$(printf '%s\n' "${builds[@]:1}" | sort)" ]] ||
+  fail "expected the images ${builds[*]:1}: $(cat "$WORK/out") $(there "$docker" image ls --digests)"
+
+log "images/gc.sh removes older images, and builds that have lost their tag"
+untagged=$(here "$docker" build --quiet --label org.herdc.built-for=demo - <<<"FROM $registry/library/tiny:1")
 expect 0 here "$tree/images/gc.sh" --plan
 assert_output "remove"
 here "$docker" image inspect "$first" >/dev/null || fail "--plan removed something"
 expect 0 here "$tree/images/gc.sh"
-! here "$docker" image inspect "$first" >/dev/null 2>&1 || fail "an unused image was not removed: $(cat "$WORK/out")"
-for image in "$second" "$third" mine:latest "$registry/library/tiny:1"; do
+for image in "$first" "$untagged"; do
+  ! here "$docker" image inspect "$image" >/dev/null 2>&1 || fail "$image was not removed: $(cat "$WORK/out")"
+done
+for image in "$third" "${builds[@]:1}" mine:latest "$registry/library/tiny:1"; do
   here "$docker" image inspect "$image" >/dev/null || fail "$image is gone: $(cat "$WORK/out")"
 done
 

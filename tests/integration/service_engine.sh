@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a service with every container option on a real engine. Tests that the options take effect, that configuration is
-# reloaded and rolled back, and that an unmounted, empty or foreign data disk is detected.
+# reloaded and rolled back, and that an unmounted, empty or foreign data disk is detected. Then tests delivered secrets.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

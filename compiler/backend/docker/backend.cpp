@@ -25,6 +25,7 @@ class Emitter {
 
   void run() {
     check_port_conflicts(model_, sink_);
+    check_vault_files(model_, sink_);
     add_images();
     add_services();
     for (const auto id : groups(model_)) add_machines(id);
@@ -209,6 +210,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 
 void check(const model::Model& model, DiagnosticSink& sink) {
   check_port_conflicts(model, sink);
+  check_vault_files(model, sink);
   for (const auto id : model::valid_of_kind(model, schema::BlockType::service))
     build_container(model, {}, id, sink);
 }

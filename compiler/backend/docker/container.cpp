@@ -170,6 +170,7 @@ void add_env(ContainerBuilder& builder) {
       variables.insert(*found);
     }
   for (const auto& [key, value] : variables) {
+    if (add_secret_variable(builder, key, model::AnyView(value))) continue;
     const auto text = builder.word(model::View(value), "env_" + key, "`" + key + "`", key.size() + 8);
     std::vector origins{value.span};
     if (!service.env().contains(key)) origins.insert(origins.end(), {value.key, service.image().span()});

@@ -57,11 +57,18 @@ struct CopiedFile {
   Span named;
 };
 
-/// A host file that the container reads as /run/secrets/NAME.
-struct SecretFile {
+/// A secret that the container receives. It is either a file on the host or delivered by a deployment.
+struct Secret {
   std::string name;
-  ShellWord path;
+  ShellWord path;      ///< The file on the host; the empty word for a delivered secret.
+  std::string source;  ///< For a delivered secret, a description such as "from_env TOKEN".
   std::vector<Span> origins;
+};
+
+/// An environment variable whose value is a secret.
+struct SecretVariable {
+  std::string name;
+  std::vector<Secret> secrets;  ///< One for each row of the host table.
 };
 
 /// The rolling-update gate, which must pass before a running container is replaced.
@@ -96,7 +103,8 @@ struct Container {
   std::vector<Directory> directories;
   std::optional<ReloadedFiles> configuration;
   std::vector<CopiedFile> copies;
-  std::vector<SecretFile> secrets;
+  std::vector<Secret> secrets;  ///< Mounted as /run/secrets/NAME.
+  std::vector<SecretVariable> secret_variables;
   std::optional<Gate> gate;
   std::vector<Word> flags;
   std::vector<Word> args;
@@ -109,6 +117,9 @@ Container build_container(const model::Model& model, const image::Contexts& imag
 
 /// Reports services that publish the same port on the same host, where the second would fail to start.
 void check_port_conflicts(const model::Model& model, DiagnosticSink& sink);
+
+/// Reports each `vault` whose file does not hold the secret in encrypted form.
+void check_vault_files(const model::Model& model, DiagnosticSink& sink);
 
 /// Quotes a field of `--mount` if it contains `,` or `"`. Docker parses that flag as CSV (RFC 4180).
 std::string csv_field(std::string_view field);

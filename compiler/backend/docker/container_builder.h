@@ -54,4 +54,10 @@ void add_networking(ContainerBuilder& builder);
 /// Adds the mounts for volumes, configuration files and secrets.
 void add_storage(ContainerBuilder& builder);
 
+/// Adds the secrets that the service lists in `secrets`.
+void add_secret_files(ContainerBuilder& builder);
+
+/// Adds the environment variable `name` if `value` is a secret on any host, and returns whether it is.
+bool add_secret_variable(ContainerBuilder& builder, const std::string& name, model::AnyView value);
+
 }  // namespace herdc::docker

@@ -122,18 +122,49 @@ void add_configuration(artifact::Lines& lines, const ReloadedFiles& configuratio
   if (!configuration.signal.empty()) add("config_reload", literal(configuration.signal));
 }
 
-void add_secrets(artifact::Lines& lines, const std::vector<SecretFile>& secrets) {
+/// Returns a comment that names the source of a delivered secret, or "" for a host file.
+std::string source_comment(const Secret& secret) {
+  return secret.source.empty() ? "" : " # delivered: " + artifact::comment_text(secret.source);
+}
+
+void add_secrets(artifact::Lines& lines, const std::vector<Secret>& secrets) {
   std::vector<std::string> names;
   std::vector<Span> origins;
   for (const auto& secret : secrets) {
     names.push_back(secret.name);
     origins.insert(origins.end(), secret.origins.begin(), secret.origins.end());
   }
-  lines.add("", origins).add("# Host files that the container reads as /run/secrets/NAME.", origins);
+  lines.add("", origins).add("# Secrets that the container reads as /run/secrets/NAME.", origins);
   lines.add("secret_names=" + literals(names), origins);
   lines.add("secret_files=(", origins);
-  for (const auto& secret : secrets) lines.add("  " + secret.path.text(), secret.origins);
+  for (const auto& secret : secrets)
+    lines.add("  " + secret.path.text() + source_comment(secret), secret.origins);
   lines.add(")", origins);
+}
+
+/// Adds the statements of `definition` for a secret variable: one, or one per host if the secrets differ.
+void add_secret_variable(artifact::Lines& lines, const Container& container, const SecretVariable& variable) {
+  const auto add = [&](const Secret& secret, const std::string& condition, std::vector<Span> origins) {
+    origins.insert(origins.begin(), secret.origins.begin(), secret.origins.end());
+    lines.add(
+        fmt::format("  {}secret_env+=({}) secret_env_files+=({}){}", condition,
+                    literal(variable.name + "=" + secret.name), secret.path.text(), source_comment(secret)),
+        origins);
+  };
+  const auto& first = variable.secrets.front();
+  if (std::ranges::all_of(variable.secrets, [&](const auto& other) { return other.name == first.name; }))
+    return add(first, "", {});
+  for (std::size_t i = 0; i < container.rows.size(); ++i)
+    add(variable.secrets[i], "[[ $address != " + literal(container.rows[i].address) + " ]] || ",
+        container.rows[i].origins);
+}
+
+void add_secret_variables(artifact::Lines& lines, const Container& container) {
+  std::vector<Span> origins;
+  for (const auto& variable : container.secret_variables)
+    origins.push_back(variable.secrets[0].origins.back());
+  lines.add("  secret_env=() secret_env_files=()", origins);
+  for (const auto& variable : container.secret_variables) add_secret_variable(lines, container, variable);
 }
 
 void add_program(artifact::Lines& lines, std::string_view name, const std::vector<Word>& words, Span span) {
@@ -191,6 +222,7 @@ artifact::Lines service_script(const Container& container) {
   add_table(lines, container);
   add_directories(lines, container);
   lines.add("").add("# Arguments for `docker create`.").add("definition() {");
+  if (!container.secret_variables.empty()) add_secret_variables(lines, container);
   add_words(lines, "flags", container.flags);
   if (!container.args.empty()) add_words(lines, "args", container.args);
   lines.add("}").add("").add("service_main \"$@\"");
@@ -275,7 +307,7 @@ artifact::Lines shared_lines(Span cluster, std::initializer_list<std::string_vie
 
 artifact::Lines library(Span cluster) {
   return shared_lines(cluster, {"log", "host", "image", "volumes", "containers", "start", "roll", "leave",
-                                "inputs", "commands", "members", "group"});
+                                "inputs", "secrets", "commands", "members", "group"});
 }
 
 artifact::Lines images_library(Span cluster) {

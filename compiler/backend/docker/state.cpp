@@ -106,11 +106,21 @@ Effect effect_of_files(const Container& container) {
   return can_reload ? Effect::reload : Effect::restart;
 }
 
-/// Only the host knows the contents of a secret, so a new path counts as new contents.
-void add_secrets(const Container& container, std::vector<Property>& properties) {
+std::string source_of(const Secret& secret) {
+  return secret.source.empty() ? secret.path.text() : printable(secret.source);
+}
+
+/// The value of a secret is unknown until it is deployed, so a new source counts as a new value.
+void add_secrets(const Container& container, const Row& row, std::vector<Property>& properties) {
   for (const auto& secret : container.secrets)
-    properties.push_back(backend::property("secret " + secret.name, secret.path.text(),
+    properties.push_back(backend::property("secret " + secret.name, source_of(secret),
                                            effect_of_files(container), secret.origins));
+  for (const auto& variable : container.secret_variables) {
+    const auto& secret = variable.secrets[static_cast<std::size_t>(&row - container.rows.data())];
+    properties.push_back(backend::property("env " + variable.name,
+                                           "secret " + secret.name + " (" + source_of(secret) + ")",
+                                           Effect::replace, secret.origins));
+  }
 }
 
 void add_configuration(const Container& container, const artifact::Tree& tree,
@@ -165,7 +175,7 @@ std::vector<Property> properties_at(const Container& container, const image::Con
     properties.back().element = name;
   }
   add_configuration(container, tree, properties);
-  add_secrets(container, properties);
+  add_secrets(container, row, properties);
   add_script_settings(container, properties);
   return properties;
 }

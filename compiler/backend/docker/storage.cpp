@@ -238,17 +238,7 @@ void add_config_mount(ContainerBuilder& builder) {
 
 void add_secrets_mount(ContainerBuilder& builder) {
   const auto secrets = builder.service().secrets();
-  for (const auto reference : secrets) {
-    const model::SecretView secret(builder.model()[*reference]);
-    if (const auto file = secret.file())
-      builder.container.secrets.push_back(
-          {secret->name, builder.word(file, "secret", "the path", 16), {reference.span(), file.span()}});
-    else
-      builder.sink()
-          .report(catalog::secret_of_marathon, reference.span(), secret->path)
-          .with_note(secret->span, "the secret is declared here")
-          .with_hint("services and proxies need a file on their hosts: `secret NAME { file = \"…\" }`");
-  }
+  add_secret_files(builder);
   // A container with a configuration always gets the mount, so that adding `auth` to a route does not replace
   // the container.
   const auto& configuration = builder.container.configuration;

@@ -26,6 +26,11 @@ drop_privileges() {
     [[ ! -e $data || $(stat --format %u "$data") == 5432 ]] || die "$data is owned by another user"
     chown 5432:5432 /data
   }
+  if [[ ! -e $data ]]; then # a delivered secret is readable only by the user that the container starts with
+    read_password
+    export PG_PASSWORD
+    unset PG_PASSWORD_FILE
+  fi
   exec setpriv --reuid=5432 --regid=5432 --clear-groups --no-new-privs "$0" "$@"
 }
 

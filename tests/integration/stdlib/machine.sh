@@ -8,6 +8,7 @@ WORK=$1
 source "$integration/lib.sh"
 trap 'exit 143' TERM
 
+export HERD_SECRETS=/disk
 password=$(<"/disk/postgres-password")
 
 # run SERVICE: runs the generated script, which must succeed.

@@ -154,6 +154,7 @@ Options:
 
 Environment:
   HERD_HOST       Name of this host (default: the short host name)
+  HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
 
 Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
 for the rolling-update gate.

@@ -16,9 +16,12 @@ config_validate=()  # command that validates the files in a temporary container
 config_verify=()    # command that verifies a reload in the running container
 config_reload=''    # signal that reloads the configuration
 secret_names=()     # secrets, mounted as /run/secrets/NAME
-secret_files=()     # their source files on this host
+secret_files=()     # their source files on this host; empty for a delivered secret
+secret_env=()       # VARIABLE=SECRET for each environment variable that holds a secret
+secret_env_files=() # their source files, as in `secret_files`
 # A service script also defines three functions: `at_host NAME` sets `address` and the other per-host variables, and
-# fails for an unknown host; `definition` sets `flags` and `args`; `directories` calls `directory` for each volume.
+# fails for an unknown host; `definition` sets `flags`, `args` and the `secret_env` arrays; `directories` calls
+# `directory` for each volume.
 
 # --- State of this run ---
 
@@ -27,6 +30,7 @@ wait_seconds=60
 init_volume='' # set by --init-volume
 settle_seconds=3 # uptime after which a container without a health check counts as healthy
 image_id=''
+image_reference='' # the original value of `image`, which tag_image may replace with an ID
 desired_digest=''
 stopped_old='' # set while the previous container is stopped for a replacement
 abort_status='' # overrides the exit status of abort
@@ -35,10 +39,10 @@ log() { print_line "$host $service: $*"; }
 
 show_log() {
   log_error "last log lines of container $1:"
-  docker logs --tail 30 "$1" 2>&1 | cat -v | sed 's/^/  | /' >&2
+  docker logs --tail 30 "$1" 2>&1 | hide_secrets | sed 's/^/  | /' >&2
   local health_output
   health_output=$(docker container inspect "$1" \
-    --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | cat -v)
+    --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | hide_secrets)
   if [[ -n $health_output ]]; then
     log_error "last health check output:"
     grep . <<<"$health_output" | tail -n 5 | sed 's/^/  | /' >&2
@@ -59,6 +63,7 @@ acquire_lock() {
 # Sets `image_id`. In `up` mode, also fetches the image if it is missing.
 find_image() {
   local -a desired=("$image" "$recorded_id" "$recorded_digest")
+  image_reference=$image
   case $mode in
     up) get_image "${desired[@]}" || exit "$could_not_run" ;;
     plan) plan_image "${desired[@]}" || exit "$could_not_run" ;;
@@ -78,14 +83,20 @@ tag_image() {
   fi
 }
 
-# Records the current and the previous image, which images/gc.sh keeps for rollbacks.
+# Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
 record_image() {
-  local file=$state_root/state/$service.images last=''
-  [[ ! -r $file ]] || read -r last <"$file" || true
-  [[ $last != "$image_id" ]] || return 0
+  local file=$state_root/state/$service.images id
+  local -a earlier=() ids=("$image_id")
+  [[ ! -r $file ]] || mapfile -t earlier <"$file"
+  [[ ${earlier[0]-} != "$image_id" ]] || return 0
+  for id in "${earlier[@]}"; do
+    [[ -z $id || $id == "$image_id" ]] || ids+=("$id")
+  done
+  # Several builds can share a reference. A tag of its own protects this one from `docker image prune`.
+  [[ ! $image_reference =~ :[0-9a-f]{32}$ ]] || docker_quiet tag "$image_id" "$image_reference-${image_id:7:12}" || true
   install -d -m 0755 -- "$state_root" &&
     install -d -m 0700 -- "$state_root/state" &&
-    printf '%s\n' "$image_id" "$last" >"$file.herd-new" &&
+    printf '%s\n' "${ids[@]}" >"$file.herd-new" &&
     mv -T -- "$file.herd-new" "$file"
 }
 
@@ -93,12 +104,12 @@ record_image() {
 compute_desired() {
   find_image
   definition
-  desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" -- "${args[@]}" | sha256sum)
+  desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}" | sha256sum)
   desired_digest="sha256:${desired_digest%% *}"
 }
 
 # Prints the desired definition, one shell word per line. It is stored in a label, so later runs can list changes.
-describe_desired() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${args[@]}"; }
+describe_desired() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${secret_env[@]/#/--secret-env=}" "${args[@]}"; }
 
 # flag_value NAME: prints the value of the last --NAME=value flag.
 flag_value() {
@@ -230,9 +241,12 @@ decide() {
   decide_for_managed
 }
 
+# Tests whether the service's container, which must have been inspected, was created as it would be now.
+is_current() { [[ $live_digest == "$desired_digest" ]] && has_secret_values; }
+
 decide_for_managed() {
   compare name "${renamed:-$service}" "$service"
-  if [[ $live_digest != "$desired_digest" ]]; then
+  if ! is_current; then
     action=replace
     find_differences
     inputs_changed || true
@@ -281,6 +295,7 @@ split_flag() {
   fi
   case $1 in
     --env=* | --label=*) key=${1%%=*} value=${1#*=} key="${key#--} ${value%%=*}" value=${value#*=} ;;
+    --secret-env=*) value=${1#*=} key="env ${value%%=*}" value="secret ${value#*=}" ;;
     --add-host=* | --publish=* | --mount=* | --log-opt=* | --security-opt=* | --ulimit=* | --cap-*=* | --tmpfs=* | --sysctl=*)
       key=${1#--} value=set
       ;;
@@ -330,7 +345,7 @@ create() {
   ((${#description} < 100000)) || description=''
   # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
-  docker_quiet create --pull=never --name="$1" "${flags[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$1" "${flags[@]}" "${@:2}" \
     --label=org.herdc.cluster="$cluster" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${args[@]}"
@@ -473,6 +488,8 @@ recorded_flag() {
 
 # Recovers from an interrupted run by removing or restoring the containers that it left behind.
 repair() {
+  local had_copies=''
+  ! has_previous_copies || had_copies=yes
   if exists "$service.next"; then
     require_managed "$service.next"
     repair_stopped
@@ -485,6 +502,7 @@ repair() {
   fi
   repair_adoption
   list_containers
+  [[ -z $had_copies ]] || find_inputs # again, because restoring the copies may have changed the delivered secrets
 }
 
 # Restarts a container that was stopped for a replacement but not yet renamed.
@@ -497,7 +515,7 @@ repair_stopped() {
 repair_previous() {
   if exists "$service"; then
     require_managed "$service"
-    if [[ $live_state == running && $live_digest == "$desired_digest" ]]; then
+    if [[ $live_state == running ]] && is_current; then
       stopped_old=yes # resume the replacement; only the health check remains
       if has_previous_copies; then inputs_installed=yes; fi
       return

@@ -11,38 +11,47 @@ desired_inputs='' # one line per file: kind, name and digest
 inputs_installed=''    # set while new copies are installed but not yet known to be good
 signalled=''     # set once the reload signal has been sent
 
-has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} > 0)); }
+# The kinds of copies. `env-secrets` holds the secrets in environment variables, and is not mounted.
+readonly all_kinds=(config secrets env-secrets)
+
+has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} + ${#secret_env[@]} > 0)); }
 
 # Prints the kinds of input directories. `secrets` exists even if empty, so adding the first secret needs only a reload.
 input_kinds() {
   ((${#config_files[@]} == 0)) || echo config
-  ! has_inputs || echo secrets
+  ((${#config_files[@]} + ${#secret_names[@]} == 0)) || echo secrets
+  ((${#secret_env[@]} == 0)) || echo env-secrets
 }
 
-# input_dir KIND: prints the directory of the copies. KIND is `config` or `secrets`.
+# input_dir KIND: prints the directory of the copies.
 input_dir() { printf '%s/%s/%s' "$state_root" "$1" "$service"; }
 
 # Prints KIND, NAME and SOURCE of each file, separated by NUL.
 each_input() {
-  local file i
+  local file
   for file in "${config_files[@]}"; do
     printf '%s\0' config "${file##*/}" "$tree/$file"
   done
-  for i in "${!secret_names[@]}"; do
-    printf '%s\0' secrets "${secret_names[i]}" "${secret_files[i]}"
-  done
+  each_secret
 }
 
-# Checks that every file is readable, before anything is stopped. Sets `desired_inputs`.
+# Reads one file from the output of each_input into `kind`, `name` and `source`.
+read_input() { IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; }
+
+# Checks that every file is readable, before anything is stopped. Sets `desired_inputs` and `secret_values`.
 find_inputs() {
   local kind name source salt
   has_inputs || return 0
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    if [[ ! -f $source || ! -r $source ]]; then
-      [[ $mode != status ]] || return 0
+  while read_input; do
+    [[ ! -f $source || ! -r $source ]] || continue
+    if [[ $mode == up || $mode == plan ]]; then
+      ! is_delivered "$kind" "$name" || report_undelivered "$name"
       die "$could_not_run" "file $source for ${kind/%s/} $name is missing or unreadable"
     fi
+    # A secret that was never delivered counts as a change. Only root can tell that it is missing.
+    ((EUID == 0)) && is_delivered "$kind" "$name" || return 0
   done < <(each_input)
+  read_secret_values
   salt=$(state_salt)
   desired_inputs=$(describe_inputs "$salt")
 }
@@ -55,11 +64,15 @@ state_salt() {
   printf '%s' "$salt"
 }
 
+# The digest of a delivered secret differs from that of a host file, because their copies have different modes.
 describe_inputs() { # SALT
-  local kind name source
+  local kind name source prefix
   printf 'salt %s\n' "$1"
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    printf '%s %s %s\n' "$kind" "$name" "$({ printf '%s' "$1" && cat -- "$source"; } | sha256sum | cut -d ' ' -f 1)"
+  while read_input; do
+    prefix=$1
+    [[ $kind != secrets ]] || ! is_delivered "$kind" "$name" || prefix=delivered$1
+    [[ -f $source ]] || prefix=missing source=/dev/null
+    printf '%s %s %s\n' "$kind" "$name" "$({ printf '%s' "$prefix" && cat -- "$source"; } | sha256sum | cut -d ' ' -f 1)"
   done < <(each_input)
 }
 
@@ -95,11 +108,23 @@ add_input_change() { # KIND NAME HOW
 # Tests for copies from an interrupted run. If the previous container also exists, the replacement resumes instead.
 copies_unverified() { ! exists "$service.prev" && has_previous_copies; }
 
-has_previous_copies() { [[ -d $(input_dir config).prev || -d $(input_dir secrets).prev ]]; }
+has_previous_copies() {
+  local kind
+  for kind in "${all_kinds[@]}"; do
+    [[ ! -d $state_root/$kind/$service.prev ]] || return 0
+  done
+  return 1
+}
+
+# remove_copies SUFFIX: deletes the staged (.next) or previous (.prev) copies.
+remove_copies() {
+  local kind
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$(input_dir "$kind")$1"; done
+}
 
 copies_differ() {
   local kind name source
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
+  while read_input; do
     cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
   done < <(each_input)
   return 1
@@ -107,8 +132,7 @@ copies_differ() {
 
 # --- Staging and validating new copies ---
 
-# The parent directory of the secrets is private to root. The mounted directory is readable by any user in the
-# container.
+# The parent directory of the secrets is private to root. Any user in the container can list the mounted directory.
 make_input_dirs() { # KIND
   local mode=0755
   [[ $1 == config ]] || mode=0700
@@ -117,14 +141,25 @@ make_input_dirs() { # KIND
   install -d -m 0755 -- "$(input_dir "$1")" "$(input_dir "$1").next"
 }
 
+# A delivered secret is readable only by the container's user. A host file stays readable by every user in the
+# container, for images that drop privileges before they read it.
 stage_inputs() {
-  local kind name source
+  local kind name source copy uid=''
   for kind in $(input_kinds); do
     rm -rf -- "$(input_dir "$kind").next"
     make_input_dirs "$kind"
   done
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    install -m 0444 -- "$source" "$(input_dir "$kind").next/$name"
+  while read_input; do
+    copy=$(input_dir "$kind").next/$name
+    if [[ $kind == env-secrets ]]; then
+      install -m 0400 -- "$source" "$copy"
+    elif is_delivered "$kind" "$name"; then
+      [[ -n $uid ]] || uid=$(container_uid) || exit "$could_not_run"
+      install -m 0400 -- "$source" "$copy"
+      chown -- "+$uid" "$copy"
+    else
+      install -m 0444 -- "$source" "$copy"
+    fi
   done < <(each_input)
   validate_inputs
 }
@@ -136,7 +171,7 @@ validate_inputs() {
   ((${#config_validate[@]} > 0)) || return 0
   user=$(flag_value user)
   [[ -z $user ]] || words+=("--user=$user")
-  for kind in $(input_kinds); do
+  for kind in config secrets; do
     target=/run/secrets
     [[ $kind == secrets ]] || target=$config_directory
     words+=("--mount=type=bind,source=$(input_dir "$kind").next,target=$target,readonly")
@@ -144,8 +179,8 @@ validate_inputs() {
   words+=("--entrypoint=${config_validate[0]}" "$image" "${config_validate[@]:1}")
   if ! output=$(docker "${words[@]}" 2>&1 </dev/null); then
     log_error "the new configuration is invalid:"
-    cat -v <<<"$output" | tail -n 30 | sed 's/^/  | /' >&2
-    rm -rf -- "$(input_dir config).next" "$(input_dir secrets).next"
+    printf '%s\n' "$output" | hide_secrets | tail -n 30 | sed 's/^/  | /' >&2
+    remove_copies .next
     die "$failed" "nothing was changed"
   fi
 }
@@ -155,7 +190,7 @@ validate_inputs() {
 # Installs the staged files. A backup from an interrupted run is kept, because it is the last known good version.
 install_inputs() {
   local kind copies
-  has_inputs || return 0
+  has_inputs || [[ -e $state_root/state/$service ]] || return 0 # commit_inputs deletes copies that are no longer used
   inputs_installed=yes
   for kind in $(input_kinds); do
     copies=$(input_dir "$kind")
@@ -182,10 +217,13 @@ sync_files() (
   done
 )
 
-# Commits the new files and deletes the backup.
+# Commits the new files, and deletes the backup and the secrets that the service no longer uses.
 commit_inputs() {
   record_inputs || log_error "cannot write to $state_root/state: the next run will treat these files as changed"
-  rm -rf -- "$(input_dir config).prev" "$(input_dir secrets).prev"
+  remove_copies .prev
+  ((${#secret_env[@]} > 0)) || rm -rf -- "$(input_dir env-secrets)"
+  ((${#config_files[@]} + ${#secret_names[@]} > 0)) || rm -rf -- "$(input_dir secrets)"
+  has_inputs || rm -f -- "$state_root/state/$service"
   inputs_installed=''
 }
 
@@ -203,7 +241,7 @@ roll_back_inputs() {
   [[ -n $inputs_installed ]] || return 0
   inputs_installed=''
   log_error "restoring the previous files"
-  for kind in config secrets; do
+  for kind in "${all_kinds[@]}"; do
     copies=$(input_dir "$kind")
     rm -rf -- "$copies.next"
     if [[ -d $copies.prev ]]; then
@@ -233,7 +271,7 @@ verify_reload() {
   if ((${#config_verify[@]} == 0)); then
     stays_running
   elif ! output=$(docker exec "$service" "${config_verify[@]}" 2>&1 </dev/null); then
-    cat -v <<<"$output" | tail -n 10 | sed 's/^/  | /' >&2
+    printf '%s\n' "$output" | hide_secrets | tail -n 10 | sed 's/^/  | /' >&2
     return 1
   fi
 }

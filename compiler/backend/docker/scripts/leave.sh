@@ -78,7 +78,7 @@ repair_adoption() {
   adopted=${adopted:-always} # a power failure may have left the file empty
   if exists "$service"; then
     inspect "$service"
-    ! is_managed || [[ $live_state != running || $live_digest != "$desired_digest" ]] || return 0
+    ! is_managed || [[ $live_state != running ]] || ! is_current || return 0
     ! is_managed || enter_gate || exit "$waiting" # the quorum may depend on it
   fi
   log "recovering from an interrupted adoption"

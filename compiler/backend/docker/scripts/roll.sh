@@ -30,7 +30,7 @@ read_roll_state() { cat -- "$roll_state_dir/$service" 2>/dev/null || true; }
 has_unreported_outcome() {
   ((${#gate[@]} > 0)) && exists "$service" && [[ $(read_roll_state) != "$roll_digest" ]] || return 1
   inspect "$service"
-  [[ $live_digest == "$desired_digest" ]]
+  is_current
 }
 
 # Sets `roll_digest`, a hash of the definition that is equal on all hosts. The gate uses it to update the leader last.
@@ -42,7 +42,7 @@ find_roll_digest() {
     for name in "${hosts[@]}"; do
       at_host "$name"
       definition
-      printf '%s\0' herd-roll-2 "$name" "$image" "${flags[@]}" -- "${args[@]}"
+      printf '%s\0' herd-roll-2 "$name" "$image" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
   roll_digest=${roll_digest%% *}

@@ -1,0 +1,109 @@
+// Secrets of services, as files in /run/secrets and as environment variables. See scripts/secrets.sh.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/backend/docker/container_builder.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_haproxy.h"
+
+namespace herdc::docker {
+namespace {
+
+using model::SecretView;
+
+/// Returns the secret that `value` refers to; absent for any other value.
+SecretView secret_in(const model::Model& model, model::AnyView value) {
+  return model::as<SecretView>(model, value.as<model::DeclId>());
+}
+
+/// Returns whether a service can use `secret`, and reports an error at `use` otherwise.
+bool check_available(const ContainerBuilder& builder, SecretView secret, Span use) {
+  if (!secret.marathon()) return true;
+  builder.sink()
+      .report(catalog::secret_of_marathon, use, secret->path)
+      .with_note(secret->span, "the secret is declared here")
+      .with_hint("services and proxies need a secret with `from_env`, `vault`, `command` or `file`");
+  return false;
+}
+
+/// Describes the source of `secret`. `use` is the span that refers to it.
+Secret describe(ContainerBuilder& builder, SecretView secret, Span use) {
+  const auto delivered = [&](const std::string& source, std::vector<Span> origins) {
+    origins.insert(origins.begin(), use);
+    return Secret{secret->name, ShellWord::literal(""), source, std::move(origins)};
+  };
+  if (const auto variable = secret.from_env()) return delivered("from_env " + *variable, {variable.span()});
+  if (const auto command = secret.command())
+    return delivered("command " + join(command.to_vector(), " "), {command.span()});
+  if (const auto vault = secret.vault())
+    return delivered("vault " + vault.file()->path + (vault.key() ? ", key " + *vault.key() : ""),
+                     {vault.span(), vault.file().span(), vault.key().span()});
+  const auto file = secret.file();
+  return {secret->name, builder.word(file, "secret", "the path", 16), "", {use, file.span()}};
+}
+
+/// Returns whether the YAML document `text` has the top-level entry `KEY: !vault …`, as written by
+/// `ansible-vault encrypt_string --name KEY`.
+bool has_inline_vault(std::string_view text, const std::string& key) {
+  return std::ranges::any_of(split(text, "\n"), [&](std::string_view line) {
+    const auto tag = line.find("!vault");
+    const auto head = trim(line.substr(0, tag));
+    return tag != std::string_view::npos && line.starts_with(head) && head.ends_with(':') &&
+           trim(head.substr(0, head.size() - 1), " \"'") == key;
+  });
+}
+
+}  // namespace
+
+void add_secret_files(ContainerBuilder& builder) {
+  for (const auto reference : builder.service().secrets()) {
+    const SecretView secret(builder.model()[*reference]);
+    if (check_available(builder, secret, reference.span()))
+      builder.container.secrets.push_back(describe(builder, secret, reference.span()));
+  }
+}
+
+bool add_secret_variable(ContainerBuilder& builder, const std::string& name, model::AnyView value) {
+  const auto& model = builder.model();
+  const auto variants = value.variants();
+  if (std::ranges::none_of(variants, [&](auto own) { return bool(secret_in(model, own)); })) return false;
+  SecretVariable variable{name, {}};
+  for (const auto host : builder.hosts()) {
+    const auto own = value.at(host);
+    const auto secret = secret_in(model, own);
+    if (!secret) {
+      builder.sink()
+          .report(catalog::partly_secret_variable, value.span(), name, model.hosts[host].name)
+          .with_hint("use a secret on every host; the hosts may use different secrets");
+      return true;
+    }
+    if (!check_available(builder, secret, own.span())) return true;
+    variable.secrets.push_back(describe(builder, secret, own.span()));
+    variable.secrets.back().origins.push_back(value.span());
+  }
+  builder.container.secret_variables.push_back(std::move(variable));
+  return true;
+}
+
+void check_vault_files(const model::Model& model, DiagnosticSink& sink) {
+  for (const auto secret : model::all<SecretView>(model)) {
+    const auto vault = secret.vault();
+    if (!secret->valid || !vault) continue;
+    const auto& [path, files, git_ignored] = *vault.file();
+    const auto key = vault.key();
+    if (!files.empty() && model.files[files.front()].path == path) {  // otherwise it is a directory
+      const auto& text = model.files[files.front()].bytes;
+      if (text.starts_with("$ANSIBLE_VAULT;") || (key && has_inline_vault(text, *key))) continue;
+    }
+    auto& diagnostic = sink.report(catalog::unencrypted_vault, vault.file().span(), path)
+                           .with_hint(fmt::format("run `ansible-vault encrypt {}`", path));
+    if (key)
+      diagnostic.with_label(fmt::format("it has no `!vault` value for `{}` either", *key))
+          .with_hint(
+              fmt::format("or add the output of `ansible-vault encrypt_string --stdin-name {}`", *key));
+  }
+}
+
+}  // namespace herdc::docker
