@@ -72,6 +72,7 @@ nav:
       - reference/lock.md
       - reference/reports.md
       - reference/scripts.md
+      - reference/ansible.md
       - reference/proxy.md
       - reference/mesos.md
   - Diagnostics: diagnostics/README.md

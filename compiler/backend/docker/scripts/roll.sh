@@ -34,15 +34,15 @@ has_unreported_outcome() {
 }
 
 # Sets `roll_digest`, a hash of the definition that is equal on all hosts. The gate uses it to update the leader last.
-# It covers the image reference, because locally built images have a different ID on each host. Changing the version in
-# `herd-roll-2` makes every host report its definition to the gate again.
+# It covers the image's reference and recorded ID, because images that are built on each host have different IDs.
+# Changing the version in `herd-roll-2` makes every host report its definition to the gate again.
 find_roll_digest() {
   ((${#gate[@]} > 0)) || return 0
   roll_digest=$(
     for name in "${hosts[@]}"; do
       at_host "$name"
       definition
-      printf '%s\0' herd-roll-2 "$name" "$image" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
+      printf '%s\0' herd-roll-2 "$name" "$image$recorded_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
   roll_digest=${roll_digest%% *}

@@ -157,19 +157,22 @@ def order_changes(cluster, changes, prune):
         kind, name = change['kind'], change['name']
         if kind == 'members' and any(c['kind'] == kind and c['name'] == name for c in findings.changes):
             continue  # one member changes the whole ensemble
-        if not prune and (kind == 'remove' or any(line.startswith('remove ') for line in change['details'])
-                          and kind == 'members'):
-            if kind == 'remove':
-                findings.notes.append(f"{change['host']}: {name} is no longer declared here; --prune removes it")
-            if cluster.services.get(name, {}).get('gated') and any(
-                    c['name'] == name and c['kind'] in ('service', 'members') for c in changes):
-                error = f'this deployment removes a member of {name}; pass --prune (herd_prune) to allow that'
-                findings.errors.extend([] if error in findings.errors else [error])
-            if kind == 'remove':
-                continue
-        findings.changes.append({**change, 'stage': _stage_of(cluster, change)[1]})
+        if kind == 'remove' and not prune:
+            findings.notes.append(f"{change['host']}: {name} is no longer declared here; --prune removes it")
+        else:
+            findings.changes.append({**change, 'stage': _stage_of(cluster, change)[1]})
+    for name, service in cluster.services.items():
+        # A gate refuses to update the remaining members before the others have left.
+        own = [change for change in changes if change['name'] == name]
+        if service.get('gated') and not prune and any(map(_removes, own)) and any(c['kind'] != 'remove' for c in own):
+            findings.errors.append(f'this deployment removes a member of {name}; pass --prune (herd_prune) to allow that')
     findings.changes.sort(key=lambda change: (_stage_of(cluster, change), KINDS.index(change['kind'])))
     return findings
+
+
+def _removes(change):
+    return change['kind'] == 'remove' or (
+        change['kind'] == 'members' and any(line.startswith('remove ') for line in change['details']))
 
 
 def _stage_of(cluster, change):
@@ -229,7 +232,10 @@ def describe(changes):
     hosts = {}
     for change in changes:
         if change['kind'] != 'cleanup':
-            hosts.setdefault((subject(change), change['action'], tuple(change['details'])), []).append(change['host'])
+            details = [re.sub(r'sha256:([0-9a-f]{12})[0-9a-f]{52}', r'\1', line) for line in change['details']]
+            if change['kind'] == 'prepare':
+                details = [re.sub(r'remove .* from the loopback', "remove the host's name from the loopback", line) for line in details]
+            hosts.setdefault((subject(change), change['action'], tuple(details)), []).append(change['host'])
     lines = []
     for (name, action, details), names in hosts.items():
         symbol = {'add': '+', 'remove': '-'}.get(action, '~')
