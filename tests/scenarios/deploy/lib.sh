@@ -9,19 +9,33 @@ source "$scenarios/deploy/machines.sh"
 
 # start_machines [blank]: starts the workstation, with the project in a Git repository, and the servers.
 start_machines() {
-  local host
+  local host name
   prepare_deploy_fixtures
   cp -r "$scenarios/deploy/project" "$source"
   cp "$base/herd.lock" "$source/"
-  compile
-  cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
   mkdir "$disks"
   mount -t tmpfs -o size=12g tmpfs "$disks"
   start_switch
   start_workstation
   for host in "${machines[@]}"; do new_server "$host" "$@"; done
   on workstation git init --quiet
+  head -c 12 /dev/urandom | base64 >"$home/vault-password"
+  cat >"$home/environment" <<'END'
+export ANSIBLE_VAULT_PASSWORD_FILE=/root/vault-password TOKEN="$(cat /root/from-env 2>/dev/null)"
+END
+  for name in from-env from-vault from-command; do set_secret "$name"; done
+  compile
+  cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
   log "the machines are up"
+}
+
+secret_marker=Kahshoh4ooK9aiph # is part of every secret
+
+# set_secret NAME: gives a secret a new value, which is also written to $home/NAME. Ansible or a shell would change it
+# if they evaluated it.
+set_secret() {
+  printf '%s\n  %s' "{{ lookup('pipe', 'id') }} \$HOME \`id\` {\"a\":  true} \\n é" "$secret_marker $1 $RANDOM " >"$home/$1"
+  [[ $1 != from-vault ]] || on workstation ansible-vault encrypt --output web.vault /root/from-vault
 }
 
 # change FILE OLD NEW: replaces OLD in a file of the project.
@@ -32,7 +46,7 @@ change() {
   printf '%s\n' "${text/"$2"/"$3"}" >"$source/$1"
 }
 
-commit() { on workstation sh -c 'git add --all && git commit --quiet --message "$1"' - "$1"; }
+commit() { on workstation git add --all && on workstation git commit --quiet --message "$1"; }
 
 # deploy OPTION…: runs `herdc deploy`, which must succeed. Sets $output.
 deploy() { expect 0 workstation herdc deploy --yes "$@"; }
