@@ -2,11 +2,13 @@
 
 The scenarios in tests/scenarios deploy to real machines.
 """
+import fcntl
 import json
 import os
 import pty
 import signal
 import subprocess
+import termios
 from pathlib import Path
 
 from herdc import HERDC, Case, main
@@ -107,6 +109,12 @@ class Remote(Case):
         self.assertEqual(self.files(), before)
         self.assertFalse((self.state / "ansible.json").exists())
 
+    def open_terminal(self):
+        ends = pty.openpty()
+        for end in ends:
+            self.addCleanup(os.close, end)
+        return ends
+
     def call(self):
         return json.loads((self.state / "ansible.json").read_text())
 
@@ -138,10 +146,8 @@ class Arguments(Remote):
         self.assertEqual(self.extra_variables()["herd_only"], [untemplated("site")])
 
     def test_confirmation_on_a_terminal(self):
-        ends = pty.openpty()
-        for end in ends:
-            self.addCleanup(os.close, end)
-        subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=ends[1], capture_output=True, check=True)
+        _, terminal = self.open_terminal()
+        subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=terminal, capture_output=True, check=True)
         self.assertTrue(self.extra_variables()["herd_confirm"])
 
     def test_streams_become_blocking(self):
@@ -181,14 +187,27 @@ class Errors(Remote):
     def test_failed_playbook(self):
         self.assertIn(COMMIT + "  generated/demo/\n", self.deploy(code=1, STATUS="4").out)
 
-    def test_interruption_reaches_ansible(self):
+    def interrupt(self, send):
+        """Calls `send(process, keyboard)` while the playbook runs, and checks that herdc waits for its cleanup."""
+        keyboard, terminal = self.open_terminal()
+
+        def attach():
+            signal.signal(signal.SIGINT, signal.SIG_DFL)
+            fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+
         with subprocess.Popen([HERDC, "deploy", "--yes"], cwd=self.directory, env={**self.variables, "SECONDS_TO_RUN": "60"},
-                              stdout=subprocess.PIPE, text=True,
-                              preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process:
+                              stdin=terminal, stdout=subprocess.PIPE, text=True, start_new_session=True,
+                              preexec_fn=attach) as process:
             self.assertEqual(process.stdout.readline(), "playbook output\n")
-            process.send_signal(signal.SIGINT)
+            send(process, keyboard)
             self.assertEqual(process.stdout.read(), f"cleaned up\n\n{COMMIT}  generated/demo/\n")
         self.assertEqual(process.returncode, 130)
+
+    def test_ctrl_c(self):
+        self.interrupt(lambda _, keyboard: os.write(keyboard, b"\x03"))
+
+    def test_signal_is_forwarded(self):
+        self.interrupt(lambda process, _: process.send_signal(signal.SIGINT))
 
 
 class Files(Remote):

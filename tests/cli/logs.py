@@ -14,12 +14,13 @@ service site { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }
 service lone { image = debian, on = far, memory = 64MiB, cpus = 0.1 }
 """
 PROGRAMS = {
-    "ssh": 'echo "${*:1:$#-1}" >>ssh.log; export TARGET=${*: -2:1}; [[ $TARGET != "$DOWN" ]] || exit 255; exec bash -c "${*: -1}"',
+    "ssh": 'echo "${*:1:$#-1}" >>ssh.log; export TARGET=${*: -2:1}; '
+           '[[ $TARGET != "$DOWN" ]] || { echo refused >&2; exit 255; }; exec bash -c "${*: -1}"',
     "id": 'echo "${REMOTE_UID:-0}"',
     "sudo": 'echo "sudo $1"; exec "${@:2}"',
     "docker": 'eval "${OUTPUT:-echo docker $* on $TARGET}"',
 }
-CHECKED = "-T -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
+CHECKED = "-o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o LogLevel=ERROR"
 
 
 class Logs(Case):
@@ -36,29 +37,28 @@ class Logs(Case):
 
     def test_hosts_run_concurrently_and_lines_have_a_prefix(self):
         both_started = 'touch "$TARGET"; timeout 60 sh -c "until [ -e 10.0.0.9 -a -e 10.0.0.10 ]; do sleep 0.05; done"'
-        result = self.logs("site", OUTPUT=f'{both_started} && printf "at $TARGET" && echo oops >&2')
-        self.assertCountEqual(result.out.splitlines(), ["ops9  | at 10.0.0.9", "ops10 | at 10.0.0.10"])
-        self.assertCountEqual(result.err.splitlines(), ["ops9  | oops", "ops10 | oops"])
+        result = self.logs("site", OUTPUT=f'{both_started} && echo oops >&2 && printf "at $TARGET"')
+        self.assertCountEqual(result.out.splitlines(), ["ops9  | at 10.0.0.9", "ops10 | at 10.0.0.10", "ops9  | oops", "ops10 | oops"])
 
     def test_one_host(self):
         self.assertEqual(self.logs("site", "--host", "ops9", "--follow", "--tail", "0").out,
                          "docker logs --follow --tail=0 site on 10.0.0.9\n")
-        self.assertEqual((self.directory / "ssh.log").read_text(), f"{CHECKED} -- 10.0.0.9\n")
+        self.assertEqual((self.directory / "ssh.log").read_text(), f"{CHECKED} -tt -- 10.0.0.9\n")
 
     def test_ssh_settings_and_sudo(self):
         self.assertEqual(self.logs("lone", "--host", "far1", "--", "-i", "key", REMOTE_UID="1000").out,
                          "sudo -n\ndocker logs lone on gate.example.org\n")
         self.assertEqual((self.directory / "ssh.log").read_text(),
-                         f"-i key {CHECKED} -l deploy -p 2201 -o ProxyJump=me@bastion:22 -- gate.example.org\n")
+                         f"-i key {CHECKED} -T -l deploy -p 2201 -o ProxyJump=me@bastion:22 -- gate.example.org\n")
 
     def test_control_characters_are_escaped(self):
-        result = self.logs("lone", OUTPUT=r"printf 'a\e[2J\tb\rc\xff\r\n' | tee /dev/stderr")
-        self.assertEqual([result.out, result.err], ["a\\u{1b}[2J\tb\\u{d}c\\xff\n"] * 2)
+        result = self.logs("lone", OUTPUT=r"printf 'a\e[2J\tb\rc\xff\r\n'")
+        self.assertEqual(result.out, "a\\u{1b}[2J\tb\\u{d}c\\xff\n")
 
     def test_unreachable_host_does_not_hide_the_others(self):
         result = self.logs("site", code=1, DOWN="10.0.0.9")
         self.assertEqual(result.out, "ops10 | docker logs site on 10.0.0.10\n")
-        self.assertEqual(result.err, "herdc: cannot connect to ops9\n")
+        self.assertEqual(result.err, "ops9  | refused\nherdc: cannot connect to ops9\n")
 
     def test_errors(self):
         self.assertIn("did you mean `site`?", self.logs("stie", code=2).err)

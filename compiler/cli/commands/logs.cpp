@@ -42,23 +42,27 @@ std::vector<std::string> ssh_command(const domain::SshTarget& target, const Remo
   // ssh uses the first value of each setting, so the user's options come first.
   std::vector<std::string> words = {"ssh"};
   words.insert(words.end(), options.forwarded.begin(), options.forwarded.end());
-  words.insert(words.end(), {"-T", "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=10"});
+  words.insert(words.end(),
+               {"-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR"});
+  // Without a remote terminal, `docker logs --follow` would keep running after the connection is closed.
+  words.push_back(options.follow ? "-tt" : "-T");
   if (!target.user.empty()) words.insert(words.end(), {"-l", target.user});
   if (target.port) words.insert(words.end(), {"-p", std::to_string(*target.port)});
   if (!target.jump_host.empty()) words.insert(words.end(), {"-o", "ProxyJump=" + target.jump_host});
   // The user may come from the SSH configuration, so only the host knows whether it is root. The name of a
   // service is a DNS label and needs no quoting.
   const auto script =
-      fmt::format(R"sh(sh -c '[ "$(id -u)" = 0 ] || set -- sudo -n; exec "$@" docker logs{}{} {}')sh",
+      fmt::format(R"sh(sh -c '[ "$(id -u)" = 0 ] || set -- sudo -n; exec "$@" docker logs{}{} {} 2>&1')sh",
                   options.follow ? " --follow" : "",
                   options.tail ? fmt::format(" --tail={}", *options.tail) : "", options.service);
   words.insert(words.end(), {"--", target.host, script});
   return words;
 }
 
-/// Escapes the control characters of a log line, except for tabs. Removes the CR of a CRLF.
+/// Escapes the control characters of a log line, except for tabs. Removes carriage returns at the end, one of
+/// which the remote terminal adds.
 std::string printable_line(std::string_view line) {
-  if (line.ends_with('\r')) line.remove_suffix(1);
+  while (line.ends_with('\r')) line.remove_suffix(1);
   auto columns = split(line, "\t");
   for (auto& column : columns) column = printable(column);
   return join(columns, "\t");
