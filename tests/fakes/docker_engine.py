@@ -314,6 +314,10 @@ class Handler(BaseHTTPRequestHandler):
         match = re.fullmatch(r"/images/(.+)/json", path)
         if match and method == "GET":
             return 200, engine.image(match[1]), json_kind
+        match = re.fullmatch(r"/images/(.+)/tag", path)
+        if match and method == "POST":
+            engine.images[f"{query['repo']}:{query['tag']}"] = engine.image(match[1])["Id"]
+            return 201, None, json_kind
         if path == "/images/json":
             return 200, [], json_kind
         if path == "/containers/json":

@@ -92,7 +92,7 @@ def done(recorded):
     created, gone, modified = set(), set(), set()
     for request in writing(recorded):
         name = (request["query"].get("name") or request["path"].split("/")[2]).split(".")[0]
-        if name == "create" or request["path"].startswith("/exec/"):  # gate containers and execs
+        if name == "create" or request["path"].startswith(("/exec/", "/images/")):  # gates, execs and tags
             continue
         if request["path"] == "/containers/create":
             created.add(name)

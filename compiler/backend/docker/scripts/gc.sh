@@ -66,7 +66,8 @@ remove_images() {
   listed=$(docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
     --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}') || die "$could_not_run" "failed to list images"
   while read -r repository tag digest id; do
-    [[ -n $id ]] && name=$(own_name "$repository" "$tag" "$digest" "$id") && [[ -z ${seen[$name]-} ]] || continue
+    name=$(own_name "$repository" "$tag" "$digest" "$id") || continue
+    [[ -z ${seen[$name]-} ]] || continue
     seen[$name]=yes # a tag is listed once for each digest
     if [[ -n ${kept[$id]-} ]]; then
       print_line "$name: keep (${kept[$id]})"

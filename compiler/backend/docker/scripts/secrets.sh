@@ -87,7 +87,7 @@ container_uid() {
 
 # Looks up a user in the image's /etc/passwd, through a container that is never started.
 uid_in_image() { # NAME
-  local reader=$service.herd-passwd file name uid found=''
+  local reader=$service.herd-passwd file name uid match=''
   file=$(mktemp) || return
   docker rm --volumes "$reader" >/dev/null 2>&1 || true # left by an interrupted run
   if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image"; then
@@ -95,11 +95,11 @@ uid_in_image() { # NAME
     docker_quiet rm --volumes "$reader" || true
   fi
   while IFS=: read -r name _ uid _ || [[ -n $name ]]; do
-    [[ $name != "$1" || ! $uid =~ ^[0-9]+$ ]] || found=${found:-$uid}
+    [[ $name != "$1" || ! $uid =~ ^[0-9]+$ ]] || match=${match:-$uid}
   done <"$file"
   rm -f -- "$file"
-  [[ -n $found ]] || die "$could_not_run" "user $1 is not in /etc/passwd of image $image; nothing was changed"
-  echo "$found"
+  [[ -n $match ]] || die "$could_not_run" "user $1 is not in /etc/passwd of image $image; nothing was changed"
+  echo "$match"
 }
 
 # --- Environment variables ---
