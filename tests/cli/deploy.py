@@ -145,6 +145,10 @@ class Arguments(Remote):
         self.assertLessEqual({"herd_prune": True, "herd_break_lock": True, "herd_wait": 7}.items(), self.extra_variables().items())
         self.assertEqual(self.extra_variables()["herd_only"], [untemplated("site")])
 
+    def test_prune_may_name_a_removed_service(self):
+        self.deploy("--only", "removed", "--prune")
+        self.assertEqual(self.extra_variables()["herd_only"], [untemplated("removed")])
+
     def test_confirmation_on_a_terminal(self):
         _, terminal = self.open_terminal()
         subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=terminal, capture_output=True, check=True)

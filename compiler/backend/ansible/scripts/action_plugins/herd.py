@@ -288,7 +288,7 @@ class ActionModule(ActionBase):
 
     def do_status(self):
         report = self.probe({}, for_status=True)
-        rows = herd_plan.status_rows(self.cluster, self.host, self.var('herd_group'), report)
+        rows = herd_plan.status_rows(self.cluster, self.host, self.var('herd_group'), report, self.launches_apps())
         sick = [row for row in rows if row['health'] not in ('healthy', 'running') and not row['service'].startswith('/')]
         is_fine = not sick and not any(row['drift'] for row in rows) and not any(
             section.status for title, section in report.items() if title == 'apps status')

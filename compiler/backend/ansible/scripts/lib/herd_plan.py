@@ -243,7 +243,7 @@ def describe(changes):
     return lines
 
 
-def status_rows(cluster, host, group, report):
+def status_rows(cluster, host, group, report, launches_apps):
     """Returns the rows of `herdc status` for one host. `drift` is a list that is empty if the row is up to date."""
     rows = []
 
@@ -271,6 +271,9 @@ def status_rows(cluster, host, group, report):
     if 'agent status' in report:
         status = report['agent status'].status
         add(group, 'running' if status in (0, 3) else 'down', drift=messages(report['agent status']) if status else [])
+    if launches_apps and 'apps status' not in report:
+        for app in cluster.apps():
+            add(f'/{app}', 'unknown', drift=['not launched from this host yet'])
     for line in report.get('apps status', Section(0, [])).lines:
         app, _, text = line.partition(': ')
         add(app, text.split(', up to date')[0].split(', out of date')[0], drift=[] if 'up to date' in text else ['out of date'])

@@ -1,0 +1,94 @@
+#!/usr/bin/env bash
+# Tests how `herdc deploy` provisions agents, launches apps and asks for confirmation. Ansible and the scripts are real.
+# The agents are virtual hosts with fakes for systemd and apt, ssh enters their namespaces, and Marathon is a fake.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+require_herdc
+require ansible-playbook python3 ip nsenter curl jq
+isolate "$@"
+
+mkdir -p "$WORK"/{bin,tools,project}
+for tool in systemctl apt-get apt-mark dpkg-query; do ln -s "$fakes/system_tools.sh" "$WORK/tools/$tool"; done
+for tool in update-grub mesos-slave; do ln -s /bin/true "$WORK/tools/$tool"; done
+cat >"$WORK/bin/ssh" <<END
+#!/bin/bash
+host=\${*: -2:1}
+[[ -e $WORK/\$host/pid ]] || exit 255
+exec nsenter --target "\$(<$WORK/\$host/pid)" --all env -i PATH=$WORK/tools:/usr/sbin:/usr/bin:/sbin:/bin STATE=$WORK/\$host sh -c "\${*: -1}"
+END
+chmod +x "$WORK/bin/ssh"
+export PATH=$WORK/bin:$PATH HOME=$WORK
+
+for number in 1 2 3; do
+  host=cow$number
+  mkdir "$WORK/$host"
+  echo 'chrony 4.3' >"$WORK/$host/installed"
+  "$here/machine.sh" --name "$host" --address "10.66.0.1$number/24" --work "$WORK" -- sleep "100$number" &
+  until pgrep -xf "sleep 100$number" >"$WORK/$host/pid"; do kill -0 $! && sleep 0.1; done
+done
+"$WORK/bin/ssh" cow1 "$fakes/marathon.py 8080 127.0.0.1" &
+
+cd "$WORK/project"
+cp "$here/deploy_apps/cluster.herd" "$root/examples/one-machine/herd.lock" .
+variables='{"herd_apps_host": "cow1", "herd_launch_options": ["--marathon=http://127.0.0.1:8080"], "herd_provision_options": ["--wait", "0"]}'
+
+keys='' # typed at the confirmation prompt
+herdc() { # STATUS WORD...
+  local status=0
+  local -a terminal=()
+  [[ -z $keys ]] || terminal=(timeout 300 "$here/deploy_apps/answer.py" "$keys")
+  "${terminal[@]}" "$HERDC" "${@:2}" --limit cattle -- --extra-vars "$variables" >"$WORK/out" 2>&1 </dev/null || status=$?
+  [[ $status == "$1" ]] || fail "herdc ${*:2}: exit status $status, expected $1: $(<"$WORK/out")"
+}
+shows() { grep -qE -e "$1" "$WORK/out" || fail "the output lacks $1: $(<"$WORK/out")"; }
+marathon_runs() { # COMMANDS
+  local found
+  found=$(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps' | jq -r '[.apps[].cmd] | sort | join(", ")')
+  [[ $found == "$1" ]] || fail "Marathon runs \"$found\", expected \"$1\": $(<"$WORK/out")"
+}
+has_flag() { grep -qzxF -e "$2" "$WORK/$1/agent"; } # HOST FLAG
+
+log "the first deployment provisions the agents and launches the apps"
+herdc 1 status
+shows '^cow1 +/one +unknown +- +not launched'
+keys=$'y\r' herdc 0 deploy
+for host in cow{1..3}; do has_flag "$host" --gc_disk_headroom=0.1 || fail "$host was not provisioned: $(<"$WORK/out")"; done
+marathon_runs 'sleep 1001, sleep 2001'
+
+log "the second one changes nothing"
+herdc 0 deploy --yes
+shows '^No changes'
+herdc 0 status
+shows '^cow3 +cattle +running +- +none'
+shows '^cow1 +/two +2 of 2 running +- +none'
+
+log "a declined or interrupted deployment changes nothing, and --only selects an app"
+sed -i 's/sleep \(.\)001/sleep \1002/' cluster.herd
+keys=$'n\r' herdc 1 deploy
+shows 'No host was changed'
+keys=$'\003a' herdc 1 deploy
+shows 'No host was changed'
+herdc 0 deploy --yes --only two
+marathon_runs 'sleep 1001, sleep 2002'
+herdc 1 status
+shows '^cow1 +/one +2 of 2 running +- +out of date'
+
+log "an undeclared app is removed only with --prune"
+sed -i '/^app two/d' cluster.herd
+herdc 0 deploy --yes
+shows 'two is no longer declared'
+marathon_runs 'sleep 1002, sleep 2002'
+herdc 0 deploy --yes --prune
+marathon_runs 'sleep 1002'
+
+log "a failing agent is rolled back, and stops the later batches and the apps"
+sed -i 's/gc_disk_headroom = 0.1/gc_disk_headroom = 0.2/; s/sleep 1002/sleep 1003/' cluster.herd
+echo --gc_disk_headroom=0.2 >"$WORK/cow2/dies"
+herdc 1 deploy --yes
+shows 'cow2: cattle: provision failed'
+has_flag cow1 --gc_disk_headroom=0.2 || fail "cow1 was not updated: $(<"$WORK/out")"
+for host in cow2 cow3; do has_flag "$host" --gc_disk_headroom=0.1 || fail "$host has the new flags: $(<"$WORK/out")"; done
+marathon_runs 'sleep 1002'
+log passed
