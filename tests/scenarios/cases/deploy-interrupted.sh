@@ -42,6 +42,7 @@ interrupt KILL shows_changes
 interrupt KILL has_new_files
 interrupt INT have_stopped 1
 interrupt link have_stopped 2
+grep -q "the connection was lost" "$WORK/deployment.log" || fail "the lost connection is not reported"
 interrupt KILL have_stopped 3
 deploy
 for host in "${machines[@]}"; do

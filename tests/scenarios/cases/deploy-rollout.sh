@@ -48,7 +48,7 @@ assert_equal "another service" "$others" "$(instances zookeeper edge)"
 
 deployed=$(instances zookeeper web edge | cut -d ' ' -f 1-3)
 reboot_server ops110
-wait_for 180 "the boot unit" on ops110 systemctl is-active herd-e2e-ops
+wait_for 180 "the boot unit" on ops110 journalctl --unit herd-e2e-ops --grep ^Finished
 wait_for 60 "the ensemble" all_members_serve
 wait_for 60 "the page" page ops110
 assert_equal "the versions after the reboot" "v1 v4 v1" "$(versions)"

@@ -156,7 +156,7 @@ class ActionModule(ActionBase):
             if symptom in str(error):
                 return Unreachable(hint.format(address))
         lines = [line for line in str(error).splitlines() if line.strip() and not line.startswith('debug')]
-        return Unreachable('unreachable: ' + lines[-1].rpartition('ssh: ')[2])
+        return Unreachable('unreachable: ' + (lines[-1].rpartition('ssh: ')[2].strip() or 'the connection was lost'))
 
     def call_with_lock(self, operation, *arguments, files=None):
         """Runs an operation that takes the lock first. The lock of a dead process on this machine is taken over."""
