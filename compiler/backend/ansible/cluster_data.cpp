@@ -42,12 +42,9 @@ class ClusterData {
 
   Document build() && {
     root_.put("name", Document::string(model_[model_.cluster].name, span_));
-    root_.put("services", Document::array(span_));
-    root_.put("urls", Document::array(span_));
-    root_.object_at("secrets", span_);
     for (const auto kind : {BlockType::machines, BlockType::slaves})
       for (const auto id : model_.of_kind(kind))
-        root_.object_at("groups", span_)
+        root_.object_at("groups", model_[id].span)
             .put(model_[id].name,
                  Document::string(kind == BlockType::slaves ? "agents" : "machines", model_[id].span));
     for (const auto id : model_.of_kind(BlockType::proxy)) add_routes(model::ProxyView(model_[id]));
@@ -99,7 +96,7 @@ class ClusterData {
     if (!source || std::ranges::any_of(service.array_at("secrets"), is_listed)) return;
     append(service, "secrets", Document::string(name, use));
     source->extra_origins = {use};
-    root_.object_at("secrets", span_).put(name, std::move(*source));
+    root_.object_at("secrets", use).put(name, std::move(*source));
   }
 
   /// Adds the URLs of a proxy, and records the routes from which a service is drained during an update. A

@@ -24,9 +24,9 @@ class Cluster:
         data = json.loads((ANSIBLE_DIRECTORY / 'cluster.json').read_bytes())
         self.name = data['name']
         self.groups = data['groups']
-        self.secrets = data['secrets']
-        self.urls = data['urls']
-        self.services = {service['name']: service for service in data['services']}  # in start order
+        self.secrets = data.get('secrets', {})
+        self.urls = data.get('urls', [])
+        self.services = {service['name']: service for service in data.get('services', [])}  # in start order
         owners = json.loads((TREE / 'herd.manifest.json').read_bytes())['files']
         self.manifest = {path: record for files in owners.values() for path, record in files.items()}
 
