@@ -42,11 +42,27 @@ require_docker() {
 
 host=''
 address=''
+declare -a qualified_hosts # the names in `at_host` that have a domain
 
-# Sets `host` from HERD_HOST or the host name, and loads its per-host variables.
-find_host() {
+# Sets `host` from HERD_HOST or the host name. Completes a short name if exactly one declared host has it as its first
+# label and has an address of this machine.
+identify_host() {
+  local name
+  local -a matches=()
   host=${HERD_HOST:-$(hostname -s)}
   host=${host,,}
+  ! at_host "$host" || return 0
+  for name in "${qualified_hosts[@]}"; do
+    if [[ ${name%%.*} == "$host" ]] && at_host "$name" && { [[ -z $address ]] || has_address "$address"; }; then
+      matches+=("$name")
+    fi
+  done
+  ((${#matches[@]} != 1)) || host=${matches[0]}
+}
+
+# Sets `host`, and loads its per-host variables.
+find_host() {
+  identify_host
   at_host "$host" || die "$could_not_run" "this script does not apply to host $host; set HERD_HOST=NAME to override the host name"
   case $address in
     127.* | ::1) die "$could_not_run" "host $host is declared with the loopback address $address" ;;
@@ -325,9 +341,12 @@ config_validate=()  # command that validates the files in a temporary container
 config_verify=()    # command that verifies a reload in the running container
 config_reload=''    # signal that reloads the configuration
 secret_names=()     # secrets, mounted as /run/secrets/NAME
-secret_files=()     # their source files on this host
+secret_files=()     # their source files on this host; empty for a delivered secret
+secret_env=()       # VARIABLE=SECRET for each environment variable that holds a secret
+secret_env_files=() # their source files, as in `secret_files`
 # A service script also defines three functions: `at_host NAME` sets `address` and the other per-host variables, and
-# fails for an unknown host; `definition` sets `flags` and `args`; `directories` calls `directory` for each volume.
+# fails for an unknown host; `definition` sets `flags`, `args` and the `secret_env` arrays; `directories` calls
+# `directory` for each volume.
 
 # --- State of this run ---
 
@@ -336,6 +355,7 @@ wait_seconds=60
 init_volume='' # set by --init-volume
 settle_seconds=3 # uptime after which a container without a health check counts as healthy
 image_id=''
+image_reference='' # the original value of `image`, which tag_image may replace with an ID
 desired_digest=''
 stopped_old='' # set while the previous container is stopped for a replacement
 abort_status='' # overrides the exit status of abort
@@ -344,10 +364,10 @@ log() { print_line "$host $service: $*"; }
 
 show_log() {
   log_error "last log lines of container $1:"
-  docker logs --tail 30 "$1" 2>&1 | cat -v | sed 's/^/  | /' >&2
+  docker logs --tail 30 "$1" 2>&1 | hide_secrets | sed 's/^/  | /' >&2
   local health_output
   health_output=$(docker container inspect "$1" \
-    --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | cat -v)
+    --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | hide_secrets)
   if [[ -n $health_output ]]; then
     log_error "last health check output:"
     grep . <<<"$health_output" | tail -n 5 | sed 's/^/  | /' >&2
@@ -368,6 +388,7 @@ acquire_lock() {
 # Sets `image_id`. In `up` mode, also fetches the image if it is missing.
 find_image() {
   local -a desired=("$image" "$recorded_id" "$recorded_digest")
+  image_reference=$image
   case $mode in
     up) get_image "${desired[@]}" || exit "$could_not_run" ;;
     plan) plan_image "${desired[@]}" || exit "$could_not_run" ;;
@@ -387,14 +408,20 @@ tag_image() {
   fi
 }
 
-# Records the current and the previous image, which images/gc.sh keeps for rollbacks.
+# Records the images that the service has run, newest first. images/gc.sh keeps the first three for rollbacks.
 record_image() {
-  local file=$state_root/state/$service.images last=''
-  [[ ! -r $file ]] || read -r last <"$file" || true
-  [[ $last != "$image_id" ]] || return 0
+  local file=$state_root/state/$service.images id
+  local -a earlier=() ids=("$image_id")
+  [[ ! -r $file ]] || mapfile -t earlier <"$file"
+  [[ ${earlier[0]-} != "$image_id" ]] || return 0
+  for id in "${earlier[@]}"; do
+    [[ -z $id || $id == "$image_id" ]] || ids+=("$id")
+  done
+  # Several builds can share a reference. A tag of its own protects this one from `docker image prune`.
+  [[ ! $image_reference =~ :[0-9a-f]{32}$ ]] || docker_quiet tag "$image_id" "$image_reference-${image_id:7:12}" || true
   install -d -m 0755 -- "$state_root" &&
     install -d -m 0700 -- "$state_root/state" &&
-    printf '%s\n' "$image_id" "$last" >"$file.herd-new" &&
+    printf '%s\n' "${ids[@]}" >"$file.herd-new" &&
     mv -T -- "$file.herd-new" "$file"
 }
 
@@ -402,12 +429,12 @@ record_image() {
 compute_desired() {
   find_image
   definition
-  desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" -- "${args[@]}" | sha256sum)
+  desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}" | sha256sum)
   desired_digest="sha256:${desired_digest%% *}"
 }
 
 # Prints the desired definition, one shell word per line. It is stored in a label, so later runs can list changes.
-describe_desired() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${args[@]}"; }
+describe_desired() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${secret_env[@]/#/--secret-env=}" "${args[@]}"; }
 
 # flag_value NAME: prints the value of the last --NAME=value flag.
 flag_value() {
@@ -539,9 +566,12 @@ decide() {
   decide_for_managed
 }
 
+# Tests whether the service's container, which must have been inspected, was created as it would be now.
+is_current() { [[ $live_digest == "$desired_digest" ]] && has_secret_values; }
+
 decide_for_managed() {
   compare name "${renamed:-$service}" "$service"
-  if [[ $live_digest != "$desired_digest" ]]; then
+  if ! is_current; then
     action=replace
     find_differences
     inputs_changed || true
@@ -590,6 +620,7 @@ split_flag() {
   fi
   case $1 in
     --env=* | --label=*) key=${1%%=*} value=${1#*=} key="${key#--} ${value%%=*}" value=${value#*=} ;;
+    --secret-env=*) value=${1#*=} key="env ${value%%=*}" value="secret ${value#*=}" ;;
     --add-host=* | --publish=* | --mount=* | --log-opt=* | --security-opt=* | --ulimit=* | --cap-*=* | --tmpfs=* | --sysctl=*)
       key=${1#--} value=set
       ;;
@@ -639,7 +670,7 @@ create() {
   ((${#description} < 100000)) || description=''
   # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
-  docker_quiet create --pull=never --name="$1" "${flags[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$1" "${flags[@]}" "${@:2}" \
     --label=org.herdc.cluster="$cluster" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${args[@]}"
@@ -782,6 +813,8 @@ recorded_flag() {
 
 # Recovers from an interrupted run by removing or restoring the containers that it left behind.
 repair() {
+  local had_copies=''
+  ! has_previous_copies || had_copies=yes
   if exists "$service.next"; then
     require_managed "$service.next"
     repair_stopped
@@ -794,6 +827,7 @@ repair() {
   fi
   repair_adoption
   list_containers
+  [[ -z $had_copies ]] || find_inputs # again, because restoring the copies may have changed the delivered secrets
 }
 
 # Restarts a container that was stopped for a replacement but not yet renamed.
@@ -806,7 +840,7 @@ repair_stopped() {
 repair_previous() {
   if exists "$service"; then
     require_managed "$service"
-    if [[ $live_state == running && $live_digest == "$desired_digest" ]]; then
+    if [[ $live_state == running ]] && is_current; then
       stopped_old=yes # resume the replacement; only the health check remains
       if has_previous_copies; then inputs_installed=yes; fi
       return
@@ -945,6 +979,8 @@ gate_image='' # image that contains the gate command
 gate_id='' gate_digest='' # its ID and digest from herd.lock; may be empty
 gate=()       # gate command and its first arguments; empty if the service has no gate
 force=''    # set by --force
+gate_seconds='' # set by --gate-wait
+require_peers='' # set by --require-peers
 roll_digest=''
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
@@ -960,16 +996,23 @@ write_roll_state() {
 
 read_roll_state() { cat -- "$roll_state_dir/$service" 2>/dev/null || true; }
 
+# Tests whether this host runs the desired definition but has not reported that to the gate.
+has_unreported_outcome() {
+  ((${#gate[@]} > 0)) && exists "$service" && [[ $(read_roll_state) != "$roll_digest" ]] || return 1
+  inspect "$service"
+  is_current
+}
+
 # Sets `roll_digest`, a hash of the definition that is equal on all hosts. The gate uses it to update the leader last.
-# It covers the image reference, because locally built images have a different ID on each host. Changing the version in
-# `herd-roll-2` makes every host report its definition to the gate again.
+# It covers the image's reference and recorded ID, because images that are built on each host have different IDs.
+# Changing the version in `herd-roll-2` makes every host report its definition to the gate again.
 find_roll_digest() {
   ((${#gate[@]} > 0)) || return 0
   roll_digest=$(
     for name in "${hosts[@]}"; do
       at_host "$name"
       definition
-      printf '%s\0' herd-roll-2 "$name" "$image" "${flags[@]}" -- "${args[@]}"
+      printf '%s\0' herd-roll-2 "$name" "$image$recorded_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
   roll_digest=${roll_digest%% *}
@@ -1038,6 +1081,10 @@ is_gated() { ((${#gate[@]} > 0)) && [[ $live_state == running ]]; }
 # refuses.
 enter_gate() {
   local reason code=0
+  if [[ -n $require_peers && -z $force && $live_state == running ]] && ! is_gated && some_host_is_missing; then
+    log_error "update postponed: port $ready_port is unreachable on ${missing[*]}"
+    return "$waiting"
+  fi
   is_gated || return 0
   if [[ -n $force ]]; then
     log "bypassing the rolling-update gate (--force)"
@@ -1047,7 +1094,7 @@ enter_gate() {
     log_error "update postponed: cannot write to $roll_state_dir"
     return "$waiting"
   fi
-  reason=$(run_gate take "$service" "$host" "$roll_digest" "$wait_seconds") || code=$?
+  reason=$(run_gate take "$service" "$host" "$roll_digest" "${gate_seconds:-$wait_seconds}") || code=$?
   ((code != 0)) || return 0
   log_error "update postponed: ${reason:-${gate[0]} exited with status $code}"
   log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"
@@ -1188,7 +1235,7 @@ repair_adoption() {
   adopted=${adopted:-always} # a power failure may have left the file empty
   if exists "$service"; then
     inspect "$service"
-    ! is_managed || [[ $live_state != running || $live_digest != "$desired_digest" ]] || return 0
+    ! is_managed || [[ $live_state != running ]] || ! is_current || return 0
     ! is_managed || enter_gate || exit "$waiting" # the quorum may depend on it
   fi
   log "recovering from an interrupted adoption"
@@ -1198,9 +1245,15 @@ repair_adoption() {
 # --- Hosts that were removed from the service ---
 
 is_removed_host() {
-  host=${HERD_HOST:-$(hostname -s)}
-  host=${host,,}
-  [[ " ${former_hosts[*]} " == *" $host "* ]]
+  local name
+  identify_host
+  ! at_host "$host" || return 1
+  for name in "${former_hosts[@]}"; do
+    [[ $host == "$name" || $host == "${name%%.*}" ]] || continue
+    host=$name
+    return 0
+  done
+  return 1
 }
 
 # Replaces service_main on a removed host.
@@ -1252,38 +1305,47 @@ desired_inputs='' # one line per file: kind, name and digest
 inputs_installed=''    # set while new copies are installed but not yet known to be good
 signalled=''     # set once the reload signal has been sent
 
-has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} > 0)); }
+# The kinds of copies. `env-secrets` holds the secrets in environment variables, and is not mounted.
+readonly all_kinds=(config secrets env-secrets)
+
+has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} + ${#secret_env[@]} > 0)); }
 
 # Prints the kinds of input directories. `secrets` exists even if empty, so adding the first secret needs only a reload.
 input_kinds() {
   ((${#config_files[@]} == 0)) || echo config
-  ! has_inputs || echo secrets
+  ((${#config_files[@]} + ${#secret_names[@]} == 0)) || echo secrets
+  ((${#secret_env[@]} == 0)) || echo env-secrets
 }
 
-# input_dir KIND: prints the directory of the copies. KIND is `config` or `secrets`.
+# input_dir KIND: prints the directory of the copies.
 input_dir() { printf '%s/%s/%s' "$state_root" "$1" "$service"; }
 
 # Prints KIND, NAME and SOURCE of each file, separated by NUL.
 each_input() {
-  local file i
+  local file
   for file in "${config_files[@]}"; do
     printf '%s\0' config "${file##*/}" "$tree/$file"
   done
-  for i in "${!secret_names[@]}"; do
-    printf '%s\0' secrets "${secret_names[i]}" "${secret_files[i]}"
-  done
+  each_secret
 }
 
-# Checks that every file is readable, before anything is stopped. Sets `desired_inputs`.
+# Reads one file from the output of each_input into `kind`, `name` and `source`.
+read_input() { IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; }
+
+# Checks that every file is readable, before anything is stopped. Sets `desired_inputs` and `secret_values`.
 find_inputs() {
   local kind name source salt
   has_inputs || return 0
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    if [[ ! -f $source || ! -r $source ]]; then
-      [[ $mode != status ]] || return 0
+  while read_input; do
+    [[ ! -f $source || ! -r $source ]] || continue
+    if [[ $mode == up || $mode == plan ]]; then
+      ! is_delivered "$kind" "$name" || report_undelivered "$name"
       die "$could_not_run" "file $source for ${kind/%s/} $name is missing or unreadable"
     fi
+    # A secret that was never delivered counts as a change. Only root can tell that it is missing.
+    ((EUID == 0)) && is_delivered "$kind" "$name" || return 0
   done < <(each_input)
+  read_secret_values
   salt=$(state_salt)
   desired_inputs=$(describe_inputs "$salt")
 }
@@ -1296,11 +1358,15 @@ state_salt() {
   printf '%s' "$salt"
 }
 
+# The digest of a delivered secret differs from that of a host file, because their copies have different modes.
 describe_inputs() { # SALT
-  local kind name source
+  local kind name source prefix
   printf 'salt %s\n' "$1"
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    printf '%s %s %s\n' "$kind" "$name" "$({ printf '%s' "$1" && cat -- "$source"; } | sha256sum | cut -d ' ' -f 1)"
+  while read_input; do
+    prefix=$1
+    [[ $kind != secrets ]] || ! is_delivered "$kind" "$name" || prefix=delivered$1
+    [[ -f $source ]] || prefix=missing source=/dev/null
+    printf '%s %s %s\n' "$kind" "$name" "$({ printf '%s' "$prefix" && cat -- "$source"; } | sha256sum | cut -d ' ' -f 1)"
   done < <(each_input)
 }
 
@@ -1336,11 +1402,23 @@ add_input_change() { # KIND NAME HOW
 # Tests for copies from an interrupted run. If the previous container also exists, the replacement resumes instead.
 copies_unverified() { ! exists "$service.prev" && has_previous_copies; }
 
-has_previous_copies() { [[ -d $(input_dir config).prev || -d $(input_dir secrets).prev ]]; }
+has_previous_copies() {
+  local kind
+  for kind in "${all_kinds[@]}"; do
+    [[ ! -d $state_root/$kind/$service.prev ]] || return 0
+  done
+  return 1
+}
+
+# remove_copies SUFFIX: deletes the staged (.next) or previous (.prev) copies.
+remove_copies() {
+  local kind
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$(input_dir "$kind")$1"; done
+}
 
 copies_differ() {
   local kind name source
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
+  while read_input; do
     cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
   done < <(each_input)
   return 1
@@ -1348,8 +1426,7 @@ copies_differ() {
 
 # --- Staging and validating new copies ---
 
-# The parent directory of the secrets is private to root. The mounted directory is readable by any user in the
-# container.
+# The parent directory of the secrets is private to root. Any user in the container can list the mounted directory.
 make_input_dirs() { # KIND
   local mode=0755
   [[ $1 == config ]] || mode=0700
@@ -1358,14 +1435,25 @@ make_input_dirs() { # KIND
   install -d -m 0755 -- "$(input_dir "$1")" "$(input_dir "$1").next"
 }
 
+# A delivered secret is readable only by the container's user. A host file stays readable by every user in the
+# container, for images that drop privileges before they read it.
 stage_inputs() {
-  local kind name source
+  local kind name source copy uid=''
   for kind in $(input_kinds); do
     rm -rf -- "$(input_dir "$kind").next"
     make_input_dirs "$kind"
   done
-  while IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; do
-    install -m 0444 -- "$source" "$(input_dir "$kind").next/$name"
+  while read_input; do
+    copy=$(input_dir "$kind").next/$name
+    if [[ $kind == env-secrets ]]; then
+      install -m 0400 -- "$source" "$copy"
+    elif is_delivered "$kind" "$name"; then
+      [[ -n $uid ]] || uid=$(container_uid) || exit "$could_not_run"
+      install -m 0400 -- "$source" "$copy"
+      chown -- "+$uid" "$copy"
+    else
+      install -m 0444 -- "$source" "$copy"
+    fi
   done < <(each_input)
   validate_inputs
 }
@@ -1377,7 +1465,7 @@ validate_inputs() {
   ((${#config_validate[@]} > 0)) || return 0
   user=$(flag_value user)
   [[ -z $user ]] || words+=("--user=$user")
-  for kind in $(input_kinds); do
+  for kind in config secrets; do
     target=/run/secrets
     [[ $kind == secrets ]] || target=$config_directory
     words+=("--mount=type=bind,source=$(input_dir "$kind").next,target=$target,readonly")
@@ -1385,8 +1473,8 @@ validate_inputs() {
   words+=("--entrypoint=${config_validate[0]}" "$image" "${config_validate[@]:1}")
   if ! output=$(docker "${words[@]}" 2>&1 </dev/null); then
     log_error "the new configuration is invalid:"
-    cat -v <<<"$output" | tail -n 30 | sed 's/^/  | /' >&2
-    rm -rf -- "$(input_dir config).next" "$(input_dir secrets).next"
+    printf '%s\n' "$output" | hide_secrets | tail -n 30 | sed 's/^/  | /' >&2
+    remove_copies .next
     die "$failed" "nothing was changed"
   fi
 }
@@ -1396,7 +1484,7 @@ validate_inputs() {
 # Installs the staged files. A backup from an interrupted run is kept, because it is the last known good version.
 install_inputs() {
   local kind copies
-  has_inputs || return 0
+  has_inputs || [[ -e $state_root/state/$service ]] || return 0 # commit_inputs deletes copies that are no longer used
   inputs_installed=yes
   for kind in $(input_kinds); do
     copies=$(input_dir "$kind")
@@ -1423,10 +1511,13 @@ sync_files() (
   done
 )
 
-# Commits the new files and deletes the backup.
+# Commits the new files, and deletes the backup and the secrets that the service no longer uses.
 commit_inputs() {
   record_inputs || log_error "cannot write to $state_root/state: the next run will treat these files as changed"
-  rm -rf -- "$(input_dir config).prev" "$(input_dir secrets).prev"
+  remove_copies .prev
+  ((${#secret_env[@]} > 0)) || rm -rf -- "$(input_dir env-secrets)"
+  ((${#config_files[@]} + ${#secret_names[@]} > 0)) || rm -rf -- "$(input_dir secrets)"
+  has_inputs || rm -f -- "$state_root/state/$service"
   inputs_installed=''
 }
 
@@ -1444,7 +1535,7 @@ roll_back_inputs() {
   [[ -n $inputs_installed ]] || return 0
   inputs_installed=''
   log_error "restoring the previous files"
-  for kind in config secrets; do
+  for kind in "${all_kinds[@]}"; do
     copies=$(input_dir "$kind")
     rm -rf -- "$copies.next"
     if [[ -d $copies.prev ]]; then
@@ -1474,7 +1565,7 @@ verify_reload() {
   if ((${#config_verify[@]} == 0)); then
     stays_running
   elif ! output=$(docker exec "$service" "${config_verify[@]}" 2>&1 </dev/null); then
-    cat -v <<<"$output" | tail -n 10 | sed 's/^/  | /' >&2
+    printf '%s\n' "$output" | hide_secrets | tail -n 10 | sed 's/^/  | /' >&2
     return 1
   fi
 }
@@ -1492,6 +1583,181 @@ reload() {
   install_inputs
   signal_process || abort "failed to send the reload signal to $service"
   verify_reload || abort "$service failed to reload the new files"
+}
+
+# --- Secrets ---
+#
+# A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
+# variable, as at boot, the copy that an earlier run installed is used. inputs.sh installs the copies.
+
+declare -A secret_values=() # values of the environment variables that hold secrets, by variable name
+
+# secret_source NAME HOST_FILE: sets `source` to the file to read. HOST_FILE is empty for a delivered secret.
+secret_source() {
+  if [[ -n $2 ]]; then
+    source=$2
+  elif [[ -n ${HERD_SECRETS-} ]]; then
+    source=$HERD_SECRETS/$1
+  else
+    source=$state_root/secrets/$service/$1
+    [[ -e $source ]] || source=$state_root/env-secrets/$service/$1
+  fi
+}
+
+# Prints the secrets in the format of each_input.
+each_secret() {
+  local -A listed=()
+  local i name source
+  for i in "${!secret_names[@]}"; do
+    secret_source "${secret_names[i]}" "${secret_files[i]}"
+    printf '%s\0' secrets "${secret_names[i]}" "$source"
+  done
+  for i in "${!secret_env[@]}"; do
+    name=${secret_env[i]#*=}
+    [[ -z ${listed[$name]-} ]] || continue
+    listed[$name]=yes
+    secret_source "$name" "${secret_env_files[i]}"
+    printf '%s\0' env-secrets "$name" "$source"
+  done
+}
+
+is_delivered() { # KIND NAME
+  local i
+  [[ $1 != config ]] || return 1
+  for i in "${!secret_names[@]}"; do
+    [[ ${secret_names[i]} != "$2" || -n ${secret_files[i]} ]] || return 0
+  done
+  for i in "${!secret_env[@]}"; do
+    [[ ${secret_env[i]#*=} != "$2" || -n ${secret_env_files[i]} ]] || return 0
+  done
+  return 1
+}
+
+report_undelivered() { # NAME
+  [[ -z ${HERD_SECRETS-} ]] || die "$could_not_run" "secret $1 is missing: cannot read $HERD_SECRETS/$1"
+  die "$could_not_run" "secret $1 has not been delivered to this host; run \`herdc deploy\`, or set HERD_SECRETS to a directory that contains the file $1"
+}
+
+# Copies a container's output for display: replaces each line of a secret with [secret], and escapes non-printable
+# characters. Lines of fewer than four bytes, such as the braces of JSON, would match too much.
+hide_secrets() {
+  local kind name source line part
+  local -a parts=()
+  while read_input; do
+    for source in "$source" "$(input_dir "$kind")"{,.prev}/"$name"; do
+      [[ ! -f $source || ! -r $source ]] || mapfile -t -O "${#parts[@]}" parts <"$source"
+    done
+  done < <(each_secret)
+  while IFS= read -r line || [[ -n $line ]]; do
+    for part in "${parts[@]}"; do
+      ((${#part} < 4)) || line=${line//"$part"/[secret]}
+    done
+    printf '%s\n' "$line"
+  done | cat -v
+}
+
+# --- The owner of delivered files ---
+
+# Prints the UID that the container starts with: that of the service's `user`, else of the image's, else 0.
+container_uid() {
+  local user
+  user=$(flag_value user)
+  [[ -n $user ]] || user=$(docker image inspect --format '{{with .Config}}{{.User}}{{end}}' "$image") || return
+  user=${user%%:*}
+  case $user in
+    '' | root) echo 0 ;;
+    *[!0-9]*) uid_in_image "$user" ;;
+    *) echo "$((10#$user))" ;;
+  esac
+}
+
+# Looks up a user in the image's /etc/passwd, through a container that is never started.
+uid_in_image() { # NAME
+  local reader=$service.herd-passwd file name uid match=''
+  file=$(mktemp) || return
+  docker rm --volumes "$reader" >/dev/null 2>&1 || true # left by an interrupted run
+  if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image"; then
+    docker_quiet cp --follow-link "$reader:/etc/passwd" "$file" || true
+    docker_quiet rm --volumes "$reader" || true
+  fi
+  while IFS=: read -r name _ uid _ || [[ -n $name ]]; do
+    [[ $name != "$1" || ! $uid =~ ^[0-9]+$ ]] || match=${match:-$uid}
+  done <"$file"
+  rm -f -- "$file"
+  [[ -n $match ]] || die "$could_not_run" "user $1 is not in /etc/passwd of image $image; nothing was changed"
+  echo "$match"
+}
+
+# --- Environment variables ---
+
+# Sets `secret_values`, without one trailing newline. Exits if Docker cannot pass a value unchanged.
+read_secret_values() {
+  local i variable name source value
+  secret_values=()
+  for i in "${!secret_env[@]}"; do
+    variable=${secret_env[i]%%=*} name=${secret_env[i]#*=}
+    secret_source "$name" "${secret_env_files[i]}"
+    [[ -f $source ]] || continue # only with --status
+    if IFS= read -r -d '' value <"$source"; then
+      reject_value "it contains a NUL byte"
+    fi
+    # Docker's API is JSON. The client would replace invalid bytes, or print them in its error.
+    iconv -f UTF-8 -t UTF-32 <"$source" >/dev/null 2>&1 || reject_value "it is not valid UTF-8"
+    value=${value%$'\n'}
+    if ! fits_env_file "$value" && is_client_variable "$variable"; then
+      reject_value "it is not a single line, and the variable would affect the Docker client"
+    fi
+    secret_values[$variable]=$value
+  done
+}
+
+reject_value() { # REASON
+  die "$could_not_run" "secret $name cannot be the value of $variable: $1; list it in \`secrets\` and read it as a file"
+}
+
+# The Docker client reads an environment file line by line, with a buffer of 64 KiB.
+fits_env_file() { [[ $1 != *[$'\r\n']* ]] && ((${#1} < 60000)); }
+
+is_client_variable() {
+  case ${1^^} in
+    PATH | HOME | TMPDIR | LANG | LC_* | LD_* | XDG_* | DOCKER_* | SSL_CERT_* | *_PROXY | GODEBUG) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+# Runs `docker create` with the secret variables, which must not appear in its arguments. They are passed in an
+# environment file on a pipe. That format has no escapes, so a value with several lines goes through the client's own
+# environment instead.
+create_with_secrets() (
+  if ((${#secret_values[@]} == 0)); then
+    docker_quiet create "$@"
+    exit
+  fi
+  lines=() exported=()
+  for variable in "${!secret_values[@]}"; do
+    if fits_env_file "${secret_values[$variable]}"; then
+      lines+=("$variable=${secret_values[$variable]}")
+    else
+      lines+=("$variable") exported+=("$variable=${secret_values[$variable]}")
+    fi
+  done
+  exec 3< <(printf '%s\n' "${lines[@]}")
+  ((${#exported[@]} == 0)) || export "${exported[@]}" || exit
+  docker_quiet create --env-file=/dev/fd/3 "$@"
+)
+
+# Tests whether the container has the current value of each secret variable. The values are compared directly, so that
+# no label needs a hash of them.
+has_secret_values() {
+  local -A live=()
+  local entry variable
+  ((${#secret_values[@]} > 0)) || return 0
+  while IFS= read -r -d '' entry; do
+    [[ $entry != ?*=* ]] || live[${entry%%=*}]=$entry
+  done < <(docker container inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}")
+  for variable in "${!secret_values[@]}"; do
+    [[ ${live[$variable]-} == "$variable=${secret_values[$variable]}" ]] || return 1
+  done
 }
 
 # --- Commands ---
@@ -1528,6 +1794,41 @@ status() {
     return "$waiting"
   fi
 }
+
+# Prints the state and the pending action as lines of "KEY VALUE", which docs/reference/scripts.md lists.
+porcelain() {
+  local change mode=plan # for the checks of a dry run
+  [[ -z ${HERD_SECRETS-} ]] || find_inputs # a deployment needs every file, so a missing one is an error
+  list_containers
+  require_same_mounts
+  directories >/dev/null
+  if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
+    print_line 'unfinished yes'
+  fi
+  decide
+  print_line "action ${action/adopt/replace}"
+  for change in "${changes[@]}"; do print_line "change $change"; done
+  if exists "$service"; then
+    print_line "state $live_state"
+    print_line "health $live_health"
+    print_line "image $(docker container inspect --format '{{.Image}}' "${id_of[$service]}")"
+  else
+    print_line 'state absent'
+  fi
+  for_each_image find_local_image || print_line 'needs_image yes'
+}
+
+# for_each_image COMMAND: calls COMMAND REFERENCE ID DIGEST for the images of the service and its gate.
+for_each_image() {
+  local code=0
+  "$1" "$image" "$recorded_id" "$recorded_digest" || code=$?
+  [[ -z $gate_image || $gate_image == "$image" ]] || "$1" "$gate_image" "$gate_id" "$gate_digest" || code=$?
+  return "$code"
+}
+
+pull() { for_each_image pull_or_report || return "$could_not_run"; }
+
+pull_or_report() { get_image "$@" || { print_line "missing_image $1 $2" && return 1; }; }
 
 up() {
   acquire_lock "$cluster-$service"
@@ -1589,7 +1890,7 @@ remove_previous() {
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status | --leave | --break-lock] [OPTION...]
+Usage: ${0##*/} [--plan | --status | --porcelain | --pull | --leave | --break-lock] [OPTION...]
 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
@@ -1600,7 +1901,11 @@ container. It keeps too many members of an ensemble from stopping at once.
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the status of the container
+  --porcelain     Print the status and the pending action in a stable format for programs
+  --pull          Only fetch the images that the service needs
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
+  --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
   --leave         Remove the container from a host that was removed from the service; data is kept
   --force         Bypass the rolling-update gate, for example when the other members are permanently lost
@@ -1610,30 +1915,33 @@ Options:
 
 Environment:
   HERD_HOST       Name of this host (default: the short host name)
+  HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
 
 Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
 for the rolling-update gate.
 END
 }
 
-parse_wait() {
-  if [[ ! $1 =~ ^[0-9]{1,5}$ ]]; then
-    die "$could_not_run" "--wait requires a number of seconds, got $1"
+parse_seconds() { # VARIABLE OPTION VALUE
+  if [[ ! $3 =~ ^[0-9]{1,5}$ ]]; then
+    die "$could_not_run" "$2 requires a number of seconds, got $3"
   fi
-  wait_seconds=$((10#$1))
+  printf -v "$1" %d "$((10#$3))"
 }
 
 parse_options() {
   while (($# > 0)); do
     case $1 in
-      --plan | --status) mode=${1#--} ;;
+      --plan | --status | --porcelain | --pull) mode=${1#--} ;;
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
       --force | --ungated) force=yes ;; # --ungated is an undocumented alias
       --init-volume) init_volume=yes ;;
-      --wait) parse_wait "${2-}" && shift ;;
-      --wait=*) parse_wait "${1#*=}" ;;
+      --wait) parse_seconds wait_seconds --wait "${2-}" && shift ;;
+      --wait=*) parse_seconds wait_seconds --wait "${1#*=}" ;;
+      --gate-wait=*) parse_seconds gate_seconds --gate-wait "${1#*=}" ;;
+      --require-peers) require_peers=yes ;;
       --help | -h) usage && exit 0 ;;
       *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac
@@ -1647,12 +1955,16 @@ service_main() {
     removed_host_main
     return
   fi
-  [[ $mode != up && $mode != plan ]] || require_pins "$service" || exit "$failed"
+  [[ $mode != up && $mode != plan && $mode != pull ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
   find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
   compute_desired
-  find_inputs
+  case $mode in
+    pull) ;;
+    porcelain) mode=status find_inputs ;;
+    *) find_inputs ;;
+  esac
   "$mode"
 }
 
@@ -1710,6 +2022,7 @@ print_members() {
 
 group=''    # name of the machine group
 pruning=''  # set by --prune
+removing='' # set by --remove
 directory='' # directory of the service scripts
 services=() # "service host host ...", in start order
 
@@ -1728,6 +2041,7 @@ Options:
   --status        Print the status of each container
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
   --prune         Remove this cluster's containers that are no longer declared for this host; data is kept
+  --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --force         Bypass the rolling-update gates, for example when the other members are permanently lost
   --help          Show this help and exit
 
@@ -1770,6 +2084,7 @@ handle_orphans() {
   while read -r names owner; do
     pick_primary_name "$names"
     [[ -n $names && " ${host_services[*]} " != *" $owner "* ]] || continue
+    [[ -z $removing || $owner == "$removing" ]] || continue
     code=0
     handle_orphan "$name" "$owner" </dev/null || code=$?
     worst=$(worse_of "$worst" "$code")
@@ -1811,13 +2126,31 @@ prune() { # CONTAINER SERVICE
   remove_container "$1" "$2"
 }
 
+# Runs a service's script. In a directory that the Ansible playbook delivered, this is the script that last deployed
+# the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
+run_service() { # SERVICE [OPTION...]
+  local script=$directory/$1.sh links=$state_root/releases/$cluster/services
+  if [[ $directory/../../services -ef $links ]]; then
+    script=$links/$1/core/$1.sh
+    [[ -e $script ]] || { print_line "$host $1: skipped, because its first deployment has not finished" && return; }
+  fi
+  HERD_HOST=$host "$script" "${@:2}"
+}
+
 group_main() {
   local name code worst=0
   local -a passed=()
-  for name in "$@"; do
+  while (($# > 0)); do
+    name=$1
+    shift
     case $name in
       --help | -h) group_usage && return ;;
       --prune) pruning=yes ;;
+      --remove)
+        [[ -n ${1-} ]] || die "$could_not_run" "--remove requires the name of a service"
+        pruning=yes removing=$1
+        shift
+        ;;
       --init-volume) die "$could_not_run" "--init-volume applies to a single service; pass it to the script of that service" ;;
       *) passed+=("$name") ;;
     esac
@@ -1828,11 +2161,15 @@ group_main() {
   require_docker
   find_services
   directory=$(dirname -- "$0")
+  if [[ -n $removing ]]; then
+    handle_orphans
+    return
+  fi
   [[ ${#host_services[@]} -gt 0 ]] || print_line "$host: no services are declared for this host"
   trap 'die "$failed" "interrupted; the remaining services were skipped"' INT # runs after the current script has rolled back
   for name in "${host_services[@]}"; do
     code=0
-    HERD_HOST=$host "$directory/$name.sh" "$@" || code=$?
+    run_service "$name" "$@" || code=$?
     worst=$(worse_of "$worst" "$code")
   done
   code=0

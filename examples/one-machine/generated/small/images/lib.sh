@@ -399,17 +399,19 @@ rebuild=()           # directories of the images to rebuild without the build ca
 images_directory=$(dirname -- "${BASH_SOURCE[0]}")
 plan=''
 push=''
+outdated=''
 bundle='' # `all`, or image names with a space on both sides
 network=''
 declare -A built=() # image IDs by reference: images that this script built, or fetched for herd.lock
 declare -A built_from=() # the checkout digest of each image in `built`, by reference
 declare -A references=() checkout_digests=() # by directory
+declare -A needed=()  # by directory: set for the images that are out of date, and for their parents
 builds_file=$images_directory/built.json
 builds_changed=''
 
 build_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
+Usage: ${0##*/} [--plan] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
 Build the images of cluster $cluster in dependency order, and store them in the local Docker engine.
 
@@ -420,6 +422,7 @@ that merely carries the tag, such as the result of \`docker commit\`, is rebuilt
 
 Options:
   --plan            Show what would be done (dry run)
+  --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources [default: the parent of generated/, or the working directory]
   --builder NAME    docker (BuildKit) or buildah [default: docker, unless it is too old for an image]
   --network MODE    Network for RUN instructions, such as host; hermetic images never have one
@@ -483,14 +486,16 @@ find_known_build() {
 
 # Finds the images that must be built and chooses their builders, so that no build starts unless all are possible.
 inspect_images() {
-  local row status=0
+  local row parent status=0
   for row in "${images[@]}"; do
     select_image "$row"
     [[ -z ${missing_pins[$directory]-} ]] || continue
     digest_image
     checkout_digests[$directory]=$checkout_digest
     find_known_build
-    if [[ -n $id ]] || { [[ -n $known ]] && find_local_image "$known"; }; then continue; fi
+    [[ -z $id ]] || continue
+    for parent in "$directory" "${parents[@]}"; do needed[$parent]=yes; done
+    if [[ -n $known ]] && find_local_image "$known"; then continue; fi
     choose_builder || status=$could_not_run
   done
   ((status == 0)) || exit "$status"
@@ -501,6 +506,11 @@ build_images() {
   for row in "${images[@]}"; do
     select_image "$row"
     require_pins "$directory" || continue
+    if [[ -n $outdated && -z ${needed[$directory]-} ]]; then
+      # Another build of the same source in built.json would contradict herd.lock.
+      [[ ${built[$reference]-} == "$id" ]] || built[$reference]=''
+      continue
+    fi
     provide_image
     [[ -z $push ]] || push_image
     [[ $bundle != all && $bundle != *" $directory "* ]] || bundle_image
@@ -651,6 +661,7 @@ build_main() {
   while (($# > 0)); do
     case $1 in
       --plan) plan=yes ;;
+      --outdated) outdated=yes ;;
       --push) push=yes ;;
       --bundle) bundle=all ;;
       --bundle=*) select_bundle "${1#*=}" ;;
@@ -673,17 +684,17 @@ build_main() {
   require_docker
   read_builds
   inspect_images
-  fetch_bases
+  [[ -n $outdated ]] || fetch_bases # the builder pulls the ones that it needs
   build_images
   [[ -n $plan || ${#images[@]} == 0 ]] || write_builds
-  [[ -z $builds_changed ]] || print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
+  [[ -z $builds_changed || -n $outdated ]] || print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
   [[ -z ${missing_pins[*]-} ]] || exit "$failed"
 }
 
 # --- Removing unused images ---
 
 # In this script, each element of `images` is "reference [id]".
-declare -A kept=() # reason for keeping an image, by ID or reference
+declare -A kept=() # reason for keeping an image, by ID
 
 gc_usage() {
   cat <<END
@@ -691,8 +702,8 @@ Usage: ${0##*/} [--plan]
 
 Remove unused images that images/build.sh built for cluster $cluster from this host.
 
-An image is kept if a running or stopped container uses it, if the generated directory refers to it, or if a service on
-this host used it before its last change. Images from other sources are never removed.
+An image is kept if a running or stopped container uses it, if the generated directory refers to it, or if it is one of
+the last three images of a service on this host. Images from other sources are never removed.
 
 Options:
   --plan   Show what would be removed (dry run)
@@ -704,39 +715,58 @@ END
 
 # Fills `kept`. Exits if a source cannot be read, because an incomplete list would cause images in use to be removed.
 find_kept() {
-  local row word listed ids
-  local -a containers
-  for row in "${images[@]}"; do
-    for word in $row; do kept[$word]="in the current configuration"; done
-  done
-  listed=$(docker ps --all --quiet --no-trunc) || die "$could_not_run" "failed to list containers"
-  if [[ -n $listed ]]; then
-    mapfile -t containers <<<"$listed"
-    ids=$(docker container inspect --format '{{.Image}}' "${containers[@]}") ||
-      die "$could_not_run" "the list of containers changed during the scan; run this script again"
-    for word in $ids; do kept[$word]="used by a container"; done
-  fi
+  local -A has_run=()
+  local row listed reference id tagged
+  local -a ids containers
   for row in /var/lib/herd/state/*.images; do
     [[ -e $row ]] || continue
-    ids=$(cat -- "$row") || die "$could_not_run" "cannot read $row; run this script as root"
-    for word in $ids; do kept[$word]=${kept[$word]-"needed for a rollback"}; done
+    listed=$(cat -- "$row") || die "$could_not_run" "cannot read $row; run this script as root"
+    read -r -d '' -a ids <<<"$listed" || true
+    for id in "${ids[@]}"; do has_run[$id]=yes; done
+    for id in "${ids[@]:0:3}"; do kept[$id]="needed for a rollback"; done
   done
+  for row in "${images[@]}"; do
+    read -r reference id <<<"$row"
+    [[ -z $id ]] || kept[$id]="in the current configuration"
+    tagged=$(id_of_image "$reference") || continue
+    # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
+    [[ -n $id && -n ${has_run[$tagged]-} ]] || kept[$tagged]="in the current configuration"
+  done
+  listed=$(docker ps --all --quiet --no-trunc) || die "$could_not_run" "failed to list containers"
+  [[ -n $listed ]] || return 0
+  mapfile -t containers <<<"$listed"
+  listed=$(docker container inspect --format '{{.Image}}' "${containers[@]}") ||
+    die "$could_not_run" "the list of containers changed during the scan; run this script again"
+  for id in $listed; do kept[$id]="used by a container"; done
 }
 
-# Selects images by label and by tag format, because images that are derived from ours inherit the label.
+# own_name REPOSITORY TAG DIGEST ID: prints the name by which to remove an image. Fails for an image with a foreign tag
+# or from a foreign repository, because images that are derived from ours inherit the label.
+own_name() {
+  if [[ $2 != '<none>' ]]; then
+    [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?$ ]] && printf '%s' "$1:$2"
+  elif [[ $1 != '<none>' ]]; then
+    [[ " ${images[*]#docker.io/}" == *" $1:"* ]] && printf '%s' "$1@$3"
+  else
+    printf '%s' "$4"
+  fi
+}
+
 remove_images() {
-  local listed reference id why result=$converged
-  listed=$(docker image ls --no-trunc --filter "label=org.herdc.built-for=$cluster" \
-    --format '{{.Repository}}:{{.Tag}} {{.ID}}') || die "$could_not_run" "failed to list images"
-  while read -r reference id; do
-    [[ ${reference##*:} =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?$ ]] || continue
-    why=${kept[$reference]-${kept[$id]-}}
-    if [[ -n $why ]]; then
-      print_line "$reference: keep ($why)"
+  local -A seen=()
+  local listed repository tag digest id name result=$converged
+  listed=$(docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
+    --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}') || die "$could_not_run" "failed to list images"
+  while read -r repository tag digest id; do
+    name=$(own_name "$repository" "$tag" "$digest" "$id") || continue
+    [[ -z ${seen[$name]-} ]] || continue
+    seen[$name]=yes # a tag is listed once for each digest
+    if [[ -n ${kept[$id]-} ]]; then
+      print_line "$name: keep (${kept[$id]})"
       continue
     fi
-    print_line "$reference: remove"
-    [[ -n $plan ]] || docker_quiet image rm "$reference" || result=$failed
+    print_line "$name: remove"
+    [[ -n $plan ]] || docker_quiet image rm "$name" || result=$failed
   done <<<"$listed"
   return "$result"
 }

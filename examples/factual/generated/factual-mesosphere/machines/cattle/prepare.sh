@@ -262,11 +262,27 @@ require_docker() {
 
 host=''
 address=''
+declare -a qualified_hosts # the names in `at_host` that have a domain
 
-# Sets `host` from HERD_HOST or the host name, and loads its per-host variables.
-find_host() {
+# Sets `host` from HERD_HOST or the host name. Completes a short name if exactly one declared host has it as its first
+# label and has an address of this machine.
+identify_host() {
+  local name
+  local -a matches=()
   host=${HERD_HOST:-$(hostname -s)}
   host=${host,,}
+  ! at_host "$host" || return 0
+  for name in "${qualified_hosts[@]}"; do
+    if [[ ${name%%.*} == "$host" ]] && at_host "$name" && { [[ -z $address ]] || has_address "$address"; }; then
+      matches+=("$name")
+    fi
+  done
+  ((${#matches[@]} != 1)) || host=${matches[0]}
+}
+
+# Sets `host`, and loads its per-host variables.
+find_host() {
+  identify_host
   at_host "$host" || die "$could_not_run" "this script does not apply to host $host; set HERD_HOST=NAME to override the host name"
   case $address in
     127.* | ::1) die "$could_not_run" "host $host is declared with the loopback address $address" ;;
@@ -502,7 +518,8 @@ prepare_boot() {
   [[ -n $boot_unit ]] || return 0
   here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd -P)
   tree=${here%/machines/*}
-  if [[ $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $cluster start at boot"; then
+  # The Ansible playbook sets HERD_RELEASE and manages the link itself.
+  if [[ -z ${HERD_RELEASE-} && $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $cluster start at boot"; then
     mkdir -p -- "${link%/*}"
     ln -sfn -- "$tree" "$link.herd-new"
     mv -T -- "$link.herd-new" "$link"

@@ -322,11 +322,27 @@ address=''
 host_flags=()
 ip=''
 tree=$(cd "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
+declare -a qualified_hosts # the names in `at_host` that have a domain
 
-# Sets `host` from HERD_HOST or the host name, and loads its per-host variables.
-find_host() {
+# Sets `host` from HERD_HOST or the host name. Completes a short name if exactly one declared host has it as its first
+# label and has an address of this machine.
+identify_host() {
+  local name
+  local -a matches=()
   host=${HERD_HOST:-$(hostname -s)}
   host=${host,,}
+  ! at_host "$host" || return 0
+  for name in "${qualified_hosts[@]}"; do
+    if [[ ${name%%.*} == "$host" ]] && at_host "$name" && { [[ -z $address ]] || has_address "$address"; }; then
+      matches+=("$name")
+    fi
+  done
+  ((${#matches[@]} != 1)) || host=${matches[0]}
+}
+
+# Sets `host`, and loads its per-host variables.
+find_host() {
+  identify_host
   at_host "$host" || die "$could_not_run" "this script does not apply to host $host; set HERD_HOST=NAME to override the host name"
   # Two machines that act as the same host would register twice.
   if [[ -n $address ]] && ! has_address "$address"; then

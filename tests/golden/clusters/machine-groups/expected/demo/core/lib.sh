@@ -22,6 +22,8 @@
 
 <<< embedded: compiler/backend/docker/scripts/inputs.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/secrets.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/commands.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/members.sh >>>

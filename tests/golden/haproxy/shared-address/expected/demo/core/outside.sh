@@ -20,7 +20,7 @@ config_validate=(/usr/local/bin/haproxy-start check)
 config_verify=(/usr/local/bin/haproxy-start check --running)
 config_reload=SIGUSR2
 
-# Host files that the container reads as /run/secrets/NAME.
+# Secrets that the container reads as /run/secrets/NAME.
 secret_names=(certificate)
 secret_files=(
   /etc/herd/certificate.pem

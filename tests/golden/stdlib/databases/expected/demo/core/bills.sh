@@ -10,11 +10,11 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:febab670f0756d885a95479b39cb23a3
+image=registry.example.com:5000/postgres:2b5d2d322109b054ab61197ce3714a7a
 hosts=(ops1)
 ready_port=5432
 
-# Host files that the container reads as /run/secrets/NAME.
+# Secrets that the container reads as /run/secrets/NAME.
 secret_names=(bills-password)
 secret_files=(
   /etc/herd/bills-password

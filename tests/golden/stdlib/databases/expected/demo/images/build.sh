@@ -18,7 +18,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'postgres registry.example.com:5000/postgres:febab670f0756d885a95479b39cb23a3'
+  'postgres registry.example.com:5000/postgres:2b5d2d322109b054ab61197ce3714a7a'
   'ruby registry.example.com:5000/ruby:573bcca555afe05a00f5bee85f9948f0'
   'zookeeper registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae'
   'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a'

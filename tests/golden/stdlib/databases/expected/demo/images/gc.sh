@@ -12,7 +12,7 @@ cluster=demo
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  registry.example.com:5000/postgres:febab670f0756d885a95479b39cb23a3
+  registry.example.com:5000/postgres:2b5d2d322109b054ab61197ce3714a7a
   registry.example.com:5000/ruby:573bcca555afe05a00f5bee85f9948f0
   registry.example.com:5000/zookeeper:8ea63233606b1ac7edd2ee8520bee1ae
   registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a
