@@ -4,6 +4,7 @@ rm "$source/herd.lock"
 blank=$(snapshot)
 
 refused herdc deploy --yes --locked
+assert_output "is not pinned"
 deploy --dry-run
 assert_output zookeeper
 assert_equal "a server after a dry run" "$blank" "$(snapshot)"
@@ -25,11 +26,9 @@ assert_matches '^No changes\.'
 
 # The playbook works without herdc.
 expect 0 workstation "${playbook[@]}"
-for host in "${machines[@]}"; do
-  assert_matches "^$host +: ok=[1-8] +changed=0 +unreachable=0 +failed=0 "
-  tasks=$(grep -cE "^(ok|skipping): \[${host}[] ]" <<<"$output")
-  ((tasks <= 8)) || fail "$tasks tasks ran on $host"
-done
+for host in "${machines[@]}"; do assert_matches "^$host +: ok=[0-9]+ +changed=0 +unreachable=0 +failed=0 "; done
+tasks=$(awk -F '[ =]+' '$3 == "ok" { print $4 + $12 }' <<<"$output" | sort -n | tail -n 1) # ok and skipped
+((tasks <= 8)) || fail "$tasks tasks ran on one host"
 assert_equal "a server after two more deployments" "$deployed" "$(snapshot)"
 assert_equal "the project" "" "$(on workstation git status --short)"
 
@@ -37,4 +36,4 @@ expect 0 workstation herdc status
 for service in zookeeper web edge; do assert_matches "^ops110 +$service +healthy "; done
 expect 0 workstation herdc logs web --host ops110
 assert_output "serving v1"
-report "three blank servers deployed in $took s; $tasks tasks per host without changes"
+report "three blank servers deployed in $took s; at most $tasks tasks per host without changes"
