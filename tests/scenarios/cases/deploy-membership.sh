@@ -1,5 +1,6 @@
 # The ensemble grows from three members to five and shrinks back, while writes continue.
 start_machines
+change cluster.herd "$(sed -n '/^image web/,$p' "$source/cluster.herd")" "" # the other services would only add time
 deploy
 start_writer
 

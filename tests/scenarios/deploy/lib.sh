@@ -76,7 +76,7 @@ snapshot() {
 instances() {
   local host
   for host in "${machines[@]}"; do
-    on "$host" docker container inspect --format "$host {{.Name}} {{.Id}} {{.State.StartedAt}}" "$@" 2>/dev/null || true
+    on "$host" docker container inspect --format "$host {{.Name}} {{.Id}} {{.State.StartedAt}}" "$@" 2>/dev/null | grep . || true
   done
 }
 
