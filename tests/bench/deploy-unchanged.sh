@@ -2,7 +2,7 @@
 # `ansible all -m ping`, plus the time of the generated scripts when they run directly on all hosts at once.
 start_machines
 deploy
-for host in "${machines[@]}"; do on "$host" apt-get install --yes --no-install-recommends python3 >/dev/null; done
+for host in "${machines[@]}"; do on "$host" apt-get install --yes --no-install-recommends python3 &>"$WORK/apt.log"; done
 
 run_ping() { on workstation env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible all -m ping; }
 run_deploy() { on workstation herdc deploy --yes | grep '^No changes\.'; }
