@@ -138,6 +138,8 @@ json::Value untemplated(std::string text) {
 
 int run_playbook(Playbook playbook, const Project& project, const pipeline::Cluster& cluster,
                  const Options& options, Environment& environment) {
+  if (cluster.model.hosts.size() == 0)
+    return report_fatal("the cluster has no hosts; declare them in a `machines` block", environment);
   TemporaryTree temporary;
   const auto trees = is_generated(project, cluster, options)
                          ? Result<std::string>(output_directory(project, options))
@@ -146,7 +148,9 @@ int run_playbook(Playbook playbook, const Project& project, const pipeline::Clus
   const auto directory = fmt::format("{}/{}/ansible", absolute_path(*trees), cluster.tree.name);
   playbook.variables["herd_project"] = untemplated(absolute_path(project.root));
 
+  // The user's own ANSIBLE_INVENTORY would take precedence over ansible.cfg.
   std::vector<std::string> words = {"env", "ANSIBLE_CONFIG=" + directory + "/ansible.cfg",
+                                    "ANSIBLE_INVENTORY=" + directory + "/inventory.yml",
                                     "ANSIBLE_STDOUT_CALLBACK=herd", "PYTHONDONTWRITEBYTECODE=1"};
   if (options.color != Color::automatic)
     words.push_back(options.color == Color::always ? "ANSIBLE_FORCE_COLOR=1" : "ANSIBLE_NOCOLOR=1");

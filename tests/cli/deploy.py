@@ -136,6 +136,7 @@ class Arguments(Remote):
         self.assertEqual(self.extra_variables(), {"herd_project": untemplated(str(self.directory)), "herd_only": [],
                                                   "herd_prune": False, "herd_confirm": False, "herd_break_lock": False})
         self.assertEqual(call["environment"]["ANSIBLE_CONFIG"], f"{ansible}/ansible.cfg")
+        self.assertEqual(call["environment"]["ANSIBLE_INVENTORY"], f"{ansible}/inventory.yml")
         self.assertEqual(call["environment"]["ANSIBLE_STDOUT_CALLBACK"], "herd")
 
     def test_options(self):
@@ -334,7 +335,7 @@ class Images(Remote):
         self.write("web/page", "two")
         before = self.files()
         self.assertIn("would build image web", self.run_command("deploy", "--dry-run").out)
-        self.assertNotIn(first, self.call()["script"])
+        self.assertIn("recorded_id=sha256:" + "0" * 64, self.call()["script"])  # a tag would match the running image
         self.assertEqual((self.files(), self.docker()), (before, []))
         self.assertIn("would first build 1 image: web", self.run_command("status").err)
         self.deploy()

@@ -392,7 +392,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
 
     def test_a_group_of_another_name(self):
         self.assertEqual(set(self.change("slaves cattle", "slaves cows")),
-                         {("keep", "cows", "slaves"), ("keep", "cows", "machines"), ("keep", "RUNBOOK.md", "RUNBOOK.md")})
+                         {("keep", "cows", "slaves"), ("keep", "cows", "machines"),
+                          *(("keep", path, path) for path in ("RUNBOOK.md", "ansible/cluster.json", "ansible/inventory.yml"))})
 
     def test_images(self):
         mode = self.change('"0755"', '"0644"')

@@ -38,7 +38,7 @@ class Verify(Tree):
         files = [path for path in sorted(self.tree.rglob("*")) if path.is_file()]
         for number, path in enumerate(files):
             right = path.read_bytes()
-            at = number * 7919 % len(right)
+            at = number * 7919 % len(right) if path.name != "herd.manifest.json" else right.index(b'"0644"') + 2
             path.write_bytes(right[:at] + bytes([right[at] ^ 1]) + right[at + 1:])
             result = self.herdc("verify")
             self.assert_code(result, 1)

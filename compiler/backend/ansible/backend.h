@@ -8,8 +8,6 @@ namespace herdc::ansible {
 
 /// Adds `ansible/` to `tree`: an inventory, `cluster.json`, and the playbooks and plugins of scripts/, which
 /// are the same for every cluster. Reports no diagnostics.
-///
-/// It must run after the other backends, because it lists the files that they generate for each service.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 inline constexpr std::array honoured_fields = {

@@ -34,11 +34,8 @@ std::optional<Document> secret_source(model::SecretView secret) {
 
 class ClusterData {
  public:
-  ClusterData(const backend::Input& input, const artifact::Tree& tree)
-      : model_(input.model), graph_(input.graph), span_(model_[model_.cluster].span) {
-    for (const auto& [path, file] : tree.artifacts)
-      if (file.owner.starts_with("service ")) files_by_owner_[file.owner].push_back(path);
-  }
+  explicit ClusterData(const backend::Input& input)
+      : model_(input.model), graph_(input.graph), span_(model_[model_.cluster].span) {}
 
   Document build() && {
     root_.put("name", Document::string(model_[model_.cluster].name, span_));
@@ -63,7 +60,6 @@ class ClusterData {
     for (const auto host : service.on())
       append(result, "hosts", Document::string(model_.hosts[*host].name, model_.hosts[*host].span));
     result.as_object()->at("hosts").extra_origins = {service.on().span()};
-    add_files(service, id, result);
     for (const auto secret : service.secrets()) add_secret(*secret, secret.span(), result);
     for (const auto& [name, value] : service.env())
       for (const auto variant : value.variants())
@@ -79,16 +75,6 @@ class ClusterData {
     return result;
   }
 
-  void add_files(model::ServiceView service, DeclId id, Document& result) {
-    auto paths = files_by_owner_["service " + service->path];
-    if (const auto found = model_.configurations.find(id); found != model_.configurations.end())
-      paths.insert(paths.end(), found->second.files.begin(), found->second.files.end());
-    auto& files = result.put("files", Document::array(service->span));
-    files.extra_origins = {service.config().span(), service.config().files().span(),
-                           service.rolling_update().span()};
-    for (auto& path : paths) files.add(Document::string(std::move(path), service->span));
-  }
-
   void add_secret(DeclId id, Span use, Document& service) {
     const auto& name = model_[id].name;
     const auto is_listed = [&](const Document& item) { return *item.as_string() == name; };
@@ -100,12 +86,12 @@ class ClusterData {
   }
 
   /// Adds the URLs of a proxy, and records the routes from which a service is drained during an update. A
-  /// route to a single host or to a leader is left out, because no other server could take its requests.
+  /// route to a leader is left out, because no other server could take its requests.
   void add_routes(model::ProxyView proxy) {
     for (const auto& [domain, route] : proxy.route()) {
       append(root_, "urls", url_of(proxy, domain, route.key_span()));
       const auto port = route.to();
-      if (!port || route.only() || model_.hosts_of(port->owner).size() < 2) continue;
+      if (!port || route.only() || model_[port->owner].kind != BlockType::service) continue;
       auto entry = Document::object(route.key_span());
       entry.extra_origins = {port.span(), proxy->span, proxy.name().span()};
       entry.put("proxy", Document::string(proxy->name, proxy->span));
@@ -127,14 +113,13 @@ class ClusterData {
   const graph::DependencyGraph& graph_;
   Span span_;
   Document root_ = Document::object(span_);
-  std::map<std::string, std::vector<std::string>> files_by_owner_;
   std::map<DeclId, std::vector<Document>> routes_;  ///< by target service
 };
 
 }  // namespace
 
-Document cluster_data(const backend::Input& input, const artifact::Tree& tree) {
-  return ClusterData(input, tree).build();
+Document cluster_data(const backend::Input& input) {
+  return ClusterData(input).build();
 }
 
 }  // namespace herdc::ansible

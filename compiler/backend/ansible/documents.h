@@ -11,8 +11,8 @@ namespace herdc::ansible {
 /// exclude template syntax.
 artifact::Document inventory(const model::Model& model);
 
-/// Builds `cluster.json`, which scripts/lib/herd_project.py reads without Ansible's templating. `tree` holds
-/// the files of the other backends. docs/reference/ansible.md describes the format.
-artifact::Document cluster_data(const backend::Input& input, const artifact::Tree& tree);
+/// Builds `cluster.json`, which scripts/lib/herd_project.py reads without Ansible's templating.
+/// docs/reference/ansible.md describes the format.
+artifact::Document cluster_data(const backend::Input& input);
 
 }  // namespace herdc::ansible

@@ -60,6 +60,7 @@ Document inventory(const model::Model& model) {
       auto& lock_host =
           all.object_at("vars", span).put("herd_lock_host", Document::string(first.name, first.span));
       lock_host.extra_origins = {model[id].span};
+      for (const auto host : hosts) lock_host.extra_origins.push_back(model.hosts[host].span);
     }
   return root;
 }

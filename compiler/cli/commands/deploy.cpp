@@ -155,15 +155,15 @@ class Deployment {
     return is_generated(project_, *cluster_, options_) || refuse(tree() + " is out of date");
   }
 
-  /// Lists the images to build, and forgets their recorded builds, so that their users count as changed.
+  /// Lists the images to build, and gives them a placeholder ID, so that their users count as changed.
   bool preview_images() {
     if (outdated_.empty()) return true;
     auto lock = run_->compilation.lowered.lock;
-    for (const auto& image : outdated_) {
-      environment_.out << fmt::format("would build image {}\n", image);
-      lock.builds[cluster_->tree.name].erase(image);
-    }
-    std::erase_if(lock.builds, [](const auto& builds) { return builds.second.empty(); });
+    for (const auto& image : outdated_) environment_.out << fmt::format("would build image {}\n", image);
+    for (const auto& [id, context] : cluster_->images.contexts)
+      if (const auto& name = cluster_->model[id].name; std::ranges::count(outdated_, name) > 0)
+        lock.builds[cluster_->tree.name][name] = {context.reference, "sha256:" + std::string(64, '0'), "",
+                                                  context.checkout_digest};
     return write_lock(lock, run_->compilation.lock) == exit_success && compile();
   }
 

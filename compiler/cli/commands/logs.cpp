@@ -51,10 +51,10 @@ std::vector<std::string> ssh_command(const domain::SshTarget& target, const Remo
   if (!target.jump_host.empty()) words.insert(words.end(), {"-o", "ProxyJump=" + target.jump_host});
   // The user may come from the SSH configuration, so only the host knows whether it is root. The name of a
   // service is a DNS label and needs no quoting.
-  const auto script =
-      fmt::format(R"sh(sh -c '[ "$(id -u)" = 0 ] || set -- sudo -n; exec "$@" docker logs{}{} {} 2>&1')sh",
-                  options.follow ? " --follow" : "",
-                  options.tail ? fmt::format(" --tail={}", *options.tail) : "", options.service);
+  const auto script = fmt::format(
+      R"sh(sh -c '[ "$(id -u)" = 0 ] || id -Gn | grep -qw docker || set -- sudo -n; exec "$@" docker logs{}{} {} 2>&1')sh",
+      options.follow ? " --follow" : "", options.tail ? fmt::format(" --tail={}", *options.tail) : "",
+      options.service);
   words.insert(words.end(), {"--", target.host, script});
   return words;
 }

@@ -55,6 +55,16 @@ porcelain() {
     print_line 'state absent'
   fi
   for_each_image find_local_image || print_line 'needs_image yes'
+  [[ $action != replace || -n $init_volume ]] || report_abandoned_data
+}
+
+# Prints each directory with data that the new container would replace with a directory that does not exist yet.
+report_abandoned_data() {
+  local source target ours
+  while IFS=$'\t' read -r source target; do
+    ours=$(mount_source "$target")
+    [[ -z $ours || -e $ours || -z $(ls -A -- "$source" 2>/dev/null) ]] || print_line "abandons $source"
+  done < <(docker container inspect --format '{{range .Mounts}}{{if .RW}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}{{end}}' "${id_of[$service]}")
 }
 
 # for_each_image COMMAND: calls COMMAND REFERENCE ID DIGEST for the images of the service and its gate.

@@ -33,6 +33,7 @@ image_id=''
 image_reference='' # the original value of `image`, which tag_image may replace with an ID
 desired_digest=''
 stopped_old='' # set while the previous container is stopped for a replacement
+was_running='' # set once a running container is restarted or reloaded
 abort_status='' # overrides the exit status of abort
 
 log() { print_line "$host $service: $*"; }
@@ -366,6 +367,7 @@ update_in_place() {
 
 restart() {
   enter_gate || exit "$waiting"
+  [[ $live_state != running ]] || was_running=yes
   update_in_place
   if has_inputs; then
     docker_quiet stop "$service" || die "$failed" "failed to stop container $service"
@@ -578,14 +580,14 @@ starting_seconds() {
 was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 
 # Tests whether another host of the service is unreachable, and sets `reachable_count` and `missing`. During a
-# replacement, only a gated service may wait for its peers; any other unhealthy container is rolled back.
+# replacement or restart, only a gated service may wait for its peers; any other unhealthy container is rolled back.
 reachable_count=0
 missing=()
 
 some_host_is_missing() {
   local peer
   reachable_count=0 missing=()
-  [[ -n $ready_port ]] && { ((${#gate[@]} > 0)) || [[ -z $stopped_old$adopted ]]; } || return 1
+  [[ -n $ready_port ]] && { ((${#gate[@]} > 0)) || [[ -z $stopped_old$adopted$was_running ]]; } || return 1
   for peer in "${hosts[@]}"; do
     if is_reachable "$peer"; then
       reachable_count=$((reachable_count + 1))

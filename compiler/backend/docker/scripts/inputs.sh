@@ -285,6 +285,7 @@ stays_running() {
 }
 
 reload() {
+  was_running=yes
   update_in_place
   install_inputs
   signal_process || abort "failed to send the reload signal to $service"

@@ -7,20 +7,27 @@ former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
 
+# mount_source TARGET: prints the host directory that the desired container mounts at TARGET, if there is one.
+mount_source() {
+  local flag
+  for flag in "${flags[@]//\"/}"; do
+    [[ $flag, == --mount=*",target=$1,"* ]] || continue
+    flag=${flag#*,source=}
+    printf '%s' "${flag%%,target=*}"
+  done
+}
+
 # Exits if adoption would lose data: the unmanaged container has different mounts, or is deleted when it stops.
 require_same_mounts() {
-  local source target flag ours
+  local source target ours
   [[ -n $adopting ]] && exists "$service" || return 0
   inspect "$service"
   ! is_managed || return 0
   [[ $(docker container inspect --format '{{.HostConfig.AutoRemove}}' "${id_of[$service]}") != true ]] ||
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while IFS=$'\t' read -r source target; do
-    for flag in "${flags[@]//\"/}"; do
-      [[ $flag, == --mount=*",target=$target,"* ]] || continue
-      ours=${flag#*,source=} ours=${ours%%,target=*}
-      [[ $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
-    done
+    ours=$(mount_source "$target")
+    [[ -z $ours || $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
   done < <(docker container inspect --format '{{range .Mounts}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}' "${id_of[$service]}")
 }
 

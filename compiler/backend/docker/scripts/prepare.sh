@@ -147,19 +147,35 @@ is_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 
 
 is_half_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?[HUFWt]* ]]; }
 
-install_package() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$1"; }
+# install_package NAME [OPTIONAL...]: installs a package, and those of the OPTIONAL ones that apt has. It waits for
+# dpkg's lock, because a new host often runs unattended upgrades.
+install_package() {
+  local package packages=("$1")
+  apt-get update || return
+  for package in "${@:2}"; do
+    [[ $(apt-cache show "$package" 2>/dev/null) != *'Package: '* ]] || packages+=("$package")
+  done
+  DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends --option=DPkg::Lock::Timeout=300 "${packages[@]}"
+}
+
+# docker.io only recommends the certificates for pulling, AppArmor's parser and, since Debian 13, the client.
+install_docker() {
+  local -a optional=(docker-cli ca-certificates)
+  [[ ! -d /sys/kernel/security/apparmor ]] || optional+=(apparmor)
+  install_package docker.io "${optional[@]}"
+}
 
 prepare_docker() {
   local package held
-  if ! command -v dockerd >/dev/null || is_half_installed docker.io; then
+  if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_half_installed docker.io; then
     if begin_change "add: the package docker.io"; then
-      install_package docker.io ||
+      install_docker ||
         die "$failed" "failed to install docker.io (see the error above); fix the problem and run this script again"
     fi
   fi
   # Hold the packages, because an unattended upgrade would reach all hosts at once.
   held=$(apt-mark showhold)
-  for package in docker.io docker-ce containerd containerd.io runc; do
+  for package in docker.io docker-cli docker-ce containerd containerd.io runc; do
     if is_installed "$package" && ! grep -qxF "$package" <<<"$held" && begin_change "update in place: hold the package $package"; then
       apt-mark hold "$package" >/dev/null || die "$failed" "failed to hold the package $package"
     fi

@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # host.sh sets `cluster`
+# shellcheck disable=SC2154 # host.sh sets `cluster` and `work`
 # Drains servers from the proxies on this host, through HAProxy's runtime API. A server is written as
 # PROXY/BACKEND/HOST. Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
 
 # Lists the servers that a deployment has drained, so that the next one can restore them after an interruption.
 readonly drained_file=/run/herd/$cluster.drained
+# Lists those of them whose route is about to change, so that the proxy's current health check does not apply to them.
+readonly outdated_file=$drained_file.outdated
 readonly drain_seconds=30
 
 # Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
@@ -25,7 +27,17 @@ state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3
 
 is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
 
-passes_check() { [[ $(state_of "$1") != *DOWN ]]; }
+passes_check() { grep -qsxF "$1" "$outdated_file" || [[ $(state_of "$1") != *DOWN ]]; }
+
+# route_of SERVER DIRECTORY: prints the address and the health check of SERVER, from the configuration in DIRECTORY.
+route_of() {
+  local proxy backend host
+  IFS=/ read -r proxy backend host <<<"$1"
+  awk -v backend="$backend" -v host="$host" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
+    inside && ($1 == "http-check" || $1 == "server" && $2 == host)' "$2/$proxy.cfg"
+}
+
+route_is_current() { [[ $(route_of "$1" "/var/lib/herd/config/${1%%/*}") == "$(route_of "$1" "$work/haproxy")" ]]; }
 
 wait_until() { # SECONDS COMMAND...
   local deadline=$((SECONDS + $1))
@@ -38,22 +50,25 @@ wait_until() { # SECONDS COMMAND...
 list_drained() { cat "$drained_file" 2>/dev/null || true; }
 
 # drain PEERS SERVER...: stops sending requests to the SERVERs, and waits for those in progress. Exits with status 3 if
-# a SERVER is up while one of the PEERS, a comma-separated list of hosts, is not.
+# a SERVER is up while one of the PEERS, a comma-separated list of hosts, is not. haproxy/ in the working directory
+# holds the desired configurations.
 drain() {
   local peers=$1 server table peer
   resume 0 || true
   for server in "${@:2}"; do
     [[ $(docker container inspect --format '{{.State.Status}}' "${server%%/*}" 2>/dev/null) == running ]] || continue
     table=$(list_servers "$server") || die 1 "cannot reach the runtime API of proxy ${server%%/*}"
+    mkdir -p "${drained_file%/*}"
+    route_is_current "$server" || echo "$server" >>"$outdated_file"
     if grep -q "^$server [0-9]* UP" <<<"$table"; then
       for peer in ${peers//,/ }; do
+        route_is_current "${server%/*}/$peer" || continue
         ! grep -q "^${server%/*}/$peer [0-9]* DOWN" <<<"$table" || die 3 "$peer fails the health check of route ${server%/*}"
       done
       grep -v "^$server " <<<"$table" | grep -q ' UP' || continue # no other server could take the requests
     elif ! grep -q "^$server [0-9]* DOWN" <<<"$table"; then
       continue # unknown to this proxy, or an operator has disabled it
     fi
-    mkdir -p "${drained_file%/*}"
     echo "$server" >>"$drained_file"
     set_server "$server" 'state drain'
   done
@@ -78,6 +93,6 @@ resume() {
     fi
     set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
   done
-  rm -f "$drained_file"
+  rm -f "$drained_file" "$outdated_file"
   return "$status"
 }

@@ -27,11 +27,17 @@ class Cluster:
         self.secrets = data.get('secrets', {})
         self.urls = data.get('urls', [])
         self.services = {service['name']: service for service in data.get('services', [])}  # in start order
-        owners = json.loads((TREE / 'herd.manifest.json').read_bytes())['files']
-        self.manifest = {path: record for files in owners.values() for path, record in files.items()}
+        self.owners = json.loads((TREE / 'herd.manifest.json').read_bytes())['files']
+        self.manifest = {path: record for files in self.owners.values() for path, record in files.items()}
 
     def services_on(self, host):
         return [name for name, service in self.services.items() if host in service['hosts']]
+
+    def files_of(self, service):
+        return [*self.owners[f'service {service}'], *self.owners.get(f'proxy {service}', ())]
+
+    def is_proxy(self, name):
+        return f'proxy {name}' in self.owners
 
     def apps(self):
         return [path[len('marathon/'):-len('.json')] for path in self.manifest
@@ -55,7 +61,7 @@ class Cluster:
         paths = {'core/lib.sh', f'core/{group}-up.sh'}
         prefixes = [f'machines/{group}/', f'slaves/{group}/'] + (['marathon/'] if launches_apps else [])
         for name in self.services_on(host):
-            paths.update(self.services[name]['files'], ['images/lib.sh', 'images/gc.sh', 'RUNBOOK.md'])
+            paths.update(self.files_of(name), ['images/lib.sh', 'images/gc.sh', 'RUNBOOK.md'])
         return sorted(path for path in self.manifest if path in paths or path.startswith(tuple(prefixes)))
 
     def checksums(self, paths):

@@ -3,6 +3,7 @@
 # The `herd` action is in action_plugins/herd.py, which also describes the variables below. Override them with -e.
 - name: Deploy the cluster
   hosts: all
+  strategy: linear # the hosts must run the steps in lockstep
   gather_facts: false
   become: true
   vars:

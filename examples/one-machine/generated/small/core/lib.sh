@@ -358,6 +358,7 @@ image_id=''
 image_reference='' # the original value of `image`, which tag_image may replace with an ID
 desired_digest=''
 stopped_old='' # set while the previous container is stopped for a replacement
+was_running='' # set once a running container is restarted or reloaded
 abort_status='' # overrides the exit status of abort
 
 log() { print_line "$host $service: $*"; }
@@ -691,6 +692,7 @@ update_in_place() {
 
 restart() {
   enter_gate || exit "$waiting"
+  [[ $live_state != running ]] || was_running=yes
   update_in_place
   if has_inputs; then
     docker_quiet stop "$service" || die "$failed" "failed to stop container $service"
@@ -903,14 +905,14 @@ starting_seconds() {
 was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 
 # Tests whether another host of the service is unreachable, and sets `reachable_count` and `missing`. During a
-# replacement, only a gated service may wait for its peers; any other unhealthy container is rolled back.
+# replacement or restart, only a gated service may wait for its peers; any other unhealthy container is rolled back.
 reachable_count=0
 missing=()
 
 some_host_is_missing() {
   local peer
   reachable_count=0 missing=()
-  [[ -n $ready_port ]] && { ((${#gate[@]} > 0)) || [[ -z $stopped_old$adopted ]]; } || return 1
+  [[ -n $ready_port ]] && { ((${#gate[@]} > 0)) || [[ -z $stopped_old$adopted$was_running ]]; } || return 1
   for peer in "${hosts[@]}"; do
     if is_reachable "$peer"; then
       reachable_count=$((reachable_count + 1))
@@ -1164,20 +1166,27 @@ former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
 
+# mount_source TARGET: prints the host directory that the desired container mounts at TARGET, if there is one.
+mount_source() {
+  local flag
+  for flag in "${flags[@]//\"/}"; do
+    [[ $flag, == --mount=*",target=$1,"* ]] || continue
+    flag=${flag#*,source=}
+    printf '%s' "${flag%%,target=*}"
+  done
+}
+
 # Exits if adoption would lose data: the unmanaged container has different mounts, or is deleted when it stops.
 require_same_mounts() {
-  local source target flag ours
+  local source target ours
   [[ -n $adopting ]] && exists "$service" || return 0
   inspect "$service"
   ! is_managed || return 0
   [[ $(docker container inspect --format '{{.HostConfig.AutoRemove}}' "${id_of[$service]}") != true ]] ||
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while IFS=$'\t' read -r source target; do
-    for flag in "${flags[@]//\"/}"; do
-      [[ $flag, == --mount=*",target=$target,"* ]] || continue
-      ours=${flag#*,source=} ours=${ours%%,target=*}
-      [[ $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
-    done
+    ours=$(mount_source "$target")
+    [[ -z $ours || $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
   done < <(docker container inspect --format '{{range .Mounts}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}' "${id_of[$service]}")
 }
 
@@ -1579,6 +1588,7 @@ stays_running() {
 }
 
 reload() {
+  was_running=yes
   update_in_place
   install_inputs
   signal_process || abort "failed to send the reload signal to $service"
@@ -1816,6 +1826,16 @@ porcelain() {
     print_line 'state absent'
   fi
   for_each_image find_local_image || print_line 'needs_image yes'
+  [[ $action != replace || -n $init_volume ]] || report_abandoned_data
+}
+
+# Prints each directory with data that the new container would replace with a directory that does not exist yet.
+report_abandoned_data() {
+  local source target ours
+  while IFS=$'\t' read -r source target; do
+    ours=$(mount_source "$target")
+    [[ -z $ours || -e $ours || -z $(ls -A -- "$source" 2>/dev/null) ]] || print_line "abandons $source"
+  done < <(docker container inspect --format '{{range .Mounts}}{{if .RW}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}{{end}}' "${id_of[$service]}")
 }
 
 # for_each_image COMMAND: calls COMMAND REFERENCE ID DIGEST for the images of the service and its gate.

@@ -5,7 +5,7 @@
   block:
     - name: Confirm
       ansible.builtin.pause:
-        prompt: Apply these changes? [y/N]
+        prompt: Apply these changes to {{ herd_plan.cluster }}? [y/N]
       register: herd_answer
 
     - name: Stop unless the changes are confirmed # noqa: run-once[task]

@@ -109,6 +109,9 @@ class ActionModule(ActionBase):
     def is_selected(self, name):
         return not self.words('herd_only') or name in self.words('herd_only')
 
+    def play_hosts_are_limited(self):
+        return len(self.play_hosts) < len(self.vars['groups']['all'])
+
     def apps_hosts(self):
         return self.words('herd_apps_host') or self.cluster.marathon_hosts()
 
@@ -145,8 +148,8 @@ class ActionModule(ActionBase):
         except AnsibleConnectionFailure as error:
             raise self.explain_connection_error(error) from None
         except AnsibleError as error:
-            raise DeployError(f'cannot become root: {error}; allow sudo without a password, '
-                              'or pass --ask-become-pass to Ansible') from None
+            hint = '; allow sudo without one, or pass --ask-become-pass to Ansible' if 'Missing' in str(error) else ''
+            raise DeployError(f'cannot become root: {error}{hint}') from None
         if 'herd: not root' in result['stderr']:
             raise DeployError('cannot become root: sudo is not installed; install it, or set `ssh.user` to "root"')
         return result['rc'], (result['stdout'] + ('' if result['rc'] == 0 else result['stderr'])).strip()
@@ -213,10 +216,6 @@ class ActionModule(ActionBase):
         for path in self.cluster.manifest:
             if path.startswith('ansible/') or not path.startswith(('images/', '.')):
                 self.cluster.read(path)
-        known = {*self.cluster.services, *self.cluster.groups, *self.cluster.apps()}
-        unknown = [name for name in self.words('herd_only') if name not in known]
-        if unknown and not boolean(self.var('herd_prune')):
-            raise DeployError(f'{unknown[0]} is not a service, proxy, agent pool or app of this cluster')
         if not self._task.check_mode:
             self.state.set('token', uuid.uuid4().hex)
             try:
@@ -233,7 +232,7 @@ class ActionModule(ActionBase):
         commands = {'prepare': [f'machines/{group}/prepare.sh', '--plan']}
         for name in filter(self.is_selected, self.cluster.services_on(self.host)):
             commands[f'service {name}'] = [f'core/{name}.sh', '--porcelain', *self.words('herd_service_options')]
-            if f'core/{name}-members.sh' in self.cluster.services[name]['files'] and not for_status:
+            if f'core/{name}-members.sh' in self.cluster.files_of(name) and not for_status:
                 commands[f'members {name}'] = [f'core/{name}-members.sh', '--plan']
         if self.cluster.groups[group] == 'agents' and self.is_selected(group):
             script = [f'slaves/{group}/provision.sh', *self.words('herd_provision_options')]
@@ -277,6 +276,10 @@ class ActionModule(ActionBase):
             own = herd_plan.Findings(*self.state.get(f'findings@{host}'))
             changes += own.changes
             notes += [f'{host}: {note}' for note in own.notes]
+        known = {*self.cluster.services, *self.cluster.groups, *self.cluster.apps(), *(c['name'] for c in changes)}
+        for name in self.words('herd_only'):
+            if name not in known:
+                raise DeployError(f'{name} is not a service, proxy, agent pool or app of this cluster')
         if self.cluster.apps() and not self.apps_hosts():
             notes.append('the apps are not deployed: the cluster has no Marathon; set herd_apps_host and herd_launch_options')
         plan = herd_plan.order_changes(self.cluster, changes, boolean(self.var('herd_prune')))
@@ -284,7 +287,8 @@ class ActionModule(ActionBase):
         applied = [] if self._task.check_mode else plan.changes
         result = {'hosts': sorted({change['host'] for change in applied}),
                   'stages': list(dict.fromkeys(change['stage'] for change in applied)),
-                  'plan': herd_plan.describe(plan.changes), 'notes': notes + plan.notes, 'urls': self.cluster.urls}
+                  'plan': herd_plan.describe(plan.changes), 'notes': notes + plan.notes, 'urls': self.cluster.urls,
+                  'cluster': TREE.name, 'partial': bool(self.words('herd_only')) or self.play_hosts_are_limited()}
         return {**result, 'failed': True, 'msg': '\n'.join(plan.errors)} if plan.errors else result
 
     def do_status(self):
@@ -309,9 +313,9 @@ class ActionModule(ActionBase):
         stalled = last['stalled'] + 1 if ids == last['pending'] else 0
         since = last['since'] if stalled else time.monotonic()
         wait = int(self.var('herd_wait'))
-        if stalled > STALLED_ROUNDS or (stalled > 2 and time.monotonic() - since > wait):
+        if stalled > STALLED_ROUNDS or (stalled > 1 and time.monotonic() - since > wait):
             reasons = [f"{change['host']}: {self.state.get('waiting-' + change['id'])}" for change in pending]
-            raise DeployError('\n'.join([f'{stage} is still waiting; run the deployment again when this is resolved:'] + reasons))
+            raise DeployError('\n'.join([f'{stage} is still waiting; see `herdc status` and `herdc logs`:'] + reasons))
         time.sleep(wait / STALLED_ROUNDS if stalled > 1 else 0)
         self.state.set('round', {'number': last['number'] + 1, 'pending': ids, 'stalled': stalled, 'since': since})
         return {'steps': [{'name': herd_plan.name_step(step), 'changes': {change['host']: change['id'] for change in step},
@@ -338,8 +342,10 @@ class ActionModule(ActionBase):
         if self.is_held_back(change) or self.state.get(f'lost@{self.target}'):
             return {'skipped': True}
         peers = [host for host in self.cluster.services[change['name']]['hosts'] if host in self.play_hosts]
+        servers = self.drained_servers(change)[self.target]
+        files = {path: (self.cluster.read(path), 0o600) for path in (f"haproxy/{s.split('/')[0]}.cfg" for s in servers)}
         try:
-            status, output = self.call('drain', ','.join(peers), *self.drained_servers(change)[self.target])
+            status, output = self.call('drain', ','.join(peers), *servers, files=files)
         except Unreachable as error:
             if self.target in self.play_hosts:
                 raise
@@ -369,8 +375,7 @@ class ActionModule(ActionBase):
         return {}
 
     def postpone(self, change, output):
-        reasons = [line for line in output.splitlines() if 'postponed: ' in line or 'not started: ' in line]
-        reason = (reasons or output.splitlines())[-1].split(': ', 2 if reasons else 0)[-1]
+        reason = herd_plan.waiting_reason(output)
         self.state.set(f"waiting-{change['id']}", reason)
         return {'progress': f'{herd_plan.subject(change)}: waiting: {reason}'}
 

@@ -106,7 +106,7 @@ class CallbackModule(CallbackBase):
         if self.errors or self.plan is None:
             return 'The deployment stopped. Fix the error and run it again; it continues where it left off.'
         if not self.plan['plan']:
-            return 'No changes. The hosts match the generated files.'
+            return f"No changes. The {'selected hosts and services' if self.plan['partial'] else 'hosts'} match the generated files."
         if context.CLIARGS.get('check'):
             return 'This was a dry run, so no host was changed.'
         count = len(self.changed_hosts)

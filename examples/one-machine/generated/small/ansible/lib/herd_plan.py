@@ -61,6 +61,14 @@ def manual_steps(lines):
     return [line.partition('manual step: ')[2] for line in lines if 'manual step: ' in line]
 
 
+def waiting_reason(output):
+    """Extracts the reason from the output of a script that exited with status 3."""
+    refusal = re.search(r'(?:update postponed|not started|was not removed): (.*?)(?:; use --force.*)?$', output, re.MULTILINE)
+    if refusal:
+        return refusal[1]
+    return re.sub(r'^\S+ \S+: ', '', output.splitlines()[-1]).replace('; run this script on ', ', but not ')
+
+
 def lacks_docker(report):
     return report['containers'].status != 0 and 'add: the package docker.io' in messages(report['prepare'])
 
@@ -88,7 +96,7 @@ def find_changes(cluster, host, group, report, options):
     in_sync = _find_service_changes(cluster, host, report, add, findings.errors)
     for name in undeclared_services(cluster, host, report):
         if not options['only'] or name in options['only']:
-            add('remove', name, 'remove', ['the data is kept'])
+            add('remove', name, 'remove', ['the data is kept'], stops=name in cluster.services)
     if report['drained'].lines:
         add('resume', '', 'restore', [f'{server} is still drained' for server in report['drained'].lines])
     if 'agent' in report:
@@ -117,6 +125,9 @@ def _find_service_changes(cluster, host, report, add, errors):
             continue
         action, running, unfinished = facts['action'], facts['state'] == 'running', 'unfinished' in facts
         healthy = running and facts['health'] in ('healthy', 'none')
+        if 'abandons' in facts:
+            errors.append(f"{name} would start with an empty directory instead of its data in {facts['abandons']}; stop it "
+                          'and move the data, or pass `-e herd_service_options=--init-volume` to Ansible')
         if 'needs_image' in facts:
             need_images.append(name)
         replaces |= action == 'replace'
@@ -183,6 +194,10 @@ def _stage_of(cluster, change):
         return (0, 0), 'the hosts'
     if kind == 'remove' and name not in cluster.services:
         return (1, 0), f'the removal of {name}'  # first, because a successor may need its ports or its volumes
+    if kind == 'service' and cluster.is_proxy(name) and not change['urgent']:
+        return (3, list(cluster.services).index(name)), f'proxy {name}'  # its new routes may need the new services
+    if kind == 'remove' and cluster.services[name].get('routes') and not cluster.services[name].get('gated'):
+        return (4, list(cluster.services).index(name)), f'the former hosts of {name}'  # once the new ones have traffic
     if kind in ('service', 'members', 'remove'):
         return (2, list(cluster.services).index(name)), f'service {name}'
     return (KINDS.index(kind), 0), {'agent': f'agents {name}', 'apps': 'the apps', 'cleanup': 'the cleanup'}[kind]
@@ -228,14 +243,22 @@ def name_step(step):
     return f"{verb[change['kind']].format(change['name'])} ({list_hosts([c['host'] for c in step])})"
 
 
+def _simplify(detail):
+    for pattern, replacement in (
+            (r'sha256:0{64}', '(to be built)'),  # the placeholder of `herdc deploy --dry-run`
+            (r'sha256:([0-9a-f]{12})[0-9a-f]{52}', r'\1'),
+            (r'\\([ ,])', r'\1'),  # shell quoting
+            (r'remove .* from the loopback', "remove the host's name from the loopback")):
+        detail = re.sub(pattern, replacement, detail)
+    return detail
+
+
 def describe(changes):
     """Formats changes for the user. Identical changes on several hosts are listed once."""
     hosts = {}
     for change in changes:
         if change['kind'] != 'cleanup':
-            details = [re.sub(r'sha256:([0-9a-f]{12})[0-9a-f]{52}', r'\1', line) for line in change['details']]
-            if change['kind'] == 'prepare':
-                details = [re.sub(r'remove .* from the loopback', "remove the host's name from the loopback", line) for line in details]
+            details = map(_simplify, change['details'])
             hosts.setdefault((subject(change), change['action'], tuple(details)), []).append(change['host'])
     lines = []
     for (name, action, details), names in hosts.items():
