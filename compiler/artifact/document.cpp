@@ -82,16 +82,16 @@ class DocumentPrinter {
 
   /// Continues the current line with `value`, and ends the value's last line with `suffix`.
   void json(const Document& value, std::size_t indent, std::string_view suffix) {
-    enter(value);
-    if (has_children(value))
+    const auto outer_origins = origins_.size();
+    if (has_children(value) && !value.on_one_line) {
+      enter(value);
       json_children(value, indent);
-    else if (const auto* text = value.as_string())
-      json::append_quoted(line(), *text);
-    else
-      line() += common_literal(value);
+    } else {
+      json_inline(value);
+    }
     line() += suffix;
     end_line(value);
-    leave(value);
+    origins_.resize(outer_origins);
   }
 
   /// Continues the current line with `value`. If `after_key` is set, the line so far ends with "KEY:";
@@ -112,6 +112,35 @@ class DocumentPrinter {
   Lines finish() && { return std::move(lines_); }
 
  private:
+  /// Appends `value` to the current line, and adds the origins of everything inside it.
+  void json_inline(const Document& value) {
+    enter(value);
+    bool is_first = true;
+    const auto begin_child = [&](char bracket, const Document& child) {
+      line() += std::exchange(is_first, false) ? std::string(1, bracket) : ", ";
+      origins_.push_back(child.span);
+    };
+    if (const auto* text = value.as_string()) {
+      json::append_quoted(line(), *text);
+    } else if (!has_children(value)) {
+      line() += common_literal(value);
+    } else if (const auto* items = value.as_array()) {
+      for (const auto& item : *items) {
+        begin_child('[', item);
+        json_inline(item);
+      }
+      line() += ']';
+    } else {
+      for (const auto& [name, member] : *value.as_object()) {
+        begin_child('{', member);
+        json::append_quoted(line(), name);
+        line() += ": ";
+        json_inline(member);
+      }
+      line() += '}';
+    }
+  }
+
   void json_children(const Document& value, std::size_t indent) {
     const auto* items = value.as_array();
     line() += items != nullptr ? '[' : '{';

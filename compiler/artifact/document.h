@@ -35,6 +35,7 @@ struct Document {
   Span key_span = {};                    ///< the member's name, if the user wrote it
   std::vector<Span> extra_origins = {};  ///< further origins of this value and of everything inside it
   bool is_default = false;               ///< the backend chose the value, and the user may override it
+  bool on_one_line = false;              ///< `print_json` prints it on one line, which has all of its origins
 
   static Document null(Span span) { return {nullptr, span}; }
   static Document boolean(bool value, Span span) { return {value, span}; }

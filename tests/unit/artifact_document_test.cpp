@@ -29,6 +29,18 @@ std::vector<std::vector<std::uint32_t>> origin_offsets(const Artifact& file) {
   return lines;
 }
 
+TEST_CASE("a JSON value on one line has the origins of its members") {
+  auto document = sample_document();
+  const auto expanded = print_json(document).finish("", "", false);
+  document.on_one_line = true;
+  const auto file = print_json(document).finish("", "", false);
+  CHECK(file.bytes == R"({"env": {}, "ports": [{"name": "no", "number": 80}], "user": "www-data"})"
+                      "\n");
+  const auto origins = origin_offsets(file).front();
+  for (const auto& line : origin_offsets(expanded))
+    for (const auto offset : line) CHECK(std::ranges::count(origins, offset) > 0);
+}
+
 TEST_CASE("JSON has sorted keys and the origins of each line") {
   const auto file = print_json(sample_document()).finish("", "", false);
   CHECK(file.bytes == R"({

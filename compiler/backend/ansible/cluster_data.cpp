@@ -53,6 +53,7 @@ class ClusterData {
   Document describe_service(DeclId id) {
     const model::ServiceView service(model_[id]);
     auto result = Document::object(service->span);
+    result.on_one_line = true;  // so that a diff never mixes the fields of two services
     result.extra_origins = graph_.order_origins_for(id);
     result.extra_origins.insert(result.extra_origins.end(), {service.name().span(), service.after().span()});
     result.put("name", Document::string(service->name, service->span));
@@ -64,7 +65,6 @@ class ClusterData {
     for (const auto& [name, value] : service.env())
       for (const auto variant : value.variants())
         if (const auto secret = variant.as<DeclId>()) add_secret(*secret, secret.span(), result);
-    for (auto& route : routes_[id]) append(result, "routes", std::move(route));
     if (const auto update = service.rolling_update())
       result.put("gated", Document::boolean(true, update.span()));
     if (domain::ensemble_of(model_, service))
@@ -85,18 +85,23 @@ class ClusterData {
     root_.object_at("secrets", use).put(name, std::move(*source));
   }
 
-  /// Adds the URLs of a proxy, and records the routes from which a service is drained during an update. A
-  /// route to a leader is left out, because no other server could take its requests.
+  /// Adds the routes of a proxy. `drains` names the service whose hosts are drained during an update. A route
+  /// to a leader has none, because no other server could take its requests.
   void add_routes(model::ProxyView proxy) {
     for (const auto& [domain, route] : proxy.route()) {
-      append(root_, "urls", url_of(proxy, domain, route.key_span()));
       const auto port = route.to();
-      if (!port || route.only() || model_[port->owner].kind != BlockType::service) continue;
       auto entry = Document::object(route.key_span());
-      entry.extra_origins = {port.span(), proxy->span, proxy.name().span()};
+      entry.on_one_line = true;
+      entry.extra_origins = {port.span(), route.only().span(), proxy.name().span()};
       entry.put("proxy", Document::string(proxy->name, proxy->span));
       entry.put("domain", Document::string(domain, route.key_span()));
-      routes_[port->owner].push_back(std::move(entry));
+      entry.put("url", url_of(proxy, domain, route.key_span()));
+      if (port && !route.only())
+        if (const auto service = model::as<model::ServiceView>(model_[port->owner])) {
+          entry.put("drains", Document::string(service->name, service->span));
+          entry.extra_origins.push_back(service.name().span());
+        }
+      append(root_, "routes", std::move(entry));
     }
   }
 
@@ -113,7 +118,6 @@ class ClusterData {
   const graph::DependencyGraph& graph_;
   Span span_;
   Document root_ = Document::object(span_);
-  std::map<DeclId, std::vector<Document>> routes_;  ///< by target service
 };
 
 }  // namespace

@@ -286,7 +286,8 @@ class ActionModule(ActionBase):
         applied = [] if self._task.check_mode else plan.changes
         result = {'hosts': sorted({change['host'] for change in applied}),
                   'stages': list(dict.fromkeys(change['stage'] for change in applied)),
-                  'plan': herd_plan.describe(plan.changes), 'notes': notes + plan.notes, 'urls': self.cluster.urls,
+                  'plan': herd_plan.describe(plan.changes), 'notes': notes + plan.notes,
+                  'urls': [route['url'] for route in self.cluster.routes],
                   'cluster': TREE.name, 'partial': bool(self.words('herd_only')) or self.play_hosts_are_limited()}
         return {**result, 'failed': True, 'msg': '\n'.join(plan.errors)} if plan.errors else result
 
@@ -328,7 +329,7 @@ class ActionModule(ActionBase):
     def drained_servers(self, change):
         """Returns the servers to drain for a change, by the host of their proxy."""
         servers = {}
-        for route in self.cluster.services[change['name']].get('routes', []) if change.get('stops') else []:
+        for route in self.cluster.routes_to(change['name']) if change.get('stops') else []:
             for host in self.cluster.services[route['proxy']]['hosts']:
                 servers.setdefault(host, []).append(f"{route['proxy']}/{route['domain']}/{change['host']}")
         return servers

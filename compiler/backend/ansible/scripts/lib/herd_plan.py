@@ -195,7 +195,7 @@ def _stage_of(cluster, change):
         return (1, 0), f'the removal of {name}'  # first, because a successor may need its ports or its volumes
     if kind == 'service' and cluster.is_proxy(name) and not change['urgent']:
         return (3, list(cluster.services).index(name)), f'proxy {name}'  # its new routes may need the new services
-    if kind == 'remove' and cluster.services[name].get('routes') and not cluster.services[name].get('gated'):
+    if kind == 'remove' and cluster.routes_to(name) and not cluster.services[name].get('gated'):
         return (4, list(cluster.services).index(name)), f'the former hosts of {name}'  # once the new ones have traffic
     if kind in ('service', 'members', 'remove'):
         return (2, list(cluster.services).index(name)), f'service {name}'

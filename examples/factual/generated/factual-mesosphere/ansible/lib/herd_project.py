@@ -26,7 +26,7 @@ class Cluster:
         self.name = data['name']
         self.groups = data['groups']
         self.secrets = data.get('secrets', {})
-        self.urls = data.get('urls', [])
+        self.routes = data.get('routes', [])
         self.services = {service['name']: service for service in data.get('services', [])}  # in start order
         self.owners = json.loads((TREE / 'herd.manifest.json').read_bytes())['files']
         self.manifest = {path: record for files in self.owners.values() for path, record in files.items()}
@@ -36,6 +36,9 @@ class Cluster:
 
     def files_of(self, service):
         return [*self.owners[f'service {service}'], *self.owners.get(f'proxy {service}', ())]
+
+    def routes_to(self, service):
+        return [route for route in self.routes if route.get('drains') == service]
 
     def is_proxy(self, name):
         return f'proxy {name}' in self.owners
