@@ -96,5 +96,6 @@ nav:
           - decisions/language.md
           - decisions/output.md
           - decisions/containers.md
+          - decisions/deployment.md
           - decisions/proxy.md
           - decisions/mesos.md
