@@ -63,8 +63,11 @@ isolate() {
       "${as_root[@]}" kill -KILL "$first" 2>/dev/null || true
     done
     if [[ -n $inner ]]; then wait "$inner" 2>/dev/null || true; fi
-    # Remove the empty cgroups that a killed dockerd leaves behind.
-    find /sys/fs/cgroup -depth -type d -path "*/${work##*/}*" -exec "${as_root[@]}" rmdir {} + 2>/dev/null || true
+    # Remove the cgroups that a killed dockerd or systemd leaves behind. Their processes may still be exiting.
+    for _ in {1..50}; do
+      find /sys/fs/cgroup -depth -type d -path "*/${work##*/}*" -exec "${as_root[@]}" rmdir {} + 2>/dev/null && break
+      sleep 0.2
+    done
     if ((code != 0 && code != 77)) && declare -F keep_logs >/dev/null; then keep_logs "$work"; fi
     if [[ -n ${HERDC_KEEP-} ]]; then
       printf 'kept: %s\n' "$work"
