@@ -47,7 +47,7 @@ def main():
         (directory / "cluster.herd").write_text(SOURCE.format(entries=entries), encoding="utf-8")
         lines = drawn(directory)
         for node in json.loads(graph(directory, "json"))["clusters"][0]["nodes"]:
-            shown = "".join(c if c.isprintable() else "\\u{%x}" % ord(c) for c in node["names"][0])
+            shown = "".join(c if c.isprintable() or c == "\xa0" else "\\u{%x}" % ord(c) for c in node["names"][0])
             if shown not in lines:
                 print(f"{shown!r} is not among {lines}")
                 wrong += 1

@@ -22,7 +22,7 @@ number=0
 while IFS= read -r file; do
   number=$((number + 1))
   cp "$file" "$WORK/all/$number.cfg"
-done < <(find "$WORK/$root/examples" "$root/tests/golden" "$WORK/tree" -path '*/haproxy/*.cfg' | sort)
+done < <(find "$WORK/$root/examples" "$root/tests/golden" "$WORK/tree" -regex '.*/haproxy/[^/]*\.cfg' | sort)
 ((number > 1)) || fail "no configuration was found"
 
 "$here/machine.sh" --name edge1 --address 10.88.0.1/24 --work "$WORK" -- "$here/haproxy/machine.sh" "$WORK"

@@ -249,7 +249,7 @@ test_interrupted_first_start() {
 
 test_left_while_stopped() {
   description="a stopped or paused member is not removed without the gate; a removed one rejoins as new"
-  edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) former_hosts=(ops1)/'
+  edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) former_hosts=(ops1)/; /^ *ops1) /d'
   run old keeper
   "$docker" stop keeper >/dev/null
   inject '[[ $* != run*" leave keeper "* ]] || { echo "ops1 still belongs to it"; exit 3; }'
