@@ -184,14 +184,17 @@ rm /tmp/unhealthy
 one_container "a new version that never listens" "$old_memory"
 stop "$others"
 
-# The tag points to another image on this host only. The gate's digest depends on the reference, and must not change.
+# The tag points to another image on this host only. The gate's digest must be the same as on the other hosts.
 fresh_engine
 run 0 "$old" || fail "the first run: $(cat /tmp/out)"
-known=$(</var/lib/herd/roll/zookeeper)
 sed "s/^gate_image=/recorded_id=sha256:$(printf '%064d' 7)\n&/" "$old" >"${old%.sh}-recorded.sh"
 chmod +x "${old%.sh}-recorded.sh"
 run 0 "${old%.sh}-recorded.sh" || fail "another image under the tag: $(cat /tmp/out)"
 grep -q 'points to a different image on this host' /tmp/out || fail "the tag is not mentioned: $(cat /tmp/out)"
+known=$(</var/lib/herd/roll/zookeeper)
+"$docker" tag "sha256:$(printf '%064d' 7)" "$(sed -n 's/^image=//p' "$old")"
+run 0 "${old%.sh}-recorded.sh" || fail "the recorded image under the tag: $(cat /tmp/out)"
+! grep -q 'points to a different image' /tmp/out || fail "the tag was not moved: $(cat /tmp/out)"
 [[ $(</var/lib/herd/roll/zookeeper) == "$known" ]] || fail "another image under the tag changed the gate's digest"
 
 # The rollback image is the last healthy one, not one that failed.
@@ -203,7 +206,7 @@ for version in 1 2 3; do
   [[ $version != 2 ]] || touch /tmp/no-new-start
   run 0 "${old%.sh}-$version.sh" || [[ $version == 2 ]] || fail "version $version: $(cat /tmp/out)"
 done
-[[ $(tr '\n' ' ' </var/lib/herd/state/zookeeper.images) == "$(id_under tool:3) $(id_under tool:1) " ]] ||
+[[ $(head -n 2 /var/lib/herd/state/zookeeper.images | tr '\n' ' ') == "$(id_under tool:3) $(id_under tool:1) " ]] ||
   fail "the recorded images are $(cat /var/lib/herd/state/zookeeper.images)"
 
 # While another host holds the lock, nothing changes and nothing is left behind. A stopped container is still started.

@@ -13,7 +13,7 @@ export HERDC
 status=0
 cd "$root"
 build_projects "$WORK" examples/*/
-mapfile -t documents < <(find "$WORK/examples" tests/golden/*/*/expected -path '*/marathon/*.json' | LC_ALL=C sort)
+mapfile -t documents < <(find "$WORK/examples" tests/golden/*/*/expected -regex '.*/marathon/[^/]*\.json' | LC_ALL=C sort)
 ((${#documents[@]})) || fail "no app was found"
 for document in "${documents[@]}"; do
   # herdc must format JSON like jq: two spaces, sorted keys and a final newline.
