@@ -88,7 +88,8 @@ class Examples(Case):
     def shell(self, script, status=0):
         """Runs a script and returns its output. A `cd` carries over to the next script."""
         done = subprocess.run(["bash", "-ec", f'herdc() {{ "$HERDC" "$@"; }}\ntrap pwd EXIT\n{script}'],
-                              cwd=self.directory, env={**os.environ, **GIT, "HERDC": str(Path(HERDC).resolve()), "ROOT": str(ROOT)},
+                              cwd=self.directory, env={**os.environ, **GIT, "LC_ALL": "C.UTF-8",
+                                                       "HERDC": str(Path(HERDC).resolve()), "ROOT": str(ROOT)},
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.assertEqual(done.returncode, status, f"{script}\n{done.stdout}")
         *output, directory = done.stdout.splitlines()

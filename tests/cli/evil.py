@@ -122,7 +122,7 @@ def field_blocks(owner, field, text):
 def shown(text):
     """Escapes a string as `--print=model` does."""
     quoted = text.replace("\\", "\\\\").replace('"', '\\"')
-    return re.sub(r"[\x00-\x1f\x7f]", lambda c: "\\u{%x}" % ord(c[0]), quoted)
+    return re.sub(r"[\x00-\x1f\x7f-\x9f\u2028\ufeff]", lambda c: "\\u{%x}" % ord(c[0]), quoted)
 
 
 ROWS = list(evil_rows(ROOT / "tests/integration/evil.tsv"))
