@@ -41,9 +41,7 @@ class Splitter {
       } else if (rest[0] == '|') {
         end_command();
         if (rest.starts_with("|&")) ++at;
-      } else if (rest[0] == '&' && !is_redirection(text, at)) {
-        end_pipeline();
-      } else if (rest[0] == ';') {
+      } else if (rest[0] == ';' || (rest[0] == '&' && !is_redirection(text, at))) {
         end_pipeline();
       } else if (std::string_view("\"'\\(){}[],").find(rest[0]) != std::string_view::npos) {
         end_token();

@@ -34,9 +34,8 @@ bool runs_its_input(const Command& command, std::size_t program) {
       if (word.ends_with('>') || word.ends_with('<')) ++at;
     } else if (word == "-o" || word == "+o") {
       ++at;  // as in `bash -o pipefail`
-    } else if (!shell || !word.starts_with('-')) {
-      return false;
-    } else if (!word.starts_with("--") && word.find('c') != std::string_view::npos) {
+    } else if (!shell || !word.starts_with('-') ||
+               (!word.starts_with("--") && word.find('c') != std::string_view::npos)) {
       return false;
     } else if (!word.starts_with("--") && word.find('s') != std::string_view::npos) {
       return true;

@@ -109,7 +109,7 @@ Result<Blob> read_blob(const ByteStream& contents, Budget& budget) {
 std::size_t footprint(const LayerFiles& files) {
   std::size_t bytes = sizeof files;
   for (const auto* list : {&files.written, &files.removed, &files.session_files})
-    for (const auto& path : *list) bytes += sizeof path + path.size();
+    for (const auto& path : *list) bytes += sizeof(std::string) + path.size();
   return bytes;
 }
 

@@ -259,7 +259,7 @@ std::string usage(Point left, int width, const Box::Usage& usage) {
 
 std::string rows(const Box& box, const ContentArea& in) {
   std::string text;
-  const auto room = static_cast<std::size_t>(in.lines * in.across);
+  const auto room = static_cast<std::size_t>(in.lines) * static_cast<std::size_t>(in.across);
   const bool all = box.rows.size() <= room;
   const auto origin = [&](std::size_t i) {
     const int column = static_cast<int>(i) / in.lines, row = static_cast<int>(i) % in.lines;

@@ -448,7 +448,7 @@ std::string validate_ssh_user(std::string_view text) {
 }
 
 std::string validate_ssh_jump(std::string_view text) {
-  for (auto hop : split(text, ",")) {
+  for (const auto& hop : split(text, ",")) {
     std::string_view rest = hop;
     const auto at = rest.find('@');
     bool valid = at == std::string_view::npos || validate_ssh_user(rest.substr(0, at)).empty();
