@@ -3,6 +3,7 @@
 #
 #   tests/packages.sh build         Install the packages for building herdc
 #   tests/packages.sh build test    Also install the packages for the full test suite
+#   tests/packages.sh boot          Install QEMU, its firmware and the Debian installer, for the network boot tests
 #   tests/packages.sh docs          Install the tools that build the documentation site
 #   tests/packages.sh tidy          Install clang-tidy
 #   tests/packages.sh fuzz          Install Clang and libFuzzer
@@ -42,10 +43,20 @@ test_set=(
   pre-commit                            # the hooks of .pre-commit-hooks.yaml
   ansible-core ansible-lint             # `herdc deploy` and the generated playbooks
   openssh-client                        # the test machines install openssh-server and systemd themselves
+  bind9 bind9-utils bind9-dnsutils      # the consumers of dns/, and dig
+  kea-dhcp4-server udhcpc               # the consumer of dhcp/, and a DHCP client
+  nginx-light                           # serves dns/, dhcp/ and pxe/ from git
+  fdisk e2fsprogs cpio                  # disk images for the installer's decision about disks
 )
 
+# Virtual machines that boot from the network. About 500 MB, so only the tests that need them install them.
+boot_set=(qemu-system-x86 qemu-utils ovmf ipxe ipxe-qemu tftpd-hpa debian-installer-12-netboot-amd64)
+
 # Units that installing these packages would enable.
-units=(haproxy.service postgresql.service docker.service docker.socket containerd.service docker-registry.service)
+units=(
+  haproxy.service postgresql.service docker.service docker.socket containerd.service docker-registry.service
+  named.service named-resolvconf.service kea-dhcp4-server.service nginx.service
+)
 
 fail() {
   printf 'packages: %s\n' "$*" >&2
@@ -57,11 +68,12 @@ wanted() {
   for set in "$@"; do
     case $set in
       build) printf '%s\n' "${build_set[@]}" ;;
+      boot) printf '%s\n' "${boot_set[@]}" ;;
       docs) printf '%s\n' mkdocs mkdocs-material ;;
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
       tidy) printf '%s\n' clang-tidy-22 ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "unknown package set '$set'; expected build, test, docs, tidy or fuzz" ;;
+      *) fail "unknown package set '$set'; expected build, test, boot, docs, tidy or fuzz" ;;
     esac
   done
 }
@@ -106,7 +118,7 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "a package set is required: build, test, docs, tidy or fuzz"
+  (($# > 0)) || fail "a package set is required: build, test, boot, docs, tidy or fuzz"
   local list name
   local -a missing=()
   list=$(wanted "$@")
