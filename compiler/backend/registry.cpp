@@ -7,10 +7,13 @@
 
 #include "compiler/backend/ansible/backend.h"
 #include "compiler/backend/chronos/backend.h"
+#include "compiler/backend/dhcp/backend.h"
+#include "compiler/backend/dns/backend.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/mesos/backend.h"
+#include "compiler/backend/pxe/backend.h"
 #include "compiler/backend/runbook/backend.h"
 #include "compiler/base/assert.h"
 
@@ -18,8 +21,8 @@ namespace herdc::backend {
 namespace {
 
 constexpr std::array registered = {
-    docker::backend,  mesos::backend,   marathon::backend, chronos::backend,
-    haproxy::backend, runbook::backend, ansible::backend,
+    docker::backend, mesos::backend, marathon::backend, chronos::backend, haproxy::backend,
+    dns::backend,    dhcp::backend,  pxe::backend,      runbook::backend, ansible::backend,
 };
 
 /// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.

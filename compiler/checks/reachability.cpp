@@ -224,7 +224,7 @@ void check_links(const Model& model, DiagnosticSink& sink) {
 /// Docker forwards published ports past the INPUT chain, so a firewall such as ufw does not protect them.
 void check_public_ports(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
-    if (model.proxies.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
+    if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
     for (const auto& [name, port] : service.ports()) {
       if (domain::is_private(port) || port.allow_from()) continue;
       for (const auto host : service.on()) {

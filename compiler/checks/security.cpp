@@ -216,7 +216,7 @@ void check_host_networking(const Model& model, DiagnosticSink& sink) {
 /// On a host with a second interface, 0.0.0.0 may expose the port to the internet.
 void check_wildcard_addresses(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
-    if (model.proxies.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
+    if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
     for (const auto& [name, port] : service.ports())
       if (const auto address = port.address().uniform(); address == "0.0.0.0" && !port.allow_from())
         sink.report(catalog::wildcard_address, address.span(), name, service->path)

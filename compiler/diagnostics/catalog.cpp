@@ -6,10 +6,14 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_audit.h"
 #include "compiler/diagnostics/catalog_chronos.h"
+#include "compiler/diagnostics/catalog_dhcp.h"
+#include "compiler/diagnostics/catalog_dns.h"
 #include "compiler/diagnostics/catalog_haproxy.h"
 #include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/diagnostics/catalog_mesos.h"
+#include "compiler/diagnostics/catalog_network.h"
 #include "compiler/diagnostics/catalog_plan.h"
+#include "compiler/diagnostics/catalog_pxe.h"
 #include "compiler/diagnostics/catalog_rules.h"
 
 namespace herdc::diagnostics {

@@ -96,8 +96,8 @@ std::vector<Span> cluster_network_origins(const Model& model, ServiceView servic
   for (const auto& [name, port] : service.ports())
     if (is_private(port)) return {port.publish().span(), port.span()};
   const auto id = model.id_of(service);
-  if (const auto proxy = model.proxies.find(id); proxy != model.proxies.end())
-    for (const auto& [domain, route] : model::ProxyView(model[proxy->second]).route())
+  if (const auto proxy = model.runners.find(id); proxy != model.runners.end())
+    for (const auto& [domain, route] : model::as<model::ProxyView>(model[proxy->second]).route())
       for (const auto port : ports_of(route))
         if (is_private(port)) return {port.span(), port.publish().span(), route.span()};
   for (const auto& link : links_of(model, service))

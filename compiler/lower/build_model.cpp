@@ -82,9 +82,9 @@ void check_emitted_name(Evaluator& ev, const Model& model, DeclId id) {
                      with_article(schema::info(declaration.kind).name), problem);
 }
 
-/// Returns the kind whose namespace `kind` shares: proxies and jobs run as services, and agents are machines.
+/// Returns the kind whose namespace `kind` shares: jobs and servers run as services, and agents are machines.
 BlockType namespace_of(BlockType kind) {
-  if (kind == BlockType::proxy || kind == BlockType::job) return BlockType::service;
+  if (schema::has_runner(kind) || kind == BlockType::job) return BlockType::service;
   return kind == BlockType::slaves ? BlockType::machines : kind;
 }
 

@@ -104,9 +104,10 @@ class EdgeBuilder {
     namespace field = schema::field;
     const auto source = model_[from].kind, target = model_[read.target].kind;
     if (target == BlockType::cluster) return std::nullopt;
-    const bool names_image = id == field::service::image || id == field::image::base ||
-                             id == field::job::image || id == field::app::image ||
-                             id == field::proxy::image || id == field::service::rolling_update;
+    const bool names_image =
+        id == field::service::image || id == field::image::base || id == field::job::image ||
+        id == field::app::image || id == field::proxy::image || id == field::dns::image ||
+        id == field::dhcp::image || id == field::pxe::image || id == field::service::rolling_update;
     if (names_image && (target == BlockType::image || target == BlockType::base)) return EdgeKind::builds;
     if (target == BlockType::volume) return EdgeKind::mounts;
     if (id == field::proxy::route && target != BlockType::secret) return EdgeKind::routes;

@@ -36,7 +36,7 @@ std::vector<DeclId> match_declarations(std::string_view query, const Model& mode
   std::size_t length = 0;
   for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
     const auto& name = model[id].*key;
-    if (model.proxies.contains(id)) continue;  // The service of a proxy has no source.
+    if (model.runners.contains(id)) continue;  // A generated service has no source.
     if (name.size() < length || !(query.starts_with(name + '.') || query.starts_with(name + '['))) continue;
     if (name.size() > length) best.clear();
     best.push_back(id);

@@ -18,6 +18,8 @@ struct Host {
   std::string mac;   ///< Empty if not set.
   DeclId machines;
   Span span;
+  /// The values that the inventory gives for this host, by the name of a field of its group.
+  std::map<std::string, Value> fields = {};
 };
 
 /// One field of a declaration.
@@ -112,11 +114,13 @@ struct SourceContext {
 /// Generated configuration files that a container reads from a host directory. The service's script installs
 /// them and reloads the process instead of replacing the container.
 struct Configuration {
-  std::vector<std::string> files;     ///< Paths in the generated directory: "haproxy/edge.cfg".
-  std::string directory;              ///< The directory in the container that holds the files.
-  std::vector<std::string> validate;  ///< Runs in the image; exits with 0 if the files are valid.
-  std::vector<std::string> verify;    ///< Runs after the reload; exits with 0 if it took effect.
-  std::string reload;                 ///< The signal that triggers a reload: "SIGUSR2".
+  std::vector<std::string> files;       ///< Paths in the generated directory: "haproxy/edge.cfg".
+  std::string directory;                ///< The directory in the container that holds the files.
+  std::vector<std::string> validate;    ///< Runs in the image; exits with 0 if the files are valid.
+  std::vector<std::string> verify;      ///< Runs after the reload; exits with 0 if it took effect.
+  std::string reload;                   ///< The signal that triggers a reload: "SIGUSR2".
+  Span span = {};                       ///< The source of the configuration as a whole.
+  std::vector<Span> file_origins = {};  ///< The values that decide which files exist.
 };
 
 /// The `host.ordinal` of each host of a service, by host name.
@@ -162,6 +166,8 @@ struct ImagePins {
   std::map<std::string, std::string> digests;  ///< By "REPOSITORY:TAG".
   Verdicts verdicts;
   std::map<std::string, DebPin> debs = {};  ///< By `image::ThirdPartyPackage::key`.
+  /// The files of operating system installers, by "DISTRIBUTION/FILE", such as "debian-12/linux".
+  std::map<std::string, DebPin> installers = {};
 };
 
 /// The evaluated program for one cluster, which is the input of checks and backends.
@@ -180,8 +186,9 @@ struct Model {
   std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.
   std::map<std::string, Build> builds;               ///< By image name.
   std::map<std::string, std::int64_t> rebuilds;      ///< The number of requested rebuilds, by image name.
-  std::map<DeclId, DeclId> proxies;                  ///< Maps the service that runs a proxy to the proxy.
-  std::map<DeclId, Configuration> configurations;    ///< By service.
+  std::map<DeclId, DeclId>
+      runners;  ///< Maps a generated service to the `proxy`, `dns`, `dhcp` or `pxe` that it runs.
+  std::map<DeclId, Configuration> configurations;  ///< By service.
   /// The jobs as declared. `expand_jobs` has replaced each of them in `declarations` with a service.
   std::map<DeclId, Declaration> jobs;
   /// The context of each image whose Dockerfile is not in the standard library.

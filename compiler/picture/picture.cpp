@@ -20,8 +20,8 @@ using model::Model;
 using schema::BlockType;
 
 constexpr auto max_amount = std::numeric_limits<std::int64_t>::max();
-constexpr std::array running_kinds = {BlockType::proxy, BlockType::service, BlockType::app, BlockType::job,
-                                      BlockType::slaves};
+constexpr std::array running_kinds = {BlockType::proxy,  BlockType::service, BlockType::app,  BlockType::job,
+                                      BlockType::slaves, BlockType::dns,     BlockType::dhcp, BlockType::pxe};
 constexpr std::array static_kinds = {BlockType::image, BlockType::base, BlockType::volume, BlockType::secret};
 
 template <std::size_t N>
@@ -44,8 +44,8 @@ struct PictureBuilder {
   std::map<DeclId, std::size_t> nodes;
 
   DeclId shown(DeclId id) const {
-    const auto proxy = model.proxies.find(id);
-    return proxy == model.proxies.end() ? id : proxy->second;
+    const auto proxy = model.runners.find(id);
+    return proxy == model.runners.end() ? id : proxy->second;
   }
 
   bool is_shown(DeclId id) const {
@@ -135,7 +135,7 @@ void add_servers(PictureBuilder& builder) {
 /// a proxy are created after its edges are collected.
 std::vector<model::Edge> edges_of_proxies(const Model& model) {
   std::vector<model::Edge> edges;
-  for (const auto& [service, proxy] : model.proxies) {
+  for (const auto& [service, proxy] : model.runners) {
     for (const auto id : model.of_kind(BlockType::service))
       if (model[id].path == model[proxy].path + "-address")
         edges.push_back({id, proxy, model::EdgeKind::routes, model[id].span});

@@ -111,9 +111,10 @@ struct DeclarationVersion {
 
 std::vector<Explainer::Reason> Explainer::explain_by_layers(const Step& step, const Location& at) const {
   if (step.kind == nullptr || step.kind->declared_by.empty() || !at.span.known()) return {};
-  const bool is_proxy = step.kind->represents(schema::BlockType::service) &&
-                        domain::find_by_name(after_.model, schema::BlockType::proxy, step.name) != nullptr;
-  const auto type = is_proxy ? schema::BlockType::proxy : step.kind->declared_by.front();
+  auto type = step.kind->declared_by.front();
+  if (step.kind->represents(schema::BlockType::service))
+    for (const auto& [service, block] : after_.model.runners)
+      if (after_.model[block].name == step.name) type = after_.model[block].kind;
   const auto* before = domain::find_by_name(before_.model, type, step.name);
   const auto* after = domain::find_by_name(after_.model, type, step.name);
   if (before == nullptr || after == nullptr) return {};

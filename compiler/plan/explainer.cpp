@@ -334,12 +334,8 @@ const Explainer::Reason& Explainer::reason_of(const Revision& revision, Span cau
 }
 
 Span hosts_span(const model::Declaration& declaration) {
-  namespace field = schema::field;
-  const auto kind = declaration.kind;
-  return model::field_span(declaration, kind == schema::BlockType::machines ? field::machines::hosts
-                                        : kind == schema::BlockType::slaves ? field::slaves::hosts
-                                        : kind == schema::BlockType::proxy  ? field::proxy::on
-                                                                            : field::service::on);
+  return model::field_span(declaration,
+                           schema::hosts_field(declaration.kind).value_or(schema::field::service::on));
 }
 
 /// Joins the first few distinct reasons and counts the rest.

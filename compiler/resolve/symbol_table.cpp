@@ -56,7 +56,8 @@ bool copy_would_conflict(const NameEntry& entry) {
   using schema::BlockType;
   constexpr std::array kinds = {BlockType::service,  BlockType::app,    BlockType::proxy,
                                 BlockType::machines, BlockType::slaves, BlockType::cluster,
-                                BlockType::policy,   BlockType::job};
+                                BlockType::policy,   BlockType::job,    BlockType::network,
+                                BlockType::dns,      BlockType::dhcp,   BlockType::pxe};
   return entry.kind == NameEntry::Kind::declaration &&
          std::find(kinds.begin(), kinds.end(), entry.block_decl->kind) != kinds.end();
 }

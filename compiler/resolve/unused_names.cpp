@@ -15,7 +15,7 @@ using schema::BlockType;
 
 bool is_workload(const BlockDecl& block_decl) {
   return block_decl.kind == BlockType::service || block_decl.kind == BlockType::app ||
-         block_decl.kind == BlockType::proxy || block_decl.kind == BlockType::job;
+         schema::has_runner(block_decl.kind) || block_decl.kind == BlockType::job;
 }
 
 /// A user-supplied Dockerfile can refer to any image in FROM, so none can be called unused.

@@ -271,9 +271,14 @@ bool defines_hosts(BlockType kind) {
   return kind == BlockType::machines || kind == BlockType::slaves;
 }
 
+bool has_runner(BlockType kind) {
+  return kind == BlockType::proxy || kind == BlockType::dns || kind == BlockType::dhcp ||
+         kind == BlockType::pxe;
+}
+
 std::optional<FieldId> hosts_field(BlockType kind) {
   if (defines_hosts(kind)) return find_field(kind, "hosts");
-  const bool runs_on_hosts = kind == BlockType::service || kind == BlockType::job || kind == BlockType::proxy;
+  const bool runs_on_hosts = kind == BlockType::service || kind == BlockType::job || has_runner(kind);
   return runs_on_hosts ? find_field(kind, "on") : std::nullopt;
 }
 

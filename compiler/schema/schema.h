@@ -175,6 +175,9 @@ std::optional<FieldId> find_field(BlockType owner, std::string_view name);
 /// Returns the field that lists the hosts of a kind: `hosts` for machines and agents, `on` for services, jobs
 /// and proxies. Other kinds have none.
 std::optional<FieldId> hosts_field(BlockType kind);
+/// Returns whether a backend generates a service that runs blocks of `kind`: `proxy`, `dns`, `dhcp` and
+/// `pxe`.
+bool has_runner(BlockType kind);
 /// Returns whether declarations of this kind introduce hosts.
 bool defines_hosts(BlockType kind);
 /// Returns whether `type` is a reference that may be a `base`. Such a type also accepts an image reference.

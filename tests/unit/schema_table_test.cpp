@@ -61,7 +61,7 @@ TEST_CASE("kinds and records") {
 }
 
 TEST_CASE("a reserved keyword is not a kind") {
-  for (const auto* word : {"dhcp"}) {
+  for (const auto* word : {"kubernetes"}) {
     CHECK(find_reserved(word));
     CHECK_FALSE(find_kind(word));
   }

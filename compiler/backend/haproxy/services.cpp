@@ -157,7 +157,9 @@ model::Configuration proxy_configuration(const Model& model, ProxyView proxy) {
           std::string(proxy_config_directory),
           {program, "check"},
           {program, "check", "--running"},
-          std::string(proxy_reload_signal)};
+          std::string(proxy_reload_signal),
+          proxy.route().span(),
+          {proxy.tls().span(), proxy.marathon_credentials().span()}};
 }
 
 // The service that holds the virtual IP
@@ -220,7 +222,7 @@ void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
   const auto volume = model.declarations.push(state_volume(declaration));
   const DeclId runner{volume.index + 1};
   model.declarations.push(proxy_service(model, proxy, runner, volume, provenance));
-  model.proxies[runner] = id;
+  model.runners[runner] = id;
   model.configurations[runner] = proxy_configuration(model, proxy);
   for (auto& edge : model.edges)
     if (edge.from == id && edge.kind != model::EdgeKind::routes) edge.from = runner;

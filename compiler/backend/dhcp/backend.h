@@ -1,0 +1,35 @@
+#pragma once
+
+#include <array>
+
+#include "compiler/backend/registry.h"
+
+namespace herdc::dhcp {
+
+/// Adds the service that runs the `dhcp` block to `model`, which may have errors.
+void add_service(model::Model& model, ProvenanceGraph* provenance);
+
+/// Adds `dhcp/` to `tree` if the cluster has a `dhcp` block.
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+
+inline constexpr std::array honoured_fields = {
+    schema::field::dhcp::name,         schema::field::dhcp::on,
+    schema::field::dhcp::image,        schema::field::dhcp::memory,
+    schema::field::dhcp::cpus,         schema::field::dhcp::source,
+    schema::field::dhcp::refresh,      schema::field::dhcp::log,
+    schema::field::dhcp::docker_flags, schema::field::dhcp::lease_time,
+    schema::field::dhcp::kea,          schema::field::network::gateway,
+    schema::field::network::dynamic,   schema::field::network::upstream_dns,
+    schema::field::network::ntp,       schema::field::network::kea,
+};
+
+inline constexpr backend::Backend backend = {
+    .name = "dhcp",
+    .summary = "Kea configuration",
+    .honours = honoured_fields,
+    .emit = &emit,
+    .claims = &backend::claims_all<schema::BlockType::dhcp>,
+    .expand = &add_service,
+};
+
+}  // namespace herdc::dhcp

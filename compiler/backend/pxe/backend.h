@@ -1,0 +1,49 @@
+#pragma once
+
+#include <array>
+
+#include "compiler/backend/registry.h"
+
+namespace herdc::pxe {
+
+/// Adds the service that runs the `pxe` block to `model`, which may have errors.
+void add_service(model::Model& model, ProvenanceGraph* provenance);
+
+/// Adds `pxe/` to `tree` if the cluster has a `pxe` block.
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+
+inline constexpr std::array honoured_fields = {
+    schema::field::pxe::name,
+    schema::field::pxe::on,
+    schema::field::pxe::image,
+    schema::field::pxe::memory,
+    schema::field::pxe::cpus,
+    schema::field::pxe::source,
+    schema::field::pxe::refresh,
+    schema::field::pxe::log,
+    schema::field::pxe::docker_flags,
+    schema::field::pxe::port,
+    schema::field::machines::distribution,
+    schema::field::machines::firmware,
+    schema::field::machines::disk,
+    schema::field::machines::ssh_keys,
+    schema::field::machines::install_generation,
+    schema::field::machines::installer,
+    schema::field::slaves::distribution,
+    schema::field::slaves::firmware,
+    schema::field::slaves::disk,
+    schema::field::slaves::ssh_keys,
+    schema::field::slaves::install_generation,
+    schema::field::slaves::installer,
+};
+
+inline constexpr backend::Backend backend = {
+    .name = "pxe",
+    .summary = "iPXE scripts and the answer files of installers",
+    .honours = honoured_fields,
+    .emit = &emit,
+    .claims = &backend::claims_all<schema::BlockType::pxe>,
+    .expand = &add_service,
+};
+
+}  // namespace herdc::pxe
