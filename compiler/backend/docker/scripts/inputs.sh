@@ -32,7 +32,7 @@ each_input() {
   for file in "${config_files[@]}"; do
     case $file in
       core/*) name=${file#core/*/} ;;
-      *) name=${file##*/} ;;
+      *) name=${file#*/} ;;
     esac
     printf '%s\0' config "${name#'{host}/'}" "$tree/${file/'{host}'/$host}"
   done
