@@ -156,7 +156,7 @@ struct ExprVisitor {
     const bool by_path = ev.instances().clusters().size() > 1;
     model::Map found;
     for (const auto id : finished->of_kind(*kind))
-      if (!finished->proxies.contains(id))
+      if (!finished->runners.contains(id))
         found[by_path ? ev.instance(id).path : (*finished)[id].name] = Value{id, span};
     return make_container(std::move(found));
   }
