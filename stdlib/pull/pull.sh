@@ -344,7 +344,7 @@ verify() {
   done
   [[ $result == "$digest accepted"* ]] || die "the delivered configuration was ${result#"$digest "}"
   if is_pulled && ! checksums "$PULL_DELIVERED" | cmp -s - "$store/good/sums"; then
-    echo "note: $folder/ differs from $(describe "$(good_revision)"), which stays active; commit and push the generated directory to apply it"
+    echo "manual step: commit and push the generated directory to apply $folder/; $(describe "$(good_revision)") differs from it and stays active"
   fi
 }
 

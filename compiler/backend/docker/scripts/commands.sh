@@ -135,6 +135,7 @@ finish() {
   [[ -z $stopped_old ]] || remove_previous
   commit_network
   leave_gate works || return "$?"
+  [[ $action == keep ]] || show_manual_steps
 }
 
 remove_previous() {

@@ -342,6 +342,15 @@ verify_reload() {
   fi
 }
 
+# Logs the manual steps that the verification command prints, as a server does that pulls other files than these from git.
+show_manual_steps() {
+  local line
+  ((${#config_verify[@]} > 0)) || return 0
+  while IFS= read -r line; do
+    [[ $line != 'manual step: '* ]] || log "$line"
+  done < <(docker exec "$service" "${config_verify[@]}" 2>/dev/null </dev/null)
+}
+
 stays_running() {
   local before after format='{{.State.StartedAt}} {{.State.Running}}'
   before=$(docker container inspect --format "$format" "$service")
