@@ -70,6 +70,9 @@ set_link() { ln -sfn -- "$1" "$2.new" && mv -T -- "$2.new" "$2"; }
 
 good_revision() { cat "$store/good/revision" 2>/dev/null || true; }
 
+# equals_good DIR: tests whether DIR has exactly the original files of the last good version.
+equals_good() { [[ $(checksums "$1") == "$(<"$store/good/sums")" ]]; }
+
 is_pulled() { ((${#urls[@]} > 0)) && [[ -s $store/good/revision ]]; }
 
 remove_unused_versions() {
@@ -86,7 +89,7 @@ reason=''
 # previous version active. Files that the daemon already serves are not reloaded.
 activate() {
   local version status=0
-  if [[ -n $daemon ]] && checksums "$1" | cmp -s - "$store/good/sums"; then
+  if [[ -n $daemon ]] && equals_good "$1"; then
     printf '%s' "$2" >"$store/revision.new" && mv -T "$store/revision.new" "$store/good/revision"
     return
   fi
@@ -288,7 +291,7 @@ activate_first_version() {
   if is_pulled; then
     revision=$(good_revision)
     reason='  | its files are damaged'
-    if checksums "$store/good/original" | cmp -s - "$store/good/sums" && activate "$store/good/original" "$revision"; then
+    if equals_good "$store/good/original" && activate "$store/good/original" "$revision"; then
       log "serving $(describe "$revision") from the volume"
     else
       log "rejected $(describe "$revision") from the volume:"$'\n'"$reason"
@@ -343,7 +346,7 @@ verify() {
     sleep 0.1
   done
   [[ $result == "$digest accepted"* ]] || die "the delivered configuration was ${result#"$digest "}"
-  if is_pulled && ! checksums "$PULL_DELIVERED" | cmp -s - "$store/good/sums"; then
+  if is_pulled && ! equals_good "$PULL_DELIVERED"; then
     echo "manual step: commit and push the generated directory to apply $folder/; $(describe "$(good_revision)") differs from it and stays active"
   fi
 }

@@ -26,7 +26,7 @@ boot() { # HOST
   cp -a "$data" "$WORK/$1/docker"
   start "$1" "$here/machine.sh" --name "$1" --address "10.78.0.${1#ops}/24" --switch "$switch" --work "$WORK/$1" \
     --bind "$WORK/$1/docker:/var/lib/docker" --bind "$WORK/shared:$WORK/shared" -- \
-    bash -c 'dockerd --exec-root /run/docker-exec --cgroup-parent "$0" & wait' "/${WORK##*/}"
+    bash -c "dockerd --exec-root /run/docker-exec --cgroup-parent /${WORK##*/} & wait"
   wait_for 20 "host $1" pgrep -P "$started"
   machine[$1]=$(pgrep -P "$started")
   wait_for 120 "dockerd on $1" on "$1" docker version
