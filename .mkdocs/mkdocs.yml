@@ -80,6 +80,7 @@ nav:
       - reference/ansible.md
       - reference/proxy.md
       - reference/routes.md
+      - reference/dns.md
       - reference/mesos.md
   - Diagnostics: diagnostics/README.md
   - Concepts:

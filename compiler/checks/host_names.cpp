@@ -13,6 +13,7 @@
 #include "compiler/domain/links.h"
 #include "compiler/domain/mentions.h"
 #include "compiler/domain/ports.h"
+#include "compiler/domain/servers.h"
 
 namespace herdc::checks {
 namespace {
@@ -126,6 +127,10 @@ class HostNameCheck {
                                           : "it is a service name, not a host name";
     auto& finding = sink_.report(catalog::unresolvable_name, setting.span, target->name, reason)
                         .with_note(target->span, fmt::format("`{}` is declared here", target->name));
+    // Containers have no search domain that herdc controls, so only the qualified name is reliable.
+    const auto zone = model::ClusterView(model_[model_.cluster]).domain();
+    if (zone && !target.is_app() && domain::server_block<model::DnsView>(model_))
+      finding.with_hint(fmt::format("the cluster's DNS servers resolve `{}.{}`", target->name, *zone));
     if (!can_link) {
       finding.with_hint(address_hint(target, setting.text));
       return;

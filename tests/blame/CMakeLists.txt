@@ -9,7 +9,8 @@ foreach(input IN LISTS examples)
   set_tests_properties(blame/${example} PROPERTIES LABELS blame)
 endforeach()
 # Golden cases that cover features which no example uses.
-foreach(case haproxy/forms haproxy/options haproxy/routing haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
+foreach(case dns/zones
+             haproxy/forms haproxy/options haproxy/routing haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
              marathon/several marathon/typed mesos/agents mesos/clusterd services/network services/options services/start-order
              services/config services/jobs stdlib/databases)
   add_test(NAME blame/${case} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/artifact/lines.h"
+#include "compiler/backend/dns/raw_lines.h"
+
+namespace herdc::dns {
+
+/// A zone that the servers load.
+struct ZoneFile {
+  std::string name;
+  std::vector<Span> origins;  ///< The values that the name and the existence of the zone depend on.
+
+  /// Returns the path in dns/. stdlib/bind/hook.sh derives the name of the zone from it.
+  std::string path() const { return "zones/db." + name; }
+};
+
+/// Returns named.conf, which is identical on all servers. Reports a forwarder that is one of the servers.
+artifact::Lines named_conf(const model::Model& model, model::DnsView block,
+                           const std::vector<ZoneFile>& zones, const RawLines& raw, DiagnosticSink& sink);
+
+}  // namespace herdc::dns

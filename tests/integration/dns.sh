@@ -1,0 +1,124 @@
+#!/usr/bin/env bash
+# Runs the scripts of std.bind and the real BIND on generated zones, with one network namespace for each server, and
+# queries them with dig.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+require_herdc
+require named named-checkconf dig ip ss setpriv
+isolate "$@"
+[[ ${1-} == inside ]] || exec unshare --net "$0" inside
+
+cd "$WORK"
+mount -t tmpfs none /run
+ip link set lo up
+ip link add lan type bridge
+ip link set lan up
+ip route add default dev lan
+# Clients in the cluster's networks, the forwarder, a container and two strangers.
+for address in 10.53.1.200 10.0.0.250 192.0.2.53 172.17.0.2 172.20.0.2 198.51.100.7; do ip address add "$address/32" dev lan; done
+
+# server NAME ADDRESS FOLDER: starts a server on a host of its own, and sets $started.
+server() {
+  ip netns add "$1"
+  ip link add "to-$1" master lan up type veth peer eth0 netns "$1"
+  ip -n "$1" -batch - <<<"link set lo up
+    link set eth0 up
+    address add $2/32 dev eth0
+    route add default dev eth0"
+  mkdir -m 0700 "$1"
+  start "$1" on "$@" run
+}
+on() { # NAME ADDRESS FOLDER COMMAND
+  exec nsenter "--net=/run/netns/$1" env PULL_FOLDER=dns "PULL_HOOK=$root/stdlib/bind/hook.sh" "PULL_STATE=$WORK/$1" \
+    "HOST_ADDRESS=$2" "PULL_DELIVERED=$3" "$root/stdlib/pull/pull.sh" "$4"
+}
+is_healthy() { (on "$@" health); }
+
+ask() { dig -r "@$server" +time=2 +tries=2 "$@"; }
+status() { ask "$@" | sed -n 's/.* status: \([A-Z]*\),.*/\1/p'; }
+expect() { [[ $1 == "$2" ]] || fail "$3: got '$1', expected '$2'"; }
+# answers QUERY DATA: the sorted answer must be DATA, separated by commas.
+answers() { expect "$(ask +short -f - <<<"$1" | sort | paste -sd ,)" "$2" "$1"; }
+serial() { ask +short "$1" SOA | cut -d ' ' -f 3; }
+
+build() { "$HERDC" build "$1/cluster.herd" >build.out 2>&1 || fail "$1: $(cat build.out)"; }
+mkdir names
+cp "$root"/tests/golden/dns/zones/{cluster.herd,herd.lock} names/
+build names
+cp -r names/generated/names/dns delivered
+
+mkdir upstream
+cat >upstream/named.conf <<CONFIG
+options { directory "$WORK/upstream"; listen-on { 192.0.2.53; }; listen-on-v6 { none; }; recursion no; };
+controls { };
+zone "." { type primary; file "root"; };
+CONFIG
+cat >upstream/root <<'ZONE'
+. 60 SOA ns. hostmaster. 1 60 60 60 60
+. 60 NS ns.
+ns. 60 A 192.0.2.53
+example.org. 60 A 192.0.2.80
+99.0.54.10.in-addr.arpa. 60 PTR neighbor.example.net.
+ZONE
+start upstream named -g -n 1 -c upstream/named.conf
+
+server=10.53.0.1
+ops1=(ops1 "$server" "$WORK/delivered")
+server "${ops1[@]}"
+pull=$started
+ip -n ops1 address add 172.17.0.1/16 dev eth0
+wait_for 20 "named" is_healthy "${ops1[@]}"
+
+log "every name, forward and reverse"
+d=lab.example.com
+while read -r name address; do
+  answers "$name A" "$address"
+  answers "-x $address" "$name."
+done <<NAMES
+ops1.$d 10.53.0.1
+ops2.$d 10.53.0.2
+db.$d 10.53.1.1
+gate1.$d 10.54.0.1
+gate2.$d 10.54.0.2
+edge.$d 10.54.0.9
+NAMES
+answers "-x 10.53.1.2" nas.example.net.
+answers "bind.$d A" 10.53.0.1,10.53.0.2
+for name in "$d" "wiki.$d" "any.pages.$d"; do answers "$name A" 10.54.0.9; done
+answers "_http._tcp.wiki.$d SRV" "0 0 8080 ops1.$d.,0 0 8080 ops2.$d."
+answers "_sql._tcp.db.$d SRV" "0 0 15432 db.$d.,0 0 15432 nas.example.net."
+answers "_stats._udp.db.$d SRV" "0 0 8125 db.$d.,0 0 8125 nas.example.net."
+for name in _admin._tcp.db _console._tcp.db edge-address; do expect "$(status "$name.$d" ANY)" NXDOMAIN "$name"; done
+answers "$d MX" "10 mx.example.net.,5 mail.$d."
+answers "$d CAA" '0 issue "letsencrypt.org"'
+answers "mail.$d AAAA" 2001:db8::25
+answers "docs.$d A" "10.54.0.9,wiki.$d."
+answers "_ldap._tcp.$d SRV" "1 2 389 ops1.$d."
+expect "$(ask +noall +answer "mail.$d" "db.$d" | awk '{ print $2 }' | paste -sd ,)" 30,120 "TTLs"
+
+log "recursion for the cluster and local containers only, and no transfers"
+wait_for 20 "the forwarder" dig -r @192.0.2.53 . SOA
+answers "-b 10.53.1.200 example.org A" 192.0.2.80 # although a route has this name
+answers "-b 10.53.1.200 -x 10.54.0.99" neighbor.example.net.
+answers "-b 172.17.0.2 example.org A" 192.0.2.80
+for client in 198.51.100.7 172.20.0.2; do expect "$(status -b "$client" example.org)" REFUSED "recursion for $client"; done
+[[ $(ask -b 10.53.1.200 "$d" AXFR) == *'Transfer failed'* ]] || fail "the zone was transferred"
+expect "$(nsenter --net=/run/netns/ops1 ss -Hlntu | awk '{ print $5 }' | sort -u)" "$server:53" "listening sockets"
+expect "$(ps -o user= -p "$(<ops1/named.pid)")" bind "the user of named"
+
+log "only a changed zone gets a new serial, and an invalid one changes nothing"
+deliver() { rm ops1/pull/handled && kill -HUP "$pull" && (on "${ops1[@]}" verify); }
+forward=$(serial "$d") reverse=$(serial 0.53.10.in-addr.arpa)
+((forward > 1 && reverse > 1)) || fail "the committed serial is served"
+echo 'new A 192.0.2.1' >>"delivered/zones/db.$d"
+deliver
+answers "new.$d A" 192.0.2.1
+(($(serial "$d") > forward)) || fail "the serial did not grow"
+expect "$(serial 0.53.10.in-addr.arpa)" "$reverse" "the serial of an unchanged zone"
+echo 'bad_name A 192.0.2.2' >>"delivered/zones/db.$d"
+! deliver 2>verify.out || fail "an invalid zone was accepted"
+grep -q 'bad owner name' ops1.log || fail "the log lacks the reason: $(cat verify.out)"
+answers "new.$d A" 192.0.2.1
+log passed

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# Runs on the virtual host of dns_engine.sh.
+set -euo pipefail
+
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+WORK=$1
+# shellcheck source=tests/integration/lib.sh
+source "$here/lib.sh"
+trap 'exit 143' TERM
+
+# run STATUS VARIANT TEXT: runs the server's script, which must exit with STATUS and print TEXT.
+run() {
+  local code=0
+  "$WORK/$2/core/bind.sh" >"$WORK/script.log" 2>&1 || code=$?
+  sed 's/^/          | /' "$WORK/script.log"
+  [[ $code == "$1" ]] || fail "exit status $code, expected $1"
+  grep -q -- "$3" "$WORK/script.log" || fail "the output lacks: $3"
+}
+container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' bind; }
+mail_is() { [[ $(dig -r @10.78.0.7 +short mail.test.example.com) == "$1" ]] || fail "mail is not $1"; }
+
+start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
+dockerd=$started
+trap 'stop "$dockerd"' EXIT
+wait_for 60 "dockerd on the machine" "$docker" version
+
+log "first run, and a second one that changes nothing"
+run 0 first bind
+mail_is 192.0.2.1
+before=$(container)
+run 0 first ': keep'
+"$docker" exec bind bash -c "grep -q \"^Uid:.\$(id -u bind)\" /proc/\$(</var/lib/herd/named.pid)/status" || fail "named runs as root"
+
+log "a changed record is a reload, and an invalid zone changes nothing"
+run 0 changed ': reload'
+mail_is 192.0.2.2
+run 1 invalid 'bad dotted quad'
+mail_is 192.0.2.2
+[[ $(container) == "$before" ]] || fail "the container was replaced"
+
+log "a container on the same host may recurse"
+answer=$("$docker" run --rm --entrypoint=dig "$("$docker" inspect --format '{{.Image}}' bind)" @10.78.0.7 mail.test.example.com)
+grep -q 'flags:.* ra;' <<<"$answer" || fail "recursion is not available: $answer"
+
+log "the server survives a restart"
+"$docker" restart bind >/dev/null
+wait_for 30 "named" "$docker" exec bind herd-pull health
+mail_is 192.0.2.2
