@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-/// Parses YAML and JSON data files into values with source ranges. Scalars that YAML parsers interpret
+/// Parses YAML, JSON and CSV data files into values with source ranges. Scalars that YAML parsers interpret
 /// differently, such as `no`, are errors.
 namespace herdc::data {
 
@@ -59,5 +59,8 @@ constexpr std::size_t max_copies = 100'000;
 Document parse_yaml(std::string_view text);
 /// Parses `text` as JSON, under the same conditions as `parse_yaml`.
 Document parse_json(std::string_view text);
+/// Parses `text` as CSV with a header row, under the same conditions. The root is a list with one map for each
+/// row. An empty cell is null, and an unquoted integer without leading zeros is a number.
+Document parse_csv(std::string_view text);
 
 }  // namespace herdc::data

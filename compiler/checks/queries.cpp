@@ -1,5 +1,7 @@
 #include "compiler/checks/queries.h"
 
+#include "compiler/base/text.h"
+
 #include <fmt/format.h>
 
 #include "compiler/domain/environment.h"
@@ -119,6 +121,19 @@ std::string quoted_names(const Model& model, const std::vector<HostId>& hosts) {
   std::vector<std::string> names;
   for (const auto host : hosts) names.push_back(fmt::format("`{}`", model.hosts[host].name));
   return enumerate(names);
+}
+
+bool name_has_word(std::string_view variable, std::span<const std::string_view> words) {
+  return std::ranges::any_of(split(to_lower(variable), "_"),
+                             [&](const auto& part) { return contains(words, part); });
+}
+
+bool is_fetched_at_startup(const ProcessString& string) {
+  constexpr std::string_view words[] = {"clone", "download", "fetch", "pull", "repo", "repository"};
+  constexpr std::string_view commands[] = {"git clone ", "git fetch ", "git pull ", "curl ", "wget "};
+  return name_has_word(string.name, words) || std::ranges::any_of(commands, [&](auto command) {
+           return string.text.find(command) != std::string::npos;
+         });
 }
 
 }  // namespace herdc::checks

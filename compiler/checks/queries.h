@@ -75,4 +75,10 @@ bool contains(const Range& range, const T& value) {
   return std::find(std::begin(range), std::end(range), value) != std::end(range);
 }
 
+/// Returns whether a part of `variable` between underscores is one of the lowercase `words`.
+bool name_has_word(std::string_view variable, std::span<const std::string_view> words);
+
+/// Returns whether a string such as `git clone …` or `SETTINGS_REPO` names something to download at startup.
+bool is_fetched_at_startup(const ProcessString& string);
+
 }  // namespace herdc::checks

@@ -12,6 +12,7 @@
 #include "compiler/domain/links.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/domain/routes.h"
+#include "compiler/domain/servers.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -29,26 +30,12 @@ struct NameDependency {
   bool is_image = false;  ///< `from` pulls its own image from this name
 };
 
-bool name_has_word(std::string_view variable, std::span<const std::string_view> words) {
-  return std::ranges::any_of(split(to_lower(variable), "_"),
-                             [&](const auto& part) { return contains(words, part); });
-}
-
 /// Returns whether a variable such as `ROOT_URL` or `ALLOWED_ORIGINS` describes inbound connections.
 bool describes_inbound_traffic(std::string_view variable) {
   constexpr std::string_view words[] = {"allowed",   "base",   "callback", "cors",   "external",
                                         "home",      "origin", "origins",  "public", "redirect",
                                         "redirects", "root",   "site",     "trusted"};
   return name_has_word(variable, words);
-}
-
-/// Returns whether a string such as `git clone …` or `SETTINGS_REPO` names something to download at startup.
-bool is_fetched_at_startup(const ProcessString& string) {
-  constexpr std::string_view words[] = {"clone", "download", "fetch", "pull", "repo", "repository"};
-  constexpr std::string_view commands[] = {"git clone ", "git fetch ", "git pull ", "curl ", "wget "};
-  return name_has_word(string.name, words) || std::ranges::any_of(commands, [&](auto command) {
-           return string.text.find(command) != std::string::npos;
-         });
 }
 
 bool is_dns_server(Workload workload) {
@@ -117,7 +104,8 @@ class CycleFinder {
 
   void build_graph() {
     for (const auto& edge : model_.edges)
-      if (edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads)
+      if ((edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads) &&
+ !domain::is_server(model_, edge.from))
         add_edge(edge.from, edge.to, true);
     const auto schedulers = domain::marathons_of(model_);
     for (const auto& dependency : dependencies_) {

@@ -11,6 +11,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/domain/ensemble.h"
 #include "compiler/domain/placement.h"
+#include "compiler/domain/servers.h"
 #include "compiler/model/jobs.h"
 
 namespace herdc::checks {
@@ -52,7 +53,7 @@ std::vector<model::Edge> runtime_dependencies(const Model& model) {
                        [&](const auto& edge) { return is_dependency(edge) && model[edge.from].in_use; });
   std::ranges::copy_if(model.outside_edges, std::back_inserter(edges), is_dependency);
   std::erase_if(edges, [&](const auto& edge) {
-    return model::keyword_of(model, model[edge.from]) == "job" ||
+    return domain::is_server(model, edge.from) || model::keyword_of(model, model[edge.from]) == "job" ||
            model::keyword_of(model, model[edge.to]) == "job";
   });
   return edges;

@@ -8,6 +8,7 @@
 #include "compiler/base/text.h"
 #include "compiler/checks/jobs.h"
 #include "compiler/checks/queries.h"
+#include "compiler/checks/subnets.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
@@ -219,6 +220,8 @@ void validate_fit(const Model& model, std::string_view name, Field field, std::v
 
 /// Returns the span of the `address` of a host's `machines`, or that of the declaration.
 Span address_span(const Model& model, const model::Host& host) {
+  if (const auto own = host.fields.find("address"); own != host.fields.end() && !own->second.is_none())
+    return own->second.span;
   const auto machines = model::as<model::MachinesView>(model[host.machines]);
   return machines ? machines.address().span() : model[host.machines].span;
 }
@@ -303,6 +306,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   }
   for (const auto volume : all<VolumeView>(model))
     if (!validate_volume(model, volume, sink)) invalid.push_back(model.id_of(*volume));
+  for (const auto id : validate_networks(model, sink)) invalid.push_back(id);
   for (const auto secret : all<model::SecretView>(model)) validate_one(secret, validate_secret);
   return invalid;
 }

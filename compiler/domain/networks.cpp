@@ -23,9 +23,9 @@ std::string address_text(std::uint32_t number) {
 std::vector<Network> networks(const model::Model& model) {
   std::vector<Network> result;
   for (const auto block : model::all<model::NetworkView>(model)) {
-    if (!block->valid || block.subnet()->find(':') != std::string::npos) continue;
+    if (!block->valid) continue;
     const auto parts = split(*block.subnet(), "/");
-    const auto length = parts.size() < 2 ? 32 : static_cast<int>(parse_integer(parts[1]).value_or(32));
+    const auto length = static_cast<int>(parse_integer(parts[1]).value_or(32));
     const auto host_bits = static_cast<std::uint32_t>((std::uint64_t{1} << (32 - length)) - 1);
     const auto address = address_number(parts[0]);
     result.push_back({block, address & ~host_bits, address | host_bits, length});

@@ -104,6 +104,11 @@ Value add_state_volume(Model& model, const Declaration& block) {
 
 }  // namespace
 
+bool is_server(const Model& model, DeclId service) {
+  const auto runner = model.runners.find(service);
+  return runner != model.runners.end() && model[runner->second].kind != BlockType::proxy;
+}
+
 std::vector<Value> source_urls(const Model& model, model::ServiceView source, ProvenanceGraph* provenance) {
   const auto port = source.ports()["http"];
   if (!source || !source->valid || !port) return {};

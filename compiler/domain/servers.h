@@ -18,6 +18,10 @@ KindView server_block(const model::Model& model) {
   return !blocks.empty() && blocks.front()->valid ? blocks.front() : KindView();
 }
 
+/// Returns whether `service` runs one of these blocks. Such a service starts and keeps serving without its
+/// `source`.
+bool is_server(const model::Model& model, model::DeclId service);
+
 /// A port that a server opens on its host.
 struct ServerPort {
   std::string name;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "compiler/base/decimal.h"
 #include "compiler/base/numbered_name.h"
@@ -13,6 +14,7 @@
 #include "compiler/eval/describe.h"
 #include "compiler/eval/fields.h"
 #include "compiler/eval/instantiate.h"
+#include "compiler/model/view_types.h"
 #include "compiler/types/host_pattern.h"
 #include "compiler/types/type_names.h"
 
@@ -55,6 +57,11 @@ Suggestion unknown_host_hint(Evaluator& ev, const std::string& name, const Frame
   return similar.empty() ? "declare hosts in a `machines` block" : similar;
 }
 
+Value with_span(Value value, Span span) {
+  value.span = span;
+  return value;
+}
+
 /// A builder for the hosts of one `machines` or `slaves` block.
 class HostDefiner {
  public:
@@ -65,7 +72,13 @@ class HostDefiner {
   bool add(const Value& value, const model::Host& attributes, Span outer) {
     const auto span = value.span.known() ? value.span : outer;
     if (const auto* list = value.get<model::List>())
-      return std::ranges::all_of(*list, [&](const Value& item) { return add(item, attributes, span); });
+      return std::ranges::all_of(*list, [&](const Value& item) {
+        const auto* row = item.get<model::Map>();
+        if (row == nullptr || !row->contains("name")) return add(item, attributes, span);
+        const auto row_attributes = parse_attributes(item, span);
+        const auto& name = row->at("name");
+        return row_attributes && add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
+      });
     if (const auto* map = value.get<model::Map>())
       return std::ranges::all_of(*map, [&](const auto& entry) {
         const auto& [pattern, row] = entry;
@@ -121,34 +134,59 @@ class HostDefiner {
               "\"\\(prefix)core[1..3]\"");
   }
 
-  /// Parses `{ rack = "a", address = "10.0.0.1", mac = "…" }`.
+  /// Parses `{ rack = "a", address = "10.0.0.1", firmware = "uefi", serial = "…" }`.
   std::optional<model::Host> parse_attributes(const Value& value, Span span) {
-    using schema::Scalar;
     const auto* map = value.get<model::Map>();
-    if (map == nullptr) {
+    if (map == nullptr && !value.is_none()) {
       Conversion(ev_, "hosts", span, frame_)
           .report_wrong_type(value, "a map with `rack`, `address` or `mac` for each pattern");
       return std::nullopt;
     }
     model::Host host;
+    if (map == nullptr) return host;
     for (const auto& [key, item] : *map) {
-      auto* target = key == "rack"      ? &host.rack
-                     : key == "address" ? &host.address
-                     : key == "mac"     ? &host.mac
-                                        : nullptr;
-      if (target == nullptr) {
-        ev_.report(frame_, catalog::unknown_field, item.span, "a host", key)
-            .with_hint(did_you_mean(key, {"rack", "address", "mac"}));
-        return std::nullopt;
-      }
-      const auto type = key == "address" ? Scalar::address : key == "mac" ? Scalar::mac : Scalar::text;
-      const auto converted = Conversion(ev_, key, item.span, frame_).convert_scalar(item, type);
+      if (key == "name") continue;
+      const auto converted = convert_attribute(key, item);
       if (!converted) return std::nullopt;
-      *target = *converted->get<std::string>();
+      host.fields[key] = *converted;
+      if (auto* own = key == "rack" ? &host.rack : key == "address" ? &host.address : key == "mac" ? &host.mac : nullptr)
+        *own = model::AnyView(*converted).text().value_or("");
     }
     return host;
   }
 
+  /// Converts an attribute that overrides a field of the group. Any other attribute is the user's own, unless
+  /// its name looks like a misspelling.
+  EvalResult convert_attribute(const std::string& key, const Value& item) {
+    const auto kind = ev_.instance(machines_).kind();
+    const auto is_per_host = [](const schema::Field& field) {
+      return field.is(schema::varies) && field.type.form != schema::Type::Form::map;
+    };
+    Conversion conversion(ev_, key, item.span, frame_);
+    if (const auto id = schema::find_field(kind, key)) {
+      if (!is_per_host(schema::info(*id)))
+        return report_unknown_attribute(key, item, fmt::format("`{}` is the same for all hosts; set it in the block", key));
+      return item.is_none() ? item : conversion.convert(item, schema::info(*id).type);
+    }
+    if (key == "rack") return item.is_none() ? item : conversion.convert_scalar(item, schema::Scalar::scalar);
+    if (key == "number" || key == "ordinal")
+      return report_unknown_attribute(key, item, fmt::format("herdc computes `host.{}`; choose another name", key));
+    if (own_attributes_.insert(key).second) {
+      std::vector<std::string> known{"rack"};
+      for (const auto id : schema::info(kind).fields)
+        if (is_per_host(schema::info(id))) known.emplace_back(schema::info(id).name);
+      if (auto similar = did_you_mean(key, known); !similar.empty())
+        return report_unknown_attribute(key, item, std::move(similar));
+    }
+    return item;
+  }
+
+  std::nullopt_t report_unknown_attribute(const std::string& key, const Value& item, Suggestion hint) {
+    ev_.report(frame_, catalog::unknown_field, item.span, "a host", key).with_hint(std::move(hint));
+    return std::nullopt;
+  }
+
+  std::set<std::string> own_attributes_;
   Evaluator& ev_;
   DeclId machines_;
   const Frame& frame_;
@@ -310,6 +348,10 @@ EvalResult host_attribute(Evaluator& ev, HostId id, const std::string& name, Spa
   if (name == "number") {
     ev.record_read({}, span);
     if (const auto number = trailing_number(host.name)) return Value{*number, span};
+  }
+  if (const auto own = host.fields.find(name); own != host.fields.end()) {
+    ev.provenance().read(own->second.span);
+    return own->second;
   }
   const auto object = describe(ev, Value{id, span});
   if (name != "ordinal")

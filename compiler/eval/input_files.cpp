@@ -94,7 +94,7 @@ std::size_t data_size(const data::Node& node) {
 constexpr std::size_t max_data_bytes = 4u << 20;
 
 constexpr std::string_view format_name(DataFormat format) {
-  return format == DataFormat::yaml ? "YAML" : "JSON";
+  return format == DataFormat::yaml ? "YAML" : format == DataFormat::csv ? "CSV" : "JSON";
 }
 
 void report_parse_error(const data::ParseError& error, FileId file, const std::string& path,
@@ -122,6 +122,7 @@ data::Document parse_document(std::string_view text, DataFormat format) {
     return {{},
             {{data::ParseError::Kind::malformed, {at, at + 1}, "invalid UTF-8", "save the file as UTF-8"}}};
   }
+  if (format == DataFormat::csv) return data::parse_csv(text);
   return format == DataFormat::yaml ? data::parse_yaml(text) : data::parse_json(text);
 }
 

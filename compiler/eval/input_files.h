@@ -16,7 +16,7 @@
 
 namespace herdc::sema {
 
-enum class DataFormat : std::uint8_t { yaml, json };
+enum class DataFormat : std::uint8_t { yaml, json, csv };
 
 /// The files that the sources refer to: build contexts, copied files and data files. Each is read once.
 ///

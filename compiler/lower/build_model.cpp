@@ -12,6 +12,7 @@
 #include "compiler/eval/requirements.h"
 #include "compiler/lower/declarations.h"
 #include "compiler/lower/edges.h"
+#include "compiler/lower/inventory.h"
 #include "compiler/lower/settings.h"
 #include "compiler/model/views.h"
 #include "compiler/types/declared_names.h"
@@ -32,21 +33,6 @@ void add_input_files(Evaluator& ev, Model& model) {
   const auto& files = ev.files().all();
   for (auto i = static_cast<std::uint32_t>(model.files.size()); i < files.size(); ++i)
     model.files.push(files[model::InputFileId{i}]);
-}
-
-void add_hosts(Evaluator& ev, Model& model) {
-  model.hosts = ev.hosts().all();
-  std::set<DeclId> failed;  // An invalid address is reported once for each `machines` block.
-  for (HostId id{0}; id.index < model.hosts.size(); ++id.index) {
-    auto& host = model.hosts[id];
-    if (failed.contains(host.machines)) continue;
-    if (const auto address = host_address(ev, id); address && address->get<std::string>() != nullptr) {
-      host.address = *address->get<std::string>();
-      host.span = ev.provenance().derive(host.span, {address->span});
-    } else {
-      failed.insert(host.machines);
-    }
-  }
 }
 
 /// Marks library declarations as unused unless the project depends on them, and removes their edges.

@@ -36,7 +36,7 @@ std::string name(const Model& model, DeclId id) {
   return path.starts_with(cluster) ? path.substr(cluster.size()) : path;
 }
 
-/// A picture under construction. The service that runs a proxy is shown as the proxy.
+/// A picture under construction. A generated service is shown as the block that it runs.
 struct PictureBuilder {
   const Model& model;
   bool everything;

@@ -42,6 +42,7 @@ constexpr std::array function_signatures = {
     FunctionSignature{"cidr_host", 2, 2, "cidr_host(\"10.0.0.0/24\", 5) is \"10.0.0.5\""},
     FunctionSignature{"yaml", 1, 1, "yaml(\"apps.yml\")"},
     FunctionSignature{"json", 1, 1, "json(\"apps.json\")"},
+    FunctionSignature{"csv", 1, 1, "csv(\"hosts.csv\")"},
     FunctionSignature{"to_yaml", 1, 1, "to_yaml(value)"},
     FunctionSignature{"to_json", 1, 1, "to_json(value)"},
     FunctionSignature{"template", 1, 1, "template(\"nginx.conf\")"},

@@ -83,7 +83,7 @@ EXPRESSIONS = [
     'sec + 1', '-sec', 'not sec', 'sec and true', 'if sec then 1 else 2', '"\\(sec)"', 'sec["file"]', 'count(sec)',
     'join([sec], "")', 'split(sec, "")', 'upper(sec)', 'contains(sec, "a")', 'distinct([sec])', 'sort([sec])',
     'sum([sec])', 'min([sec])', 'max(sec, sec)', 'floor(sec)', 'any([sec])', 'all([sec])', 'keys(sec)', 'values(sec)',
-    'get(sec, "a", 1)', 'merge(sec, sec)', 'flatten([sec])', 'quorum(sec)', 'mib(sec)', 'seconds(sec)', 'yaml(sec)',
+    'get(sec, "a", 1)', 'merge(sec, sec)', 'flatten([sec])', 'quorum(sec)', 'mib(sec)', 'seconds(sec)', 'yaml(sec)', 'csv(sec)',
     'json(sec)', 'cidr_host(sec, 1)', 'replace(sec, "a", "b")', 'pad(sec, 3)', 'starts_with(sec, "a")',
     'template(sec)', 'to_yaml([sec])', 'to_json({ a = sec })', 'concat(sec, sec)', '[for e in sec: e]', '[for e in [sec] if e == sec: 1]', '{ for e in [sec]: e = 1 }',
 ]

@@ -9,6 +9,7 @@
 #include "compiler/backend/runbook/jobs.h"
 #include "compiler/backend/runbook/lineage.h"
 #include "compiler/backend/runbook/markdown.h"
+#include "compiler/backend/runbook/network.h"
 #include "compiler/base/text.h"
 #include "compiler/domain/ensemble.h"
 #include "compiler/model/views.h"
@@ -344,6 +345,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   add_jobs(lines, input.model);
   add_data_directories(lines, input.model);
   add_procedures(lines, input.model);
+  add_network_services(lines, input.model);
   add_lineage(lines, input.images.lineage);
   tree.add(lines.finish("RUNBOOK.md", "cluster " + cluster.name, false));
 }

@@ -387,6 +387,9 @@ EvalResult read_data_file(const CallContext& call, DataFormat format) {
 EvalResult builtin_yaml(const CallContext& call) {
   return read_data_file(call, DataFormat::yaml);
 }
+EvalResult builtin_csv(const CallContext& call) {
+  return read_data_file(call, DataFormat::csv);
+}
 EvalResult builtin_json(const CallContext& call) {
   return read_data_file(call, DataFormat::json);
 }
@@ -437,6 +440,7 @@ constexpr std::array builtins = {
     Builtin{"cidr_host", builtin_cidr_host},
     Builtin{"yaml", builtin_yaml},
     Builtin{"json", builtin_json},
+    Builtin{"csv", builtin_csv},
     Builtin{"to_yaml", builtin_to_yaml},
     Builtin{"to_json", builtin_to_json},
 };
