@@ -19,7 +19,8 @@ struct Cell {
 
 /// Returns whether `text` is an integer that prints as the same string, so that "007" stays a string.
 bool is_plain_integer(std::string_view text) {
-  return !text.empty() && text.size() <= 18 && text.find_first_not_of("0123456789") == std::string_view::npos &&
+  return !text.empty() && text.size() <= 18 &&
+         text.find_first_not_of("0123456789") == std::string_view::npos &&
          (text == "0" || text.front() != '0');
 }
 
@@ -52,7 +53,8 @@ class CsvParser {
   bool accept_line_end() { return accept("\r\n") || accept("\n") || accept("\r"); }
 
   void fail(Range range, std::string reason, std::string hint) {
-    if (errors_.empty()) errors_.push_back({ParseError::Kind::malformed, range, std::move(reason), std::move(hint)});
+    if (errors_.empty())
+      errors_.push_back({ParseError::Kind::malformed, range, std::move(reason), std::move(hint)});
   }
 
   /// Reads the next line that is not empty. Returns no cells at the end of the file.

@@ -105,7 +105,7 @@ class CycleFinder {
   void build_graph() {
     for (const auto& edge : model_.edges)
       if ((edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads) &&
- !domain::is_server(model_, edge.from))
+          !domain::is_server(model_, edge.from))
         add_edge(edge.from, edge.to, true);
     const auto schedulers = domain::marathons_of(model_);
     for (const auto& dependency : dependencies_) {

@@ -31,7 +31,8 @@ bool is_usable(const Network& network, std::uint32_t address) {
 std::string name_in_zone(std::string_view text, const std::string& zone) {
   for (auto begin = text.begin(); begin != text.end();) {
     const auto end = std::find_if_not(begin, text.end(), is_host_character);
-    if (const auto word = to_lower(std::string(begin, end)); word == zone || word.ends_with("." + zone)) return word;
+    if (const auto word = to_lower(std::string(begin, end)); word == zone || word.ends_with("." + zone))
+      return word;
     begin = std::find_if(end, text.end(), is_host_character);
   }
   return "";
@@ -59,7 +60,8 @@ class NetworkValidator {
  private:
   /// Returns where the address or MAC address of `host` is written.
   Span span_of(const model::Host& host, const std::string& field) const {
-    if (const auto own = host.fields.find(field); own != host.fields.end() && !own->second.is_none()) return own->second.span;
+    if (const auto own = host.fields.find(field); own != host.fields.end() && !own->second.is_none())
+      return own->second.span;
     const auto& group = model_[host.machines];
     return model::field_span(group, *schema::find_field(group.kind, field));
   }
@@ -70,8 +72,11 @@ class NetworkValidator {
       if (host.mac.empty() || !model_[host.machines].in_use || invalid_.contains(host.machines)) continue;
       const auto [owner, is_new] = owners.emplace(host.mac, &host);
       if (is_new) continue;
-      auto& error = sink_.report(catalog::duplicate_mac, span_of(host, "mac"), owner->second->name, host.name, host.mac)
-          .with_hint("give each host its own: `hosts = { \"NAME\" = { mac = \"…\" } }`, or use an inventory file");
+      auto& error =
+          sink_.report(catalog::duplicate_mac, span_of(host, "mac"), owner->second->name, host.name, host.mac)
+              .with_hint(
+                  "give each host its own: `hosts = { \"NAME\" = { mac = \"…\" } }`, or use an inventory "
+                  "file");
       if (const auto first = span_of(*owner->second, "mac"); first != span_of(host, "mac"))
         error.with_note(first, "first used here");
       invalid_.insert(host.machines);
@@ -99,18 +104,21 @@ class NetworkValidator {
     if (sink_.mark() != mark) invalid_.insert(model_.id_of(*block));
   }
 
-  bool check_usable(const Network& network, const std::string& subject, const std::string& address, Span span) {
+  bool check_usable(const Network& network, const std::string& subject, const std::string& address,
+                    Span span) {
     if (is_usable(network, address_number(address))) return true;
     const bool is_reserved = network.contains(address_number(address));
     sink_.report(catalog::address_outside_network, span, subject, address, *network.block.subnet())
         .with_note(network.block.subnet().span(), "the subnet is defined here")
-        .with_hint(is_reserved ? "the first address of a subnet is its network address, and the last one its broadcast address"
+        .with_hint(is_reserved ? "the first address of a subnet is its network address, and the last one its "
+                                 "broadcast address"
                                : "choose an address in the subnet");
     return false;
   }
 
   /// Checks an address that DHCP must not lease to others. `network` is null if none contains the address.
-  bool check_static(const Network* network, const std::string& subject, const std::string& address, Span span) {
+  bool check_static(const Network* network, const std::string& subject, const std::string& address,
+                    Span span) {
     if (network == nullptr) {
       sink_.report(catalog::address_outside_network, span, subject, address, "any `network`")
           .with_hint("change the address, or declare its subnet: `network NAME { subnet = \"…\" }`");
@@ -119,7 +127,8 @@ class NetworkValidator {
     if (!check_usable(*network, subject, address, span)) return false;
     const auto range = network->block.dynamic();
     const auto number = address_number(address);
-    if (!range || number < address_number(*range.first()) || number > address_number(*range.last())) return true;
+    if (!range || number < address_number(*range.first()) || number > address_number(*range.last()))
+      return true;
     sink_.report(catalog::address_in_dynamic_range, span, subject, address, network->block->path)
         .with_note(range.span(), "the range is defined here")
         .with_hint("DHCP could lease the address to another client; move the address or the range");
@@ -130,18 +139,22 @@ class NetworkValidator {
     if (networks_.empty()) return;
     for (const auto& host : model_.hosts)
       if (!host.address.empty() && model_[host.machines].in_use && !invalid_.contains(host.machines) &&
-          !check_static(domain::network_of(networks_, host.address), fmt::format("the address of `{}`", host.name),
-                        host.address, span_of(host, "address")))
+          !check_static(domain::network_of(networks_, host.address),
+                        fmt::format("the address of `{}`", host.name), host.address,
+                        span_of(host, "address")))
         invalid_.insert(host.machines);
     for (const auto proxy : all<ProxyView>(model_))
       if (const auto address = proxy.vip().address();
-          address && !check_static(domain::network_of(networks_, *address),
-                                   fmt::format("the virtual IP of `{}`", proxy->path), *address, address.span()))
+          address &&
+          !check_static(domain::network_of(networks_, *address),
+                        fmt::format("the virtual IP of `{}`", proxy->path), *address, address.span()))
         invalid_.insert(model_.id_of(*proxy));
   }
 
   void require(DeclId id, Span span, const std::string& what, const std::string& hint) {
-    sink_.report(catalog::server_requirement, span, std::string(schema::info(model_[id].kind).name), model_[id].path, what)
+    sink_
+        .report(catalog::server_requirement, span, std::string(schema::info(model_[id].kind).name),
+                model_[id].path, what)
         .with_hint(hint);
     invalid_.insert(id);
   }
@@ -159,7 +172,8 @@ class NetworkValidator {
     const auto& block = model_[id];
     if (model_.of_kind(BlockType::network).empty() && !reported_missing_network_) {
       reported_missing_network_ = true;
-      require(id, block.span, "a `network`", "declare the hosts' subnet: `network lan { subnet = \"10.0.0.0/16\" }`");
+      require(id, block.span, "a `network`",
+              "declare the hosts' subnet: `network lan { subnet = \"10.0.0.0/16\" }`");
     }
     const auto source = model::AnyView(block.find(*schema::find_field(kind, "source"))).as<DeclId>();
     if (source && model_[*source].valid) {
@@ -170,7 +184,8 @@ class NetworkValidator {
     }
     if (kind != BlockType::dhcp) return;
     const auto lacks_address = [&](const model::Host& host) {
-      return !host.mac.empty() && host.address.empty() && model_[host.machines].in_use && model_[host.machines].valid;
+      return !host.mac.empty() && host.address.empty() && model_[host.machines].in_use &&
+             model_[host.machines].valid;
     };
     if (const auto host = std::ranges::find_if(model_.hosts, lacks_address); host != model_.hosts.end())
       require(id, span_of(*host, "mac"), fmt::format("an `address` for `{}`, which has a `mac`", host->name),
@@ -190,8 +205,10 @@ class NetworkValidator {
       for (const auto upstream : network.block.upstream_dns())
         for (const auto host : dns.on())
           if (model_.hosts[*host].address == *upstream)
-            return report_cycle(dns, upstream.span(), fmt::format("it forwards queries to its own host `{}`", model_.hosts[*host].name),
-                                "list only resolvers outside the cluster in `upstream_dns`");
+            return report_cycle(
+                dns, upstream.span(),
+                fmt::format("it forwards queries to its own host `{}`", model_.hosts[*host].name),
+                "list only resolvers outside the cluster in `upstream_dns`");
     const model::ClusterView cluster(model_[model_.cluster]);
     if (!cluster.domain()) return;
     const auto zone = to_lower(*cluster.domain());
@@ -203,9 +220,13 @@ class NetworkValidator {
     for (const auto host : source.on())
       for (const auto& string : process_strings(source, *host)) {
         const auto name = name_in_zone(string.text, zone);
-        if (name.empty() || !is_fetched_at_startup(string) || source.extra_hosts().at(*host).contains(name)) continue;
-        return report_cycle(dns, string.span, fmt::format("its zones come from `{}`, which fetches them from `{}`", source->path, name),
-                            fmt::format("use an IP address, or add `extra_hosts {{ \"{}\" = \"ADDRESS\" }}` to `{}`", name, source->path));
+        if (name.empty() || !is_fetched_at_startup(string) || source.extra_hosts().at(*host).contains(name))
+          continue;
+        return report_cycle(
+            dns, string.span,
+            fmt::format("its zones come from `{}`, which fetches them from `{}`", source->path, name),
+            fmt::format("use an IP address, or add `extra_hosts {{ \"{}\" = \"ADDRESS\" }}` to `{}`", name,
+                        source->path));
       }
   }
 

@@ -77,7 +77,8 @@ class HostDefiner {
         if (row == nullptr || !row->contains("name")) return add(item, attributes, span);
         const auto row_attributes = parse_attributes(item, span);
         const auto& name = row->at("name");
-        return row_attributes && add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
+        return row_attributes &&
+               add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
       });
     if (const auto* map = value.get<model::Map>())
       return std::ranges::all_of(*map, [&](const auto& entry) {
@@ -149,7 +150,10 @@ class HostDefiner {
       const auto converted = convert_attribute(key, item);
       if (!converted) return std::nullopt;
       host.fields[key] = *converted;
-      if (auto* own = key == "rack" ? &host.rack : key == "address" ? &host.address : key == "mac" ? &host.mac : nullptr)
+      if (auto* own = key == "rack"      ? &host.rack
+                      : key == "address" ? &host.address
+                      : key == "mac"     ? &host.mac
+                                         : nullptr)
         *own = model::AnyView(*converted).text().value_or("");
     }
     return host;
@@ -165,12 +169,14 @@ class HostDefiner {
     Conversion conversion(ev_, key, item.span, frame_);
     if (const auto id = schema::find_field(kind, key)) {
       if (!is_per_host(schema::info(*id)))
-        return report_unknown_attribute(key, item, fmt::format("`{}` is the same for all hosts; set it in the block", key));
+        return report_unknown_attribute(
+            key, item, fmt::format("`{}` is the same for all hosts; set it in the block", key));
       return item.is_none() ? item : conversion.convert(item, schema::info(*id).type);
     }
     if (key == "rack") return item.is_none() ? item : conversion.convert_scalar(item, schema::Scalar::scalar);
     if (key == "number" || key == "ordinal")
-      return report_unknown_attribute(key, item, fmt::format("herdc computes `host.{}`; choose another name", key));
+      return report_unknown_attribute(key, item,
+                                      fmt::format("herdc computes `host.{}`; choose another name", key));
     if (own_attributes_.insert(key).second) {
       std::vector<std::string> known{"rack"};
       for (const auto id : schema::info(kind).fields)

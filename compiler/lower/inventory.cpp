@@ -30,7 +30,7 @@ void fill(Evaluator& ev, model::Host& host, std::string model::Host::*member, co
 
 void override_field(Model& model, DeclId id, const std::vector<HostId>& hosts, schema::FieldId field) {
   const std::string name(schema::info(field).name);
-  const auto has_own = [&](HostId host) { 
+  const auto has_own = [&](HostId host) {
     const auto own = model.hosts[host].fields.find(name);
     return own != model.hosts[host].fields.end() && !own->second.is_none();
   };
@@ -57,7 +57,7 @@ Value with_rack(Evaluator& ev, const Value* attributes, const model::Host& host)
   if (host.rack.empty()) return attributes == nullptr ? Value{} : *attributes;
   if (const auto text = view.as_string())
     return (";" + *text).find(";rack:") == std::string::npos ? Value{*text + ";rack:" + host.rack, span}
-                                                              : *attributes;
+                                                             : *attributes;
   if (view && !view.as_map()) return *attributes;  // The Mesos backend reports the type.
   auto entries = view.as_map().items();
   Value rack{host.rack, host.span};
@@ -75,14 +75,16 @@ void add_rack_attributes(Evaluator& ev, Model& model, DeclId id, const std::vect
     return with_rack(ev, flags.at(host)["attributes"].at(host).raw(), model.hosts[host]);
   };
   const auto with_attributes = [&](model::Map all, Value attributes) {
-    if (const auto written = all.find("attributes"); written != all.end()) attributes.key = written->second.key;
+    if (const auto written = all.find("attributes"); written != all.end())
+      attributes.key = written->second.key;
     if (!attributes.is_none()) all["attributes"] = std::move(attributes);
     return make_shared_value(std::move(all), span);
   };
   model::PerHost table;
   for (const auto host : hosts)
-    table.values.emplace_back(
-        host, flags.varies() ? with_attributes(flags.at(host).items(), attributes_of(host)) : attributes_of(host));
+    table.values.emplace_back(host, flags.varies()
+                                        ? with_attributes(flags.at(host).items(), attributes_of(host))
+                                        : attributes_of(host));
   auto value = make_shared_value(std::move(table), span);
   if (!flags.varies()) value = with_attributes(flags.uniform().items(), std::move(value));
   set_field(pool, schema::field::slaves::flags, std::move(value));

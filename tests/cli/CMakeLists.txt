@@ -33,6 +33,7 @@ set(subjects
     host_names
     hostile
     init
+    inventory
     jobs
     large_tree
     layers

@@ -17,13 +17,17 @@ Lines start_section(const model::Model& model, View block, std::string_view titl
   section.add("").add(fmt::format("## {}", title)).add("");
   const auto folder = code(fmt::format("{}/", schema::info(block->kind).name));
   if (const auto source = block.source())
-    section.add(fmt::format("Each host of {} downloads {} from {}. To change it, rebuild, commit and push; to roll back, "
-                            "use `git revert`.", code(block->name), folder, code(model[*source].name)),
-                {source.span(), model[*source].span});
+    section.add(
+        fmt::format(
+            "Each host of {} downloads {} from {}. To change it, rebuild, commit and push; to roll back, "
+            "use `git revert`.",
+            code(block->name), folder, code(model[*source].name)),
+        {source.span(), model[*source].span});
   else
     section.add(fmt::format("`herdc deploy` installs {} on each host of {}.", folder, code(block->name)));
-  section.add(fmt::format("A server keeps its last valid configuration. `docker logs {}` shows why it rejected a new one.",
-                          block->name));
+  section.add(fmt::format(
+      "A server keeps its last valid configuration. `docker logs {}` shows why it rejected a new one.",
+      block->name));
   return section;
 }
 
@@ -31,15 +35,23 @@ Lines start_section(const model::Model& model, View block, std::string_view titl
 
 void add_network_services(Lines& lines, const model::Model& model) {
   if (const auto dns = domain::server_block<model::DnsView>(model))
-    lines.append(start_section(model, dns, "DNS").add("The servers are independent, so query each of them: `dig @ADDRESS NAME`."), {});
+    lines.append(start_section(model, dns, "DNS")
+                     .add("The servers are independent, so query each of them: `dig @ADDRESS NAME`."),
+                 {});
   if (const auto dhcp = domain::server_block<model::DhcpView>(model))
-    lines.append(start_section(model, dhcp, "DHCP").add("Every server answers for every host that has a `mac`."), {});
+    lines.append(
+        start_section(model, dhcp, "DHCP").add("Every server answers for every host that has a `mac`."), {});
   if (const auto pxe = domain::server_block<model::PxeView>(model)) {
     auto section = start_section(model, pxe, "Network installation");
-    section.add("").add("To replace a machine, change its `mac`. To reinstall one, raise its `install_generation`. Then:").add("");
+    section.add("")
+        .add(
+            "To replace a machine, change its `mac`. To reinstall one, raise its `install_generation`. Then:")
+        .add("");
     section.add("1. Run `herdc plan`, which lists the disks that will be erased, and apply the change.")
         .add("2. Boot the machine from the network. If the installer refuses a disk, its console shows why.")
-        .add("3. Run `herdc deploy --accept-new-host NAME`, which delivers the secrets and starts the other services.");
+        .add(
+            "3. Run `herdc deploy --accept-new-host NAME`, which delivers the secrets and starts the other "
+            "services.");
     lines.append(section, {});
   }
 }

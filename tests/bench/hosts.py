@@ -1,0 +1,56 @@
+#!/usr/bin/python3
+"""Measures a full build with DNS, DHCP and PXE for up to 10,000 hosts from a CSV inventory.
+
+Usage: HERDC=PATH tests/bench/hosts.py. Prints the median times. Fails if the largest build takes more than both 1 s and
+2.5 times `cp -r` of its output, or if the time per host grows by more than half.
+"""
+import pathlib
+import shutil
+import sys
+import tempfile
+
+from measure import HERDC, HERE, median, run
+
+SIZES, RUNS = (2_500, 5_000, 10_000), 5
+CLUSTER = """\
+cluster bench { domain = "example.com" }
+allow HERD7001 because "the installer is not downloaded"
+network lan { subnet = "10.0.0.0/16", gateway = "10.0.0.1", dynamic { first = "10.0.200.1", last = "10.0.200.250" } }
+machines ops { hosts = "ops[1..3]", address = "10.0.0.\\(host.number + 1)" }
+machines workers {
+  hosts        = csv("hosts.csv")
+  distribution = "debian-12"
+  ssh_keys     = ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAdt+Ih/6outD0RJkCX7+sZWXG6l2LYkPrSk2oK++8h6"]
+  disk "/" { device = "/dev/sda" }
+  disk "/disk/ssd" { device = "/dev/sdb" }
+}
+dns bind { on = ops }
+dhcp kea { on = ops }
+pxe boot { on = ops }
+"""
+
+
+def measure(directory, hosts):
+    """Returns the times of a build and of a copy of its output. Nothing is deleted, which would slow down ext4."""
+    directory.mkdir()
+    shutil.copy(HERE / "herd.lock", directory)
+    (directory / "cluster.herd").write_text(CLUSTER)
+    (directory / "hosts.csv").write_text("name,address,mac,rack,firmware\n" + "".join(
+        f"worker{n},10.0.{n // 250 + 1}.{n % 250 + 1},52:54:00:00:{n // 256:02x}:{n % 256:02x},r{n // 40},uefi\n"
+        for n in range(hosts)))
+    return run([HERDC, "build", str(directory)])[0], run(["cp", "-r", f"{directory}/generated", f"{directory}/copy"])[0]
+
+
+def main():
+    per_host = []
+    with tempfile.TemporaryDirectory(prefix="herdc-bench-") as work:
+        for hosts in SIZES:
+            rounds = [measure(pathlib.Path(work, f"{hosts}-{number}"), hosts) for number in range(RUNS)]
+            build, copy = (median(times) for times in zip(*rounds))
+            per_host.append(build / hosts)
+            print(f"{hosts} hosts: build {build:.2f} s, cp -r {copy:.2f} s: {build / copy:.1f} x")
+    if build > max(1, 2.5 * copy) or per_host[-1] > 1.5 * per_host[0]:
+        sys.exit("FAIL: the build is too slow, or does not grow linearly")
+
+
+main()
