@@ -220,8 +220,7 @@ class NetworkValidator {
     for (const auto host : source.on())
       for (const auto& string : process_strings(source, *host)) {
         const auto name = name_in_zone(string.text, zone);
-        if (name.empty() || !is_fetched_at_startup(string) || source.extra_hosts().at(*host).contains(name))
-          continue;
+        if (name.empty() || !is_fetched_at_startup(string) || source.extra_hosts().contains(name)) continue;
         return report_cycle(
             dns, string.span,
             fmt::format("its zones come from `{}`, which fetches them from `{}`", source->path, name),
