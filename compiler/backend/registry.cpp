@@ -28,11 +28,18 @@ constexpr std::array registered = {
 /// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.
 std::string ignored_by(std::span<const Backend> backends, const model::Model& model,
                        const model::Declaration& declaration, schema::FieldId field) {
+  const auto is_field_of = [&](const Backend& backend) {
+    return std::ranges::find(backend.honours, field) != backend.honours.end();
+  };
+  // Several backends configure a host: one installs it, and another one provisions it.
+  const bool is_shared = schema::defines_hosts(declaration.kind);
+  if (is_shared && is_field_of(pxe::backend) && model.of_kind(schema::BlockType::pxe).empty())
+    return "a cluster without a `pxe` block";
   bool is_honoured = false;
   for (const auto& backend : backends) {
-    if (std::ranges::find(backend.honours, field) != backend.honours.end())
+    if (is_field_of(backend))
       is_honoured = true;
-    else if (backend.claims != nullptr && backend.claims(model, declaration))
+    else if (backend.claims != nullptr && backend.claims(model, declaration) && !is_shared)
       return fmt::format("the {} backend", backend.name);
   }
   return is_honoured ? "" : "every backend";

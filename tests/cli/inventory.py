@@ -2,6 +2,7 @@
 import csv
 import io
 import json
+import re
 
 from herdc import Case, main
 
@@ -95,9 +96,9 @@ class Inventory(Case):
             with self.subTest(flags):
                 self.write("cluster.herd", AGENTS.replace("FLAGS", flags))
                 self.assert_code(self.herdc("build"), 0)
-                files = [next((self.directory / "generated/demo/slaves/cattle").glob(f"**/cow{n}/**/attributes"), None)
-                         for n in (1, 2, 3)]
-                self.assertEqual([file and file.read_text().strip() for file in files], expected)
+                script = (self.directory / "generated/demo/slaves/cattle/provision.sh").read_text()
+                rows = [re.search(rf"cow{n}\) .*\(attributes '?([^') ]*)", script) for n in (1, 2, 3)]
+                self.assertEqual([row and row[1] for row in rows], expected)
 
 
 main()

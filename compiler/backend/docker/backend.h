@@ -28,7 +28,7 @@ namespace field = schema::field;
 inline constexpr std::array fields = {
     field::cluster::domain,       field::cluster::registry,
     field::machines::hosts,       field::machines::address,
-    field::machines::directories,
+    field::machines::directories, field::machines::mac,
     field::machines::ssh,  // used by the Ansible backend, which runs these scripts
     field::machines::connection,  field::slaves::hosts,
     field::slaves::address,       field::slaves::directories,
