@@ -78,6 +78,7 @@ nav:
       - reference/reports.md
       - reference/scripts.md
       - reference/ansible.md
+      - reference/installation.md
       - reference/proxy.md
       - reference/routes.md
       - reference/dns.md

@@ -46,7 +46,7 @@ test_set=(
   bind9 bind9-utils bind9-dnsutils      # the consumers of dns/, and dig
   kea-dhcp4-server udhcpc               # the consumer of dhcp/, and a DHCP client
   nginx-light                           # serves dns/, dhcp/ and pxe/ from git
-  fdisk e2fsprogs cpio                  # disk images for the installer's decision about disks
+  fdisk e2fsprogs dosfstools cpio       # disk images for the installer's decision about disks
 )
 
 # Virtual machines that boot from the network. About 500 MB, so only the tests that need them install them.

@@ -34,6 +34,7 @@ set(subjects
     hostile
     init
     inventory
+    installation
     jobs
     large_tree
     layers

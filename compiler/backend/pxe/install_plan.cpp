@@ -1,0 +1,150 @@
+// Installations in `herdc plan`.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "compiler/backend/pxe/install_settings.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_pxe.h"
+#include "compiler/domain/servers.h"
+
+namespace herdc::pxe {
+namespace {
+
+using backend::Action;
+using backend::Effect;
+
+constexpr const char* generation_property = "install_generation";
+
+std::vector<Role> served_roles(const model::Model& model) {
+  return domain::server_block<model::PxeView>(model) ? roles(model) : std::vector<Role>();
+}
+
+/// Adds the manual steps of a replacement. A lower generation changes nothing on the machine.
+void complete_installation(const backend::Transition&, const backend::Resource*, backend::Step& step) {
+  if (step.action != Action::replace) return;
+  const auto generation = std::ranges::find(step.changes, generation_property, &backend::Change::name);
+  const bool is_raised =
+      generation != step.changes.end() && std::stoll(generation->after) > std::stoll(generation->before);
+  const bool is_other_machine = std::ranges::count(step.changes, "mac", &backend::Change::name) > 0;
+  if (!is_raised && !is_other_machine) {
+    step.action = Action::keep;
+    return;
+  }
+  step.manual_steps = {is_other_machine
+                           ? "boot the new machine from the network"
+                           : "boot the machine from the network, which ERASES its operating system",
+                       "after the installation, run `herdc deploy --accept-new-host NAME`"};
+}
+
+/// A host of the old revision, found by the MAC address of a new one or else by its name.
+class FormerHosts {
+ public:
+  explicit FormerHosts(const model::Model& model) {
+    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+      for (const auto group : model.of_kind(kind)) {
+        const InstallSettings settings(model[group]);
+        for (const auto id : model.hosts_of(group)) {
+          by_name_.emplace(model.hosts[id].name, Entry{id, settings});
+          by_mac_.emplace(model.hosts[id].mac, model.hosts[id].name);
+        }
+      }
+  }
+
+  struct Entry {
+    model::HostId id;
+    InstallSettings settings;
+  };
+
+  const Entry* find(const model::Host& host) const {
+    const auto same_machine = by_mac_.find(host.mac);
+    const auto found = by_name_.find(same_machine != by_mac_.end() ? same_machine->second : host.name);
+    return found != by_name_.end() ? &found->second : nullptr;
+  }
+
+ private:
+  std::map<std::string, Entry> by_name_;
+  std::map<std::string, std::string> by_mac_;
+};
+
+/// The hosts to which one warning applies, and the value that causes it on the first of them.
+struct AffectedHosts {
+  std::vector<std::string> names;
+  Span span;
+
+  void add(const model::Host& host, Span cause) {
+    if (names.empty()) span = cause;
+    names.push_back(host.name);
+  }
+};
+
+void check_role(const backend::PlanContext& context, const FormerHosts& former, const Role& role) {
+  const auto& model = context.after.model;
+  const InstallSettings settings(model[role.group]);
+  std::map<std::string, AffectedHosts> reinstalled;  // by the list of erased file systems
+  std::map<std::pair<std::string, std::string>, AffectedHosts> permitted;  // by field and mount point
+  for (const auto id : role.hosts) {
+    const auto& host = model.hosts[id];
+    const auto* old = former.find(host);
+    std::vector<std::string> erased;
+    for (const auto& [mount, disk] : settings.disks) {
+      const auto wipe = disk.wipe().at(id);
+      const auto serial = disk.overwrite_serial().at(id);
+      if (is_system_mount(mount) || wipe.is_true()) erased.push_back(fmt::format("`{}`", mount));
+      if (wipe.is_true() && old != nullptr && !old->settings.disks[mount].wipe().at(old->id).is_true())
+        permitted[{"wipe", mount}].add(host, wipe.span());
+      if (serial && (old == nullptr || old->settings.disks[mount].overwrite_serial().at(old->id) != *serial))
+        permitted[{"overwrite_serial", mount}].add(host, serial.span());
+    }
+    if (old != nullptr && settings.generation_of(id) > old->settings.generation_of(old->id))
+      reinstalled[enumerate(erased)].add(host, settings.generation.at(id).span());
+  }
+  for (const auto& [erased, hosts] : reinstalled)
+    context.sink.report(catalog::generation_raised, hosts.span, erased, backend::describe_hosts(hosts.names))
+        .with_hint(
+            hosts.names.size() == 1
+                ? "copy any data that you need first; a revert after the installation restores nothing"
+                : "copy any data that you need first, and reinstall one host of an ensemble at a time");
+  for (const auto& [key, hosts] : permitted)
+    context.sink
+        .report(catalog::erasure_permitted, hosts.span, key.first, key.second,
+                backend::describe_hosts(hosts.names))
+        .with_hint("copy any data that you need first, and remove the field after the installation");
+}
+
+}  // namespace
+
+const std::array<backend::ResourceKind, 1> installation_kinds = {{{.name = "installation",
+                                                                   .plural_name = "installations",
+                                                                   .noun = "installation",
+                                                                   .one_per_host = true,
+                                                                   .complete_step = &complete_installation}}};
+
+void installation_state(const backend::Input& input, const backend::TreeDiff&, backend::State& state) {
+  for (const auto& role : served_roles(input.model)) {
+    const auto& group = input.model[role.group];
+    const InstallSettings settings(group);
+    for (const auto id : role.hosts) {
+      const auto& host = input.model.hosts[id];
+      state.push_back({std::string(installation_kinds.front().name),
+                       group.name,
+                       host.name,
+                       role.distribution.span(),
+                       false,
+                       {{"mac", host.mac, Effect::replace, settings.mac.at(id).span()},
+                        {generation_property, std::to_string(settings.generation_of(id)), Effect::replace,
+                         settings.generation.at(id).span()}}});
+    }
+  }
+}
+
+void check_erased_disks(const backend::PlanContext& context) {
+  const auto all = served_roles(context.after.model);
+  if (all.empty()) return;
+  const FormerHosts former(context.before.model);
+  for (const auto& role : all) check_role(context, former, role);
+}
+
+}  // namespace herdc::pxe

@@ -1,0 +1,193 @@
+#include "compiler/backend/pxe/install_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "compiler/artifact/shell_words.h"
+#include "compiler/base/hash.h"
+#include "compiler/base/text.h"
+#include "compiler/domain/networks.h"
+#include "compiler/domain/servers.h"
+
+namespace herdc::pxe {
+namespace {
+
+/// The number of name servers that glibc reads. Source: `MAXNS` in resolv.conf(5).
+constexpr std::size_t max_name_servers = 3;
+
+/// Formats NAME=VALUE. All values are printable ASCII, for which the quoting of Bash is that of POSIX.
+std::string shell_assignment(std::string_view name, std::string_view value) {
+  return fmt::format("{}={}", name, artifact::ShellWord::literal(value).text());
+}
+
+/// Returns the ID in the marker of a partition. See install.sh.
+std::string partition_id(const std::string& mount) {
+  if (is_system_mount(mount)) return mount == "/" ? "root" : "system";
+  const auto digest = sha256(mount);
+  return digest.substr(digest.size() - 8);
+}
+
+/// Returns the cluster's DNS servers and then the upstream ones. One place is kept for an upstream server,
+/// without which the first DNS host could not download its image.
+std::vector<std::string> name_servers(const model::Model& model, model::NetworkView network,
+                                      std::vector<Span>& origins) {
+  const auto dns = domain::server_block<model::DnsView>(model);
+  const auto upstream = network.upstream_dns();
+  origins.insert(origins.end(), {dns.on().span(), upstream.span()});
+  std::vector<std::string> servers;
+  for (const auto host : dns.on()) {
+    if (servers.size() == max_name_servers - (upstream.empty() ? 0 : 1)) break;
+    servers.push_back(model.hosts[*host].address);
+    origins.insert(origins.end(),
+                   {model.hosts[*host].span,
+                    InstallSettings(model[model.hosts[*host].machines]).address.at(*host).span()});
+  }
+  for (const auto server : upstream) {
+    if (servers.size() == max_name_servers) break;
+    servers.push_back(*server);
+    origins.push_back(server.span());
+  }
+  return servers;
+}
+
+class SettingsScript {
+ public:
+  SettingsScript(const model::Model& model, const Role& role)
+      : model_(model), role_(role), group_(model[role.group]), settings_(group_), lines_(group_.span) {}
+
+  artifact::Lines build() && {
+    lines_.add("# shellcheck shell=sh disable=SC2034,SC2154").add(image::banner);
+    lines_.add("# The values that install.sh reads.");
+    add_cluster();
+    add_login();
+    lines_.add("").add("case $host in");
+    for (const auto host : role_.hosts) add_host(host);
+    lines_.add("esac");
+    return std::move(lines_);
+  }
+
+ private:
+  void add_cluster() {
+    const model::ClusterView cluster(model_[model_.cluster]);
+    lines_.add(shell_assignment("cluster", cluster->name), cluster->span);
+    lines_.add(shell_assignment("domain", cluster.domain().value_or("")), cluster.domain().span());
+    lines_.add(shell_assignment("group", group_.name));
+    lines_.add(shell_assignment("distribution", *role_.distribution), role_.distribution.span());
+    const auto source = domain::server_block<model::PxeView>(model_).source();
+    const auto service = source ? model::as<model::ServiceView>(model_[*source]) : model::ServiceView();
+    std::vector<std::string> urls;
+    std::vector<Span> origins = {source.span(), service.on().span(), service.ports()["http"].listen().span(),
+                                 service.ports()["http"].host_port().span()};
+    for (const auto& url : domain::source_urls(model_, service)) {
+      urls.push_back(*url.get<std::string>());
+      origins.push_back(url.span);
+    }
+    for (const auto host : service.on()) origins.push_back(model_.hosts[*host].span);
+    lines_.add(shell_assignment("sources", join(urls, " ")), origins);
+  }
+
+  void add_login() {
+    const auto ssh = settings_.ssh;
+    lines_.add(shell_assignment("ssh_user", ssh.user().value_or("root")), ssh.user().span());
+    for (const auto key : settings_.ssh_keys)
+      lines_.add(fmt::format("ssh_key {}", artifact::ShellWord::literal(ascii_key(*key)).text()),
+                 {key.span(), settings_.ssh_keys.span()});
+  }
+
+  /// Drops a comment that is not ASCII. It has no effect on the login.
+  static std::string ascii_key(const std::string& key) {
+    const bool is_ascii = std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; });
+    return is_ascii ? key : key.substr(0, key.find(' ', key.find(' ') + 1));
+  }
+
+  void add_host(model::HostId id) {
+    const auto& host = model_.hosts[id];
+    const auto mac = settings_.mac.at(id).span();
+    artifact::Lines own(host.span);
+    own.add(fmt::format("  {})", artifact::ShellWord::literal(host.name).text()));
+    own.add(
+        fmt::format("    generation={} {}", settings_.generation_of(id), shell_assignment("mac", host.mac)),
+        settings_.generation.at(id).span());
+    add_address(id, own);
+    // With `ssh.host`, the port may be that of a forwarder.
+    if (const auto port = settings_.ssh.port().at(id); port && !settings_.ssh.host().at(id))
+      own.add(fmt::format("    ssh_port={}", *port), {port.span(), settings_.ssh.host().span()});
+    for (const auto& [mount, disk] : settings_.disks) add_disk(id, mount, disk, own);
+    own.add("    ;;");
+    lines_.append(own, std::array{host.span, settings_.hosts_span, mac});
+  }
+
+  /// Adds the static address. A host that is in no network uses DHCP.
+  void add_address(model::HostId id, artifact::Lines& own) {
+    const auto& address = model_.hosts[id].address;
+    const auto* network = domain::network_of(networks_, address);
+    if (network == nullptr) return;
+    const auto block = network->block;
+    auto [shared, is_new] = network_lines_.try_emplace(network);
+    auto& [text, origins] = shared->second;
+    if (is_new) {
+      origins = {block.subnet().span(), block.gateway().span(), block.ntp().span()};
+      for (const auto server : block.ntp()) origins.push_back(server.span());
+      text = fmt::format("{} {} {}", shell_assignment("gateway", block.gateway().value_or("")),
+                         shell_assignment("name_servers", join(name_servers(model_, block, origins), " ")),
+                         shell_assignment("time_servers", join(block.ntp().to_vector(), " ")));
+    }
+    auto all = origins;
+    all.push_back(settings_.address.at(id).span());
+    own.add(fmt::format("    address={}/{} {}", address, network->prefix_length, text), all);
+  }
+
+  void add_disk(model::HostId id, const std::string& mount, model::DiskView disk,
+                artifact::Lines& own) const {
+    const auto device = disk.device().at(id), serial = disk.overwrite_serial().at(id);
+    const auto wipe = disk.wipe().at(id);
+    const auto word = [](const std::string& text) { return artifact::ShellWord::literal(text).text(); };
+    own.add(fmt::format("    disk {} {} {} {} {} {} {}", word(mount), word(*device),
+                        disk.size() ? std::to_string(disk.size()->count >> 20) : "rest", *disk.filesystem(),
+                        partition_id(mount), wipe.is_true() ? "wipe" : "keep", word(serial.value_or("-"))),
+            {device.span(), disk.key_span(), disk.size().span(), disk.filesystem().span(), wipe.span(),
+             serial.span()});
+  }
+
+  const model::Model& model_;
+  const Role& role_;
+  const model::Declaration& group_;
+  InstallSettings settings_;
+  artifact::Lines lines_;
+  std::vector<domain::Network> networks_ = domain::networks(model_);
+  std::map<const domain::Network*, std::pair<std::string, std::vector<Span>>> network_lines_;
+};
+
+}  // namespace
+
+InstallSettings::InstallSettings(const model::Declaration& group) {
+  const auto read = [&](auto view) {
+    distribution = view.distribution();
+    disks = view.disk();
+    ssh_keys = view.ssh_keys();
+    generation = view.install_generation();
+    installer = view.installer();
+    ssh = view.ssh();
+    address = view.address();
+    mac = view.mac();
+    hosts_span = view.hosts().span();
+  };
+  if (const auto pool = model::as<model::SlavesView>(group))
+    read(pool);
+  else
+    read(model::MachinesView(group));
+}
+
+bool is_system_mount(std::string_view mount) {
+  constexpr auto mounts = std::to_array<std::string_view>(
+      {"/", "/tmp", "/var", "/var/cache", "/var/lib", "/var/log", "/var/tmp"});
+  return std::ranges::find(mounts, mount) != mounts.end();
+}
+
+artifact::Lines settings_script(const model::Model& model, const Role& role) {
+  return SettingsScript(model, role).build();
+}
+
+}  // namespace herdc::pxe
