@@ -429,12 +429,16 @@ void add_deploy(CLI::App& app, Options& options) {
   add_host_limit(app, options);
   add_names(app, "--only", "NAME", remote.only,
             "Deploy only these services, jobs, proxies, agent pools or apps");
-  app.add_flag("--dry-run", options.dry_run, "Show the changes; change no host, image or project file");
+  auto* dry_run =
+      app.add_flag("--dry-run", options.dry_run, "Show the changes; change no host, image or project file");
   auto* locked =
       app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
   app.add_flag("-y,--yes", remote.yes, "Do not ask for confirmation");
   app.add_flag("--prune", remote.prune, "Remove services, jobs and members that are no longer in the source");
   app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
+  add_names(app, "--accept-new-host", "NAME", remote.new_hosts,
+            "Replace the known SSH host key of these newly installed hosts or groups")
+      ->excludes(dry_run);
   add_names(app, "--rebuild", "IMAGE", remote.rebuild, "Rebuild these images even if they are up to date")
       ->excludes(locked);
   app.add_option("--wait", remote.wait, "Time limit for a service to become healthy on a host")

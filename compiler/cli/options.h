@@ -33,6 +33,7 @@ struct RemoteOptions {
   std::vector<std::string> forwarded;  ///< the arguments after `--`
   std::vector<std::string> only;
   std::vector<std::string> rebuild;
+  std::vector<std::string> new_hosts;  ///< --accept-new-host
   std::string build_network;
   std::optional<int> wait;  ///< in seconds
   bool yes = false;

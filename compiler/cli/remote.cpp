@@ -74,6 +74,14 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
       fmt::format("unknown cluster `{}`; {}", wanted, suggest(wanted, names, "the clusters are").text)};
 }
 
+std::vector<model::HostId> all_hosts(const model::Model& model) {
+  std::vector<model::HostId> all;
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+    for (const auto group : model.of_kind(kind))
+      std::ranges::copy(model.hosts_of(group), std::back_inserter(all));
+  return all;
+}
+
 Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
                                                 const std::vector<model::HostId>& candidates,
                                                 const std::string& name) {
@@ -93,10 +101,7 @@ Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
 
 Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options) {
   if (options.remote.hosts.empty()) return std::vector<std::string>{};
-  std::vector<model::HostId> all;
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-    for (const auto group : model.of_kind(kind))
-      std::ranges::copy(model.hosts_of(group), std::back_inserter(all));
+  const auto all = all_hosts(model);
   std::vector<std::string> patterns;
   for (const auto& name : options.remote.hosts) {
     if (name.find_first_of("*?[!&:~@") != std::string::npos) {

@@ -14,6 +14,9 @@ Status require_program(const std::string& program, const std::string& package,
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
 
+/// Returns the hosts of all machine groups and agent pools.
+std::vector<model::HostId> all_hosts(const model::Model& model);
+
 /// Returns the hosts among `candidates` that `name` selects: a host's name, the first label of that name, or
 /// the name of a group. The failure suggests a similar name.
 Result<std::vector<model::HostId>> select_hosts(const model::Model& model,

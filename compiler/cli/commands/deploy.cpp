@@ -129,6 +129,13 @@ class Deployment {
     const auto limit = limit_arguments(model, options_);
     if (!limit) return fail(limit.failure().message);
     limit_ = *limit;
+    for (const auto& name : options_.remote.new_hosts) {
+      const auto hosts = select_hosts(model, all_hosts(model), name);
+      if (!hosts)
+        return fail(fmt::format("`--accept-new-host`: unknown host or group `{}`; {}", name,
+                                hosts.failure().message));
+      for (const auto id : *hosts) new_hosts_.push_back(model.hosts[id].name);
+    }
     // --prune may name a service that is no longer declared. A proxy runs as a service of the same name.
     const auto only = options_.remote.prune ? std::vector<std::string>{} : options_.remote.only;
     return check(check_names(model, only,
@@ -232,6 +239,7 @@ class Deployment {
                        {"herd_confirm", !remote.yes && !options_.dry_run},
                        {"herd_break_lock", remote.break_lock}},
                       limit_};
+    if (!new_hosts_.empty()) playbook.variables["herd_new_hosts"] = list(new_hosts_);
     if (remote.wait) playbook.variables["herd_wait"] = *remote.wait;
     if (options_.dry_run) playbook.arguments.insert(playbook.arguments.end(), {"--check", "--diff"});
     return playbook;
@@ -244,6 +252,7 @@ class Deployment {
   std::unique_ptr<CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
   std::vector<std::string> limit_;
+  std::vector<std::string> new_hosts_;
   std::vector<std::string> outdated_;
   bool interrupted_ = false;
 };

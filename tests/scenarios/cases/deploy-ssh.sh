@@ -38,7 +38,8 @@ for host in "${machines[@]}"; do
   on "$host" systemctl restart ssh
 done
 change cluster.herd 'user = "admin"' "user = \"admin\", port = 2222, jump_host = \"admin@$(address_of ops9)\""
-deploy --only web
+on workstation ssh-keygen -R "$(address_of ops120)" >/dev/null
+deploy --only web --accept-new-host ops120
 assert_equal "the versions" "v1 v1 v1" "$(versions)"
 expect 0 workstation herdc logs web --host ops120
 assert_output "serving v1"

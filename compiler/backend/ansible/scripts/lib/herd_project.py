@@ -1,4 +1,4 @@
-"""Reads what a deployment needs from the deploying machine: generated files, secrets and images."""
+"""Reads what a deployment needs from the deploying machine: generated files, secrets, images and host keys."""
 
 import fcntl
 import gzip
@@ -7,6 +7,7 @@ import json
 import os
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 ANSIBLE_DIRECTORY = Path(__file__).resolve().parent.parent
@@ -168,3 +169,34 @@ def _save_image(image, archive):
     if docker.returncode == 0:
         os.rename(f'{archive}.new', archive)
     return docker.returncode == 0
+
+
+def accept_host_key(ssh, arguments):
+    """Replaces the entries of a host in the user's known_hosts with the key that it presents, and returns its fingerprint.
+
+    `arguments` are the options and the destination for `ssh`. It connects with them, because ssh-keyscan knows neither
+    jump hosts nor the user's configuration. Raises DeployError, and keeps the old entries, if no key is received.
+    """
+    def run(*words):
+        return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+
+    settings = dict(line.partition(' ')[::2] for line in run(ssh, '-G', *arguments).stdout.splitlines())
+    with tempfile.NamedTemporaryFile('r') as received:
+        # The first value of an option wins. The key is recorded before the login, so no login is attempted.
+        options = (f'UserKnownHostsFile={received.name}', 'GlobalKnownHostsFile=/dev/null', 'StrictHostKeyChecking=accept-new',
+                   'ControlPath=none', 'ConnectTimeout=10', 'BatchMode=yes', 'PreferredAuthentications=none')
+        result = run(ssh, *(f'-o{option}' for option in options), *arguments, 'true')
+        entries = received.read()
+        if not entries:
+            raise DeployError('cannot get the host key: ' + result.stderr.strip().rpartition('\n')[2])
+        fingerprint = run('ssh-keygen', '-l', '-f', received.name).stdout.split()[1]
+    name = settings['hostname'] if settings['port'] == '22' else f"[{settings['hostname']}]:{settings['port']}"
+    files = [Path(path).expanduser() for path in settings['userknownhostsfile'].split()]
+    for path in filter(Path.is_file, files):
+        removal = run('ssh-keygen', '-R', settings.get('hostkeyalias', name), '-f', str(path))
+        if removal.returncode != 0:
+            raise DeployError(f'cannot remove the old host key from {path}: {removal.stderr.strip()}')
+    files[0].parent.mkdir(mode=0o700, exist_ok=True)
+    with files[0].open('a') as known_hosts:
+        known_hosts.write(entries)
+    return fingerprint
