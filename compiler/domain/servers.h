@@ -33,7 +33,9 @@ struct ServerPort {
 /// The properties in which the services of the three kinds differ.
 struct ServerSpec {
   std::vector<ServerPort> ports;
-  std::vector<std::string> files;              ///< The configuration, as paths in the generated directory.
+  /// The configuration, as paths in the generated directory. A path with a final slash is a whole
+  /// subdirectory.
+  std::vector<std::string> files;
   std::vector<Span> file_origins = {};         ///< The values that decide which files exist.
   std::vector<std::string> capabilities = {};  ///< In addition to Docker's default set.
   model::Map env = {};                         ///< In addition to the variables of `add_server_service`.

@@ -126,14 +126,29 @@ void add_secrets(const Container& container, const Row& row, std::vector<Propert
   }
 }
 
-void add_configuration(const Container& container, const Row& row, const artifact::Tree& tree,
+/// Returns the configuration files of a container. A directory can hold a file for each host of the cluster,
+/// so it contributes only the files that differ.
+std::vector<std::string> configuration_files(const Container& container, const backend::TreeDiff& compared) {
+  std::vector<std::string> files;
+  for (const auto& path : container.configuration->files) {
+    if (!path.ends_with('/'))
+      files.push_back(path);
+    else
+      for (auto file = compared.changed.lower_bound(path);
+           file != compared.changed.end() && file->starts_with(path); ++file)
+        files.push_back(*file);
+  }
+  return files;
+}
+
+void add_configuration(const Container& container, const Row& row, const backend::TreeDiff& compared,
                        std::vector<Property>& properties) {
   if (!container.configuration) return;
   const auto effect = effect_of_files(container);
   const auto span = container.configuration->span;
-  for (const auto& path : container.configuration->files) {
-    const auto file = tree.artifacts.find(path_on_host(path, row.host));
-    if (file == tree.artifacts.end()) continue;
+  for (const auto& path : configuration_files(container, compared)) {
+    const auto file = compared.tree.artifacts.find(path_on_host(path, row.host));
+    if (file == compared.tree.artifacts.end()) continue;
     // The name has no host, because a file that starts to vary may stay the same on this one.
     const auto name = path_without_host(path);
     properties.push_back({name, "", effect, span, backend::lines_of(file->second)});
@@ -193,7 +208,7 @@ void add_script_settings(const Container& container, std::vector<Property>& prop
 }
 
 std::vector<Property> properties_at(const Container& container, const image::Context* image,
-                                    const Flags& flags, const Row& row, const artifact::Tree& tree) {
+                                    const Flags& flags, const Row& row, const backend::TreeDiff& compared) {
   std::vector<Property> properties;
   add_image(container, image, properties);
   flags.add_at(row, properties);
@@ -204,7 +219,7 @@ std::vector<Property> properties_at(const Container& container, const image::Con
         backend::property(name, text_at(container.args[i], row), Effect::replace, container.args[i].origins));
     properties.back().element = name;
   }
-  add_configuration(container, row, tree, properties);
+  add_configuration(container, row, compared, properties);
   add_secrets(container, row, properties);
   add_script_settings(container, properties);
   return properties;
@@ -216,7 +231,7 @@ bool differs(const Container& container, const backend::TreeDiff& compared) {
   if (compared.differs(script + ".sh") || compared.differs(script + "-members.sh")) return true;
   if (!container.configuration) return false;
   return compared.differs_below(script + ".hosts/") ||
-         std::ranges::any_of(container.configuration->files,
+         std::ranges::any_of(configuration_files(container, compared),
                              [&](const std::string& path) { return compared.differs(path); });
 }
 
@@ -227,7 +242,7 @@ void add_service(const Container& container, const image::Context* image, const 
   const Flags flags(container);
   for (const auto& row : container.rows) {
     Resource resource{"service", container.service, row.host, container.span, container.gate.has_value(), {}};
-    if (changed) resource.properties = properties_at(container, image, flags, row, compared.tree);
+    if (changed) resource.properties = properties_at(container, image, flags, row, compared);
     state.push_back(std::move(resource));
   }
 }
