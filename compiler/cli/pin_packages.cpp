@@ -8,6 +8,7 @@
 #include <ostream>
 #include <set>
 
+#include "compiler/base/regex.h"
 #include "compiler/base/text.h"
 #include "compiler/cli/project.h"
 
@@ -16,47 +17,62 @@ namespace {
 
 using IndexEntry = std::map<std::string, std::string>;
 
-/// Downloads the index `Packages` of a directory, which a repository may publish only in compressed form.
-Result<std::string> fetch_package_index(const std::string& directory, Environment& environment) {
+/// A package in a Debian repository; see `apt_package` in the schema.
+struct PackageQuery {
+  std::string repository;  ///< With a final slash.
+  std::string suite;
+  std::vector<std::string> components;
+  std::string name;
+  std::optional<std::string> version;
+};
+
+/// Downloads an index over HTTPS. A repository may publish it only in compressed form.
+Result<std::string> fetch_index(const std::string& url, Environment& environment) {
   constexpr const char* script = R"(set -o pipefail
     get() { curl --fail --silent --show-error --location --proto =https --connect-timeout 20 --url "$1"; }
     text=$(get "$1.xz" 2>/dev/null | xz -d 2>/dev/null) || text=$(get "$1.gz" 2>/dev/null | gzip -d 2>/dev/null) ||
       text=$(get "$1") || exit
     printf '%s\n' "$text")";
-  auto answer = environment.run({"bash", "-c", script, "herdc", directory + "Packages"});
+  auto answer = environment.run({"bash", "-c", script, "herdc", url});
   if (answer.exit_code == 127) return Failure{"`curl` is required; install it with `apt-get install curl`"};
   if (answer.exit_code != 0)
-    return Failure{
-        fmt::format("{}Packages: {}", directory, answer.errors.substr(0, answer.errors.find('\n')))};
+    return Failure{fmt::format("{}: {}", url, answer.errors.substr(0, answer.errors.find('\n')))};
   return std::move(answer.output);
 }
 
-/// Parses the single-line fields of an index. Source: deb822(5).
-std::vector<IndexEntry> parse_package_index(const std::string& text) {
-  std::vector<IndexEntry> entries(1);
-  for (const auto& line : split(text, "\n")) {
-    if (line.empty()) entries.emplace_back();
-    if (const auto colon = line.find(": "); colon != std::string::npos)
-      entries.back()[line.substr(0, colon)] = line.substr(colon + 2);
+/// Parses the single-line fields of the entries of the package `name` in an index. Source: deb822(5).
+std::vector<IndexEntry> parse_package_index(const std::string& text, const std::string& name) {
+  std::vector<IndexEntry> entries;
+  for (const auto& paragraph : split(text, "\n\n")) {
+    if (paragraph.find(name) == std::string::npos) continue;  // Debian's index has 60,000 entries.
+    IndexEntry entry;
+    for (const auto& line : split(paragraph, "\n"))
+      if (const auto colon = line.find(": "); colon != std::string::npos)
+        entry[line.substr(0, colon)] = line.substr(colon + 2);
+    if (entry["Package"] == name) entries.push_back(std::move(entry));
   }
   return entries;
 }
 
+std::string as_directory(const std::string& url) {
+  return url.ends_with('/') ? url : url + "/";
+}
+
 /// Returns the directories with the indexes for amd64. Source: sources.list(5).
-std::vector<std::string> index_directories(const std::string& repository, model::AptPackageView source) {
-  if (source.suite()->ends_with('/')) return {repository + *source.suite()};
+std::vector<std::string> index_directories(const PackageQuery& query) {
+  if (query.suite.ends_with('/')) return {query.repository + query.suite};
   std::vector<std::string> directories;
-  for (const auto component : source.components())
+  for (const auto& component : query.components)
     directories.push_back(
-        fmt::format("{}dists/{}/{}/binary-amd64/", repository, *source.suite(), *component));
+        fmt::format("{}dists/{}/{}/binary-amd64/", query.repository, query.suite, component));
   return directories;
 }
 
 /// Finds the requested version of a package, or else its newest one.
-Result<model::DebPin> resolve_package(model::AptPackageView source, Environment& environment) {
-  const auto repository = *source.repository() + (source.repository()->ends_with('/') ? "" : "/");
+Result<model::DebPin> resolve_package(const PackageQuery& query, Environment& environment) {
   // The signature of the index is not verified, so only TLS authenticates the checksum.
-  if (!repository.starts_with("https://")) return Failure{"a repository without a `key` must use HTTPS"};
+  if (!query.repository.starts_with("https://"))
+    return Failure{"a repository without a `key` must use HTTPS"};
   std::optional<model::DebPin> best;
   bool has_dpkg = true;
   const auto is_newer = [&](const std::string& version) {
@@ -66,14 +82,13 @@ Result<model::DebPin> resolve_package(model::AptPackageView source, Environment&
     has_dpkg = status != 127;
     return status == 0;
   };
-  for (const auto& directory : index_directories(repository, source)) {
-    const auto index = fetch_package_index(directory, environment);
+  for (const auto& directory : index_directories(query)) {
+    const auto index = fetch_index(directory + "Packages", environment);
     if (!index) return index.failure();
-    for (auto& entry : parse_package_index(*index))
-      if (source.name() == entry["Package"] &&
-          (entry["Architecture"] == "amd64" || entry["Architecture"] == "all") &&
-          (source.version() ? source.version() == entry["Version"] : is_newer(entry["Version"])))
-        best = {entry["Version"], repository + entry["Filename"], "sha256:" + entry["SHA256"]};
+    for (auto& entry : parse_package_index(*index, query.name))
+      if ((entry["Architecture"] == "amd64" || entry["Architecture"] == "all") &&
+          (query.version ? query.version == entry["Version"] : is_newer(entry["Version"])))
+        best = {entry["Version"], query.repository + entry["Filename"], "sha256:" + entry["SHA256"]};
   }
   if (!has_dpkg)
     return Failure{"`dpkg` is required to find the newest version; install it, or set `version`"};
@@ -83,37 +98,77 @@ Result<model::DebPin> resolve_package(model::AptPackageView source, Environment&
   return *best;
 }
 
+/// Finds the newest server image in the SHA256SUMS of an Ubuntu release, which lists several point releases.
+Result<model::DebPin> resolve_server_image(const std::string& site, Environment& environment) {
+  static const Regex entry("[0-9a-f]{64} [ *]ubuntu-[0-9][0-9.]*-live-server-amd64\\.iso");
+  const auto index = fetch_index(site + "SHA256SUMS", environment);
+  if (!index) return index.failure();
+  std::optional<model::DebPin> best;
+  for (const auto& line : split(*index, "\n")) {
+    if (!entry.matches(line)) continue;
+    const auto file = line.substr(66), version = split(file, "-")[1];
+    if (!best || natural_less(best->version, version))
+      best = {version, site + file, "sha256:" + line.substr(0, 64)};
+  }
+  if (!best) return Failure{fmt::format("{}SHA256SUMS lists no server image for amd64", site)};
+  return *best;
+}
+
+/// Prefers a `mirror` with HTTPS, because the installer's kernel must match the modules on that mirror.
+Result<model::DebPin> resolve_installer(const image::Installer& installer, Environment& environment) {
+  const auto& archive = *installer.archive;
+  if (archive.package.empty()) return resolve_server_image(std::string(archive.site), environment);
+  const auto secure = std::ranges::find_if(installer.settings, [](auto settings) {
+    return settings.mirror().value_or("").starts_with("https://");
+  });
+  const auto repository = secure == installer.settings.end() ? std::string(archive.site) : *secure->mirror();
+  return resolve_package(
+      {as_directory(repository), std::string(archive.suite), {"main"}, std::string(archive.package), {}},
+      environment);
+}
+
 }  // namespace
 
-bool pin_packages(const std::vector<image::ThirdPartyPackage>& packages, const Options& options,
-                  sema::Lock& lock, Environment& environment) {
+PinnedFile pinned_file(const image::ThirdPartyPackage& package) {
+  const auto source = package.source;
+  const PackageQuery query{as_directory(*source.repository()), *source.suite(),
+                           source.components().to_vector(), *source.name(), source.version().optional()};
+  return {"package", query.name, package.key(),
+          [query](Environment& environment) { return resolve_package(query, environment); }};
+}
+
+PinnedFile pinned_file(const image::Installer& installer) {
+  return {"installer", std::string(installer.archive->distribution), installer.key(),
+          [installer](Environment& environment) { return resolve_installer(installer, environment); }};
+}
+
+bool pin_files(const std::vector<PinnedFile>& files, const Options& options, FilePins& pins,
+               Environment& environment) {
   bool complete = true;
   std::set<std::string> seen;
-  for (const auto& package : packages) {
-    const auto key = package.key();
-    const auto& name = *package.source.name();
-    const auto known = lock.debs.find(key);
+  for (const auto& [noun, name, key, resolve] : files) {
+    const auto known = pins.find(key);
     const bool updates = options.update || std::ranges::count(options.refresh, "all") > 0 ||
                          std::ranges::count(options.refresh, name) > 0;
-    if (!seen.insert(key).second || (known != lock.debs.end() && !updates)) continue;
-    const auto pin = resolve_package(package.source, environment);
+    if (!seen.insert(key).second || (known != pins.end() && !updates)) continue;
+    const auto pin = resolve(environment);
     if (!pin) {
-      report_fatal(fmt::format("cannot pin package `{}`: {}", name, pin.failure().message), environment);
+      report_fatal(fmt::format("cannot pin {} `{}`: {}", noun, name, pin.failure().message), environment);
       complete = false;
       continue;
     }
-    const char* verb = known == lock.debs.end() ? "pinned" : known->second == *pin ? "unchanged" : "updated";
+    const char* verb = known == pins.end() ? "pinned" : known->second == *pin ? "unchanged" : "updated";
     if (!options.quiet)
       environment.out << fmt::format("{} {} {} {}\n", verb, name, pin->version, pin->digest);
-    lock.debs[key] = *pin;
+    pins[key] = *pin;
   }
   return complete;
 }
 
-void prune_package_pins(const std::vector<image::ThirdPartyPackage>& packages, const Options& options,
-                        sema::Lock& lock, Environment& environment) {
-  std::erase_if(lock.debs, [&](const auto& entry) {
-    if (std::ranges::count(packages, entry.first, &image::ThirdPartyPackage::key) > 0) return false;
+void prune_file_pins(const std::vector<PinnedFile>& files, const Options& options, FilePins& pins,
+                     Environment& environment) {
+  std::erase_if(pins, [&](const auto& entry) {
+    if (std::ranges::count(files, entry.first, &PinnedFile::key) > 0) return false;
     if (!options.quiet)
       environment.out << fmt::format("removed {} (no longer used)\n", printable(entry.first));
     return true;

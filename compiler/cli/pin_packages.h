@@ -1,21 +1,38 @@
 #pragma once
 
+#include <functional>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "compiler/cli/options.h"
+#include "compiler/image/installers.h"
 #include "compiler/image/packages.h"
 #include "compiler/lock/lock.h"
 
-/// The part of `herdc lock` that reads the indexes of Debian repositories, through curl.
+/// The part of `herdc lock` that reads the checksums of packages and installers from indexes, through curl.
 namespace herdc::cli {
 
-/// Adds the pins that `lock` lacks for `packages`, and resolves again those that `options` asks to update.
-/// Prints each change. Continues after a failure, and then returns false.
-bool pin_packages(const std::vector<image::ThirdPartyPackage>& packages, const Options& options,
-                  sema::Lock& lock, Environment& environment);
+/// A file that herd.lock pins by its URL and checksum.
+struct PinnedFile {
+  std::string noun;  ///< "package" or "installer"
+  std::string name;  ///< The argument of `--refresh` that updates it.
+  std::string key;   ///< The key in herd.lock.
+  std::function<Result<model::DebPin>(Environment&)> resolve;
+};
+PinnedFile pinned_file(const image::ThirdPartyPackage& package);
+/// The result refers to the model that `installer` comes from.
+PinnedFile pinned_file(const image::Installer& installer);
 
-/// Removes and prints the pins that none of `packages` uses.
-void prune_package_pins(const std::vector<image::ThirdPartyPackage>& packages, const Options& options,
-                        sema::Lock& lock, Environment& environment);
+using FilePins = std::map<std::string, model::DebPin>;
+
+/// Adds the pins that `pins` lacks for `files`, and resolves again those that `options` asks to update.
+/// Prints each change. Continues after a failure, and then returns false.
+bool pin_files(const std::vector<PinnedFile>& files, const Options& options, FilePins& pins,
+               Environment& environment);
+
+/// Removes and prints the pins that none of `files` uses.
+void prune_file_pins(const std::vector<PinnedFile>& files, const Options& options, FilePins& pins,
+                     Environment& environment);
 
 }  // namespace herdc::cli

@@ -9,6 +9,7 @@
 #include "compiler/base/hash.h"
 #include "compiler/base/text.h"
 #include "compiler/image/build_inputs.h"
+#include "compiler/image/installers.h"
 #include "compiler/image/packages.h"
 #include "compiler/image/recipe.h"
 #include "compiler/image/steps.h"
@@ -71,6 +72,10 @@ class ContextBuilder {
       }
     for (const auto& package : third_party_packages(model_))
       if (package.pin(model_) == nullptr) missing[package.user].insert("package " + *package.source.name());
+    for (const auto& installer : installers(model_))
+      for (const auto& [service, block] : model_.runners)
+        if (model_[block].kind == schema::BlockType::pxe && installer.pin(model_) == nullptr)
+          missing[service].insert(fmt::format("installer {}", installer.archive->distribution));
     result_.missing_pins = with_dependents(model_, std::move(missing));
   }
 

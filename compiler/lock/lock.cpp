@@ -56,7 +56,9 @@ class LockReader {
     for (const auto& [name, value] : members(document.member("bases"))) add_digest(lock.bases, name, value);
     for (const auto& [image, platforms] : members(document.member("verdicts")))
       for (const auto& [platform, row] : members(&platforms)) add_verdict(lock, image, platform, row);
-    for (const auto& [key, row] : members(document.member("debs"))) add_deb(lock, key, row);
+    for (const auto& [key, row] : members(document.member("debs"))) add_file_pin(lock.debs, key, row);
+    for (const auto& [key, row] : members(document.member("installers")))
+      add_file_pin(lock.installers, key, row);
     for (const auto& [root, value] : members(document.member("packages")))
       add_digest(lock.packages, root, value);
     for (const auto& [cluster, services] : members(document.member("ordinals")))
@@ -104,12 +106,13 @@ class LockReader {
     lock.verdicts[image][platform] = found;
   }
 
-  void add_deb(Lock& lock, const std::string& key, const json::Value& row) {
+  void add_file_pin(std::map<std::string, model::DebPin>& pins, const std::string& key,
+                    const json::Value& row) {
     const model::DebPin pin{string_member(row, "version"), string_member(row, "url"),
                             string_member(row, "digest")};
     if (!is_valid(pin))
       return report_invalid(fmt::format("`{}` needs a valid `version`, `url` and `digest`", key));
-    lock.debs[key] = pin;
+    pins[key] = pin;
   }
 
   void add_build(std::map<std::string, model::Build>& builds, const std::string& image,
@@ -236,6 +239,13 @@ json::Value to_json(const model::Verdicts& verdicts) {
   return images;
 }
 
+json::Value to_json(const std::map<std::string, model::DebPin>& pins) {
+  json::Value::Object rows;
+  for (const auto& [key, pin] : pins)
+    rows[key] = json::Value::Object{{"version", pin.version}, {"url", pin.url}, {"digest", pin.digest}};
+  return rows;
+}
+
 json::Value to_json(const model::Build& build) {
   json::Value::Object row{{"reference", build.reference}, {"id", build.id}};
   if (!build.digest.empty()) row["digest"] = build.digest;
@@ -325,10 +335,8 @@ std::string write_lock(const Lock& lock) {
   json::Value::Object packages;
   for (const auto& [root, digest] : lock.packages) packages[root] = digest;
   if (!packages.empty()) document["packages"] = std::move(packages);
-  json::Value::Object debs;
-  for (const auto& [key, pin] : lock.debs)
-    debs[key] = json::Value::Object{{"version", pin.version}, {"url", pin.url}, {"digest", pin.digest}};
-  if (!debs.empty()) document["debs"] = std::move(debs);
+  if (!lock.debs.empty()) document["debs"] = to_json(lock.debs);
+  if (!lock.installers.empty()) document["installers"] = to_json(lock.installers);
   json::Value::Object images, rebuilds;
   for (const auto& [tree, builds] : lock.builds) {
     json::Value::Object by_image;

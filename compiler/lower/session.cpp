@@ -46,7 +46,7 @@ void check_packages_locked(const Program& program, const Lock& lock, DiagnosticS
 /// Copies what herd.lock records about `cluster` into its model, and its new ordinals into `lock`.
 void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
   auto& model = cluster.model;
-  model.pins = {lock.bases, lock.verdicts, lock.debs};
+  model.pins = {lock.bases, lock.verdicts, lock.debs, lock.installers};
   model.rebuilds = lock.rebuilds;
   if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end())
     model.earlier_ordinals = known->second;

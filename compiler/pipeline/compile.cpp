@@ -11,6 +11,7 @@
 #include "compiler/base/text.h"
 #include "compiler/checks/rules.h"
 #include "compiler/checks/validate.h"
+#include "compiler/image/installers.h"
 #include "compiler/image/packages.h"
 #include "compiler/lower/session.h"
 #include "compiler/model/instances.h"
@@ -179,6 +180,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
       with_instance_notes(cluster.model, sink, [&] {
         image::check_third_party(cluster.model, cluster.third_party, sink);
         image::check_package_pins(cluster.model, sink);
+        image::check_installer_pins(cluster.model, sink);
       });
     emit(cluster, c.sources, inputs, sink);
     ended("emit");

@@ -20,7 +20,8 @@ constexpr std::uint64_t max_entry_bytes = 16u << 20;
 /// Everything that can be pinned, in all clusters and in all compiled environments.
 struct Pinnable {
   std::vector<image::ThirdPartyImage> third_party;
-  std::vector<image::ThirdPartyPackage> debs;
+  std::vector<PinnedFile> debs;
+  std::vector<PinnedFile> installers;
   std::set<std::string> images;
   std::map<std::string, std::string> packages;  ///< digests by directory
 };
@@ -57,7 +58,10 @@ Pinnable find_pinnable(const ProjectCheck& check) {
   for (const auto& run : check.runs)
     for (const auto& cluster : run->compilation.clusters) {
       std::ranges::move(image::third_party_images(cluster.model), std::back_inserter(found.third_party));
-      std::ranges::move(image::third_party_packages(cluster.model), std::back_inserter(found.debs));
+      for (const auto& package : image::third_party_packages(cluster.model))
+        found.debs.push_back(pinned_file(package));
+      for (const auto& installer : image::installers(cluster.model))
+        found.installers.push_back(pinned_file(installer));
       for (const auto id : cluster.model.of_kind(schema::BlockType::image))
         found.images.insert(cluster.model[id].name);
     }
@@ -79,7 +83,8 @@ std::optional<std::string> unknown_refresh(const Options& options, const Pinnabl
   auto names = pinnable.images;
   for (const auto& use : pinnable.third_party)
     if (use.name.digest.empty()) names.insert(use.name.text());
-  for (const auto& deb : pinnable.debs) names.insert(*deb.source.name());
+  for (const auto& deb : pinnable.debs) names.insert(deb.name);
+  for (const auto& installer : pinnable.installers) names.insert(installer.name);
   for (const auto& [root, digest] : pinnable.packages) names.insert(root);
   for (const auto& name : options.refresh)
     if (name != "all" && !names.contains(name) &&
@@ -158,13 +163,15 @@ int update_lock(const Project& project, const Options& options, Environment& env
   if (!options.quiet) print_packages(lock, pinnable.packages, environment);
   lock.packages = pinnable.packages;
   bool complete = pin_images(pinnable.third_party, options, lock, environment);
-  complete &= pin_packages(pinnable.debs, options, lock, environment);
-  const bool pinned_any =
-      lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts || lock.debs != first.lock.debs;
+  complete &= pin_files(pinnable.debs, options, lock.debs, environment);
+  complete &= pin_files(pinnable.installers, options, lock.installers, environment);
+  const bool pinned_any = lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts ||
+                          lock.debs != first.lock.debs || lock.installers != first.lock.installers;
   if (!complete && !pinned_any) return exit_fatal;
   if (complete && sees_all_users(project, first, options)) {
     prune_pins(pinnable.third_party, options, lock, environment);
-    prune_package_pins(pinnable.debs, options, lock, environment);
+    prune_file_pins(pinnable.debs, options, lock.debs, environment);
+    prune_file_pins(pinnable.installers, options, lock.installers, environment);
   }
   force_rebuilds(pinnable.images, options, lock);
   return std::max(write(lock, first.lock), complete ? exit_success : exit_fatal);
@@ -181,7 +188,8 @@ int run_lock(const Options& options, Environment& environment) {
         environment.out << fmt::format(
             "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
             image);
-    has_new_pins = lock.bases != previous.bases || lock.debs != previous.debs;
+    has_new_pins =
+        lock.bases != previous.bases || lock.debs != previous.debs || lock.installers != previous.installers;
     const int saved = save_lock(*project, lock, previous, options, environment);
     return saved != exit_success ? saved : report_provenance(*project, options, environment);
   });
