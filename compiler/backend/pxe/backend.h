@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "compiler/backend/pxe/installation.h"
 #include "compiler/backend/registry.h"
 
 namespace herdc::pxe {
@@ -37,12 +38,17 @@ inline constexpr std::array honoured_fields = {
     schema::field::slaves::installer,
 };
 
+inline constexpr std::array<backend::PlanCheck, 1> plan_checks = {&check_erased_disks};
+
 inline constexpr backend::Backend backend = {
     .name = "pxe",
     .summary = "iPXE scripts and the answer files of installers",
     .honours = honoured_fields,
     .emit = &emit,
+    .state = &installation_state,
     .claims = &backend::claims_all<schema::BlockType::pxe>,
+    .resource_kinds = installation_kinds,
+    .plan_checks = plan_checks,
     .expand = &add_service,
 };
 
