@@ -83,6 +83,7 @@ nav:
       - reference/routes.md
       - reference/dns.md
       - reference/mesos.md
+      - reference/pxe.md
   - Diagnostics: diagnostics/README.md
   - Concepts:
       - concepts/overview.md

@@ -54,7 +54,9 @@ elif ! $selected; then
   excluded+='|^(integration|e2e)$'
 fi
 
-if $packages; then tests/packages.sh build test; fi
+sets=(build test)
+if $all || [[ $tier == *e2e* ]]; then sets+=(boot); fi
+if $packages; then tests/packages.sh "${sets[@]}"; fi
 tests/build.sh "$preset"
 
 report=$PWD/build/$preset/report.xml

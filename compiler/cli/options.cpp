@@ -369,7 +369,7 @@ void add_lock(CLI::App& app, Options& options) {
   add_build_config(app, options);
   auto* refresh = app.add_option("--refresh", options.refresh,
                                  "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
-                                 "name), a herd package (its directory) "
+                                 "name), an installer (its distribution), a herd package (its directory) "
                                  "or `all` of them, or force a rebuild of an image")
                       ->type_name("NAME")
                       ->allow_extra_args(false);  // otherwise it would consume FILE

@@ -61,6 +61,7 @@ set(subjects
     plan_reasons
     plan_several
     pre_commit
+    pxe
     reads
     reference
     replication

@@ -23,7 +23,9 @@ class Quiet(http.server.SimpleHTTPRequestHandler):
         pass
 
 
-class Debs(Case):
+class Repository(Case):
+    """Serves the directory `repository` at `self.url`."""
+
     def setUp(self):
         super().setUp()
         self.certificate = str(self.directory / "tls.pem")
@@ -37,6 +39,16 @@ class Debs(Case):
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
         self.url = f"https://localhost:{server.server_port}"
+
+    def run_lock(self, *words, code=0, **variables):
+        result = self.herdc("lock", *words, **{"CURL_CA_BUNDLE": self.certificate, "no_proxy": "localhost", **variables})
+        self.assert_code(result, code)
+        return result
+
+
+class Debs(Repository):
+    def setUp(self):
+        super().setUp()
         self.write(INDEX, entry("1.9", "a") + entry("1.10", "b") + entry("1.10~rc1", "c") +
                    entry("3", "d", architecture="arm64") + entry("4", "e", name="other"))
         self.source()
@@ -44,11 +56,6 @@ class Debs(Case):
     def source(self, more=""):
         self.cluster(more=f'image tool {{ base = std.debian.base, steps = [{{ package = {{ repository = "{self.url}", '
                           f'suite = "stable", name = "tool"{more} }} }}] }}\n')
-
-    def run_lock(self, *words, code=0, **variables):
-        result = self.herdc("lock", *words, **{"CURL_CA_BUNDLE": self.certificate, "no_proxy": "localhost", **variables})
-        self.assert_code(result, code)
-        return result
 
     def pins(self):
         return list(json.loads((self.directory / "herd.lock").read_text()).get("debs", {}).values())

@@ -10,6 +10,9 @@ namespace herdc::pxe {
 /// Adds the service that runs the `pxe` block to `model`, which may have errors.
 void add_service(model::Model& model, ProvenanceGraph* provenance);
 
+/// Reports the errors of `emit` for a model that has other errors.
+void check(const model::Model& model, DiagnosticSink& sink);
+
 /// Adds `pxe/` to `tree` if the cluster has a `pxe` block.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
@@ -45,6 +48,7 @@ inline constexpr backend::Backend backend = {
     .summary = "iPXE scripts and the answer files of installers",
     .honours = honoured_fields,
     .emit = &emit,
+    .check = &check,
     .state = &installation_state,
     .claims = &backend::claims_all<schema::BlockType::pxe>,
     .resource_kinds = installation_kinds,

@@ -1,0 +1,98 @@
+#include "compiler/backend/pxe/command_line.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_pxe.h"
+
+namespace herdc::pxe {
+namespace {
+
+/// The kernel silently drops the rest. Source: COMMAND_LINE_SIZE in arch/x86/include/asm/setup.h.
+constexpr std::size_t max_command_line = 2047;
+/// The kernel passes the arguments that it does not know to init, unless their name has a dot, and panics if
+/// there are more. Source: CONFIG_INIT_ENV_ARG_LIMIT, less HOME and TERM, in init/main.c.
+constexpr std::size_t max_init_arguments = 30;
+/// Upper limits for what installers/DISTRIBUTION.ipxe adds.
+constexpr std::size_t installer_bytes = 160, installer_arguments = 3;
+constexpr std::string_view longest_server = "http://255.255.255.255:65535";
+
+auto user_arguments(const model::Model& model, const Role& role) {
+  const auto pool = model::as<model::SlavesView>(model[role.group]);
+  return (pool ? pool.installer() : model::MachinesView(model[role.group]).installer()).kernel_args();
+}
+
+/// Returns why `argument` would not reach the kernel unchanged, or "". iPXE has no quoting: it splits a line
+/// at white space and joins the words with single spaces. Source: core/exec.c and image/script.c.
+std::string argument_problem(const std::string& argument) {
+  if (argument.empty()) return "it is empty";
+  if (std::ranges::any_of(argument, [](char c) { return c < ' ' || c > '~'; }))
+    return "it contains a character that is not printable ASCII";
+  if (argument.find("${") != std::string::npos) return "iPXE would expand `${`";
+  if (argument.ends_with('\\')) return "iPXE would join the next line to a final backslash";
+  if (std::ranges::count(argument, '"') % 2 != 0) return "its double quote is not closed";
+  for (const auto& word : split(argument, " ")) {
+    if (word.empty()) return "iPXE would drop a leading, trailing or repeated space";
+    if (word == "||" || word == "&&" || word == ";" || word.starts_with('#'))
+      return fmt::format("iPXE would end the command at `{}`", word);
+  }
+  return "";
+}
+
+bool may_reach_init(const std::string& word) {
+  return word.substr(0, word.find('=')).find('.') == std::string::npos;
+}
+
+void check_limits(const model::Model& model, const Role& role, DiagnosticSink& sink) {
+  const auto longest = std::ranges::max(role.hosts, {}, [&](auto id) { return model.hosts[id].name.size(); });
+  const auto text = replace_all(command_line(model, role, longest).text, server_variable, longest_server);
+  const auto bytes = text.size() + installer_bytes;
+  const auto arguments =
+      static_cast<std::size_t>(std::ranges::count_if(split(text, " "), may_reach_init)) + installer_arguments;
+  const auto report = [&](std::size_t found, std::string_view noun, std::size_t limit) {
+    sink.report(catalog::kernel_command_line_limit, user_arguments(model, role).span(),
+                model[role.group].name, count_noun(found, noun), static_cast<std::int64_t>(limit))
+        .with_hint("remove entries from `kernel_args`; the count includes the arguments that herdc adds");
+  };
+  if (bytes > max_command_line)
+    report(bytes, "byte", max_command_line);
+  else if (arguments > max_init_arguments)
+    report(arguments, "argument", max_init_arguments);
+}
+
+}  // namespace
+
+std::string boot_interface(std::string_view mac) {
+  return "01-" + replace_all(to_lower(mac), ":", "-");
+}
+
+KernelArguments command_line(const model::Model& model, const Role& role, model::HostId host) {
+  auto result = kernel_arguments(model, role, host, server_variable);
+  result.text += " BOOTIF=" + boot_interface(model.hosts[host].mac);
+  // Both installers copy the arguments after `---` to the boot loader of the installed system.
+  const auto arguments = user_arguments(model, role);
+  if (!arguments.empty()) result.text += " ---";
+  if (arguments) result.origins.push_back(arguments.span());
+  for (const auto argument : arguments) {
+    result.text += " " + *argument;
+    result.origins.push_back(argument.span());
+  }
+  return result;
+}
+
+void check_command_lines(const model::Model& model, DiagnosticSink& sink) {
+  for (const auto& role : roles(model)) {
+    bool is_valid = true;
+    for (const auto argument : user_arguments(model, role))
+      if (const auto problem = argument_problem(*argument); !problem.empty()) {
+        sink.report(catalog::invalid_kernel_argument, argument.span(), problem)
+            .with_hint("write one argument in each string, such as \"console=ttyS0,115200n8\"");
+        is_valid = false;
+      }
+    if (is_valid) check_limits(model, role, sink);
+  }
+}
+
+}  // namespace herdc::pxe
