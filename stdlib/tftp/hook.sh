@@ -134,7 +134,7 @@ serve() {
   : "${HOST_ADDRESS:?}" "${HTTP_PORT:?}"
   rm -rf "$served"
   mkdir -p "$downloads" "$served/downloads" "$served/tftp"
-  install -m 0644 /usr/lib/ipxe/{undionly.kpxe,ipxe.efi,snponly.efi} "$served/tftp/"
+  install -m 0644 /usr/lib/ipxe/{undionly.kpxe,snponly.efi,ipxe.efi} "$served/tftp/"
   write_nginx_conf >"$served/nginx.conf"
   # nginx cannot open /dev/stdout if that is a socket, and would overwrite it if it is a file.
   mkfifo "$served/access.pipe"

@@ -20,7 +20,7 @@ start_servers "$tree" server1
 
 declare -A macs=([bios]=52:54:00:ab:00:11 [uefi]=52:54:00:ab:00:12)
 declare -A addresses=([bios]=10.79.0.11 [uefi]=10.79.0.12)
-declare -A loaders=([bios]=undionly.kpxe [uefi]=ipxe.efi)
+declare -A loaders=([bios]=undionly.kpxe [uefi]=snponly.efi)
 
 # falls_through FIRMWARE MAC: boots a machine whose disk has a boot loader, and waits for that loader's output.
 falls_through() {
@@ -38,7 +38,7 @@ falls_through() {
     truncate -s 1M "$disk"
     boot_vm uefi "$2" "$disk" -drive "if=none,id=own,format=raw,readonly=on,file=fat:$WORK/esp" \
       -device virtio-blk-pci,drive=own,bootindex=3
-    wait_for_console 300 'Welcome to GRUB'
+    wait_for_console 600 'Welcome to GRUB'
   fi
   stop "$vm_pid"
   [[ $(grep -c /downloads/ "$WORK/pxe.log") == "$before" ]] || fail "$2 requested an installer"

@@ -16,7 +16,7 @@ require_netboot() {
   require_herdc
   require ip nsenter curl jq socat nginx kea-dhcp4 dpkg-deb
   local file
-  for file in /usr/bin/qemu-system-x86_64 /usr/sbin/in.tftpd /usr/lib/ipxe/ipxe.efi "${ovmf}_CODE_4M.fd" "/$installer_files/linux"; do
+  for file in /usr/bin/qemu-system-x86_64 /usr/sbin/in.tftpd /usr/lib/ipxe/snponly.efi "${ovmf}_CODE_4M.fd" "/$installer_files/linux"; do
     [[ -e $file ]] || skip "$file is not installed (tests/packages.sh boot)"
   done
 }
@@ -79,14 +79,15 @@ start_servers() {
 # a raw image, which is /dev/vda with the serial number "disk0"; OPTIONs are for QEMU. Sets $vm_pid. The serial console
 # goes to $WORK/console.log. UEFI variables persist in DISK.vars.
 #
-# KVM is not used, because it hangs on some nested hosts. Under UEFI, the firmware's own PXE client loads ipxe.efi over
+# KVM is not used, because it hangs on some nested hosts. Under UEFI, the firmware's own PXE client loads snponly.efi over
 # TFTP. Under BIOS, QEMU's boot ROM already is iPXE and skips TFTP, unless the options include "${plain_pxe[@]}".
 boot_vm() {
   local firmware=$1 mac=$2 disk=$3 rom=''
   shift 3
   if [[ $firmware == uefi ]]; then
     [[ -e $disk.vars ]] || cp "${ovmf}_VARS_4M.fd" "$disk.vars"
-    set -- -drive "if=pflash,format=raw,readonly=on,file=${ovmf}_CODE_4M.fd" -drive "if=pflash,format=raw,file=$disk.vars" "$@"
+    set -- -drive "if=pflash,format=raw,readonly=on,file=${ovmf}_CODE_4M.fd" -drive "if=pflash,format=raw,file=$disk.vars" \
+      -fw_cfg name=opt/org.tianocore/IPv6PXESupport,string=n "$@"
     rom=,romfile=
   fi
   : >"$WORK/console.log"

@@ -40,7 +40,7 @@ run 1 unpinned 'does not pin installer debian-12'
 log "the first run serves iPXE and the boot scripts, and a second one changes nothing"
 run 0 first boot
 run 0 first ': keep'
-for file in undionly.kpxe ipxe.efi; do
+for file in undionly.kpxe snponly.efi; do
   curl --silent --fail "tftp://$address/$file" | cmp - <("$docker" exec boot cat "/usr/lib/ipxe/$file") || fail "TFTP lacks $file"
 done
 for file in boot.ipxe mac/01-52-54-00-ab-00-11.ipxe install/debian/preseed.cfg; do serves "$file" "$WORK/first/pxe/$file"; done
