@@ -82,6 +82,7 @@ nav:
       - reference/proxy.md
       - reference/routes.md
       - reference/dns.md
+      - reference/dhcp.md
       - reference/mesos.md
       - reference/pxe.md
   - Diagnostics: diagnostics/README.md

@@ -24,7 +24,7 @@ die() {
 # Prints the configuration of this server: kea-dhcp4.json, its entry in servers.json, and what only the host knows.
 #
 # A server without an entry was removed from `on`. It gets no pools, because the others have taken over its addresses.
-# `herd-pull check` has no HOST_NAME, and validates the entry of the first server.
+# `herd-pull check` has neither HOST_NAME nor a network, so it validates the first server's entry without interfaces.
 # Kea listens on one address of each interface in a declared network. HOST_ADDRESS takes precedence over a virtual IP.
 render() { # DIR
   local -a libraries=(/usr/lib/*/kea/hooks/libdhcp_lease_cmds.so)
@@ -41,7 +41,7 @@ render() { # DIR
     | .Dhcp4 |= (
       .subnet4 |= map(.pools = [{pool: ($server.pools[.subnet] // empty)}])
       | ."client-classes" |= $server."client-classes" + .
-      | ."interfaces-config".interfaces //= interfaces([.subnet4[].subnet])
+      | ."interfaces-config".interfaces = if $name == "" then [] else ."interfaces-config".interfaces // interfaces([.subnet4[].subnet]) end
       | ."lease-database" = {type: "memfile", name: "leases.csv"}
       | ."control-socket" = {"socket-type": "unix", "socket-name": "control.sock"}
       | ."hooks-libraries" |= [{library: $library}] + [.[]? | select(.library != $library)]
@@ -53,7 +53,7 @@ prepare() { # DIR
   local output
   render "$1" >"$1/kea-dhcp4.conf"
   [[ -s $1/kea-dhcp4.conf ]] || die "kea-dhcp4.json is empty"
-  output=$(kea-dhcp4 -t "$1/kea-dhcp4.conf" 2>&1) || die "Kea rejects the configuration: $output"
+  output=$(kea-dhcp4 -t "$1/kea-dhcp4.conf" 2>&1) || die "Kea rejects the configuration: $(grep -v ' INFO ' <<<"$output")"
 }
 
 # Writes the effective configuration. It is rendered again, because interfaces may have changed since `prepare`.

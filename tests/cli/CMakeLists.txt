@@ -54,6 +54,7 @@ set(subjects
     plan_apps
     plan_by_hand
     plan_checkout
+    plan_dhcp
     plan_examples
     plan_layers
     plan_literals

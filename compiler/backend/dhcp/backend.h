@@ -12,6 +12,18 @@ void add_service(model::Model& model, ProvenanceGraph* provenance);
 /// Adds `dhcp/` to `tree` if the cluster has a `dhcp` block.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
+/// Reports what `emit` would report for a valid `dhcp` block in a model that has errors.
+void check(const model::Model& model, DiagnosticSink& sink);
+
+/// Warns about addresses that move into or out of a server's pool to another owner, which does not know
+/// their leases. Reports at most one warning for each dynamic range and each group of hosts.
+void check_moved_addresses(const backend::PlanContext& context);
+
+/// Warns about each server that is replaced or reinstalled while there is a dynamic range.
+void check_lost_leases(const backend::PlanContext& context);
+
+inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_moved_addresses, &check_lost_leases};
+
 inline constexpr std::array honoured_fields = {
     schema::field::dhcp::name,         schema::field::dhcp::on,
     schema::field::dhcp::image,        schema::field::dhcp::memory,
@@ -28,7 +40,9 @@ inline constexpr backend::Backend backend = {
     .summary = "Kea configuration",
     .honours = honoured_fields,
     .emit = &emit,
+    .check = &check,
     .claims = &backend::claims_all<schema::BlockType::dhcp>,
+    .plan_checks = plan_checks,
     .expand = &add_service,
 };
 
