@@ -29,8 +29,8 @@ void add_heading(Lines& lines, std::string_view title) {
   lines.add("").add(fmt::format("## {}", title));
 }
 
-void add_table_header(Lines& lines, const std::vector<std::string>& titles) {
-  lines.add("").add(row(titles)).add(rule(titles.size()));
+void add_table_header(Lines& lines, const std::vector<std::string>& titles, Span origin = {}) {
+  lines.add("", origin).add(row(titles), origin).add(rule(titles.size()), origin);
 }
 
 void add_steps(Lines& lines, const std::vector<std::string>& steps) {
@@ -107,8 +107,8 @@ void add_hosts(Lines& lines, const backend::Input& input) {
   auto origins = placement_origins(input);
   origins.insert(origins.begin(), Span{});
   for (const auto group : model.of_kind(schema::BlockType::machines)) {
-    lines.add("").add(fmt::format("`{}`:", model[group].name), model[group].span);
-    add_table_header(lines, {"Host", "Address", "Rack", "Services"});
+    lines.add("", model[group].span).add(fmt::format("`{}`:", model[group].name), model[group].span);
+    add_table_header(lines, {"Host", "Address", "Rack", "Services"}, model[group].span);
     for (const auto id : model.hosts_of(group)) {
       const auto& host = model.hosts[id];
       const auto rack = host.rack.empty() ? "" : code(host.rack);
