@@ -14,7 +14,7 @@ class Pxe(Repository):
     def setUp(self):
         super().setUp()
         # Sends the requests for the official sites to the test's server.
-        self.write(".curlrc", f"insecure\nnoproxy = *\nconnect-to = ::127.0.0.1:{self.url.rsplit(':', 1)[1]}\n")
+        self.write(".curlrc", f'insecure\nnoproxy = *\nconnect-to = "::127.0.0.1:{self.url.rsplit(":", 1)[1]}"\n')
         self.write(INDEX, entry("20230607+deb12u9", "a", PACKAGE, "all") + entry("9", "b", PACKAGE + "-other", "all"))
         self.write("cluster.herd", SOURCE)
         self.lock()
@@ -67,7 +67,7 @@ class Pxe(Repository):
             "digest": "sha256:" + "e" * 64}})
 
     def test_missing_pin_blocks_only_the_boot_server(self):
-        self.edit("pxe boot { on = servers", 'dns bind { on = servers }\npxe boot { on = servers, allow HERD7001 because "offline"')
+        self.edit("pxe boot {", 'dns bind { on = servers }\npxe boot { allow HERD7001 because "offline",')
         self.assert_code(self.herdc("build"), 0)
         self.assertEqual(list(json.loads(self.generated("ansible/cluster.json"))["unpinned"]), ["boot"])
         self.assertNotIn("kernel", self.generated("pxe/installers/debian-12.ipxe"))

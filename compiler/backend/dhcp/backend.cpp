@@ -269,7 +269,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   const auto block = domain::server_block<DhcpView>(input.model);
   if (!block) return;
   const KeaBuilder builder(input.model, block, sink);
-  const auto owner = "dhcp " + block->path;
+  const auto owner = "service " + block->name;
   tree.add(print_json(builder.shared()).finish(shared_path, owner, false));
   tree.add(print_json(builder.servers()).finish(servers_path, owner, false));
 }

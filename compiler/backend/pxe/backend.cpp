@@ -28,7 +28,7 @@ void check(const model::Model& model, DiagnosticSink& sink) {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto pxe = domain::server_block<model::PxeView>(input.model);
   if (!pxe) return;
-  const auto owner = "pxe " + pxe->path;
+  const auto owner = "service " + pxe->name;  // `herdc deploy` delivers the files that a service owns.
   check_command_lines(input.model, sink);
   emit_installations(input.model, owner, tree, sink);
   emit_boot_scripts(input.model, pxe, owner, tree);

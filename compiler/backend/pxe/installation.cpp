@@ -22,15 +22,22 @@ std::string role_file(const model::Model& model, const Role& role, std::string_v
 
 }  // namespace
 
+Span mac_span(const model::Declaration& group, model::HostId host) {
+  const auto pool = model::as<model::SlavesView>(group);
+  return (pool ? pool.mac() : model::MachinesView(group).mac()).at(host).span();
+}
+
 std::vector<Role> roles(const model::Model& model) {
   std::vector<Role> result;
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
     for (const auto id : model.of_kind(kind)) {
       if (!model[id].valid) continue;
-      Role role{id, InstallSettings(model[id]).distribution, {}};
+      Role role{id, InstallSettings(model[id]).distribution, {}, {}};
       for (const auto host : model.hosts_of(id))
         if (!model.hosts[host].mac.empty()) role.hosts.push_back(host);
-      if (role.distribution && !role.hosts.empty()) result.push_back(std::move(role));
+      if (!role.distribution || role.hosts.empty()) continue;
+      role.mac = mac_span(model[id], role.hosts.front());
+      result.push_back(std::move(role));
     }
   return result;
 }
@@ -50,7 +57,7 @@ InstallationFiles installation_files(const model::Model& model) {
   for (const auto& role : roles(model)) {
     files.paths.push_back(role_file(model, role, answer_file_name(role)));
     files.paths.push_back(role_file(model, role, "settings.sh"));
-    files.origins.insert(files.origins.end(), {role.distribution.span(), model[role.group].span});
+    files.origins.insert(files.origins.end(), {role.distribution.span(), model[role.group].span, role.mac});
   }
   if (!files.paths.empty())
     for (const auto name : install_scripts)
@@ -67,7 +74,7 @@ void emit_installations(const model::Model& model, const std::string& owner, art
     const auto& group = model[role.group];
     const auto add = [&](std::string_view name, const artifact::Lines& lines) {
       tree.add(artifact::Lines(group.span)
-                   .append(lines, std::array{group.span, role.distribution.span()})
+                   .append(lines, std::array{group.span, role.distribution.span(), role.mac})
                    .finish(role_file(model, role, name), owner, false));
     };
     add(answer_file_name(role),
