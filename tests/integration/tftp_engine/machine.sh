@@ -77,9 +77,9 @@ cp -r "$WORK/replaced" "$WORK/large"
 for number in {0000..9999}; do
   printf '#!ipxe\necho %s\n' "$number" >"$WORK/large/pxe/mac/01-52-54-00-ef-${number:0:2}-${number:2}.ipxe"
 done
-begin=$SECONDS
-run 0 large ': reload'
-((SECONDS - begin < 60)) || fail "the reload took $((SECONDS - begin)) seconds"
+TIMEFORMAT='%0U + %0S' # CPU time, which does not depend on the load of this machine
+{ time run 0 large ': reload' 2>&1; } 2>"$WORK/seconds"
+(($(<"$WORK/seconds") < 20)) || fail "the script used $(<"$WORK/seconds") seconds of CPU time"
 [[ $(get mac/01-52-54-00-ef-99-99.ipxe) == *9999 ]] || fail "the last script is missing"
 run 0 replaced ': reload'
 
