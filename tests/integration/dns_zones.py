@@ -56,7 +56,7 @@ for template in ('record %s { a = ["10.0.0.9"] }', 'record "r" { mx = [%s] }', '
         assert result.returncode == 1 and re.search("HERD650[23]", result.stderr), (template, name, result.stderr)
 
 # By default, BIND refuses a zone with more than 100 records of one name.
-LARGE = """machines many { hosts = "m[1..%d]", address = "10.0.\\(1 + floor(host.number / 250)).\\(1 + host.number %% 250)" }
+LARGE = """machines many { hosts = "m[1..%d]", address = "10.0.\\(1 + floor(host.number / 250)).\\(1 + mod(host.number, 250))" }
 service probe { image = std.debian.image, on = many, memory = 64MiB, cpus = 1, ports { http = 9100 } }
 """
 assert sum(name == "_http._tcp.probe" for name, _, _ in records("", LARGE % 1500)) == 1500

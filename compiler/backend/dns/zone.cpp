@@ -102,35 +102,42 @@ std::string record_line(std::string_view owner, std::string_view rest) {
   return fmt::format("{:<31} {}", owner, rest);
 }
 
+std::string Zone::relative(const std::string& name) const {
+  return name == origin_ ? "" : name.substr(0, name.size() - origin_.size() - 1);
+}
+
 void Zone::add(RecordSet set, DiagnosticSink& sink) {
   if (set.records.empty() || !is_in_domain(set.name, origin_)) return;
   const bool names_host = set.type == "A" || set.type == "AAAA" || set.type == "MX";
   if (!check_name(set.name, names_host ? NameSyntax::host : NameSyntax::any, set.span, sink)) return;
-  if (const auto found = names_.find(set.name); found != names_.end())
+  if (const auto found = names_.find(relative(set.name)); found != names_.end())
     for (const auto& first : found->second) {
       if (first.type != set.type && first.type != "CNAME" && set.type != "CNAME") continue;
       if (!yields_silently(set, first)) report_collision(set, first, sink);
       return;
     }
   if (fits_in_message(set))
-    names_[set.name].push_back(std::move(set));
+    names_[relative(set.name)].push_back(std::move(set));
   else if (sink.find(catalog::dns_answer_too_large.code, set.span) == nullptr)
     sink.report(catalog::dns_answer_too_large, set.span, set.type, set.name)
         .with_hint("an answer has at most 64KiB; suppress this error to leave these records out");
 }
 
 const std::vector<RecordSet>* Zone::lookup(const std::string& name) const {
-  auto found = names_.find(name);
-  for (auto dot = name.find('.'); found == names_.end() && dot != std::string::npos;
-       dot = name.find('.', dot + 1))
-    found = names_.find("*" + name.substr(dot));
+  const auto labels = relative(name);
+  auto found = names_.find(labels);
+  for (auto parts = split(labels, "."); found == names_.end() && !labels.empty() && !parts.empty();
+       parts.erase(parts.begin())) {
+    parts.front() = "*";
+    found = names_.find(join(parts, "."));
+  }
   return found == names_.end() ? nullptr : &found->second;
 }
 
 void Zone::write(artifact::Lines& lines) const {
   std::vector<Span> origins;
   for (const auto& [name, sets] : names_) {
-    const auto owner = name == origin_ ? "@" : name.substr(0, name.size() - origin_.size() - 1);
+    const auto owner = name.empty() ? "@" : name;
     for (const auto& set : sets) {
       const auto type = set.ttl ? fmt::format("{} {}", *set.ttl, set.type) : set.type;
       for (const auto& record : set.records) {

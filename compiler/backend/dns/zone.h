@@ -63,16 +63,18 @@ class Zone {
   /// Reports and skips a set that has an invalid name, is too large, or contradicts an earlier one.
   void add(RecordSet set, DiagnosticSink& sink);
 
-  /// Returns the sets that answer a query for `name`, which may be those of a wildcard; null if there are
-  /// none.
+  /// Returns the sets of `name`, which must be in the zone, or else of a wildcard; null if there are none.
   const std::vector<RecordSet>* lookup(const std::string& name) const;
 
   /// Appends one line for each record, sorted by name.
   void write(artifact::Lines& lines) const;
 
  private:
+  /// Returns the labels of `name` before the origin.
+  std::string relative(const std::string& name) const;
+
   std::string origin_;
-  std::map<std::string, std::vector<RecordSet>, NaturalLess> names_;
+  std::map<std::string, std::vector<RecordSet>, NaturalLess> names_;  ///< By relative name.
 };
 
 /// Formats a line of a zone file. `rest` is the type with the data.
