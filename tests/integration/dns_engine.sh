@@ -11,7 +11,8 @@ require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap ip iptables dig
 isolate "$@"
 
-mkdir -p "$WORK"/{cluster,docker-data,client}
+data=$WORK/docker-data
+mkdir -p "$data" "$WORK"/{cluster,client}
 cp "$here/dns_engine/cluster.herd" "$WORK/cluster/"
 export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 
@@ -39,6 +40,6 @@ log "images/build.sh builds the images"
 stop "$dockerd"
 stop "$registry_pid"
 
-"$here/machine.sh" --name ns7 --address 10.78.0.7/24 --work "$WORK" --bind "$WORK/docker-data:/var/lib/docker" -- \
+"$here/machine.sh" --name ns7 --address 10.78.0.7/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
   "$here/dns_engine/machine.sh" "$WORK"
 log passed

@@ -142,7 +142,8 @@ void Zone::write(artifact::Lines& lines) const {
       const auto type = set.ttl ? fmt::format("{} {}", *set.ttl, set.type) : set.type;
       for (const auto& record : set.records) {
         origins = record.origins;
-        origins.push_back(set.span);
+        // A route has the addresses of its proxy, so its name is the more specific origin.
+        origins.insert(set.definer == Definer::route ? origins.begin() : origins.end(), set.span);
         lines.add(record_line(owner, fmt::format("{:<5} {}", type, record.data)), origins);
       }
     }

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/keepalived/start.sh >>>
