@@ -87,7 +87,7 @@ NAMES
 answers "-x 10.53.1.2" nas.example.net.
 answers "bind.$d A" 10.53.0.1,10.53.0.2
 for name in "$d" "wiki.$d" "any.pages.$d"; do answers "$name A" 10.54.0.9; done
-answers "_http._tcp.wiki.$d SRV" "0 0 8080 ops1.$d.,0 0 8080 ops2.$d."
+answers "_http._tcp.wiki.$d SRV" "0 0 8080 gate1.$d.,0 0 8080 gate2.$d."
 answers "_sql._tcp.db.$d SRV" "0 0 15432 db.$d.,0 0 15432 nas.example.net."
 answers "_stats._udp.db.$d SRV" "0 0 8125 db.$d.,0 0 8125 nas.example.net."
 for name in _admin._tcp.db _console._tcp.db edge-address; do expect "$(status "$name.$d" ANY)" NXDOMAIN "$name"; done
@@ -121,4 +121,25 @@ echo 'bad_name A 192.0.2.2' >>"delivered/zones/db.$d"
 ! deliver 2>verify.out || fail "an invalid zone was accepted"
 grep -q 'bad owner name' ops1.log || fail "the log lacks the reason: $(cat verify.out)"
 answers "new.$d A" 192.0.2.1
+
+log "every name of examples/factual, from each of its three servers"
+tree=$root/examples/factual/generated/factual-mesosphere d=prod.example.com
+ops=(10.0.0.100 10.0.0.110 10.0.0.120)
+# The expected hosts and routes come from the output of other backends.
+sed -n "/^names=(/,/^)/s/^  '\(.*\)'$/\1/p" "$tree/machines/ops/prepare.sh" >hosts
+expect "$(wc -l <hosts)" 203 "the number of hosts"
+mapfile -t names < <(grep -o "^[a-z]*\.$d" "$tree/haproxy/edge.map")
+for script in "$tree"/core/*.sh; do
+  name=$(basename "$script" .sh)
+  [[ $name == @(lib|*-up|*-members) ]] || names+=("$name.$d")
+done
+for server in "${ops[@]}"; do server "host${server##*.}" "$server" "$tree/dns"; done
+for server in "${ops[@]}"; do
+  wait_for 20 "named on $server" is_healthy "host${server##*.}" "$server" "$tree/dns"
+  expect "$(awk '{ print $2 }' hosts | ask +short -f -)" "$(awk '{ print $1 }' hosts)" "the hosts"
+  expect "$(awk '{ print "-x", $1 }' hosts | ask +short -f -)" "$(awk '{ print $2 "." }' hosts)" "their addresses"
+  for name in "${names[@]}" "postgis.$d"; do answers "$name A" 10.0.0.100,10.0.0.110,10.0.0.120; done
+  answers "_client._tcp.zookeeper.$d SRV" "0 0 2181 ops100.$d.,0 0 2181 ops110.$d.,0 0 2181 ops120.$d."
+  answers "_sql._tcp.postgis.$d SRV" "0 0 5432 edge.$d."
+done
 log passed

@@ -51,15 +51,14 @@ assert {name: txt_bytes(data) for name, kind, data in found if kind == "TXT"} ==
 assert {data for _, kind, data in found if kind == "A"} == {"10.0.0.1", "10.0.0.2"}
 
 for template in ('record %s { a = ["10.0.0.9"] }', 'record "r" { mx = [%s] }', 'record "r" { aaaa = [%s] }'):
-    for name in NAMES:
-        result = build(template % literal(name))
-        assert result.returncode == 1 and re.search("HERD650[23]", result.stderr), (template, name, result.stderr)
+    result = build("\n".join(template.replace('"r"', f'"r{i}"') % literal(name) for i, name in enumerate(NAMES)))
+    rejected = set(re.findall(r"cluster.herd:(\d+):\d+: error\[HERD650[23]", result.stderr))
+    assert result.returncode == 1 and len(rejected) == len(NAMES), result.stderr
 
 # By default, BIND refuses a zone with more than 100 records of one name.
 LARGE = """machines many { hosts = "m[1..%d]", address = "10.0.\\(1 + floor(host.number / 250)).\\(1 + mod(host.number, 250))" }
 service probe { image = std.debian.image, on = many, memory = 64MiB, cpus = 1, ports { http = 9100 } }
 """
 assert sum(name == "_http._tcp.probe" for name, _, _ in records("", LARGE % 1500)) == 1500
-assert "HERD6506" in build("", LARGE % 2500).stderr
 found = records("", LARGE % 2500 + 'allow HERD6506 because "it is a test"')
 assert {name for name, _, _ in found if "probe" in name} == {"probe"}

@@ -5,7 +5,6 @@
 #include "compiler/backend/dns/named_conf.h"
 #include "compiler/backend/dns/records.h"
 #include "compiler/diagnostics/catalog_dns.h"
-#include "compiler/domain/networks.h"
 #include "compiler/domain/servers.h"
 
 namespace herdc::dns {
@@ -26,17 +25,6 @@ std::vector<ZoneFile> zone_files(const Model& model, const ReverseZones& reverse
   std::vector<ZoneFile> files{{*domain, {domain.span()}}};
   for (const auto& [name, zone] : reverse) files.push_back({name, zone.origins});
   return files;
-}
-
-bool check_prerequisites(const Model& model, DnsView block, DiagnosticSink& sink) {
-  const bool has_network = !domain::networks(model).empty();
-  if (!domain_of(model))
-    sink.report(catalog::dns_prerequisite, block->span, block->path, "the cluster's `domain`")
-        .with_hint("set `domain` in the `cluster` block, such as \"prod.example.com\"");
-  if (!has_network)
-    sink.report(catalog::dns_prerequisite, block->span, block->path, "a `network`")
-        .with_hint("declare the hosts' subnet: `network lan { subnet = \"10.0.0.0/16\" }`");
-  return has_network && domain_of(model);
 }
 
 /// Returns a zone file. stdlib/bind/hook.sh relies on the layout of the SOA record.
@@ -79,7 +67,12 @@ void add_service(Model& model, ProvenanceGraph* provenance) {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto& model = input.model;
   const auto block = domain::server_block<DnsView>(model);
-  if (!block || !check_prerequisites(model, block, sink)) return;
+  if (!block) return;
+  if (!domain_of(model)) {
+    sink.report(catalog::dns_without_domain, block->span, block->path)
+        .with_hint("set `domain` in the `cluster` block, such as \"prod.example.com\"");
+    return;
+  }
   const auto add = [&](artifact::Lines lines, const std::string& path) {
     tree.add(std::move(lines).finish(fmt::format("{}{}", folder, path), "service " + block->name, false));
   };
@@ -88,7 +81,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   const auto forward = forward_zone(model, block, sink);
   const auto reverse = reverse_zones(model);
   const auto files = zone_files(model, reverse);
-  add(named_conf(model, block, files, raw, sink), "named.conf");
+  add(named_conf(model, block, files, raw), "named.conf");
   for (const auto& file : files) {
     const bool is_forward = &file == &files.front();
     auto lines = zone_lines(model, block, is_forward ? forward : reverse.at(file.name).zone, ttl);

@@ -17,8 +17,8 @@ struct ZoneFile {
   std::string path() const { return "zones/db." + name; }
 };
 
-/// Returns named.conf, which is identical on all servers. Reports a forwarder that is one of the servers.
+/// Returns named.conf, which is identical on all servers.
 artifact::Lines named_conf(const model::Model& model, model::DnsView block,
-                           const std::vector<ZoneFile>& zones, const RawLines& raw, DiagnosticSink& sink);
+                           const std::vector<ZoneFile>& zones, const RawLines& raw);
 
 }  // namespace herdc::dns

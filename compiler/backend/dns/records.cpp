@@ -31,6 +31,10 @@ Record srv_record(std::int64_t port, const std::string& target, std::vector<Span
   return {fmt::format("0 0 {} {}.", port, target), target.size() + 8, std::move(origins)};
 }
 
+void add_origins(std::vector<Record>& records, const std::vector<Span>& origins) {
+  for (auto& record : records) record.origins.insert(record.origins.end(), origins.begin(), origins.end());
+}
+
 /// Returns "shop.retail" for the app "/retail/shop".
 std::string app_labels(const model::Declaration& app) {
   auto labels = split(model::app_id(app).substr(1), "/");
@@ -80,6 +84,8 @@ class ForwardZoneBuilder {
     for (const auto& [name, span] : domain::host_names(proxy))
       zone_.add({name, "A", addresses, Definer::route, fmt::format("a route of `{}`", proxy->path), span},
                 sink_);
+    for (const auto& [label, route] : proxy.route())
+      for (const auto port : domain::ports_of(route)) routes_to_[port->owner].push_back(route.key_span());
     if (proxy.vip().is_set()) address_holders_.insert(proxy->name + "-address");
   }
 
@@ -90,7 +96,9 @@ class ForwardZoneBuilder {
     const auto& block = runner == model_.runners.end() ? *service : model_[runner->second];
     const auto span = model::field_span(block, *schema::find_field(block.kind, "name"));
     const auto title = fmt::format("{} `{}`", model::keyword_of(model_, block), block.path);
-    zone_.add({in_zone(service->name), "A", addresses_of(block), Definer::service, title, span}, sink_);
+    auto addresses = addresses_of(block);
+    add_origins(addresses, routes_to_[id]);
+    zone_.add({in_zone(service->name), "A", std::move(addresses), Definer::service, title, span}, sink_);
     for (const auto& [name, port] : service.ports())
       zone_.add({in_zone(fmt::format("_{}._{}.{}", name, *port.protocol(), service->name)), "SRV",
                  locations_of(service, port), Definer::service, title, span},
@@ -128,9 +136,10 @@ class ForwardZoneBuilder {
     const auto name = in_zone(app_labels(app));
     auto addresses = addresses_of(proxy);
     auto location = srv_record(pattern.port, in_zone(proxy->name), {proxy.name().span(), proxy->span});
-    const auto origins = {pattern.span, port.span(), app.name().span(), app.group().span()};
-    for (auto& record : addresses) record.origins.insert(record.origins.end(), origins);
-    location.origins.insert(location.origins.begin(), origins);
+    const std::vector origins{pattern.span, port.span(), app.name().span(), app.group().span()};
+    add_origins(addresses, origins);
+    add_origins(addresses, routes_to_[port->owner]);
+    location.origins.insert(location.origins.begin(), origins.begin(), origins.end());
     zone_.add({name, "A", std::move(addresses), Definer::app, "", app->span}, sink_);
     zone_.add({fmt::format("_{}._tcp.{}", port->key, name), "SRV", {location}, Definer::app, "", app->span},
               sink_);
@@ -141,6 +150,8 @@ class ForwardZoneBuilder {
   Zone zone_;
   /// The keepalived services. Their names would suggest that they lead to the virtual IP.
   std::set<std::string> address_holders_;
+  /// The routes to each service or app, which keeps its name only as long as none of them takes it.
+  std::map<model::DeclId, std::vector<Span>> routes_to_;
 };
 
 /// Returns the name in `in-addr.arpa` of the first `octets` octets of `address`.
@@ -168,9 +179,10 @@ ReverseZones reverse_zones(const Model& model) {
   DiagnosticSink ignored;  // Proxies may share a virtual IP. The first one names it.
   const auto add = [&](const std::string& address, const std::string& name, Span span, Span also) {
     const auto* network = domain::network_of(networks, address);
-    const auto origin = reverse_name(address, network ? std::max(1, (network->prefix_length + 7) / 8) : 4);
+    if (network == nullptr) return;  // The checks of networks report this.
+    const auto origin = reverse_name(address, std::max(1, (network->prefix_length + 7) / 8));
     const Record record{name + ".", name.size() + 2, {span, also, domain.span()}};
-    const ReverseZone empty{Zone(origin), {network ? network->block.subnet().span() : Span{}, span}};
+    const ReverseZone empty{Zone(origin), {network->block.subnet().span(), span}};
     auto& zone = zones.try_emplace(origin, empty).first->second.zone;
     zone.add({reverse_name(address, 4), "PTR", {record}, Definer::host, "", span}, ignored);
   };
