@@ -123,7 +123,10 @@ grep -q 'bad owner name' ops1.log || fail "the log lacks the reason: $(cat verif
 answers "new.$d A" 192.0.2.1
 
 log "every name of examples/factual, from each of its three servers"
-tree=$root/examples/factual/generated/factual-mesosphere d=prod.example.com
+mkdir factual
+cp "$root"/examples/factual/{cluster.herd,herd.lock} factual/
+build factual
+tree=$WORK/factual/generated/factual-mesosphere d=prod.example.com
 ops=(10.0.0.100 10.0.0.110 10.0.0.120)
 # The expected hosts and routes come from the output of other backends.
 sed -n "/^names=(/,/^)/s/^  '\(.*\)'$/\1/p" "$tree/machines/ops/prepare.sh" >hosts

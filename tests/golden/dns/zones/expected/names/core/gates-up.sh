@@ -15,6 +15,7 @@ group=gates
 services=(
   'edge gate1 gate2'
   'edge-address gate1 gate2'
+  'wiki gate1 gate2'
 )
 
 at_host() {

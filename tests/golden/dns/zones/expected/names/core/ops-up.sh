@@ -14,7 +14,6 @@ group=ops
 # Each service and its hosts, in start order.
 services=(
   'bind ops1 ops2'
-  'wiki ops1 ops2'
 )
 
 at_host() {

@@ -11,14 +11,14 @@ set -euo pipefail
 cluster=names
 service=wiki
 image=names/debian:fa83319a5631ba424d5fe9644dbe37f5
-hosts=(ops1 ops2)
+hosts=(gate1 gate2)
 ready_port=8080
 
 # Per-host values.
 at_host() {
   case $1 in
-    ops1) address=10.53.0.1 ;;
-    ops2) address=10.53.0.2 ;;
+    gate1) address=10.54.0.1 ;;
+    gate2) address=10.54.0.2 ;;
     *) return 1 ;;
   esac
 }
@@ -40,8 +40,8 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
-    --add-host=ops1:10.53.0.1
-    --add-host=ops2:10.53.0.2
+    --add-host=gate1:10.54.0.1
+    --add-host=gate2:10.54.0.2
     --publish="$address":8080:8080/tcp
   )
 }

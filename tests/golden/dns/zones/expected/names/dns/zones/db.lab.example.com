@@ -15,8 +15,8 @@ _dns._tcp.bind                  SRV   0 0 53 ops1.lab.example.com.
 _dns._tcp.bind                  SRV   0 0 53 ops2.lab.example.com.
 _http._tcp.edge                 SRV   0 0 80 gate1.lab.example.com.
 _http._tcp.edge                 SRV   0 0 80 gate2.lab.example.com.
-_http._tcp.wiki                 SRV   0 0 8080 ops1.lab.example.com.
-_http._tcp.wiki                 SRV   0 0 8080 ops2.lab.example.com.
+_http._tcp.wiki                 SRV   0 0 8080 gate1.lab.example.com.
+_http._tcp.wiki                 SRV   0 0 8080 gate2.lab.example.com.
 _ldap._tcp                      SRV   1 2 389 ops1.lab.example.com.
 _sql._tcp.db                    SRV   0 0 15432 db.lab.example.com.
 _sql._tcp.db                    SRV   0 0 15432 nas.example.net.
