@@ -209,6 +209,7 @@ class NetworkValidator {
                 dns, upstream.span(),
                 fmt::format("it forwards queries to its own host `{}`", model_.hosts[*host].name),
                 "list only resolvers outside the cluster in `upstream_dns`");
+    if (!model_.cluster.valid()) return;
     const model::ClusterView cluster(model_[model_.cluster]);
     if (!cluster.domain()) return;
     const auto zone = to_lower(*cluster.domain());

@@ -13,8 +13,6 @@ namespace {
 using model::DnsView;
 using model::Model;
 
-constexpr std::string_view folder = "dns/";
-
 model::Typed<std::string> domain_of(const Model& model) {
   return model::ClusterView(model[model.cluster]).domain();
 }
@@ -50,14 +48,8 @@ artifact::Lines zone_lines(const Model& model, DnsView block, const Zone& zone, 
 
 void add_service(Model& model, ProvenanceGraph* provenance) {
   const auto block = domain::server_block<DnsView>(model);
-  if (!block || !model.cluster.valid()) return;
-  domain::ServerSpec spec{{{"dns", 53, "tcp"}, {"dns-udp", 53, "udp"}},
-                          {fmt::format("{}named.conf", folder)}};
-  if (domain_of(model))
-    for (const auto& zone : zone_files(model, reverse_zones(model))) {
-      spec.files.push_back(fmt::format("{}{}", folder, zone.path()));
-      spec.file_origins.insert(spec.file_origins.end(), zone.origins.begin(), zone.origins.end());
-    }
+  if (!block) return;
+  domain::ServerSpec spec{{{"dns", 53, "tcp"}, {"dns-udp", 53, "udp"}}, {"dns/named.conf", "dns/zones/"}};
   // By default, named starts one thread per core of the host, regardless of the CPU limit.
   spec.env["BIND_THREADS"] =
       model::Value{(block.cpus()->millionths() + 999'999) / 1'000'000, block.cpus().span()};
@@ -74,7 +66,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     return;
   }
   const auto add = [&](artifact::Lines lines, const std::string& path) {
-    tree.add(std::move(lines).finish(fmt::format("{}{}", folder, path), "service " + block->name, false));
+    tree.add(std::move(lines).finish("dns/" + path, "service " + block->name, false));
   };
   const auto raw = raw_lines(block, sink);
   const auto ttl = ttl_seconds(block.ttl(), sink);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/base/assert.h"
 #include "compiler/domain/networks.h"
 #include "compiler/domain/routes.h"
 #include "compiler/model/apps.h"
@@ -179,7 +180,7 @@ ReverseZones reverse_zones(const Model& model) {
   DiagnosticSink ignored;  // Proxies may share a virtual IP. The first one names it.
   const auto add = [&](const std::string& address, const std::string& name, Span span, Span also) {
     const auto* network = domain::network_of(networks, address);
-    if (network == nullptr) return;  // The checks of networks report this.
+    HERDC_ASSERT(network != nullptr, "the validator rejects addresses outside the networks");
     const auto origin = reverse_name(address, std::max(1, (network->prefix_length + 7) / 8));
     const Record record{name + ".", name.size() + 2, {span, also, domain.span()}};
     const ReverseZone empty{Zone(origin), {network->block.subnet().span(), span}};

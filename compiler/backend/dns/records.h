@@ -20,7 +20,7 @@ struct ReverseZone {
 };
 using ReverseZones = std::map<std::string, ReverseZone, NaturalLess>;
 
-/// Builds the reverse zones that have a record, by name. The model may have errors, but must have a domain.
+/// Builds the reverse zones that have a record, by name.
 ///
 /// Each zone is the largest block of whole octets within a `network`, so that it hides no foreign address.
 ReverseZones reverse_zones(const model::Model& model);
