@@ -15,7 +15,7 @@ hosts=(ops1 ops2)
 ready_port=53
 
 # Configuration files. Changing them does not replace the container.
-config_files=(dns/named.conf dns/zones/db.lab.example.com dns/zones/db.0.53.10.in-addr.arpa dns/zones/db.1.0.54.10.in-addr.arpa dns/zones/db.1.53.10.in-addr.arpa dns/zones/db.2.0.54.10.in-addr.arpa dns/zones/db.9.0.54.10.in-addr.arpa)
+config_files=(dns/named.conf dns/zones/)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)
