@@ -18,7 +18,7 @@ declare -A machine
 mkdir -p "$project" "$data" "$WORK/client" "$WORK/shared"/{server,secrets}
 cd "$project"
 
-on() { nsenter --target "${machine[$1]}" --mount --uts --ipc --net --pid -- env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
+on() { nsenter --target "${machine[$1]}" --mount --uts --ipc --net --pid -- /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
 at_switch() { nsenter --net="$switch" "$@"; }
 
 boot() { # HOST
@@ -27,10 +27,11 @@ boot() { # HOST
   start "$1" "$here/machine.sh" --name "$1" --address "10.78.0.${1#ops}/24" --switch "$switch" --work "$WORK/$1" \
     --bind "$WORK/$1/docker:/var/lib/docker" --bind "$WORK/shared:$WORK/shared" -- \
     bash -c "dockerd --exec-root /run/docker-exec --cgroup-parent /${WORK##*/} & wait"
-  wait_for 20 "host $1" pgrep -P "$started"
-  machine[$1]=$(pgrep -P "$started")
-  wait_for 120 "dockerd on $1" on "$1" docker version
+  wait_for 120 "dockerd on $1" booted "$1" "$started"
 }
+
+# booted HOST PID: finds the host's init process, and tests whether its dockerd responds.
+booted() { machine[$1]=$(pgrep -P "$2") && [[ $(on "$1" hostname) == "$1" ]] && on "$1" docker version; }
 
 # deploy SERVICE: runs the service's script on each host, with the output in $WORK/HOST.out.
 deploy() {
