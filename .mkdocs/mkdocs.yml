@@ -57,6 +57,8 @@ nav:
       - how-to/ci.md
       - how-to/merge.md
       - how-to/deploy.md
+      - how-to/empty-rack.md
+      - how-to/replace-machine.md
       - how-to/adopt.md
       - how-to/zookeeper.md
       - how-to/upgrade-docker.md
