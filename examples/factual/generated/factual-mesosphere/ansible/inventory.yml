@@ -3,206 +3,406 @@ all:
   children:
     cattle:
       hosts:
-        cow00001: {}
-        cow00002: {}
-        cow00003: {}
-        cow00004: {}
-        cow00005: {}
-        cow00006: {}
-        cow00007: {}
-        cow00008: {}
-        cow00009: {}
-        cow00010: {}
-        cow00011: {}
-        cow00012: {}
-        cow00013: {}
-        cow00014: {}
-        cow00015: {}
-        cow00016: {}
-        cow00017: {}
-        cow00018: {}
-        cow00019: {}
-        cow00020: {}
-        cow00021: {}
-        cow00022: {}
-        cow00023: {}
-        cow00024: {}
-        cow00025: {}
-        cow00026: {}
-        cow00027: {}
-        cow00028: {}
-        cow00029: {}
-        cow00030: {}
-        cow00031: {}
-        cow00032: {}
-        cow00033: {}
-        cow00034: {}
-        cow00035: {}
-        cow00036: {}
-        cow00037: {}
-        cow00038: {}
-        cow00039: {}
-        cow00040: {}
-        cow00041: {}
-        cow00042: {}
-        cow00043: {}
-        cow00044: {}
-        cow00045: {}
-        cow00046: {}
-        cow00047: {}
-        cow00048: {}
-        cow00049: {}
-        cow00050: {}
-        cow00051: {}
-        cow00052: {}
-        cow00053: {}
-        cow00054: {}
-        cow00055: {}
-        cow00056: {}
-        cow00057: {}
-        cow00058: {}
-        cow00059: {}
-        cow00060: {}
-        cow00061: {}
-        cow00062: {}
-        cow00063: {}
-        cow00064: {}
-        cow00065: {}
-        cow00066: {}
-        cow00067: {}
-        cow00068: {}
-        cow00069: {}
-        cow00070: {}
-        cow00071: {}
-        cow00072: {}
-        cow00073: {}
-        cow00074: {}
-        cow00075: {}
-        cow00076: {}
-        cow00077: {}
-        cow00078: {}
-        cow00079: {}
-        cow00080: {}
-        cow00081: {}
-        cow00082: {}
-        cow00083: {}
-        cow00084: {}
-        cow00085: {}
-        cow00086: {}
-        cow00087: {}
-        cow00088: {}
-        cow00089: {}
-        cow00090: {}
-        cow00091: {}
-        cow00092: {}
-        cow00093: {}
-        cow00094: {}
-        cow00095: {}
-        cow00096: {}
-        cow00097: {}
-        cow00098: {}
-        cow00099: {}
-        cow00100: {}
-        cow00101: {}
-        cow00102: {}
-        cow00103: {}
-        cow00104: {}
-        cow00105: {}
-        cow00106: {}
-        cow00107: {}
-        cow00108: {}
-        cow00109: {}
-        cow00110: {}
-        cow00111: {}
-        cow00112: {}
-        cow00113: {}
-        cow00114: {}
-        cow00115: {}
-        cow00116: {}
-        cow00117: {}
-        cow00118: {}
-        cow00119: {}
-        cow00120: {}
-        cow00121: {}
-        cow00122: {}
-        cow00123: {}
-        cow00124: {}
-        cow00125: {}
-        cow00126: {}
-        cow00127: {}
-        cow00128: {}
-        cow00129: {}
-        cow00130: {}
-        cow00131: {}
-        cow00132: {}
-        cow00133: {}
-        cow00134: {}
-        cow00135: {}
-        cow00136: {}
-        cow00137: {}
-        cow00138: {}
-        cow00139: {}
-        cow00140: {}
-        cow00141: {}
-        cow00142: {}
-        cow00143: {}
-        cow00144: {}
-        cow00145: {}
-        cow00146: {}
-        cow00147: {}
-        cow00148: {}
-        cow00149: {}
-        cow00150: {}
-        cow00151: {}
-        cow00152: {}
-        cow00153: {}
-        cow00154: {}
-        cow00155: {}
-        cow00156: {}
-        cow00157: {}
-        cow00158: {}
-        cow00159: {}
-        cow00160: {}
-        cow00161: {}
-        cow00162: {}
-        cow00163: {}
-        cow00164: {}
-        cow00165: {}
-        cow00166: {}
-        cow00167: {}
-        cow00168: {}
-        cow00169: {}
-        cow00170: {}
-        cow00171: {}
-        cow00172: {}
-        cow00173: {}
-        cow00174: {}
-        cow00175: {}
-        cow00176: {}
-        cow00177: {}
-        cow00178: {}
-        cow00179: {}
-        cow00180: {}
-        cow00181: {}
-        cow00182: {}
-        cow00183: {}
-        cow00184: {}
-        cow00185: {}
-        cow00186: {}
-        cow00187: {}
-        cow00188: {}
-        cow00189: {}
-        cow00190: {}
-        cow00191: {}
-        cow00192: {}
-        cow00193: {}
-        cow00194: {}
-        cow00195: {}
-        cow00196: {}
-        cow00197: {}
-        cow00198: {}
-        cow00199: {}
-        cow00200: {}
+        cow00001:
+          ansible_host: "10.0.1.1"
+        cow00002:
+          ansible_host: "10.0.1.2"
+        cow00003:
+          ansible_host: "10.0.1.3"
+        cow00004:
+          ansible_host: "10.0.1.4"
+        cow00005:
+          ansible_host: "10.0.1.5"
+        cow00006:
+          ansible_host: "10.0.1.6"
+        cow00007:
+          ansible_host: "10.0.1.7"
+        cow00008:
+          ansible_host: "10.0.1.8"
+        cow00009:
+          ansible_host: "10.0.1.9"
+        cow00010:
+          ansible_host: "10.0.1.10"
+        cow00011:
+          ansible_host: "10.0.1.11"
+        cow00012:
+          ansible_host: "10.0.1.12"
+        cow00013:
+          ansible_host: "10.0.1.13"
+        cow00014:
+          ansible_host: "10.0.1.14"
+        cow00015:
+          ansible_host: "10.0.1.15"
+        cow00016:
+          ansible_host: "10.0.1.16"
+        cow00017:
+          ansible_host: "10.0.1.17"
+        cow00018:
+          ansible_host: "10.0.1.18"
+        cow00019:
+          ansible_host: "10.0.1.19"
+        cow00020:
+          ansible_host: "10.0.1.20"
+        cow00021:
+          ansible_host: "10.0.1.21"
+        cow00022:
+          ansible_host: "10.0.1.22"
+        cow00023:
+          ansible_host: "10.0.1.23"
+        cow00024:
+          ansible_host: "10.0.1.24"
+        cow00025:
+          ansible_host: "10.0.1.25"
+        cow00026:
+          ansible_host: "10.0.1.26"
+        cow00027:
+          ansible_host: "10.0.1.27"
+        cow00028:
+          ansible_host: "10.0.1.28"
+        cow00029:
+          ansible_host: "10.0.1.29"
+        cow00030:
+          ansible_host: "10.0.1.30"
+        cow00031:
+          ansible_host: "10.0.1.31"
+        cow00032:
+          ansible_host: "10.0.1.32"
+        cow00033:
+          ansible_host: "10.0.1.33"
+        cow00034:
+          ansible_host: "10.0.1.34"
+        cow00035:
+          ansible_host: "10.0.1.35"
+        cow00036:
+          ansible_host: "10.0.1.36"
+        cow00037:
+          ansible_host: "10.0.1.37"
+        cow00038:
+          ansible_host: "10.0.1.38"
+        cow00039:
+          ansible_host: "10.0.1.39"
+        cow00040:
+          ansible_host: "10.0.1.40"
+        cow00041:
+          ansible_host: "10.0.1.41"
+        cow00042:
+          ansible_host: "10.0.1.42"
+        cow00043:
+          ansible_host: "10.0.1.43"
+        cow00044:
+          ansible_host: "10.0.1.44"
+        cow00045:
+          ansible_host: "10.0.1.45"
+        cow00046:
+          ansible_host: "10.0.1.46"
+        cow00047:
+          ansible_host: "10.0.1.47"
+        cow00048:
+          ansible_host: "10.0.1.48"
+        cow00049:
+          ansible_host: "10.0.1.49"
+        cow00050:
+          ansible_host: "10.0.1.50"
+        cow00051:
+          ansible_host: "10.0.1.51"
+        cow00052:
+          ansible_host: "10.0.1.52"
+        cow00053:
+          ansible_host: "10.0.1.53"
+        cow00054:
+          ansible_host: "10.0.1.54"
+        cow00055:
+          ansible_host: "10.0.1.55"
+        cow00056:
+          ansible_host: "10.0.1.56"
+        cow00057:
+          ansible_host: "10.0.1.57"
+        cow00058:
+          ansible_host: "10.0.1.58"
+        cow00059:
+          ansible_host: "10.0.1.59"
+        cow00060:
+          ansible_host: "10.0.1.60"
+        cow00061:
+          ansible_host: "10.0.1.61"
+        cow00062:
+          ansible_host: "10.0.1.62"
+        cow00063:
+          ansible_host: "10.0.1.63"
+        cow00064:
+          ansible_host: "10.0.1.64"
+        cow00065:
+          ansible_host: "10.0.1.65"
+        cow00066:
+          ansible_host: "10.0.1.66"
+        cow00067:
+          ansible_host: "10.0.1.67"
+        cow00068:
+          ansible_host: "10.0.1.68"
+        cow00069:
+          ansible_host: "10.0.1.69"
+        cow00070:
+          ansible_host: "10.0.1.70"
+        cow00071:
+          ansible_host: "10.0.1.71"
+        cow00072:
+          ansible_host: "10.0.1.72"
+        cow00073:
+          ansible_host: "10.0.1.73"
+        cow00074:
+          ansible_host: "10.0.1.74"
+        cow00075:
+          ansible_host: "10.0.1.75"
+        cow00076:
+          ansible_host: "10.0.1.76"
+        cow00077:
+          ansible_host: "10.0.1.77"
+        cow00078:
+          ansible_host: "10.0.1.78"
+        cow00079:
+          ansible_host: "10.0.1.79"
+        cow00080:
+          ansible_host: "10.0.1.80"
+        cow00081:
+          ansible_host: "10.0.1.81"
+        cow00082:
+          ansible_host: "10.0.1.82"
+        cow00083:
+          ansible_host: "10.0.1.83"
+        cow00084:
+          ansible_host: "10.0.1.84"
+        cow00085:
+          ansible_host: "10.0.1.85"
+        cow00086:
+          ansible_host: "10.0.1.86"
+        cow00087:
+          ansible_host: "10.0.1.87"
+        cow00088:
+          ansible_host: "10.0.1.88"
+        cow00089:
+          ansible_host: "10.0.1.89"
+        cow00090:
+          ansible_host: "10.0.1.90"
+        cow00091:
+          ansible_host: "10.0.1.91"
+        cow00092:
+          ansible_host: "10.0.1.92"
+        cow00093:
+          ansible_host: "10.0.1.93"
+        cow00094:
+          ansible_host: "10.0.1.94"
+        cow00095:
+          ansible_host: "10.0.1.95"
+        cow00096:
+          ansible_host: "10.0.1.96"
+        cow00097:
+          ansible_host: "10.0.1.97"
+        cow00098:
+          ansible_host: "10.0.1.98"
+        cow00099:
+          ansible_host: "10.0.1.99"
+        cow00100:
+          ansible_host: "10.0.1.100"
+        cow00101:
+          ansible_host: "10.0.1.101"
+        cow00102:
+          ansible_host: "10.0.1.102"
+        cow00103:
+          ansible_host: "10.0.1.103"
+        cow00104:
+          ansible_host: "10.0.1.104"
+        cow00105:
+          ansible_host: "10.0.1.105"
+        cow00106:
+          ansible_host: "10.0.1.106"
+        cow00107:
+          ansible_host: "10.0.1.107"
+        cow00108:
+          ansible_host: "10.0.1.108"
+        cow00109:
+          ansible_host: "10.0.1.109"
+        cow00110:
+          ansible_host: "10.0.1.110"
+        cow00111:
+          ansible_host: "10.0.1.111"
+        cow00112:
+          ansible_host: "10.0.1.112"
+        cow00113:
+          ansible_host: "10.0.1.113"
+        cow00114:
+          ansible_host: "10.0.1.114"
+        cow00115:
+          ansible_host: "10.0.1.115"
+        cow00116:
+          ansible_host: "10.0.1.116"
+        cow00117:
+          ansible_host: "10.0.1.117"
+        cow00118:
+          ansible_host: "10.0.1.118"
+        cow00119:
+          ansible_host: "10.0.1.119"
+        cow00120:
+          ansible_host: "10.0.1.120"
+        cow00121:
+          ansible_host: "10.0.1.121"
+        cow00122:
+          ansible_host: "10.0.1.122"
+        cow00123:
+          ansible_host: "10.0.1.123"
+        cow00124:
+          ansible_host: "10.0.1.124"
+        cow00125:
+          ansible_host: "10.0.1.125"
+        cow00126:
+          ansible_host: "10.0.1.126"
+        cow00127:
+          ansible_host: "10.0.1.127"
+        cow00128:
+          ansible_host: "10.0.1.128"
+        cow00129:
+          ansible_host: "10.0.1.129"
+        cow00130:
+          ansible_host: "10.0.1.130"
+        cow00131:
+          ansible_host: "10.0.1.131"
+        cow00132:
+          ansible_host: "10.0.1.132"
+        cow00133:
+          ansible_host: "10.0.1.133"
+        cow00134:
+          ansible_host: "10.0.1.134"
+        cow00135:
+          ansible_host: "10.0.1.135"
+        cow00136:
+          ansible_host: "10.0.1.136"
+        cow00137:
+          ansible_host: "10.0.1.137"
+        cow00138:
+          ansible_host: "10.0.1.138"
+        cow00139:
+          ansible_host: "10.0.1.139"
+        cow00140:
+          ansible_host: "10.0.1.140"
+        cow00141:
+          ansible_host: "10.0.1.141"
+        cow00142:
+          ansible_host: "10.0.1.142"
+        cow00143:
+          ansible_host: "10.0.1.143"
+        cow00144:
+          ansible_host: "10.0.1.144"
+        cow00145:
+          ansible_host: "10.0.1.145"
+        cow00146:
+          ansible_host: "10.0.1.146"
+        cow00147:
+          ansible_host: "10.0.1.147"
+        cow00148:
+          ansible_host: "10.0.1.148"
+        cow00149:
+          ansible_host: "10.0.1.149"
+        cow00150:
+          ansible_host: "10.0.1.150"
+        cow00151:
+          ansible_host: "10.0.1.151"
+        cow00152:
+          ansible_host: "10.0.1.152"
+        cow00153:
+          ansible_host: "10.0.1.153"
+        cow00154:
+          ansible_host: "10.0.1.154"
+        cow00155:
+          ansible_host: "10.0.1.155"
+        cow00156:
+          ansible_host: "10.0.1.156"
+        cow00157:
+          ansible_host: "10.0.1.157"
+        cow00158:
+          ansible_host: "10.0.1.158"
+        cow00159:
+          ansible_host: "10.0.1.159"
+        cow00160:
+          ansible_host: "10.0.1.160"
+        cow00161:
+          ansible_host: "10.0.1.161"
+        cow00162:
+          ansible_host: "10.0.1.162"
+        cow00163:
+          ansible_host: "10.0.1.163"
+        cow00164:
+          ansible_host: "10.0.1.164"
+        cow00165:
+          ansible_host: "10.0.1.165"
+        cow00166:
+          ansible_host: "10.0.1.166"
+        cow00167:
+          ansible_host: "10.0.1.167"
+        cow00168:
+          ansible_host: "10.0.1.168"
+        cow00169:
+          ansible_host: "10.0.1.169"
+        cow00170:
+          ansible_host: "10.0.1.170"
+        cow00171:
+          ansible_host: "10.0.1.171"
+        cow00172:
+          ansible_host: "10.0.1.172"
+        cow00173:
+          ansible_host: "10.0.1.173"
+        cow00174:
+          ansible_host: "10.0.1.174"
+        cow00175:
+          ansible_host: "10.0.1.175"
+        cow00176:
+          ansible_host: "10.0.1.176"
+        cow00177:
+          ansible_host: "10.0.1.177"
+        cow00178:
+          ansible_host: "10.0.1.178"
+        cow00179:
+          ansible_host: "10.0.1.179"
+        cow00180:
+          ansible_host: "10.0.1.180"
+        cow00181:
+          ansible_host: "10.0.1.181"
+        cow00182:
+          ansible_host: "10.0.1.182"
+        cow00183:
+          ansible_host: "10.0.1.183"
+        cow00184:
+          ansible_host: "10.0.1.184"
+        cow00185:
+          ansible_host: "10.0.1.185"
+        cow00186:
+          ansible_host: "10.0.1.186"
+        cow00187:
+          ansible_host: "10.0.1.187"
+        cow00188:
+          ansible_host: "10.0.1.188"
+        cow00189:
+          ansible_host: "10.0.1.189"
+        cow00190:
+          ansible_host: "10.0.1.190"
+        cow00191:
+          ansible_host: "10.0.1.191"
+        cow00192:
+          ansible_host: "10.0.1.192"
+        cow00193:
+          ansible_host: "10.0.1.193"
+        cow00194:
+          ansible_host: "10.0.1.194"
+        cow00195:
+          ansible_host: "10.0.1.195"
+        cow00196:
+          ansible_host: "10.0.1.196"
+        cow00197:
+          ansible_host: "10.0.1.197"
+        cow00198:
+          ansible_host: "10.0.1.198"
+        cow00199:
+          ansible_host: "10.0.1.199"
+        cow00200:
+          ansible_host: "10.0.1.200"
       vars:
         herd_group: cattle
     ops:

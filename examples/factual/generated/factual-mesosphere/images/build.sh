@@ -9,7 +9,7 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=factual-mesosphere
-registry=registry.prod.example.com:5000
+registry=registry.example.com:5000
 
 # Third-party images, pinned by digest.
 bases=(
@@ -18,26 +18,40 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'chronos registry.prod.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803'
-  'debian registry.prod.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy registry.prod.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83'
-  'marathon registry.prod.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde'
-  'mesos registry.prod.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18'
-  'postgres-client registry.prod.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518'
-  'postgres-plain registry.prod.example.com:5000/postgres-plain:700fab77f1cf9d59cc3f455764a003e5'
-  'postgres registry.prod.example.com:5000/postgres:e7ed9aaa9e45e6c26836b8bb6ac08067'
-  'ruby registry.prod.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b'
-  'zookeeper registry.prod.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
+  'pull registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622'
+  'bind registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7'
+  'chronos registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803'
+  'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
+  'haproxy registry.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83'
+  'kea registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f'
+  'marathon registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde'
+  'mesos registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18'
+  'nginx-git registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8'
+  'postgres-client registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518'
+  'postgres-plain registry.example.com:5000/postgres-plain:35ad3c51e1fa4308d0cacf75ac31ab32'
+  'postgres registry.example.com:5000/postgres:f3a2c4518776b73740ad529c165681d2'
+  'ruby registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b'
+  'tftp registry.example.com:5000/tftp:5286d55d83dbec3e0b20024482152f65'
+  'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
 )
 
 # Build options of each image. lib.sh describes the variables.
 options_of() {
   case $1 in
+    bind)
+      parents=(pull)
+      ;;
+    kea)
+      parents=(pull)
+      ;;
     postgres-plain)
       parents=(postgres-client)
       ;;
     postgres)
       parents=(postgres-plain)
+      ;;
+    tftp)
+      parents=(pull)
       ;;
     *) ;;
   esac

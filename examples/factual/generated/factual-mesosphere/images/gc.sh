@@ -12,16 +12,21 @@ cluster=factual-mesosphere
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  registry.prod.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803
-  registry.prod.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.prod.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
-  registry.prod.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde
-  registry.prod.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18
-  registry.prod.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518
-  registry.prod.example.com:5000/postgres-plain:700fab77f1cf9d59cc3f455764a003e5
-  registry.prod.example.com:5000/postgres:e7ed9aaa9e45e6c26836b8bb6ac08067
-  registry.prod.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b
-  registry.prod.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+  registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622
+  registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7
+  registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803
+  registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
+  registry.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f
+  registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde
+  registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18
+  registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8
+  registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518
+  registry.example.com:5000/postgres-plain:35ad3c51e1fa4308d0cacf75ac31ab32
+  registry.example.com:5000/postgres:f3a2c4518776b73740ad529c165681d2
+  registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b
+  registry.example.com:5000/tftp:5286d55d83dbec3e0b20024482152f65
+  registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
 )
 
 gc_main "$@"
