@@ -33,8 +33,8 @@ set(subjects
     host_names
     hostile
     init
-    inventory
     installation
+    inventory
     jobs
     large_tree
     layers
