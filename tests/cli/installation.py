@@ -15,11 +15,11 @@ def literal(text):
 class Project:
     def role(self, fields=DISKS, distribution="debian-12", key=KEY, mac="52:54:00:00:00:0\\(host.number)"):
         """Writes a cluster whose group `nodes` has these further fields."""
-        shutil.copy(ROOT / "tests/support/herd.lock", self.directory)
+        shutil.copy(ROOT / "tests/golden/pxe/boot/herd.lock", self.directory)
         self.write("cluster.herd", f"""
 cluster demo {{ domain = "example.com" }}
 network lan {{ subnet = "10.0.0.0/24", gateway = "10.0.0.254", upstream_dns = ["9.9.9.9"] }}
-machines servers {{ hosts = "server1", address = "10.0.0.100" }}
+machines servers {{ hosts = "server[1..2]", address = "10.0.0.10\\(host.number)" }}
 machines nodes {{
   hosts = "node[1..2]"
   address = "10.0.0.\\(host.number)"

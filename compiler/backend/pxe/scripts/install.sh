@@ -108,14 +108,13 @@ has_declared_serial() { # DEVICE
     $2 == device && $7 != "-" && $7 "" == serial "" { found = 1 } END { exit !found }'
 }
 
-checksum_at() { dd if="$1" bs=65536 skip="$2" count=$((blank_mib * 16 + 1)) 2>/dev/null | head -c "$3" | sha256sum; } # FILE BLOCK BYTES
+checksum_at() { dd if="$1" bs=1048576 count="$blank_mib" iflag=skip_bytes skip="$2" 2>/dev/null | md5sum; } # FILE BYTE
 
 # Tests whether both ends of DEVICE contain only zeros. A read error shortens the data, so the disk is then not blank.
 is_blank() { # DEVICE
-  bytes=$(blockdev --getsize64 "$1") && [ "$bytes" -ge $((blank_mib << 20)) ] || return 1
-  length=$(((blank_mib << 20) + bytes % 65536))
-  zeros=$(checksum_at /dev/zero 0 "$length")
-  [ "$(checksum_at "$1" 0 "$length")" = "$zeros" ] && [ "$(checksum_at "$1" $(((bytes - length) / 65536)) "$length")" = "$zeros" ]
+  bytes=$(blockdev --getsize64 "$1") && zeros=$(checksum_at /dev/zero 0) &&
+    [ "$(checksum_at "$1" 0)" = "$zeros" ] && [ "$(checksum_at "$1" $((bytes - (blank_mib << 20))))" = "$zeros" ] &&
+    [ "$zeros" != "$(md5sum </dev/null)" ]
 }
 
 # --- The decision ---
@@ -176,7 +175,7 @@ require_space() { # DEVICE
 
 # Prints "boot NODE", or the result of `decide_disk` for each disk. It writes nothing.
 decide() {
-  for program in sfdisk blkid blockdev udevadm sha256sum; do
+  for program in sfdisk blkid blockdev udevadm md5sum; do
     command -v "$program" >/dev/null || refuse "the installer has no $program"
   done
   udevadm settle
