@@ -110,7 +110,7 @@ class Plan(Project, Case):
         steps = self.plan(DISKS, DISKS + "install_generation = host.number")
         self.assertEqual(steps, [("node2", "replace")])
         self.assertEqual(self.findings,
-                         ["HERD6740 raising `install_generation` is destructive: the next network boot erases `/` on node2"])
+                         ["HERD7050 raising `install_generation` is destructive: the next network boot erases `/` on node2"])
 
     def test_wiped_disks_are_named(self):
         wiped = DISKS.replace('sdb"', 'sdb", wipe = true')
@@ -124,7 +124,7 @@ class Plan(Project, Case):
     def test_permission_to_erase_is_destructive(self):
         self.plan(DISKS, DISKS.replace('sda"', 'sda", overwrite_serial = "S\\(host.number)"').replace('sdb"', 'sdb", wipe = true'))
         self.assertEqual(sorted(finding.split()[:2] for finding in self.findings),
-                         [["HERD6741", "`overwrite_serial`"], ["HERD6741", "`wipe`"]])
+                         [["HERD7051", "`overwrite_serial`"], ["HERD7051", "`wipe`"]])
 
     def test_another_mac_address_replaces_the_machine(self):
         steps = self.plan(DISKS, DISKS, mac="52:54:00:00:00:0\\(host.number * host.number)")

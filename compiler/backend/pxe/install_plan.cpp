@@ -7,7 +7,7 @@
 
 #include "compiler/backend/pxe/install_settings.h"
 #include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_pxe.h"
+#include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/domain/servers.h"
 
 namespace herdc::pxe {
