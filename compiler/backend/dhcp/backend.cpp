@@ -154,12 +154,12 @@ class KeaBuilder {
   Document subnet(const domain::Network& network) const {
     const auto span = network.block.subnet().span();
     auto entry = Document::object(network.block->span);
+    entry.extra_origins = {span};
     // Leases refer to the ID, so it must not depend on the other networks.
     entry.put("id", Document::integer(network.first, span));
     entry.put("subnet", Document::string(cidr(network), span));
     entry.put("option-data", options(network.block));
     auto& reservations = entry.put("reservations", Document::array(span));
-    reservations.extra_origins = {span};
     for (std::uint32_t index = 0; index < model_.hosts.size(); ++index)
       if (const auto& host = model_.hosts[HostId{index}];
           !host.mac.empty() && network.contains(addresses_[index]))
