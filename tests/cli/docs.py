@@ -104,7 +104,7 @@ class Examples(Case):
         options = re.match(r"(?:# herdc (.*))?", source)[1] or ""
         self.write("fragment/herd.lock", (ROOT / "tests/support/herd.lock").read_text())
         for path in self.directory.iterdir():
-            if path.suffix == ".yml":
+            if path.suffix in (".yml", ".csv"):
                 shutil.copy(path, self.directory / "fragment")
             elif path.is_dir() and path.name not in ("fragment", "generated", ".git"):
                 shutil.copytree(path, self.directory / "fragment" / path.name)
