@@ -159,7 +159,7 @@ constexpr std::size_t max_machines = 12;
 /// Returns the number of nodes above which a kind is folded. The limit is higher for services and proxies,
 /// whose dependencies are the main content of the picture.
 std::size_t max_nodes(BlockType kind) {
-  return kind == BlockType::service || schema::has_runner(kind) ? 60 : 12;
+  return kind == BlockType::service || kind == BlockType::image || schema::has_runner(kind) ? 60 : 12;
 }
 
 /// A criterion for merging two declarations. `criteria` lists them from strict to loose.

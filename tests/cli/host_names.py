@@ -51,7 +51,7 @@ class HostNames(Case):
         self.write("herd.lock", (ROOT / "examples/factual/herd.lock").read_text())
         self.assert_code(self.herdc("build"), 0)
         (self.directory / "generated/factual-mesosphere").rename(self.directory / "generated/demo")
-        self.assertEqual(self.identify("cow00002", "10.0.9.9", "slaves/cattle/provision.sh"), "cow00002.example.org")
+        self.assertEqual(self.identify("cow00002", "10.0.1.2", "slaves/cattle/provision.sh"), "cow00002.example.org")
 
     def test_errors(self):
         self.assertIn("as it is declared: `web2.dc7.example.com`", self.build(on='"web2"').err)
