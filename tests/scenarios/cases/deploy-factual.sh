@@ -1,21 +1,26 @@
-# examples/factual without internet access: ZooKeeper and the proxy are deployed, and everything that needs a missing pin
-# is skipped. The edits adapt names and addresses to the test's machines, which include no agents and cannot build the images of
-# the sample apps.
+# examples/factual without internet access: ZooKeeper, the proxy, DNS, DHCP and the git mirror are deployed, and everything that
+# needs a missing pin is skipped. The edits adapt names and addresses to the test's machines, which include no agents, and avoid
+# building the images of the sample apps.
 start_machines
-sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry = /d; s/"10\.0\.0\./"10.77.0./' \
+sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry = /d; s/"10\.0\./"10.77./g' \
   -e 's/std\.\(ruby\|postgres\|debian\)\.image/std.debian.base/' \
   -e 's/^machines ops {/&\n  ssh { user = "admin" }/' "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
 cp "$base/herd.lock" "$source/"
+echo "export CONFIG_KEY=$secret_marker" >>"$home/environment"
+start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+on workstation sh -c "echo nameserver $network.1 >/etc/resolv.conf"
 
-deploy --limit ops
+deploy --limit ops --build-network host
 assert_matches '^Deployed to 3 hosts'
 assert_output 'Skipped because of missing pins'
 for name in mesos-master marathon cattle chronos web hello; do assert_matches "^  $name: needs .*package aventer-mesos"; done
 all_members_serve || fail "the ensemble does not serve"
 for host in "${machines[@]}"; do
-  assert_equal "the containers on $host" "edge zookeeper" "$(on "$host" docker ps --all --format '{{.Names}}' | sort | paste -s -d ' ')"
+  assert_equal "the containers on $host" "bind edge git kea zookeeper" "$(on "$host" docker ps --all --format '{{.Names}}' | sort | paste -s -d ' ')"
   assert_equal "the proxy's answer without masters" 503 "$(at_switch curl --silent --output /dev/null --write-out '%{http_code}' \
     --header 'Host: mesos.prod.example.com' "http://$(address_of "$host")/")"
+  # The git server does not exist, so the answers come from the delivered copy.
+  assert_equal "an agent's address on $host" 10.77.1.200 "$(at_switch dig +short "@$(address_of "$host")" cow00200.prod.example.com)"
 done
 
 deploy --limit ops
