@@ -26,9 +26,10 @@ answer() { debconf-communicate <<<"get $1" | cut -d ' ' -f 2-; }
 answer preseed/early_command | sh -n
 
 # Installing cloud-init would let it configure this machine at the next boot.
-apt-get --quiet=2 download cloud-init 2>download.log || skip "cannot download cloud-init: $(<download.log)"
-dpkg-deb --extract cloud-init_*.deb cloud-init
-PYTHONPATH=cloud-init/usr/lib/python3/dist-packages /usr/bin/python3 -B - "$files/cattle/autoinstall.yaml" <<'END'
+apt-get --quiet=2 download cloud-init python3-{requests,urllib3,idna,charset-normalizer,certifi,six,configobj,jsonpatch,json-pointer} \
+  2>download.log || skip "cannot download cloud-init: $(<download.log)"
+for package in *.deb; do dpkg-deb --extract "$package" cloud-init; done
+PYTHONPATH=cloud-init/usr/lib/python3/dist-packages /usr/bin/python3 -B -W ignore - "$files/cattle/autoinstall.yaml" <<'END'
 import sys
 
 import yaml

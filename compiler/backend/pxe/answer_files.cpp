@@ -132,7 +132,9 @@ artifact::Lines autoinstall_file(const model::Declaration& group) {
   ssh.put("allow-pw", Document::boolean(false, span));
   // `user-data` replaces `identity`, which requires a password. install.sh creates the user.
   auto& user_data = config.object_at("user-data", span);
-  user_data.put("users", Document::array(span));
+  auto only_root = Document::object(span);  // instead of the default user `ubuntu`
+  only_root.put("name", Document::string("root", span));
+  user_data.put("users", Document::array(span)).add(std::move(only_root));
   user_data.put("disable_root", Document::boolean(false, span));
   user_data.put("preserve_hostname", Document::boolean(true, span));
 

@@ -58,7 +58,7 @@ class SettingsScript {
       : model_(model), role_(role), group_(model[role.group]), settings_(group_), lines_(group_.span) {}
 
   artifact::Lines build() && {
-    lines_.add("# shellcheck shell=sh disable=SC2034,SC2154").add(image::banner);
+    lines_.add("# shellcheck shell=sh disable=SC2034,SC2154,SC2209").add(image::banner);
     lines_.add("# The values that install.sh reads.");
     add_cluster();
     add_login();
