@@ -1,0 +1,1 @@
+<<< embedded: stdlib/tftp/hook.sh >>>
