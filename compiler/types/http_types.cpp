@@ -22,7 +22,7 @@ std::string validate_port(std::string_view text) {
 
 std::string validate_host(std::string_view text) {
   if (text == "*") return "";
-  if (text.empty()) return "it has no host name; `*` stands for any host";
+  if (text.empty()) return "it has no host name; use `*` to match any host";
   if (text.starts_with("*.")) text.remove_prefix(2);
   if (text.find('*') != std::string_view::npos)
     return "`*` must be the whole first label, as in *.example.com";

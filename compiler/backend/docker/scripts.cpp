@@ -363,8 +363,8 @@ artifact::Lines shared_lines(Span cluster, std::initializer_list<std::string_vie
 
 artifact::Lines library(Span cluster) {
   return shared_lines(
-      cluster, {"log", "host", "image", "volumes", "firewall", "network", "containers", "start", "roll",
-                "leave", "inputs", "secrets", "commands", "job", "timer", "members", "group"});
+      cluster, {"log", "host", "image", "volumes", "firewall", "network", "containers", "apply", "start",
+                "roll", "leave", "inputs", "secrets", "commands", "job", "timer", "members", "group"});
 }
 
 artifact::Lines images_library(Span cluster) {
