@@ -82,6 +82,19 @@ std::vector<model::HostId> all_hosts(const model::Model& model) {
   return all;
 }
 
+int with_ansible_cluster(const Options& options, Environment& environment,
+                         const std::function<int(const Project&, pipeline::Cluster&)>& command) {
+  if (const auto found = require_program("ansible-playbook", "ansible-core", environment); !found)
+    return report_fatal(found.failure().message, environment);
+  const auto project = open_project(options.file, environment);
+  if (!project) return exit_fatal;
+  const auto run = compile_project(*project, options, environment);
+  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
+  const auto cluster = select_cluster(run->compilation, options);
+  if (!cluster) return report_fatal(cluster.failure().message, environment);
+  return command(*project, **cluster);
+}
+
 Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
                                                 const std::vector<model::HostId>& candidates,
                                                 const std::string& name) {

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <functional>
+
 #include "compiler/base/json.h"
 #include "compiler/cli/project.h"
 
-/// What `herdc deploy`, `herdc status` and `herdc logs` share. These are the only commands that contact
-/// hosts.
+/// What `herdc deploy`, `herdc status`, `herdc run` and `herdc logs` share. These are the only commands that
+/// contact hosts.
 namespace herdc::cli {
 
 /// Fails with installation instructions if `program` is not in PATH. `package` is its Debian package.
@@ -16,6 +18,11 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
 
 /// Returns the hosts of all machine groups and agent pools.
 std::vector<model::HostId> all_hosts(const model::Model& model);
+
+/// Opens and compiles the project for a command that runs a playbook, and calls `command` with the selected
+/// cluster. Returns the exit status of `command`, or 2 after printing why it could not be called.
+int with_ansible_cluster(const Options& options, Environment& environment,
+                         const std::function<int(const Project&, pipeline::Cluster&)>& command);
 
 /// Returns the hosts among `candidates` that `name` selects: a host's name, the first label of that name, or
 /// the name of a group. The failure suggests a similar name.

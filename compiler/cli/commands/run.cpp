@@ -27,19 +27,13 @@ Result<std::string> host_of_job(const model::Model& model, const std::string& na
 }  // namespace
 
 int run_job(const Options& options, Environment& environment) {
-  if (const auto found = require_program("ansible-playbook", "ansible-core", environment); !found)
-    return report_fatal(found.failure().message, environment);
-  const auto project = open_project(options.file, environment);
-  if (!project) return exit_fatal;
-  const auto run = compile_project(*project, options, environment);
-  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
-  const auto cluster = select_cluster(run->compilation, options);
-  if (!cluster) return report_fatal(cluster.failure().message, environment);
-  const auto& job = options.remote.service;
-  const auto host = host_of_job((*cluster)->model, job);
-  if (!host) return report_fatal(host.failure().message, environment);
-  return run_playbook({"run.yml", {{"herd_job", untemplated(job)}}, {"--limit=" + *host}}, *project,
-                      **cluster, options, environment);
+  return with_ansible_cluster(options, environment, [&](const Project& project, pipeline::Cluster& cluster) {
+    const auto& job = options.remote.service;
+    const auto host = host_of_job(cluster.model, job);
+    if (!host) return report_fatal(host.failure().message, environment);
+    return run_playbook({"run.yml", {{"herd_job", untemplated(job)}}, {"--limit=" + *host}}, project, cluster,
+                        options, environment);
+  });
 }
 
 }  // namespace herdc::cli

@@ -9,23 +9,17 @@
 namespace herdc::cli {
 
 int run_status(const Options& options, Environment& environment) {
-  if (const auto found = require_program("ansible-playbook", "ansible-core", environment); !found)
-    return report_fatal(found.failure().message, environment);
-  const auto project = open_project(options.file, environment);
-  if (!project) return exit_fatal;
-  const auto run = compile_project(*project, options, environment);
-  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
-  const auto cluster = select_cluster(run->compilation, options);
-  if (!cluster) return report_fatal(cluster.failure().message, environment);
-  const auto limit = limit_arguments((*cluster)->model, options);
-  if (!limit) return report_fatal(limit.failure().message, environment);
-  const auto outdated = outdated_images(*project, **cluster);
-  if (!outdated) return report_fatal(outdated.failure().message, environment);
-  if (!outdated->empty())
-    environment.err << fmt::format("note: `herdc deploy` would first build {}: {}\n",
-                                   count_noun(outdated->size(), "image"), join(*outdated, ", "));
-  return run_playbook({"status.yml", {{"herd_format", options.format}}, *limit}, *project, **cluster, options,
-                      environment);
+  return with_ansible_cluster(options, environment, [&](const Project& project, pipeline::Cluster& cluster) {
+    const auto limit = limit_arguments(cluster.model, options);
+    if (!limit) return report_fatal(limit.failure().message, environment);
+    const auto outdated = outdated_images(project, cluster);
+    if (!outdated) return report_fatal(outdated.failure().message, environment);
+    if (!outdated->empty())
+      environment.err << fmt::format("note: `herdc deploy` would first build {}: {}\n",
+                                     count_noun(outdated->size(), "image"), join(*outdated, ", "));
+    return run_playbook({"status.yml", {{"herd_format", options.format}}, *limit}, project, cluster, options,
+                        environment);
+  });
 }
 
 }  // namespace herdc::cli
