@@ -86,6 +86,16 @@ marathon_runs 'sleep 1002, sleep 2002'
 herdc 0 deploy --yes --prune
 marathon_runs 'sleep 1002'
 
+log "--prune keeps an undeclared app that has a persistent volume"
+jq -n '{apps: {"/db": {id: "/db", cmd: "exec db", labels: {"org.herdc.cluster": "farm"},
+  container: {type: "MESOS", volumes: [{containerPath: "data", mode: "RW", persistent: {size: 100}}]}}}}' |
+  ssh cow1 'curl -fsS -o /dev/null -d @- 127.0.0.1:8080/_control'
+herdc 0 deploy --yes --prune
+shows 'app /db is no longer declared, but has persistent volumes'
+marathon_runs 'exec db, sleep 1002'
+variables=${variables/\"--marathon/\"--destroy=/db\", \"--marathon} herdc 0 deploy --yes --prune
+marathon_runs 'sleep 1002'
+
 log "secrets reach the agents that need them, and no other"
 readonly private=/var/lib/herd/agent
 holds() { [[ $(ssh "$1" "cat $private/$2 2>/dev/null") == "$3" ]] || fail "$2 on $1 is not \"$3\": $(<"$WORK/out")"; } # HOST PATH TEXT

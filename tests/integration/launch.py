@@ -323,6 +323,22 @@ def case_undeclared(fixture):
     check(set(a["id"] for a in fixture.call("/v2/apps")["apps"]) == {"/db", "/web", "/stranger", "/other"}, "others")
 
 
+def case_undeclared_with_data(fixture):
+    """--prune removes an app with a persistent volume only if --destroy names it."""
+    volume = {"containerPath": "data", "mode": "RW", "persistent": {"size": 100}}
+    fixture.launch()
+    fixture.control(apps={f"/{name}": {"id": f"/{name}", "cmd": "sleep 1", "labels": {"org.herdc.cluster": "demo"},
+                                       "container": {"type": "MESOS", "volumes": [volume]}} for name in ("old", "older")})
+    fixture.requests()
+    for options in (["--plan"], ["--prune"]):
+        output = fixture.launch(*options)
+        check("/old: keep: " in output and "--destroy=/old " in output and not fixture.changes(), output)
+    fixture.launch("--destroy=/older")
+    check(not fixture.changes(), "--destroy removed an app without --prune")
+    fixture.launch("--prune", "--destroy=/older")
+    check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/older"], "the wrong apps were removed")
+
+
 def case_unmanaged(fixture):
     """An unmanaged app with the same ID is overwritten only with --adopt."""
     fixture.control(apps={"/db": {"id": "/db", "cmd": "sleep 1"}})

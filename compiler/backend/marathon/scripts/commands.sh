@@ -80,11 +80,16 @@ find_undeclared() {
     | select(.labels["org.herdc.cluster"] == $cluster) | .id | select(. as $id | $known | contains(" " + $id + " ") | not)'
 }
 
+# Marathon destroys the persistent volumes of an app that is deleted. Source: mesosphere/marathon 9ee9f3c,
+# docs/docs/persistent-volumes.md.
 remove_undeclared() {
-  local listed
+  local listed resident
   listed=$(find_undeclared)
+  resident=$(query_response '[.apps[] | select(any(.container.volumes[]?; .persistent)) | .id] | join(" ")')
   for id in $listed; do
-    if $planning || ! $prune; then
+    if [[ " $resident " == *" $id "* && " ${destroyed[*]} " != *" $id "* ]]; then
+      log "keep: no longer declared, but has persistent volumes (--prune --destroy=$id deletes it and its data)"
+    elif $planning || ! $prune; then
       log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
     else
       remove

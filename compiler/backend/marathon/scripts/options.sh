@@ -12,7 +12,8 @@ Options:
   --plan               Show what would be done (dry run)
   --status             Print the status of each app
   --rollback           Restore the previous configuration of the given apps
-  --prune              Remove this cluster's apps that are no longer declared
+  --prune              Remove this cluster's apps that are no longer declared, unless they have persistent volumes
+  --destroy=ID         Let --prune remove the app ID, which deletes the data in its persistent volumes
   --restart=APP        Replace the tasks of APP even if it has not changed, so that they read a new secret
   --instances=keep     Keep the instance count of manually scaled apps (default)
   --instances=set      Reset the instance count to the declared value
@@ -42,11 +43,12 @@ parse_options() {
       --status | --rollback) set_mode "${1#--}" ;;
       --prune | --force | --adopt) printf -v "${1#--}" true ;;
       --instances=keep | --instances=set) instances=${1#*=} ;;
-      --wait | --restart | --marathon | --credentials | --instances)
+      --wait | --restart | --destroy | --marathon | --credentials | --instances)
         (($# > 1)) || die "$could_not_run" "$1 requires a value"
         set -- "" "$1=$2" "${@:3}"
         ;;
       --restart=*) restarted+=("${1#*=}") ;;
+      --destroy=*) destroyed+=("${1#*=}") ;;
       --wait=*) wait_seconds=${1#*=} ;;
       --marathon=*) given_marathon=${1#*=} ;;
       --credentials=*) credentials=${1#*=} ;;
