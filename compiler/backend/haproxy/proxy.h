@@ -92,6 +92,17 @@ struct Proxy {
 /// Builds the settings of a `proxy` declaration, and reports those that HAProxy cannot represent.
 Proxy build_proxy(const model::Model& model, model::DeclId proxy, DiagnosticSink& sink);
 
+/// A route, and the pattern through which it receives a path.
+struct SiteEntry {
+  const Route* route;
+  const domain::RoutePattern* pattern;
+};
+/// The routes of one host pattern, by path prefix. The prefix of all paths is empty.
+using Site = std::map<std::string, SiteEntry>;
+
+/// Returns the routes of each host pattern, with those of more general patterns for the paths that it lacks.
+std::map<std::string, Site> sites_of(const Proxy& proxy);
+
 /// Returns whether the proxy has a route to an app.
 bool has_apps(const Proxy& proxy);
 

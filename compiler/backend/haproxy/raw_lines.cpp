@@ -54,6 +54,10 @@ bool is_written_out(std::string_view value) {
   return !value.empty() && value.find("%[") == value.npos && value.find("${") == value.npos;
 }
 
+bool is_credential(const std::string& name, const std::string& value) {
+  return to_lower(name).ends_with("authorization") || dockerfile::looks_like_secret(name, value);
+}
+
 /// Returns the name of the setting that has a literal secret in HAProxy's own syntax, if there is one.
 std::optional<std::string> secret_argument(const RawWords& words) {
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
@@ -62,9 +66,7 @@ std::optional<std::string> secret_argument(const RawWords& words) {
     if ((is_hash || is_one_of(secret_keywords, words[i])) && is_written_out(next)) return words[i];
     if (i + 2 == words.size() || !is_written_out(words[i + 2])) continue;
     if (words[i] == "stats" && next == "auth") return "stats auth";
-    if (is_one_of(assigning_keywords, words[i]) &&
-        (to_lower(next).ends_with("authorization") || dockerfile::looks_like_secret(next, words[i + 2])))
-      return next;
+    if (is_one_of(assigning_keywords, words[i]) && is_credential(next, words[i + 2])) return next;
   }
   return std::nullopt;
 }
@@ -137,6 +139,19 @@ RawLines build_raw_block(model::ProxyView proxy, DiagnosticSink& sink) {
     sink.report(catalog::invalid_raw_line, first->span, "is not in a section")
         .with_hint("begin `sections` with a line such as \"cache NAME\" or \"backend NAME\"");
   return raw;
+}
+
+void check_header_secret(model::ProxyView proxy, const std::string& name, model::Typed<std::string> value,
+                         DiagnosticSink& sink) {
+  if (value->empty() || !is_credential(name, *value)) return;
+  const auto mark = sink.mark();
+  sink.report(catalog::literal_secret, value.span(), name)
+      .about(proxy->span)
+      .with_hint(fmt::format(
+          "list a `secret` with the line `value VALUE` in `haproxy {{ secrets = [NAME] }}`, and add "
+          "\"http-request set-header {} %[str(value),map(/run/secrets/NAME)]\" to the route's `haproxy`",
+          name));
+  model::attach_owner(*proxy, mark, sink);
 }
 
 void add_raw_lines(artifact::Lines& lines, const std::vector<SpannedString>& raw) {

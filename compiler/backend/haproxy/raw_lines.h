@@ -17,6 +17,10 @@ std::vector<SpannedString> build_raw_lines(model::ProxyView proxy,
 /// Reads and checks the `haproxy` block of a proxy.
 RawLines build_raw_block(model::ProxyView proxy, DiagnosticSink& sink);
 
+/// Reports a request header whose literal `value` is a credential.
+void check_header_secret(model::ProxyView proxy, const std::string& name, model::Typed<std::string> value,
+                         DiagnosticSink& sink);
+
 /// Adds raw lines. Only the first line of a section is not indented.
 void add_raw_lines(artifact::Lines& lines, const std::vector<SpannedString>& raw);
 

@@ -33,6 +33,9 @@ void build_targets(RouteBuilder& builder);
 /// `route.valid`. The targets must be built.
 void check_options(const RouteBuilder& builder);
 
+/// Warns if a route without `auth` or `allow_from` reaches the same server and path as a route with them.
+void check_bypasses(const model::Model& model, const Proxy& proxy, DiagnosticSink& sink);
+
 /// Reports a number outside the range from 1 to `max`. `unit` follows each number in the message.
 void check_range(const RouteBuilder& builder, Span span, std::string_view name, std::int64_t number,
                  std::int64_t max, std::string_view unit = "");

@@ -16,37 +16,6 @@ namespace {
 using artifact::Lines;
 using domain::RoutePattern;
 
-struct Entry {
-  const Route* route;
-  const RoutePattern* pattern;
-};
-/// The routes of one host pattern, by path prefix. The prefix of all paths is empty.
-using Site = std::map<std::string, Entry>;
-
-/// Returns the routes of each host pattern, with those of more general patterns for the paths that it lacks.
-std::map<std::string, Site> sites_of(const Proxy& proxy) {
-  std::map<std::string, Site> own;
-  for (const auto& route : proxy.routes)
-    for (const auto& pattern : route.patterns)
-      if (pattern.port == 0) own[pattern.host].emplace(pattern.path, Entry{&route, &pattern});
-  auto sites = own;
-  for (auto& [host, site] : sites) {
-    const auto wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
-    for (const auto& general : {wildcard, std::string(domain::any_host)}) {
-      const auto found = own.find(general);
-      if (found == own.end()) continue;
-      const auto specific = site;
-      for (const auto& [path, entry] : found->second) {
-        const auto covers = [below = to_lower(path) + "/"](const auto& other) {
-          return below.starts_with(to_lower(other.first) + "/");
-        };
-        if (std::ranges::none_of(specific, covers)) site.emplace(path, entry);
-      }
-    }
-  }
-  return sites;
-}
-
 /// Returns the spans of the patterns for which `is_wanted` holds.
 std::vector<Span> patterns_where(const Proxy& proxy, bool (*is_wanted)(const RoutePattern&)) {
   std::vector<Span> spans;
@@ -78,6 +47,29 @@ constexpr std::string_view path_rules =
   http-request deny deny_status 400 if by_path !{ var(txn.route),strcmp(txn.loose_route) eq 0 })x";
 
 }  // namespace
+
+std::map<std::string, Site> sites_of(const Proxy& proxy) {
+  std::map<std::string, Site> own;
+  for (const auto& route : proxy.routes)
+    for (const auto& pattern : route.patterns)
+      if (pattern.port == 0) own[pattern.host].emplace(pattern.path, SiteEntry{&route, &pattern});
+  auto sites = own;
+  for (auto& [host, site] : sites) {
+    const auto wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
+    for (const auto& general : {wildcard, std::string(domain::any_host)}) {
+      const auto found = own.find(general);
+      if (found == own.end()) continue;
+      const auto specific = site;
+      for (const auto& [path, entry] : found->second) {
+        const auto covers = [below = to_lower(path) + "/"](const auto& other) {
+          return below.starts_with(to_lower(other.first) + "/");
+        };
+        if (std::ranges::none_of(specific, covers)) site.emplace(path, entry);
+      }
+    }
+  }
+  return sites;
+}
 
 void add_route_lookup(Lines& lines, const Proxy& proxy) {
   const auto file = proxy.name + ".map";

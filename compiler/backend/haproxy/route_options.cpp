@@ -6,6 +6,7 @@
 #include <array>
 #include <limits>
 
+#include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
 #include "compiler/base/regex.h"
 #include "compiler/base/text.h"
@@ -164,6 +165,8 @@ void check_options(const RouteBuilder& builder) {
   check_redirect(builder);
   check_headers(builder, source.request_headers());
   check_headers(builder, source.response_headers());
+  for (const auto& [name, value] : source.request_headers())
+    check_header_secret(model::ProxyView(builder.model[source->owner]), name, value, builder.sink);
   check_expected_status(builder);
   check_backend_tls(builder);
   check_duration(builder, source.timeouts().connect(), "connect");

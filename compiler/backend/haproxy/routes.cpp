@@ -268,6 +268,7 @@ void build_routes(const model::Model& model, model::ProxyView declaration, Proxy
     build_route({model, source, route, proxy, sink});
   }
   check_patterns(proxy, sink);
+  check_bypasses(model, proxy, sink);
 }
 
 }  // namespace herdc::haproxy
