@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/diagnostics/catalog.h"
+#include "compiler/diagnostics/catalog_mesos.h"
 #include "compiler/model/views.h"
 
 namespace herdc::mesos {
@@ -70,6 +72,22 @@ void check_targets(const model::Model& model, DiagnosticSink& sink) {
   check_target(targets.marathon(), "marathon", {0, 8}, sink);
 }
 
+/// Reports the first app or job whose image herdc builds, if the agents have no registry to pull it from.
+void check_registry(const model::Model& model, DiagnosticSink& sink) {
+  const model::ClusterView cluster(model[model.cluster]);
+  if (cluster.registry() || model.of_kind(schema::BlockType::slaves).empty()) return;
+  const auto report = [&](auto task) {
+    if (!task.image() || model[*task.image()].kind != schema::BlockType::image) return false;
+    sink.report(catalog::agents_need_registry, cluster->span, task->path)
+        .with_note(task->span, "herdc builds the image of this declaration")
+        .with_hint("set `registry`; without it, Docker looks for the image on Docker Hub");
+    return true;
+  };
+  if (std::ranges::any_of(model::all<model::AppView>(model), report)) return;
+  for (const auto id : model.of_kind(schema::BlockType::job))
+    if (report(model::JobView(model[id]))) return;
+}
+
 }  // namespace
 
 void check(const model::Model& model, DiagnosticSink& sink) {
@@ -85,6 +103,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   if (sink.has_errors()) return;
   for (const auto id : input.model.of_kind(schema::BlockType::slaves))
     check_installation(input.model, id, sink);
+  check_registry(input.model, sink);
 }
 
 }  // namespace herdc::mesos
