@@ -19,4 +19,11 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
   return model::as<model::AppView>(model[app]).on().value_or(all.size() == 1 ? all.front() : model::DeclId{});
 }
 
+std::vector<Span> provides_origins(const model::Model& model) {
+  std::vector<Span> origins;
+  for (const auto service : model::all<model::ServiceView>(model))
+    if (service.provides()) origins.push_back(service.provides().span());
+  return origins;
+}
+
 }  // namespace herdc::domain

@@ -17,4 +17,7 @@ std::vector<model::DeclId> marathons_of(const model::Model& model);
 model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
                           model::DeclId app);
 
+/// Returns the spans of all `provides` fields, which decide whether an app has a Marathon.
+std::vector<Span> provides_origins(const model::Model& model);
+
 }  // namespace herdc::domain

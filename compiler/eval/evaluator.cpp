@@ -36,7 +36,13 @@ EvalResult Evaluator::force(DeclId owner, ThunkKey key, ThunkName name, Span spa
     thunk = &thunks[key];
     run(*thunk, name, span, compute);
   }
-  if (context_.dependencies != &thunk->dependencies) inherit_reads(thunk->dependencies.reads);
+  if (auto* const reader = context_.dependencies; reader != nullptr && reader != &thunk->dependencies) {
+    const auto own = reader->reads.size();
+    inherit_reads(thunk->dependencies.reads);
+    // The reader depends on these declarations only because of the reference at `span`.
+    for (auto& read : std::span(reader->reads).subspan(own))
+      read.span = provenance_.derive(read.span, {span.without_provenance()});
+  }
   if (thunk->value) provenance_.read(thunk->value->span);
   return thunk->value;
 }

@@ -9,7 +9,7 @@ foreach(input IN LISTS examples)
   set_tests_properties(blame/${example} PROPERTIES LABELS blame)
 endforeach()
 # Golden cases that cover features which no example uses.
-foreach(case dhcp/networks dns/zones
+foreach(case chronos/jobs dhcp/networks dns/zones
              haproxy/forms haproxy/options haproxy/routing haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
              marathon/several marathon/typed mesos/agents mesos/clusterd pxe/boot services/network services/options services/start-order
              services/config services/jobs stdlib/databases)

@@ -59,7 +59,8 @@ class ClusterData {
     auto result = Document::object(service->span);
     result.on_one_line = true;  // so that a diff never mixes the fields of two services
     result.extra_origins = graph_.order_origins_for(id);
-    result.extra_origins.insert(result.extra_origins.end(), {service.name().span(), service.after().span()});
+    result.extra_origins.insert(result.extra_origins.end(),
+                                {service.name().span(), service.after().span(), service.provides().span()});
     result.put("name", Document::string(service->name, service->span));
     result.put("hosts", Document::array(service.on().span()));
     for (const auto host : service.on())

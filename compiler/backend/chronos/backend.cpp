@@ -73,6 +73,8 @@ void add_scheduler(artifact::Lines& lines, const model::Model& model, model::App
       words.push_back(fmt::format("http://{}:{}", model.hosts[host].address, port.value_or(0)));
       origins.push_back(model.hosts[host].span);
     }
+  } else {
+    std::ranges::copy(domain::provides_origins(model), std::back_inserter(origins));
   }
   lines.add("  " + image::posix_word(join(words, " ")), origins);
 }

@@ -187,8 +187,11 @@ class Emitter {
       const auto path = model::as<model::VolumeView>(model_, mount.volume()).host_path();
       for (const auto host : model_.hosts_of(machines))
         if (const auto own = path.at(host);
-            own && std::ranges::count(group.disks, *own, &GroupServices::Disk::path) == 0)
-          group.disks.push_back({*own, {path.span(), mount.span(), service.on().span()}});
+            own && std::ranges::count(group.disks, *own, &GroupServices::Disk::path) == 0) {
+          auto origins = graph_.order_origins_for(model_.id_of(*service));  // they are listed in start order
+          origins.insert(origins.begin(), {path.span(), mount.span(), service.on().span()});
+          group.disks.push_back({*own, std::move(origins)});
+        }
     }
   }
 

@@ -83,6 +83,8 @@ class AppEmitter {
     if (marathon.valid()) {
       const model::ServiceView service(model_[marathon]);
       launch.origins.insert(launch.origins.end(), {service.name().span(), service.provides().span()});
+    } else {
+      launch.origins.insert(launch.origins.end(), provides_origins_.begin(), provides_origins_.end());
     }
     const auto& waits = input_.graph.order_origins_for(id);
     launch.origins.insert(launch.origins.end(), waits.begin(), waits.end());
@@ -102,6 +104,7 @@ class AppEmitter {
   const model::Model& model_;
   const ClusterContext cluster_;
   const std::vector<model::DeclId> marathons_;
+  const std::vector<Span> provides_origins_ = domain::provides_origins(model_);
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
   CrossAppCheck cross_check_;

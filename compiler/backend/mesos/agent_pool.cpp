@@ -121,6 +121,7 @@ class PoolBuilder {
   void read_target(model::TargetsView targets) {
     target_ = {parse_version(targets.mesos().value_or("1.11")), uses_clusterd(model_, pool_)};
     result_.targets_span = targets.span();
+    result_.layout_span = layout_span(model_, pool_);
     result_.program = target_.clusterd ? "mesos-agent" : "mesos-slave";
   }
 
@@ -192,7 +193,7 @@ class PoolBuilder {
   /// The package sets `work_dir` in a file that provision.sh removes, like every file that is not generated.
   void add_default_work_dir() {
     if (target_.mesos < Version{1, 0} && !target_.clusterd) return;
-    add_default({"work_dir", "/var/lib/mesos", {pool_->span, result_.targets_span}});
+    add_default({"work_dir", "/var/lib/mesos", {pool_->span, result_.targets_span, result_.layout_span}});
   }
 
   /// Apps with an image need the Docker containerizer, which is disabled by default.
@@ -223,7 +224,7 @@ class PoolBuilder {
   /// m3scluster/clusterd abc0162, src/linux/systemd.cpp.
   void disable_systemd_support() {
     if (!target_.clusterd || flags_of(pool_).contains("systemd_enable_support")) return;
-    add_default({"?no-systemd_enable_support", "", {pool_->span, result_.targets_span}});
+    add_default({"?no-systemd_enable_support", "", {pool_->span, result_.targets_span, result_.layout_span}});
   }
 
   /// Adds a flag on each host that does not set it.

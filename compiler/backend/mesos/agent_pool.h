@@ -59,6 +59,7 @@ struct AgentPool {
   Span span;
   Span targets_span;    ///< the cluster's `targets`
   std::string program;  ///< "mesos-slave" or "mesos-agent": the service and its directory in /etc
+  Span layout_span;     ///< the setting that determines `program`
   FlagFile masters;     ///< etc/mesos/zk
   std::vector<MasterAddress> master_addresses;
   std::vector<FlagFile> settings;
@@ -69,6 +70,9 @@ struct AgentPool {
 
 /// Returns whether the agents of `pool` run ClusterD, according to `targets.layout` or else to their package.
 bool uses_clusterd(const model::Model& model, model::SlavesView pool);
+
+/// Returns the span of the setting that determines the result of `uses_clusterd`.
+Span layout_span(const model::Model& model, model::SlavesView pool);
 
 /// Returns the package of `pool`, which may be that of its masters, or std::nullopt if it has none. Reports
 /// an invalid package. `program` is the name of the agent's service.

@@ -23,7 +23,10 @@ class PoolEmitter {
 
   void run() {
     add_setting("etc/mesos/", agents_.masters);
-    for (const auto& setting : agents_.settings) add_setting("etc/" + agents_.program + "/", setting);
+    for (auto setting : agents_.settings) {
+      setting.origins.push_back(agents_.layout_span);
+      add_setting("etc/" + agents_.program + "/", setting);
+    }
     if (agents_.package && agents_.package->key != nullptr) add_key(*agents_.package);
     put(directory_ + "provision.sh", provision_script(agents_), true);
   }

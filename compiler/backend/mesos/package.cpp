@@ -111,6 +111,11 @@ bool uses_clusterd(const model::Model& model, model::SlavesView pool) {
   return layout ? layout == "clusterd" : package_of(model, pool).name() == clusterd_package;
 }
 
+Span layout_span(const model::Model& model, model::SlavesView pool) {
+  const auto layout = targets_of(model).layout();
+  return layout ? layout.span() : package_of(model, pool).span();
+}
+
 void check_installation(const model::Model& model, model::DeclId pool, DiagnosticSink& sink) {
   if (package_of(model, model::SlavesView(model[pool]))) return;
   const auto mark = sink.mark();

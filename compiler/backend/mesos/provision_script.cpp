@@ -43,7 +43,7 @@ void add_head(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("cluster=" + literal(agents.cluster), {agents.span, agents.cluster_span});
   lines.add("pool=" + literal(agents.pool));
   lines.add("program=" + literal(agents.program) + " # the name of the service and of its directory in /etc",
-            agents.targets_span);
+            {agents.targets_span, agents.layout_span});
 }
 
 void add_masters(artifact::Lines& lines, const AgentPool& agents) {
