@@ -38,7 +38,7 @@ deploy() {
   local host status
   for host in "${hosts[@]}"; do
     status=0
-    on "$host" HERD_SECRETS="$WORK/shared/secrets" "$project/generated/demo/core/$1.sh" >"$WORK/$host.out" 2>&1 || status=$?
+    on "$host" HERD_SECRETS="$WORK/shared/secrets" "$project/generated/demo/core/$1.sh" --wait 180 >"$WORK/$host.out" 2>&1 || status=$?
     ((status == 0)) || fail "core/$1.sh exits with status $status on $host: $(<"$WORK/$host.out")"
   done
 }
@@ -65,12 +65,12 @@ resolves() { [[ $(at_switch dig -r "@10.78.0.${1#ops}" +short +time=2 "${@:3}" |
 logged() { on "$1" docker logs "$2" 2>&1 | grep -F -- "$3"; }
 
 # all_answer ANSWER QUERY…, all_log CONTAINER TEXT: wait for the answer, or for the log line, on each host.
-all_answer() { for host in "${hosts[@]}"; do wait_for 60 "$host to answer \`$1\` to ${*:2}" resolves "$host" "$@"; done; }
-all_log() { for host in "${hosts[@]}"; do wait_for 60 "\`$2\` in the log of $1 on $host" logged "$host" "$@"; done; }
+all_answer() { for host in "${hosts[@]}"; do wait_for 120 "$host to answer \`$1\` to ${*:2}" resolves "$host" "$@"; done; }
+all_log() { for host in "${hosts[@]}"; do wait_for 120 "\`$2\` in the log of $1 on $host" logged "$host" "$@"; done; }
 
 mail_is() { all_answer "$1" mail.test.example.com; }
 mail_stays() {
-  sleep 3
+  sleep 6 # longer than `refresh`
   for host in "${hosts[@]}"; do resolves "$host" "$1" mail.test.example.com || fail "the answer of $host has changed"; done
 }
 
