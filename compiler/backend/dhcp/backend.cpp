@@ -86,7 +86,7 @@ class KeaBuilder {
     for (std::size_t i = 0; i < on.size(); ++i) {
       const auto& host = model_.hosts[*on[i]];
       auto& server = document.object_at(host.name, on.span());
-      server.extra_origins = {on.span(), host.span};
+      server.extra_origins = {on.span(), host.span, pxe_ ? pxe_->span : Span{}};
       if (pxe_) server.put("client-classes", boot_classes(boot_server(i)));
     }
     for (const auto& network : networks_)
