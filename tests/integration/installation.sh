@@ -57,7 +57,7 @@ wait_for_request 900 /install/nodes/settings.sh
 log "the installer has started install.sh"
 until is_installed >/dev/null 2>&1; do
   ((SECONDS < 7200)) || fail "the installation did not finish"
-  ! grep -aq '\[!!\]' "$WORK/console.log" || fail "the installer waits for input: $(tail -c 3000 "$WORK/console.log" | cat -v)"
+  ! grep -aq '\[!!\]' "$WORK/console.log" || fail "the installer waits for input: $(tail -c 4000 "$WORK/console.log" | sed 's|\x1b[[(][0-9;?]*[A-Za-z0]| |g' | tr -s " ")"
   sleep 10
 done
 log "the installation has finished"
