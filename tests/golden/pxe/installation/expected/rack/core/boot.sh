@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=rack
 service=boot
-image=rack/tftp:262a6b913a130691f7f27f5d0d796406
+image=rack/tftp:33ac9333b797b03cea9d8c79defc9ffb
 hosts=(ops1 ops2)
 ready_port=8069
 

@@ -20,7 +20,7 @@ bases=(
 images=(
   'pull rack/pull:813cbeb5177a7816a5575ea434546622'
   'kea rack/kea:fae87bce069b3797b6dea366ccb16ab2'
-  'tftp rack/tftp:262a6b913a130691f7f27f5d0d796406'
+  'tftp rack/tftp:33ac9333b797b03cea9d8c79defc9ffb'
 )
 
 # Build options of each image. lib.sh describes the variables.
