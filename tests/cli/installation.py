@@ -1,5 +1,6 @@
 """The installation of hosts: invalid settings, the generated answer files, and `herdc plan`."""
 import json
+import re
 import shutil
 
 from herdc import ROOT, Case, main
@@ -116,6 +117,15 @@ class Plan(Project, Case):
         wiped = DISKS.replace('sdb"', 'sdb", wipe = true')
         self.plan(wiped, wiped + "install_generation = 2")
         self.assertRegex(*self.findings, "erases `/` and `/disk/ssd` on node1 and node2")
+
+    def test_erased_volumes_are_named(self):
+        self.plan(DISKS, DISKS + "install_generation = 2")
+        self.write("cluster.herd", (self.directory / "cluster.herd").read_text() + """
+volume kept { host_path = "/disk/ssd/db" }
+volume lost { host_path = "/srv/db" }
+service db { image = std.debian.image, on = nodes, memory = 64MiB, cpus = 1, mounts { "/a" = kept, "/b" = lost } }
+""")
+        self.assertEqual(re.findall("this erases volume `(.*)`", self.herdc("plan", "--from", "old").err), ["lost"])
 
     def test_a_lower_generation_changes_nothing(self):
         steps = self.plan(DISKS + "install_generation = 10", DISKS + "install_generation = 9")

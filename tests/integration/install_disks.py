@@ -81,9 +81,9 @@ class Disk:
                     digest.update(b"%d%s" % (offset, block) if block.strip(b"\0") else b"")
 
     def markers(self):
-        """Returns the names of the partitions, with DATA for the ID of a mount point."""
+        """Returns the names of the partitions, with DATA for the ID of a mount point, and without the MAC address."""
         names = re.findall(r'name="herd:(.*)"', run("sfdisk", "--dump", self.path))
-        return [re.sub(r":[0-9a-f]{8}", ":DATA", name) for name in names]
+        return [re.sub(r":[0-9a-f]{8}", ":DATA", re.sub("@[0-9a-f]{12}", "", name)) for name in names]
 
     def rename(self, number, old, new):
         name = run("sfdisk", "--part-label", self.path, number).strip()
@@ -188,12 +188,27 @@ class Disks(Project, Case):
 
     def test_a_higher_generation_erases_the_system_and_keeps_the_data(self):
         self.install(generation=9)
-        before = self.data.checksum()
         self.source(generation=10, data=f'overwrite_serial = "{self.data.serial}"')
         self.partition()
         self.assertFalse(self.system.has_file(3))
         self.assertEqual(self.system.markers()[2], "10:root:new")
-        self.assertEqual(self.data.checksum(), before)
+        self.assertEqual(self.data.markers(), ["10:DATA"])
+        self.assertTrue(self.data.has_file(1))
+
+    def test_the_system_of_another_machine_is_neither_started_nor_erased(self):
+        self.install()
+        self.assert_untouched("for another MAC address", host="node2")
+        self.source(generation=2)
+        self.assert_untouched("for another MAC address", host="node2")
+        self.source(system=f'overwrite_serial = "{self.system.serial}"')
+        self.assertEqual(self.script("partition", host="node2").returncode, 0)
+        self.assertEqual((self.system.has_file(3), self.data.has_file(1)), (False, True))
+
+    def test_a_blank_disk_does_not_replace_the_data_disk(self):
+        self.install()
+        old, self.data = self.data, Disk(self, "spare", "400M")
+        self.source(generation=2)
+        self.assert_untouched(f"the data of /disk/ssd is on {old.path}", HERD_DISKS=f"{self.system.path} {self.data.path} {old.path}")
 
     def test_wipe_needs_a_higher_generation(self):
         self.install(data="wipe = true")
@@ -211,7 +226,7 @@ class Disks(Project, Case):
         self.assert_untouched("has data for other mount points")
         self.source(generation=2, **shared)
         self.partition()
-        self.assertEqual(self.system.markers(), ["2:system", "2:system", "2:root:new", "1:DATA"])
+        self.assertEqual(self.system.markers(), ["2:system", "2:system", "2:root:new", "2:DATA"])
         self.assertEqual((self.system.has_file(3), self.system.has_file(4)), (False, True))
 
     def test_exchanged_names_and_renamed_mount_points_erase_no_data(self):

@@ -35,7 +35,7 @@ publish_image() {
 
 get() { "${inside[@]}" curl --silent --fail --max-time 10 "http://$node:$1"; }
 on_node() { "${inside[@]}" ssh -F "$WORK/ssh_config" -o BatchMode=yes "admin@$node" "$@"; }
-is_installed() { sfdisk --dump "$WORK/system.raw" | grep 'name="herd:1:root"'; }
+is_installed() { sfdisk --dump "$WORK/system.raw" | grep 'name="herd:1:root@[0-9a-f]*"'; }
 
 mkdir "$project"
 ssh-keygen -q -t ed25519 -N '' -f "$WORK/key"

@@ -5,8 +5,10 @@
 #include "compiler/domain/ensemble.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/domain/routes.h"
+#include "compiler/domain/servers.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::ansible {
 namespace {
@@ -78,7 +80,25 @@ class ClusterData {
     if (domain::is_marathon(service))
       result.put("marathon", Document::boolean(true, service.provides().span()));
     if (const auto job = model::job_of(model_, service)) describe_job(id, job, result);
+    describe_data(service, result);
     return result;
+  }
+
+  /// Marks a service whose data exists nowhere else, which the first boot of a new machine must not start.
+  void describe_data(model::ServiceView service, Document& result) const {
+    const auto source = domain::server_block<model::PxeView>(model_).source();
+    const auto replication = model::replication_of(model_, *service).mode;
+    if (!source || model_.runners.contains(model_.id_of(*service)) || domain::ensemble_of(model_, service) ||
+        replication == model::Replication::Mode::stateless ||
+        replication == model::Replication::Mode::replicated)
+      return;
+    for (const auto& [path, mount] : service.mounts())
+      if (!mount.read_only().is_true()) {
+        auto flag = Document::boolean(true, mount.span());
+        flag.extra_origins = {source.span(), domain::server_block<model::PxeView>(model_)->span};
+        result.put("keeps_data", std::move(flag));
+        return;
+      }
   }
 
   /// Adds the mode of a job and, if a deployment runs it, the services and jobs that wait for it.

@@ -9,6 +9,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/domain/servers.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::pxe {
 namespace {
@@ -34,7 +35,8 @@ void complete_installation(const backend::Transition&, const backend::Resource*,
     return;
   }
   step.manual_steps = {is_other_machine
-                           ? "boot the new machine from the network"
+                           ? "boot the new machine from the network; if it has the old system disk, set that "
+                             "disk's `overwrite_serial` first"
                            : "boot the machine from the network, which ERASES its operating system",
                        "after the installation, run `herdc deploy --accept-new-host NAME`"};
 }
@@ -73,6 +75,7 @@ class FormerHosts {
 struct AffectedHosts {
   std::vector<std::string> names;
   Span span;
+  std::map<std::string, Span> volumes;  ///< The declared volumes that are erased, by name.
 
   void add(const model::Host& host, Span cause) {
     if (names.empty()) span = cause;
@@ -80,9 +83,18 @@ struct AffectedHosts {
   }
 };
 
+/// Returns whether a reinstallation of `host` erases the directory `path`.
+bool erases(const InstallSettings& settings, model::HostId host, const std::string& path) {
+  std::string holder = "/";
+  for (const auto& [mount, disk] : settings.disks)
+    if ((path + "/").starts_with(mount + "/") && mount.size() > holder.size()) holder = mount;
+  return is_system_mount(holder) || settings.disks[holder].wipe().at(host).is_true();
+}
+
 void check_role(const backend::PlanContext& context, const FormerHosts& former, const Role& role) {
   const auto& model = context.after.model;
   const InstallSettings settings(model[role.group]);
+  const auto mounts = model::mounts_by_host(model);
   std::map<std::string, AffectedHosts> reinstalled;  // by the list of erased file systems
   std::map<std::pair<std::string, std::string>, AffectedHosts> permitted;  // by field and mount point
   for (const auto id : role.hosts) {
@@ -98,15 +110,26 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
       if (serial && (old == nullptr || old->settings.disks[mount].overwrite_serial().at(old->id) != *serial))
         permitted[{"overwrite_serial", mount}].add(host, serial.span());
     }
-    if (old != nullptr && settings.generation_of(id) > old->settings.generation_of(old->id))
-      reinstalled[enumerate(erased)].add(host, settings.generation.at(id).span());
+    if (old != nullptr && settings.generation_of(id) > old->settings.generation_of(old->id)) {
+      auto& affected = reinstalled[enumerate(erased)];
+      affected.add(host, settings.generation.at(id).span());
+      for (const auto& mount : mounts[id.index])
+        if (const auto path = model::VolumeView(model[mount.volume]).host_path();
+            path.is_set() && erases(settings, id, mount.path))
+          affected.volumes.emplace(model[mount.volume].path, path.span());
+    }
   }
-  for (const auto& [erased, hosts] : reinstalled)
-    context.sink.report(catalog::generation_raised, hosts.span, erased, backend::describe_hosts(hosts.names))
-        .with_hint(
-            hosts.names.size() == 1
-                ? "copy any data that you need first; a revert after the installation restores nothing"
-                : "copy any data that you need first, and reinstall one host of an ensemble at a time");
+  for (const auto& [erased, hosts] : reinstalled) {
+    auto& warning =
+        context.sink
+            .report(catalog::generation_raised, hosts.span, erased, backend::describe_hosts(hosts.names))
+            .with_hint(
+                hosts.names.size() == 1
+                    ? "copy any data that you need first; a revert after the installation restores nothing"
+                    : "copy any data that you need first, and reinstall one host of an ensemble at a time");
+    for (const auto& [name, span] : hosts.volumes)
+      warning.with_note(span, fmt::format("this erases volume `{}`", name));
+  }
   for (const auto& [key, hosts] : permitted)
     context.sink
         .report(catalog::erasure_permitted, hosts.span, key.first, key.second,
