@@ -14,6 +14,7 @@ int run_build(const Options& options, Environment& environment);
 int run_check(const Options& options, Environment& environment);
 int run_completion(const Options& options, Environment& environment);
 int run_deploy(const Options& options, Environment& environment);
+int run_down(const Options& options, Environment& environment);
 int run_explain(const Options& options, Environment& environment);
 int run_fmt(const Options& options, Environment& environment);
 int run_graph(const Options& options, Environment& environment);
@@ -27,6 +28,7 @@ int run_plan(const Options& options, Environment& environment);
 int run_reference(const Options& options, Environment& environment);
 int run_status(const Options& options, Environment& environment);
 int run_test(const Options& options, Environment& environment);
+int run_up(const Options& options, Environment& environment);
 int run_verify(const Options& options, Environment& environment);
 /// Runs `herdc lock --built`.
 int run_lock_built(const Options& options, Environment& environment);

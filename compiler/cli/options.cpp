@@ -475,6 +475,23 @@ void add_run(CLI::App& app, Options& options) {
   add_limits(app, options);
 }
 
+void add_up(CLI::App& app, Options& options) {
+  add_remote(app, options);
+  app.add_option("--port", options.local.port, "Port of the proxy on 127.0.0.1; 0 selects a free one")
+      ->check(CLI::Range(0, 65535).description(""))
+      ->capture_default_str()
+      ->type_name("PORT");
+  app.add_flag("--print", options.local.print, "Dry run: print compose.yaml, and start nothing");
+  app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
+      ->type_name("MODE");
+  add_limits(app, options);
+}
+
+void add_down(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  app.add_flag("--volumes", options.local.volumes, "Also delete the data in the volumes");
+}
+
 constexpr std::array commands = {
     Command{"audit", "Check that built images come from their Dockerfiles and from herd.lock", add_audit,
             run_audit},
@@ -484,6 +501,7 @@ constexpr std::array commands = {
     Command{"completion", "Print a completion script for bash, zsh or fish", add_completion, run_completion},
     Command{"deploy", "Build the images and deploy the cluster to its hosts over SSH", add_deploy, run_deploy,
             "ansible-playbook"},
+    Command{"down", "Stop and remove the containers of `herdc up`", add_down, run_down},
     Command{"explain", "Explain a diagnostic code, or search the explanations by keyword", add_explain,
             run_explain},
     Command{"fmt", "Format .herd files", add_fmt, run_fmt},
@@ -501,6 +519,7 @@ constexpr std::array commands = {
     Command{"status", "Show the health, version and drift of each service on each host", add_status,
             run_status, "ansible-playbook"},
     Command{"test", "Run the project's tests", add_test, run_test},
+    Command{"up", "Run the cluster on this machine with Docker Compose", add_up, run_up},
     Command{"verify", "Check generated files against their manifest, without the sources", add_verify,
             run_verify},
 };

@@ -45,6 +45,13 @@ struct RemoteOptions {
   bool follow = false;
 };
 
+/// The options of `herdc up` and `herdc down`.
+struct LocalOptions {
+  int port = 8080;
+  bool print = false;
+  bool volumes = false;
+};
+
 /// The parsed command line. Comments name the option, or the command that uses a field.
 struct Options {
   std::vector<std::string> line;  ///< all arguments; part of the build cache key
@@ -89,6 +96,7 @@ struct Options {
   bool built = false;                                    ///< lock
   AuditOptions audit;
   RemoteOptions remote;
+  LocalOptions local;
 };
 
 inline constexpr int exit_success = 0;

@@ -73,6 +73,7 @@ set(subjects
     survive
     tests
     unchanged
+    up
     verify)
 foreach(subject ${subjects})
   add_test(NAME cli/${subject} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py)

@@ -1,0 +1,126 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <ostream>
+
+#include "compiler/base/hash.h"
+#include "compiler/base/text.h"
+#include "compiler/cli/commands.h"
+#include "compiler/cli/lock_steps.h"
+#include "compiler/cli/remote.h"
+#include "compiler/compose/project.h"
+#include "compiler/platform/disk.h"
+#include "compiler/platform/process.h"
+
+/// `herdc up` and `herdc down`: run a cluster on the local Docker engine.
+namespace herdc::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Identifies the project's directory, so that two checkouts share neither containers nor data.
+std::string checkout_id(const Project& project) {
+  return sha256(fs::canonical(project.root).string()).substr(0, 8);
+}
+
+/// Returns the directory that has one Compose project for each cluster. It holds secrets, so it is outside
+/// the checkout, where a build context could include it.
+Result<fs::path> state_directory(const Project& project, const Environment& environment) {
+  fs::path base = environment.variable("XDG_STATE_HOME").value_or("");
+  if (!base.is_absolute()) base = fs::path(environment.variable("HOME").value_or("")) / ".local/state";
+  if (!base.is_absolute())
+    return Failure{"set HOME or XDG_STATE_HOME to a directory for the Compose project"};
+  return base / "herdc" / checkout_id(project);
+}
+
+/// Writes `files` to `directory`. Keeps the configuration files that exist, because containers mount them.
+Status write_files(const artifact::Tree& files, const fs::path& directory) try {
+  fs::create_directories(directory);
+  fs::permissions(directory, fs::perms::owner_all);
+  if (fs::exists(directory / "images"))
+    for (const auto& entry : fs::directory_iterator(directory / "images"))
+      if (entry.path().filename() != "built.json") fs::remove_all(entry.path());
+  for (const auto& [name, file] : files.artifacts) {
+    const auto path = directory / name;
+    fs::create_directories(path.parent_path());
+    // The users in containers need access whatever the umask is.
+    for (auto parent = path.parent_path(); parent != directory; parent = parent.parent_path())
+      fs::permissions(parent, fs::perms{0755});
+    if (!name.starts_with("config/") || !fs::exists(path))
+      if (auto written = platform::replace_file(path.string(), file.bytes); !written) return written;
+    fs::permissions(path, file.executable ? fs::perms{0755} : fs::perms{0644});
+  }
+  return success();
+} catch (const fs::filesystem_error& error) {
+  return Failure{fmt::format("cannot write `{}`: {}", error.path1().string(), error.code().message())};
+}
+
+int run_script(const fs::path& directory, std::vector<std::string> words, Environment& environment) {
+  words.insert(words.begin(), {"bash", (directory / compose::run_script).string()});
+  environment.out.flush();
+  environment.err.flush();
+  const auto status = platform::run_attached(words);
+  return status ? *status : report_fatal(status.failure().message, environment);
+}
+
+}  // namespace
+
+int run_up(const Options& options, Environment& environment) {
+  const auto project = open_project(options.file, environment);
+  if (!project) return exit_fatal;
+  auto run = compile_project(*project, options, environment);
+  if (!options.local.print && std::ranges::any_of(run->sink.sorted(), [](const auto& diagnostic) {
+        return diagnostic.code.number == catalog::missing_pin.code.number ||
+               diagnostic.code.number == catalog::unlocked_package.code.number;
+      })) {
+    const auto save = [&](const sema::Lock& lock, const sema::Lock& previous) {
+      return save_lock(*project, lock, previous, options, environment);
+    };
+    if (update_lock(*project, options, environment, save) != exit_success) return exit_fatal;
+    run = compile_project(*project, options, environment);
+  }
+  if (show_diagnostics(*run, options, environment) != exit_success) return exit_fatal;
+  const auto selected = select_cluster(run->compilation, options);
+  if (!selected) return report_fatal(selected.failure().message, environment);
+  const auto& cluster = **selected;
+  const auto local = compose::generate(
+      {cluster.model, cluster.graph, cluster.images, run->compilation.sources}, cluster.tree,
+      fmt::format("herd-{}-{}", cluster.tree.name, checkout_id(*project)), options.local.port);
+  environment.err << "Differences from production:\n"
+                     "  - All containers share one network, and ports are published only on 127.0.0.1.\n";
+  for (const auto& difference : local.differences)
+    environment.err << fmt::format("  - {}\n", printable(difference));
+  if (local.containers == 0) return report_fatal("the cluster has nothing that can run locally", environment);
+  if (options.local.print) {
+    environment.out << local.files.artifacts.at(compose::compose_file).bytes;
+    return exit_success;
+  }
+  const auto state = state_directory(*project, environment);
+  if (!state) return report_fatal(state.failure().message, environment);
+  const auto directory = *state / cluster.tree.name;
+  if (const auto written = write_files(local.files, directory); !written)
+    return report_fatal(written.failure().message, environment);
+  std::vector<std::string> words{"up", fs::canonical(project->root).string()};
+  if (const auto& network = options.remote.build_network; !network.empty())
+    words.push_back("--network=" + network);
+  return run_script(directory, std::move(words), environment);
+}
+
+// The sources are not compiled, so that this works even if they have errors.
+int run_down(const Options& options, Environment& environment) {
+  const auto project = open_project(options.file, environment);
+  if (!project) return exit_fatal;
+  const auto state = state_directory(*project, environment);
+  if (!state) return report_fatal(state.failure().message, environment);
+  std::vector<std::string> words{"down"};
+  if (options.local.volumes) words.emplace_back("--volumes");
+  std::error_code missing;
+  for (const auto& entry : fs::directory_iterator(*state, missing))
+    if (const int status = run_script(entry.path(), words, environment); status != exit_success)
+      return status;
+  if (missing) environment.out << "Nothing to stop: `herdc up` has not run in this project.\n";
+  return exit_success;
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,126 @@
+"""The Compose project of `herdc up`. tests/integration/compose.sh runs it on a real engine."""
+import os
+import re
+import shutil
+
+import yaml
+
+from herdc import ROOT, Case, main
+
+SERVICE = """
+service {name} {{
+  image  = debian
+  on     = {on}
+  memory = 64MiB
+  cpus   = 0.1
+  {more}
+}}
+"""
+
+
+def service(name, more, on="ops.hosts[0]"):
+    return SERVICE.format(name=name, on=on, more=more)
+
+
+class Up(Case):
+    def printed(self, *words):
+        """Returns the services of the Compose file, and sets `self.result`."""
+        self.result = self.herdc("up", "--print", *words)
+        self.assert_code(self.result, 0)
+        return yaml.safe_load(self.result.out)["services"]
+
+    def example(self, name):
+        shutil.copytree(ROOT / "examples" / name, self.directory, dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("generated"))
+
+    def without_docker(self, *words, **environment):
+        """Runs herdc with a `docker` that does nothing."""
+        self.write("bin/docker", "#!/bin/sh\n").chmod(0o755)
+        return self.herdc(*words, PATH=f"{self.directory}/bin:{os.environ['PATH']}",
+                          XDG_STATE_HOME=str(self.directory / "state"), **environment)
+
+    def test_web(self):
+        self.example("web")
+        before = self.files()
+        services = self.printed("--port", "8123")
+        self.assertEqual(self.files(), before)
+        self.assertEqual(list(services), ["db", "edge", "migrate", "web.server1", "web.server2", "web.server3"])
+        self.assertEqual(services["edge"]["ports"], ["127.0.0.1:8123:80/tcp"])
+        self.assertEqual(services["db"]["ports"], ["127.0.0.1::5432/tcp"])
+        self.assertEqual(services["web.server2"]["depends_on"], {"db": {"condition": "service_healthy"},
+                                                                 "migrate": {"condition": "service_completed_successfully"}})
+        self.assertNotIn("/srv", self.result.out)
+        self.assertIn("scheduled or manual job: backup, restore\n", self.result.err)
+
+    def test_apps_run_without_their_scheduler(self):
+        self.example("factual")
+        services = self.printed()
+        self.assertEqual(list(services), ["edge", "postgis.task1", "web.task1", "web.task2"])
+        self.assertEqual(services["web.task2"]["environment"]["PORT0"], "8080")
+        left_out = re.findall(r"[\w-]+", " ".join(re.findall(r"Left out.*: (.*)", self.result.err)))
+        self.assertLessEqual({"cattle", "chronos", "hello", "marathon", "mesos-master", "zookeeper"}, set(left_out))
+
+    def test_strings_are_not_interpolated(self):
+        self.cluster(more=service("api", r"""env { A = "${X:-y} it's", B = "\(host.number)$ 'é'\n\t\\\u{1b}" }""", "ops"))
+        self.assertEqual(self.printed()["api.ops2"]["environment"], {"A": "$${X:-y} it's", "B": "2$$ 'é'\n\t\\\x1b"})
+
+    def test_hosts_become_containers(self):
+        self.cluster(more=service("db", "ports { sql = { listen = 5432, host_port = 6432 } }") + service("api", """env {
+            URL     = "postgres://\\(db.ports.sql.endpoints[0])/shop"
+            ADDRESS = "10.0.0.1:6432"
+            DB_HOST = db.hosts[0]
+            NAME    = "ops1"
+            NETWORK = "10.0.0.1/32"
+            OTHER   = "10.0.0.3:25"
+          }""", "ops.hosts[1]"))
+        self.assertEqual(self.printed()["api"]["environment"], {
+            "URL": "postgres://db:5432/shop", "ADDRESS": "db:5432", "DB_HOST": "db", "NAME": "ops1",
+            "NETWORK": "10.0.0.1/32", "OTHER": "10.0.0.3:25"})
+        self.assertIn("containers: api (ADDRESS), api (DB_HOST), api (URL)\n", self.result.err)
+        self.assertIn("no matching container: api (OTHER)\n", self.result.err)
+
+    def test_options_that_reach_the_machine_are_ignored_and_named(self):
+        self.cluster(more=service("api", """network = "host"
+            privileged = true
+            devices = ["/dev/net/tun"]
+            dns = ["10.0.0.53"]
+            docker_flags = ["--cpu-shares=2"]
+            log { driver = "journald" }
+            allow HERD4110 because "a test"
+            allow HERD4178 because "a test" """))
+        self.assertEqual(set(self.printed()["api"]), {"image", "mem_limit", "memswap_limit", "networks",
+                                                    "pids_limit", "restart", "security_opt", "stop_grace_period"})
+        for field in 'network = "host"', "privileged", "devices", "dns", "docker_flags", "log.driver":
+            self.assertIn(f"Ignores `{field}`: api\n", self.result.err)
+
+    def test_secrets_are_only_in_a_private_directory_until_down(self):
+        self.cluster(more='secret token { from_env = "TOKEN" }' + service("api", "secrets = [token]\nenv { T = token }"))
+        missing = self.without_docker("up")
+        self.assert_code(missing, 2)
+        self.assertIn("TOKEN is not set", missing.err)
+        self.assert_code(self.without_docker("up", TOKEN="hunter2"), 0)
+        [copy] = (path for path in self.directory.rglob("*") if path.is_file() and b"hunter2" in path.read_bytes())
+        self.assertEqual(copy.relative_to(self.directory).parts[0], "state")
+        self.assertEqual(copy.parent.stat().st_mode & 0o777, 0o700)
+        self.write("cluster.herd", "an error")
+        self.assert_code(self.without_docker("down"), 0)
+        self.assertFalse(copy.exists())
+
+    def test_the_proxy_needs_no_certificate(self):
+        self.cluster(more=service("api", "ports { http = 8000 }") + """secret key { from_env = "UNSET" }
+            proxy edge {
+              on = ops
+              tls { acme { email = "ops@example.com", account_key = key } }
+              route "www.example.com" { to = api.ports.http }
+            }""")
+        self.assertNotIn("secrets", self.printed()["edge"])
+        self.assertIn("Ignores `tls`: edge\n", self.result.err)
+
+    def test_down_before_up(self):
+        self.cluster()
+        result = self.without_docker("down")
+        self.assert_code(result, 0)
+        self.assertIn("Nothing to stop", result.out)
+
+
+main()

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Runs `herdc up` and `herdc down` with the real Compose on a real dockerd, as an unprivileged user: for the project of
+# `herdc init`, for examples/web, and for a cluster with an app and hostile strings.
+set -euo pipefail
+compose=$(command -v docker-compose) || compose=''
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/integration/engine/lib.sh
+source "$here/engine/lib.sh"
+
+require_herdc
+require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl ansible-vault setpriv
+if [[ -n ${WORK-} ]]; then
+  compose=$1
+elif [[ -z $compose || $("$compose" version --short) == 1.* ]]; then # Debian 12 has only version 1
+  compose=$root/build/compose/bin/docker-compose
+  if [[ ! -x $compose ]]; then
+    command -v micromamba >/dev/null || skip "neither Docker Compose 2 or later nor micromamba is installed"
+    micromamba create --quiet --yes --prefix "$root/build/compose" --channel conda-forge docker-compose
+  fi
+fi
+isolate "$compose"
+
+data=$WORK/docker-data
+mkdir -p "$data" "$WORK"/{bin,stub,home,lab,local}
+cp "$HERDC" "$WORK/bin/herdc"
+cp "$compose" "$WORK/bin/docker-compose"
+export HOME=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock PATH=$WORK/bin:/usr/sbin:/usr/bin:/sbin:/bin
+unset XDG_STATE_HOME
+cd "$WORK"
+
+herdc init shop --hosts laptop=10.66.0.9 >/dev/null
+cp -r "$root/examples/web" web
+rm -rf web/herd.lock web/generated
+cp "$here"/compose/{cluster.herd,echo.pl} lab/
+# shellcheck disable=SC2016 # each `$` is literal
+printf '%s\n%s' '${X:-y} $HOME %{x} {{ x }} $(X) $$ '\''a'\'' "b" \n #c é' $'second\tline' >lab/token
+echo password >vault-password
+cp lab/token local/placed
+cat >environment <<'END'
+export DB_PASSWORD=secret TOKEN=$(<"$WORK/lab/token") HERD_SECRETS=$WORK/local ANSIBLE_VAULT_PASSWORD_FILE=$WORK/vault-password
+END
+# shellcheck source=/dev/null
+source environment
+ansible-vault encrypt_string --stdin-name token <lab/token 2>/dev/null | cat >lab/vault.yml
+
+# The virtual host has no network access. So `herdc up` first pins and builds here, until it reaches a stub of Compose.
+log "pin and build the images"
+registry "$WORK/registry"
+engine building
+base "$registry/library/debian:bookworm-20260824-slim"
+"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
+mirror_for_skopeo "$HOME"
+# shellcheck disable=SC2016 # the stub expands these
+printf '#!/bin/sh\n[ "$1" = version ] && echo 2 || { echo reached Compose; exit 1; }\n' >stub/docker-compose
+chmod +x stub/docker-compose
+for project in shop web lab; do
+  PATH=$WORK/stub:$PATH herdc up "$project" --build-network host >build.log 2>&1 || true
+  grep -q 'reached Compose' build.log || fail "$project: $(tail -n 30 build.log)"
+done
+"$docker" volume prune --force >/dev/null
+stop "$dockerd"
+stop "$registry_pid"
+
+chown -R nobody: home shop web lab
+"$here/machine.sh" --name laptop --address 10.66.0.9/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
+  "$here/compose/machine.sh" "$WORK"
+log passed
