@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs a virtual machine from the network, from an empty disk to a running service:  installation.sh [bios|uefi]
 #
-# It runs only on request, because it needs a complete Debian mirror and occupies a CPU for about half an hour. The
+# It runs only on request, because it needs a complete Debian mirror and occupies a CPU for a long time. The
 # network comes first in the boot order, so after the installation the installer starts again and must hand over to the
 # installed system.
 set -euo pipefail
@@ -11,19 +11,17 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/netboot/lib.sh"
 
 require_netboot
-require python3 docker-registry skopeo ansible-playbook ssh-keygen cpio sfdisk
+require python3 docker-registry skopeo ansible-playbook ssh-keygen apt-get sfdisk
 isolate "$@"
 
 firmware=${1:-bios} node=10.79.0.11 project=$WORK/project tree=$WORK/project/generated/install
 
-# Pushes an image with the installer's BusyBox to a registry in the test network, and pins it.
+# Pushes an image with BusyBox to a registry in the test network, and pins it.
 publish_image() {
   local files=$WORK/image
-  mkdir -p "$files/bin" "$WORK/registry"
-  zcat --force "/$installer_files/initrd.gz" | cpio --quiet --extract --to-stdout bin/busybox >"$files/bin/busybox"
-  chmod 0755 "$files/bin/busybox"
+  (cd "$WORK" && apt-get --quiet=2 download busybox-static 2>download.log) || fail "$(<"$WORK/download.log")"
+  dpkg-deb --extract "$WORK"/busybox-static_*.deb "$files"
   ln -s busybox "$files/bin/sh"
-  ldd /bin/true | grep -o '/[^ ]*' | xargs cp --parents --target-directory "$files"
   tar -C "$files" -cf "$files.tar" .
   echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } }, http: { addr: ':5000' } }" >"$WORK/registry.yml"
   start registry "${inside[@]}" docker-registry serve "$WORK/registry.yml"
