@@ -128,7 +128,7 @@ const std::vector<RecordSet>* Zone::lookup(const std::string& name) const {
   auto found = names_.find(labels);
   for (auto parts = split(labels, "."); found == names_.end() && !labels.empty() && !parts.empty();
        parts.erase(parts.begin())) {
-    parts.front() = "*";
+    parts.front() = std::string("*");
     found = names_.find(join(parts, "."));
   }
   return found == names_.end() ? nullptr : &found->second;
