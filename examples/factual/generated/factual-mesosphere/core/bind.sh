@@ -15,7 +15,7 @@ hosts=(ops100 ops110 ops120)
 ready_port=53
 
 # Configuration files. Changing them does not replace the container.
-config_files=(dns/named.conf dns/zones/db.prod.example.com dns/zones/db.0.10.in-addr.arpa)
+config_files=(dns/named.conf dns/zones/)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=boot
-image=registry.example.com:5000/tftp:5286d55d83dbec3e0b20024482152f65
+image=registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22
 hosts=(ops100 ops110 ops120)
 ready_port=8069
 

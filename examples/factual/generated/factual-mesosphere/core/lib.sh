@@ -588,7 +588,7 @@ recorded_digest='' # registry digest from herd.lock; may be empty
 flags=()      # flags for `docker create` on this host, each a single word: --name=value
 args=()       # arguments that follow the image
 ready_port='' # port that accepts connections once the service is up; may be empty
-config_files=()     # configuration files and directories/, relative to the generated directory; {host} stands for this host
+config_files=()     # configuration files and directories/, relative to the generated directory; {host} is the host name
 config_directory='' # their directory in the container; empty for the root directory
 config_mounts=('')  # paths below config_directory that are mounted; by default the directory itself
 config_validate=()  # command that validates the files in a temporary container

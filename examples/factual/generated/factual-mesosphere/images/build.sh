@@ -31,7 +31,7 @@ images=(
   'postgres-plain registry.example.com:5000/postgres-plain:35ad3c51e1fa4308d0cacf75ac31ab32'
   'postgres registry.example.com:5000/postgres:f3a2c4518776b73740ad529c165681d2'
   'ruby registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b'
-  'tftp registry.example.com:5000/tftp:5286d55d83dbec3e0b20024482152f65'
+  'tftp registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22'
   'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
 )
 

@@ -300,6 +300,7 @@ prune=false
 given_marathon=${HERD_MARATHON-}
 selected=()
 restarted=()
+destroyed=() # IDs of the undeclared apps that may be removed with their persistent volumes
 directory=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 
 name='' id='' marathon='' # the current app
@@ -579,11 +580,16 @@ find_undeclared() {
     | select(.labels["org.herdc.cluster"] == $cluster) | .id | select(. as $id | $known | contains(" " + $id + " ") | not)'
 }
 
+# Marathon destroys the persistent volumes of an app that is deleted. Source: mesosphere/marathon 9ee9f3c,
+# docs/docs/persistent-volumes.md.
 remove_undeclared() {
-  local listed
+  local listed resident
   listed=$(find_undeclared)
+  resident=$(query_response '[.apps[] | select(any(.container.volumes[]?; .persistent)) | .id] | join(" ")')
   for id in $listed; do
-    if $planning || ! $prune; then
+    if [[ " $resident " == *" $id "* && " ${destroyed[*]} " != *" $id "* ]]; then
+      log "keep: no longer declared, but has persistent volumes (--prune --destroy=$id deletes it and its data)"
+    elif $planning || ! $prune; then
       log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
     else
       remove
@@ -618,7 +624,8 @@ Options:
   --plan               Show what would be done (dry run)
   --status             Print the status of each app
   --rollback           Restore the previous configuration of the given apps
-  --prune              Remove this cluster's apps that are no longer declared
+  --prune              Remove this cluster's apps that are no longer declared, unless they have persistent volumes
+  --destroy=ID         Let --prune remove the app ID, which deletes the data in its persistent volumes
   --restart=APP        Replace the tasks of APP even if it has not changed, so that they read a new secret
   --instances=keep     Keep the instance count of manually scaled apps (default)
   --instances=set      Reset the instance count to the declared value
@@ -648,11 +655,12 @@ parse_options() {
       --status | --rollback) set_mode "${1#--}" ;;
       --prune | --force | --adopt) printf -v "${1#--}" true ;;
       --instances=keep | --instances=set) instances=${1#*=} ;;
-      --wait | --restart | --marathon | --credentials | --instances)
+      --wait | --restart | --destroy | --marathon | --credentials | --instances)
         (($# > 1)) || die "$could_not_run" "$1 requires a value"
         set -- "" "$1=$2" "${@:3}"
         ;;
       --restart=*) restarted+=("${1#*=}") ;;
+      --destroy=*) destroyed+=("${1#*=}") ;;
       --wait=*) wait_seconds=${1#*=} ;;
       --marathon=*) given_marathon=${1#*=} ;;
       --credentials=*) credentials=${1#*=} ;;

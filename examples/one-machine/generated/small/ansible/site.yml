@@ -11,8 +11,15 @@
     herd_prune: false
     herd_confirm: false
     herd_break_lock: false
+    herd_new_hosts: []
     herd_wait: 120
   tasks:
+    - name: Accept the SSH host keys of newly installed hosts
+      ansible.legacy.herd:
+        do: accept_host_key
+      when: herd_new_hosts | length > 0
+      throttle: 1 # ssh-keygen does not lock known_hosts
+
     - name: Resolve the secrets # noqa: run-once[task]
       ansible.legacy.herd:
         do: resolve_secrets

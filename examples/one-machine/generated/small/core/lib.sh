@@ -588,7 +588,7 @@ recorded_digest='' # registry digest from herd.lock; may be empty
 flags=()      # flags for `docker create` on this host, each a single word: --name=value
 args=()       # arguments that follow the image
 ready_port='' # port that accepts connections once the service is up; may be empty
-config_files=()     # configuration files, relative to the generated directory; {host} stands for this host
+config_files=()     # configuration files and directories/, relative to the generated directory; {host} is the host name
 config_directory='' # their directory in the container; empty for the root directory
 config_mounts=('')  # paths below config_directory that are mounted; by default the directory itself
 config_validate=()  # command that validates the files in a temporary container
@@ -1590,13 +1590,14 @@ input_kinds() {
 # input_dir KIND: prints the directory of the copies.
 input_dir() { printf '%s/%s/%s' "$state_root" "$1" "$service"; }
 
-# Prints KIND, NAME and SOURCE of each file, separated by NUL.
+# Prints KIND, NAME and SOURCE of each file, separated by NUL. A name with a final slash is a directory of files that are
+# not executable. It is handled as a unit, because a process for each of thousands of files would take minutes.
 each_input() {
   local file name
   for file in "${config_files[@]}"; do
     case $file in
       core/*) name=${file#core/*/} ;;
-      *) name=${file##*/} ;;
+      *) name=${file#*/} ;;
     esac
     printf '%s\0' config "${name#'{host}/'}" "$tree/${file/'{host}'/$host}"
   done
@@ -1606,12 +1607,23 @@ each_input() {
 # Reads one file from the output of each_input into `kind`, `name` and `source`.
 read_input() { IFS= read -r -d '' kind && IFS= read -r -d '' name && IFS= read -r -d '' source; }
 
+is_present() { [[ -f $1 || ($1 == */ && -d $1) ]]; } # SOURCE
+
+# content_of SOURCE: prints a file, or the checksums of the files in a directory.
+content_of() {
+  if [[ $1 == */ ]]; then
+    (cd -- "$1" && find . -type f -print0 | LC_ALL=C sort -z | xargs -0r sha256sum)
+  else
+    cat -- "$1"
+  fi
+}
+
 # Checks that every file is readable, before anything is stopped. Sets `desired_inputs` and `secret_values`.
 find_inputs() {
   local kind name source salt
   has_inputs || return 0
   while read_input; do
-    [[ ! -f $source || ! -r $source ]] || continue
+    ! is_present "$source" || [[ ! -r $source ]] || continue
     if [[ $mode == up || $mode == plan ]]; then
       ! is_delivered "$kind" "$name" || report_undelivered "$name"
       die "$could_not_run" "file $source for ${kind/%s/} $name is missing or unreadable"
@@ -1639,9 +1651,9 @@ describe_inputs() { # SALT
   while read_input; do
     prefix=$1
     [[ $kind != secrets ]] || ! is_delivered "$kind" "$name" || prefix=delivered$1
-    [[ $kind != config || ! -x $source ]] || prefix=executable$1
-    [[ -f $source ]] || prefix=missing source=/dev/null
-    printf '%s %s %s\n' "$kind" "$name" "$({ printf '%s' "$prefix" && cat -- "$source"; } | sha256sum | cut -d ' ' -f 1)"
+    [[ $kind != config || $name == */ || ! -x $source ]] || prefix=executable$1
+    is_present "$source" || prefix=missing source=/dev/null
+    printf '%s %s %s\n' "$kind" "$name" "$({ printf '%s' "$prefix" && content_of "$source"; } | sha256sum | cut -d ' ' -f 1)"
   done < <(each_input)
 }
 
@@ -1694,7 +1706,11 @@ remove_copies() {
 copies_differ() {
   local kind name source
   while read_input; do
-    cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
+    if [[ $name == */ ]]; then
+      diff --recursive --brief -- "$source" "$(input_dir "$kind")/$name" >/dev/null 2>&1 || return 0
+    else
+      cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
+    fi
   done < <(each_input)
   return 1
 }
@@ -1726,6 +1742,9 @@ stage_inputs() {
       [[ -n $uid ]] || uid=$(container_uid) || exit "$could_not_run"
       install -m 0400 -- "$source" "$copy"
       chown -- "+$uid" "$copy"
+    elif [[ $name == */ ]]; then
+      install -d -m 0755 -- "$copy"
+      (umask 022 && cp -rT --no-preserve=mode -- "$source" "$copy")
     elif [[ $kind == config && -x $source ]]; then
       install -D -m 0555 -- "$source" "$copy"
     else
@@ -1821,7 +1840,9 @@ sync_files() (
   shopt -s dotglob nullglob # include dotfiles, and temporary files of an interrupted copy
   for file in "$1"/*; do
     copy=$2/${file##*/}
-    if [[ -d $file ]]; then
+    if [[ -d $file ]] && is_unit "$copy"; then
+      sync_unit "$file" "$copy" || return 1
+    elif [[ -d $file ]]; then
       [[ -d $copy ]] || { rm -f -- "$copy" && install -d -m 0755 -- "$copy"; } || return 1
       sync_files "$file" "$copy" || return 1
     else
@@ -1833,6 +1854,23 @@ sync_files() (
     [[ -e $1/${file##*/} ]] || rm -rf -- "$file"
   done
 )
+
+# is_unit COPY: tests whether `config_files` lists this directory.
+is_unit() {
+  local entry
+  for entry in "${config_files[@]}"; do
+    [[ $entry != */ || $1/ != "$state_root/config/$service/${entry#*/}" ]] || return 0
+  done
+  return 1
+}
+
+# sync_unit FROM TO: replaces a directory as a whole. sync_files deletes the previous one.
+sync_unit() {
+  local temporary=${2%/*}/.${2##*/}
+  rm -rf -- "$temporary.herd-new" "$temporary.herd-old" && cp -a -- "$1" "$temporary.herd-new" || return 1
+  [[ ! -e $2 ]] || mv -T -- "$2" "$temporary.herd-old" || return 1
+  mv -T -- "$temporary.herd-new" "$2"
+}
 
 # sync_file FROM TO: replaces a file atomically. A file that is mounted by itself is overwritten instead, because the
 # running container would keep the old one.
@@ -1904,6 +1942,15 @@ verify_reload() {
     printf '%s\n' "$output" | hide_secrets | tail -n 10 | sed 's/^/  | /' >&2
     return 1
   fi
+}
+
+# Logs the manual steps that the verification command prints, as a server does that pulls other files than these from git.
+show_manual_steps() {
+  local line
+  ((${#config_verify[@]} > 0)) || return 0
+  while IFS= read -r line; do
+    [[ $line != 'manual step: '* ]] || log "$line"
+  done < <(docker exec "$service" "${config_verify[@]}" 2>/dev/null </dev/null)
 }
 
 stays_running() {
@@ -2233,6 +2280,7 @@ finish() {
   [[ -z $stopped_old ]] || remove_previous
   commit_network
   leave_gate works || return "$?"
+  [[ $action == keep ]] || show_manual_steps
 }
 
 remove_previous() {

@@ -277,12 +277,12 @@ kea                             A     10.0.0.120
 marathon                        A     10.0.0.100
 marathon                        A     10.0.0.110
 marathon                        A     10.0.0.120
-mesos-master                    A     10.0.0.100
-mesos-master                    A     10.0.0.110
-mesos-master                    A     10.0.0.120
 mesos                           A     10.0.0.100
 mesos                           A     10.0.0.110
 mesos                           A     10.0.0.120
+mesos-master                    A     10.0.0.100
+mesos-master                    A     10.0.0.110
+mesos-master                    A     10.0.0.120
 ops100                          A     10.0.0.100
 ops110                          A     10.0.0.110
 ops120                          A     10.0.0.120

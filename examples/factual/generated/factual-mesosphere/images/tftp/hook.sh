@@ -135,6 +135,7 @@ serve() {
   rm -rf "$served"
   mkdir -p "$downloads" "$served/downloads" "$served/tftp"
   install -m 0644 /usr/lib/ipxe/{undionly.kpxe,snponly.efi,ipxe.efi} "$served/tftp/"
+  echo ok >"$served/tftp/health" # one block, because TFTP needs a round trip for each
   write_nginx_conf >"$served/nginx.conf"
   # nginx cannot open /dev/stdout if that is a socket, and would overwrite it if it is a file.
   mkfifo "$served/access.pipe"
@@ -152,7 +153,7 @@ serve() {
 
 health() {
   curl --disable --silent --show-error --fail --noproxy '*' --max-time 3 --output /dev/null --output /dev/null \
-    --fail-early "http://$HOST_ADDRESS:$HTTP_PORT/health" "tftp://$HOST_ADDRESS/undionly.kpxe"
+    --fail-early "http://$HOST_ADDRESS:$HTTP_PORT/health" "tftp://$HOST_ADDRESS/health"
 }
 
 case ${1-} in

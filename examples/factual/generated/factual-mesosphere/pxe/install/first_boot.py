@@ -131,6 +131,8 @@ class Deployment:
         service = self.cluster.services[name]
         if service.get('secrets'):
             return 'it needs a secret'
+        if service.get('keeps_data'):
+            return 'its data may need to be restored first'
         if service.get('job') == 'once':
             return 'only a deployment runs this job'
         if any(name in self.cluster.waiting_for(job) for job in self.cluster.services):

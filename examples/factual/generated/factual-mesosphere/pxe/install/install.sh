@@ -11,7 +11,8 @@
 #   finish      Configure /target, and mark the installation as complete
 #
 # The name of each GPT partition is its marker: herd:GENERATION:ID, followed by ":new" until it is complete. A marker
-# is therefore written together with the partition table, and disappears when another program replaces the table.
+# is therefore written together with the partition table, and disappears when another program replaces the table. The
+# partitions of the operating system have "@MAC" after the ID, because that system is configured for one machine.
 #
 # Environment: HERD_HOST overrides the kernel argument herd_host, and HERD_DISKS the list of this machine's disks.
 # Exit status: 0 success, 1 failure or refusal.
@@ -60,6 +61,7 @@ load_settings() {
   # shellcheck source=/dev/null # generated for each role
   . "$here/settings.sh"
   [ -n "$generation" ] || refuse "it is not a host of $group"
+  machine=@$(echo "$mac" | tr -d :)
 }
 
 # --- The declared disks ---
@@ -87,12 +89,24 @@ all_disks() {
   done
 }
 
-# Prints the partitions that DEVICE has: NODE GENERATION ID STATE. The last three are "-" without a marker.
+# Prints the partitions that DEVICE has: NODE GENERATION ID STATE. The last three are "-" without a marker. STATE is
+# "new", "done", or "foreign" for the operating system of another machine.
 partitions() { # DEVICE
-  sfdisk --dump "$(realpath "$1")" 2>/dev/null </dev/null | awk '
+  sfdisk --dump "$(realpath "$1")" 2>/dev/null </dev/null | awk -v machine="$machine" '
     $2 != ":" { next }
-    !match($0, /name="herd:[0-9]+:[0-9a-z]+(:new)?"/) { print $1, "- - -"; next }
-    { split(substr($0, RSTART + 6, RLENGTH - 7), marker, ":"); print $1, marker[2], marker[3], (marker[4] ? "new" : "done") }'
+    !match($0, /name="herd:[0-9]+:[0-9a-z]+(@[0-9a-f]+)?(:new)?"/) { print $1, "- - -"; next }
+    {
+      split(substr($0, RSTART + 6, RLENGTH - 7), marker, ":")
+      is_foreign = split(marker[3], id, "@") > 1 && "@" id[2] != machine
+      print $1, marker[2], id[1], (is_foreign ? "foreign" : marker[4] ? "new" : "done")
+    }'
+}
+
+marker() { # ID [:new]
+  case $1 in
+    root | system) echo "herd:$generation:$1$machine${2-}" ;;
+    *) echo "herd:$generation:$1${2-}" ;;
+  esac
 }
 
 node_of() { partitions "$1" | awk -v number="$2" 'NR == number { print $1 }'; } # DEVICE NUMBER
@@ -109,14 +123,13 @@ has_declared_serial() { # DEVICE
     $2 == device && $7 != "-" && $7 "" == serial "" { found = 1 } END { exit !found }'
 }
 
-checksum_at() { dd if="$1" bs=65536 skip="$2" count=$((blank_mib * 16 + 1)) 2>/dev/null | head -c "$3" | sha256sum; } # FILE BLOCK BYTES
+checksum_at() { dd if="$1" bs=1048576 count="$blank_mib" iflag=skip_bytes skip="$2" 2>/dev/null | md5sum; } # FILE BYTE
 
 # Tests whether both ends of DEVICE contain only zeros. A read error shortens the data, so the disk is then not blank.
 is_blank() { # DEVICE
-  bytes=$(blockdev --getsize64 "$1") && [ "$bytes" -ge $((blank_mib << 20)) ] || return 1
-  length=$(((blank_mib << 20) + bytes % 65536))
-  zeros=$(checksum_at /dev/zero 0 "$length")
-  [ "$(checksum_at "$1" 0 "$length")" = "$zeros" ] && [ "$(checksum_at "$1" $(((bytes - length) / 65536)) "$length")" = "$zeros" ]
+  bytes=$(blockdev --getsize64 "$1") && zeros=$(checksum_at /dev/zero 0) &&
+    [ "$(checksum_at "$1" 0)" = "$zeros" ] && [ "$(checksum_at "$1" $((bytes - (blank_mib << 20))))" = "$zeros" ] &&
+    [ "$zeros" != "$(md5sum </dev/null)" ]
 }
 
 # --- The decision ---
@@ -133,6 +146,7 @@ installed_root() {
 is_disposable() { # DEVICE GENERATION ID STATE
   case $3:$4 in
     -:-) return 1 ;;
+    *:foreign) has_declared_serial "$1" ;;
     *:new | system:*) [ "$2" -le "$generation" ] ;; # the root partition decides whether an installation is complete
     root:*) [ "$2" -lt "$generation" ] ;;
     *) [ "$2" -lt "$generation" ] && layout "$1" | grep -q "^[0-9]* $3 .* wipe\$" ;;
@@ -144,7 +158,7 @@ is_disposable() { # DEVICE GENERATION ID STATE
 decide_disk() { # DEVICE
   [ -b "$1" ] || refuse "$1 does not exist"
   found=$(partitions "$1") serial=$(serial_of "$1") kept=''
-  if ! echo "$found" | grep -q ' \(new\|done\)$'; then
+  if ! echo "$found" | grep -q ' \(new\|done\|foreign\)$'; then
     is_blank "$1" || has_declared_serial "$1" ||
       refuse "$1 has content that herdc did not install; to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
     echo "create $1"
@@ -153,6 +167,7 @@ decide_disk() { # DEVICE
   while read -r _ stored id state; do
     ! is_disposable "$1" "$stored" "$id" "$state" || continue
     case $id:$state in
+      *:foreign) refuse "$1 has an operating system for another MAC address; to erase it, set overwrite_serial to its serial number (${serial:-it has none})" ;;
       *:new | system:*) refuse "$1 has an interrupted installation of generation $stored; set install_generation to at least $stored" ;;
     esac
     kept=yes
@@ -175,9 +190,20 @@ require_space() { # DEVICE
   [ $(($(blockdev --getsize64 "$1") >> 20)) -ge "$needed" ] || refuse "$1 is smaller than the $needed MiB that its partitions need"
 }
 
+# Refuses to create an empty data file system while the existing one is on a disk that the source does not name.
+require_no_misplaced_data() {
+  for id in $(printf %s "$declared" | awk '$5 != "root" && $5 != "system" { print $5 }'); do
+    ! for device in $(devices); do partitions "$device"; done | grep -q " $id done\$" || continue
+    for device in ${HERD_DISKS-$(all_disks)}; do
+      ! partitions "$device" | grep -q " $id done\$" ||
+        refuse "the data of $(printf %s "$declared" | awk -v id="$id" '$5 "" == id "" { print $1 }') is on $device, which the source does not name; correct its device, or remove that disk"
+    done
+  done
+}
+
 # Prints "boot NODE", or the result of `decide_disk` for each disk. It writes nothing.
 decide() {
-  for program in sfdisk blkid blockdev udevadm sha256sum; do
+  for program in sfdisk blkid blockdev udevadm md5sum; do
     command -v "$program" >/dev/null || refuse "the installer has no $program"
   done
   udevadm settle
@@ -195,12 +221,13 @@ decide() {
     esac
     seen="$seen$(realpath "$device") "
   done
+  require_no_misplaced_data
 }
 
 # --- Partitioning ---
 
-set_marker() { # DEVICE NUMBER MARKER
-  sfdisk --quiet --no-tell-kernel --part-label "$(realpath "$1")" "$2" "herd:$generation:$3" </dev/null
+set_marker() { # DEVICE NUMBER ID [:new]
+  sfdisk --quiet --no-tell-kernel --part-label "$(realpath "$1")" "$2" "$(marker "$3" "${4-}")" </dev/null
   udevadm settle
 }
 
@@ -210,7 +237,7 @@ create_table() { # DEVICE
     layout "$1" | while read -r _ id size type _; do
       case $type in bios) type=$bios_type ;; vfat) type=$efi_type ;; *) type=$linux_type ;; esac
       [ "$size" = rest ] || printf 'size=%sMiB, ' "$size"
-      echo "type=$type, name=\"herd:$generation:$id:new\""
+      echo "type=$type, name=\"$(marker "$id" :new)\""
     done
   } | sfdisk --quiet --wipe always --wipe-partitions always "$(realpath "$1")"
   udevadm settle
@@ -219,7 +246,7 @@ create_table() { # DEVICE
 # Marks the partitions to erase before the first of them is erased.
 mark_disposable() { # DEVICE
   partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state; do
-    ! is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id:new"
+    ! is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" :new
   done
 }
 
@@ -228,6 +255,9 @@ format_new_partitions() { # DEVICE
     node=$(node_of "$1" "$number")
     if ! partitions "$1" | grep -q "^$node .* new\$"; then
       log "keeping the data of $mount on $node"
+      # A later `wipe` must need a generation above this one.
+      stored=$(partitions "$1" | awk -v node="$node" '$1 == node { print $2 }')
+      [ "$stored" -ge "$generation" ] || set_marker "$1" "$number" "$id"
       continue
     fi
     case $type in
@@ -277,7 +307,10 @@ mount_file_systems() { # [all]
     case $id:${1-} in root:* | system:* | *:all) ;; *) continue ;; esac
     directory=$target${mount%/}
     mkdir -p "$directory"
-    is_mounted "$directory" || mount -t "$(probe "$node" TYPE)" "$node" "$directory"
+    ! is_mounted "$directory" || continue
+    # Without its disk, a service must fail instead of starting with an empty directory on the system disk.
+    case $id in root | system) ;; *) in_target chattr +i "$mount" ;; esac
+    mount -t "$(probe "$node" TYPE)" "$node" "$directory"
   done
 }
 
@@ -287,7 +320,8 @@ write_fstab() {
     case $id in
       root) options='defaults 0 1' ;;
       system) options='defaults 0 2' ;;
-      *) options='defaults,nofail 0 2' ;; # a host with a dead data disk stays reachable
+      # Services wait for a slow data disk, but a host with a dead one still boots.
+      *) options='defaults,nofail,x-systemd.before=local-fs.target 0 2' ;;
     esac
     echo "UUID=$(probe "$node" UUID) $mount $(probe "$node" TYPE) $options"
   done >"$target/etc/fstab"

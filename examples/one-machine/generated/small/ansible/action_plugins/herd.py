@@ -7,6 +7,7 @@ Ansible neither templates nor logs them. These variables control it:
     herd_only               names of the services, jobs, proxies, agent pools and apps to deploy; all if empty
     herd_prune              remove containers, ensemble members and apps that are no longer declared
     herd_break_lock         take over the lock of a deployment that is no longer running
+    herd_new_hosts          names of the hosts whose present SSH host key replaces the known one
     herd_wait               seconds that a service may take to become healthy
     herd_project            directory of the herd sources, for secrets; by default the parent of generated/
     herd_apps_host          host that runs marathon/launch.sh; by default the first host of Marathon
@@ -41,7 +42,7 @@ sys.dont_write_bytecode = True
 shutil.rmtree(Path(__file__).parent / '__pycache__', ignore_errors=True)
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / 'lib'))
 import herd_plan  # noqa: E402
-from herd_project import TREE, Cluster, DeployError, export_image, resolve_secret  # noqa: E402
+from herd_project import TREE, Cluster, DeployError, accept_host_key, export_image, resolve_secret  # noqa: E402
 
 WAITING, LOCKED = 3, 4  # exit statuses of host.sh
 HEALTHY = ('healthy', 'running', 'succeeded', 'scheduled', 'manual')  # the last three are states of jobs
@@ -53,8 +54,10 @@ UNPACK = ('[ "$(id -u)" = 0 ] || { echo "herd: not root" >&2; exit 2; }; d=$(mkt
 
 # Messages of OpenSSH, and what to do about each. `{}` is the host's SSH address.
 SSH_HINTS = (
-    ('HOST IDENTIFICATION HAS CHANGED', 'the host key of {} has changed; find out why, then update known_hosts'),
-    ('Host key verification failed', 'the host key of {} is unknown; connect once with ssh and verify its fingerprint'),
+    ('HOST IDENTIFICATION HAS CHANGED', 'the host key of {} has changed; find out why, then update known_hosts, or '
+                                        'pass --accept-new-host (herd_new_hosts) if the host was reinstalled'),
+    ('Host key verification failed', 'the host key of {} is unknown; connect once with ssh and verify its fingerprint, '
+                                     'or pass --accept-new-host (herd_new_hosts)'),
     ('Permission denied', '{} rejected the SSH key; check `ssh.user`, and load the right key with ssh-add'),
 )
 
@@ -233,6 +236,16 @@ class ActionModule(ActionBase):
         return {**files, 'secrets/.keep': (b'', 0o600)}  # the directory tells the scripts that this is a deployment
 
     # --- Before the changes ---
+
+    def do_accept_host_key(self):
+        if self.host not in self.words('herd_new_hosts') or self._task.check_mode or self._connection.transport != 'ssh':
+            return {'skipped': True}
+        option = self._connection.get_option
+        arguments = [word for name in ('ssh_args', 'ssh_common_args', 'ssh_extra_args') for word in shlex.split(option(name) or '')]
+        for flag, name in (('-p', 'port'), ('-l', 'remote_user')):
+            arguments += [flag, str(option(name))] if option(name) else []
+        fingerprint = accept_host_key(option('ssh_executable'), [*arguments, '--', str(option('host'))])
+        return {'progress': f'accepted the host key {fingerprint}'}
 
     def do_resolve_secrets(self):
         """Resolves each secret once. `no_log` would hide an error, so do_begin reports it."""

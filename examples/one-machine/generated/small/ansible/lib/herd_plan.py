@@ -171,7 +171,10 @@ def _find_app_changes(report, prune, add, notes):
         add('apps', '', 'launch', plan.lines[-1:] if plan else [])
         return
     removals = [line for line in plan.lines if ': remove' in line and not line.startswith(' ')]
-    lines = [line for line in plan.lines if line not in removals and not line.endswith(': keep')]
+    kept = [line.split(':')[0] for line in plan.lines if ': keep: ' in line and not line.startswith(' ')]
+    lines = [line for line in plan.lines if line not in removals and not re.match(r'\S+: keep', line)]
+    notes.extend(f'app {app} is no longer declared, but has persistent volumes; to delete it and its data, use --prune '
+                 f'and pass `-e herd_launch_options=--destroy={app}` to Ansible' for app in kept)
     if not prune:
         notes.extend(f"app {line.split(':')[0]} is no longer declared; --prune removes it" for line in removals)
     if report['apps status'].status != 0 or (prune and removals):

@@ -18,6 +18,8 @@
 
 <<< embedded: compiler/backend/docker/scripts/containers.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/apply.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/start.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/roll.sh >>>

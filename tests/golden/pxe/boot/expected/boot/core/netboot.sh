@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=boot
 service=netboot
-image=boot/tftp:8bf1f635e9ecc9c3f6112c35e0b27e00
+image=boot/tftp:680b92a68d2b9fd62b898a99ea326f10
 hosts=(ops10 ops11)
 ready_port=8070
 

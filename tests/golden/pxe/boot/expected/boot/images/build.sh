@@ -19,7 +19,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'pull boot/pull:813cbeb5177a7816a5575ea434546622'
-  'tftp boot/tftp:8bf1f635e9ecc9c3f6112c35e0b27e00'
+  'tftp boot/tftp:680b92a68d2b9fd62b898a99ea326f10'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -13,7 +13,7 @@ cluster=boot
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
   boot/pull:813cbeb5177a7816a5575ea434546622
-  boot/tftp:8bf1f635e9ecc9c3f6112c35e0b27e00
+  boot/tftp:680b92a68d2b9fd62b898a99ea326f10
 )
 
 gc_main "$@"

@@ -26,5 +26,6 @@ autoinstall:
   user-data:
     disable_root: false
     preserve_hostname: true
-    users: []
+    users:
+      - name: root
   version: 1
