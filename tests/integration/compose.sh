@@ -32,7 +32,8 @@ cd "$WORK"
 herdc init shop --hosts laptop=10.66.0.9 >/dev/null
 cp -r "$root/examples/web" web
 rm -rf web/herd.lock web/generated
-cp "$here"/compose/{cluster.herd,echo.pl} lab/
+cp "$here/compose/source.herd" lab/cluster.herd
+cp "$here/compose/echo.pl" lab/
 # shellcheck disable=SC2016 # each `$` is literal
 printf '%s\n%s' '${X:-y} $HOME %{x} {{ x }} $(X) $$ '\''a'\'' "b" \n #c é' $'second\tline' >lab/token
 echo password >vault-password

@@ -38,7 +38,7 @@ is_installed() { sfdisk --dump "$WORK/system.raw" | grep 'name="herd:1:root@[0-9
 mkdir "$project"
 ssh-keygen -q -t ed25519 -N '' -f "$WORK/key"
 printf 'IdentityFile %s\nUserKnownHostsFile %s\n' "$WORK/key" "$WORK/known_hosts" >"$WORK/ssh_config"
-sed "s|\"KEY\"|\"$(<"$WORK/key.pub")\"|" "$here/installation/cluster.herd" >"$project/cluster.herd"
+sed "s|\"KEY\"|\"$(<"$WORK/key.pub")\"|" "$here/installation/source.herd" >"$project/cluster.herd"
 pin_installer "$project"
 start_network
 publish_image

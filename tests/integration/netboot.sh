@@ -11,7 +11,7 @@ require_netboot
 isolate "$@"
 
 mkdir "$WORK/project"
-cp "$here/netboot/cluster.herd" "$WORK/project/"
+cp "$here/netboot/source.herd" "$WORK/project/cluster.herd"
 pin_installer "$WORK/project"
 "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
 tree=$WORK/project/generated/netboot

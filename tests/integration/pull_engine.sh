@@ -86,7 +86,7 @@ log "create the keys and the repository"
 for name in server impostor deploy signer other; do ssh-keygen -q -t ed25519 -N '' -C '' -f "$WORK/shared/server/$name"; done
 printf %s "$(<"$WORK/shared/server/deploy")" >"$WORK/shared/secrets/deploy-key" # as from an environment variable
 (cd "$WORK/shared/server" && jq -n --arg server "$(<server.pub)" --arg signer "$(<signer.pub)" --arg other "$(<other.pub)" '$ARGS.named') >keys.json
-cp "$here/pull_engine/cluster.herd" .
+cp "$here/pull_engine/source.herd" cluster.herd
 git init --quiet --bare --initial-branch=main "$WORK/shared/server/cluster.git"
 git init --quiet --initial-branch=main
 git config user.name Alice
