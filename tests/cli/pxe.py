@@ -5,7 +5,7 @@ import subprocess
 from debs import Repository, entry
 from herdc import ROOT, main
 
-SOURCE = (ROOT / "tests/integration/netboot/cluster.herd").read_text()
+SOURCE = (ROOT / "tests/integration/netboot/source.herd").read_text()
 INDEX = "repository/debian/dists/bookworm/main/binary-amd64/Packages"
 PACKAGE = "debian-installer-12-netboot-amd64"
 
