@@ -75,7 +75,7 @@ class ContextBuilder {
     for (const auto& installer : installers(model_))
       for (const auto& [service, block] : model_.runners)
         if (model_[block].kind == schema::BlockType::pxe && installer.pin(model_) == nullptr)
-          missing[service].insert(fmt::format("installer {}", installer.archive->distribution));
+          missing[service].insert("an installer");
     result_.missing_pins = with_dependents(model_, std::move(missing));
   }
 

@@ -77,6 +77,11 @@ class Emitter {
     spans.insert(spans.begin(), model_[id].span);
     const auto& order_origins = graph_.order_origins_for(id);
     spans.insert(spans.end(), order_origins.begin(), order_origins.end());
+    // A library image is built before the first image on top of it, which exists only if it has a user.
+    if (model_[id].library)
+      for (const auto& edge : model_.edges)
+        if (edge.to == id && edge.kind == model::EdgeKind::builds && model_[edge.from].library)
+          std::ranges::copy(image::origins_of_only_user(model_, edge.from), std::back_inserter(spans));
     return spans;
   }
 

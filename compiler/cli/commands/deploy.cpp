@@ -119,7 +119,7 @@ class Deployment {
       return accept_compilation() && fail("`--locked`: herd.lock is missing pins; run `herdc lock`");
     const bool is_suppressed = !run_->sink.has_errors();
     if (lock({})) return compile();
-    if (!is_suppressed) return false;
+    if (!is_suppressed) return accept_compilation();  // prints the errors, which may have other causes
     environment_.err << "herdc: continuing without the missing pins, because HERD7001 is suppressed\n";
     return compile();
   }

@@ -35,7 +35,7 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "the script refuses to start a server without pins"
-run 1 unpinned 'does not pin installer debian-12'
+run 1 unpinned 'does not pin an installer'
 
 log "the first run serves iPXE and the boot scripts, and a second one changes nothing"
 run 0 first boot

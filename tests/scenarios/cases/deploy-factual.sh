@@ -5,6 +5,7 @@ start_machines
 sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry = /d; s/"10\.0\./"10.77./g' \
   -e 's/std\.\(ruby\|postgres\|debian\)\.image/std.debian.base/' \
   -e 's/^machines ops {/&\n  ssh { user = "admin" }/' "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
+echo 'allow HERD6224 because "the test has no agents that would pull images"' >>"$source/cluster.herd"
 cp "$base/herd.lock" "$source/"
 echo "export CONFIG_KEY=$secret_marker" >>"$home/environment"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
