@@ -160,10 +160,8 @@ class KeaBuilder {
     entry.put("subnet", Document::string(cidr(network), span));
     entry.put("option-data", options(network.block));
     auto& reservations = entry.put("reservations", Document::array(span));
-    for (std::uint32_t index = 0; index < model_.hosts.size(); ++index)
-      if (const auto& host = model_.hosts[HostId{index}];
-          !host.mac.empty() && network.contains(addresses_[index]))
-        append(reservations, reservation(HostId{index}));
+    for (const auto& [address, host] : reserved_)
+      if (network.contains(address)) append(reservations, reservation(host));
     add_raw_keys(network.block, entry, sink_);
     return entry;
   }
@@ -242,9 +240,12 @@ class KeaBuilder {
     return classes;
   }
 
-  std::vector<std::uint32_t> host_addresses() const {
-    std::vector<std::uint32_t> result;
-    for (const auto& host : model_.hosts) result.push_back(domain::address_number(host.address));
+  /// Returns the hosts of this cluster that have a MAC address, by their IP address.
+  std::map<std::uint32_t, HostId> reserved_hosts() const {
+    std::map<std::uint32_t, HostId> result;
+    for (HostId id{0}; id.index < model_.hosts.size(); ++id.index)
+      if (const auto& host = model_.hosts[id]; !host.mac.empty() && model_[host.machines].in_use)
+        result.emplace(domain::address_number(host.address), id);
     return result;
   }
 
@@ -253,7 +254,7 @@ class KeaBuilder {
   DiagnosticSink& sink_;
   const model::PxeView pxe_ = domain::server_block<model::PxeView>(model_);
   const std::vector<domain::Network> networks_ = domain::networks(model_);
-  const std::vector<std::uint32_t> addresses_ = host_addresses();  ///< By the index of the host.
+  const std::map<std::uint32_t, HostId> reserved_ = reserved_hosts();
 };
 
 }  // namespace
