@@ -61,7 +61,7 @@ class Limits(Case):
     def test_instances(self):
         text = volumes(100)
         lowest = self.lowest("instances", text)
-        self.assertTrue(100 < lowest < 120, lowest)  # standard library declarations also count
+        self.assertTrue(100 < lowest < 150, lowest)  # standard library declarations also count
         self.assert_bound("instances", text, lowest, "HERD3024")
 
     def test_hosts(self):

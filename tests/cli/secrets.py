@@ -27,6 +27,8 @@ BLOCKS = {
     "job": 'job xx {{ on = "ops1", args = ["true"], image = std.debian.image, {field} }}',
     "app": "app xx {{ " + APP + ", {field} }}",
     "proxy": 'proxy xx {{ on = ops, {field}\nroute "a.example.com" {{ servers = ["10.0.9.9:80"] }} }}',
+    "network": 'network lan {{ subnet = "10.0.0.0/16", {field} }}',
+    **{kind: kind + ' xx {{ on = ops, {field} }}\nnetwork lan {{ subnet = "10.0.0.0/16" }}' for kind in ("dns", "dhcp", "pxe")},
     "secret": 'secret tt {{ file = "/etc/t", {field} }}',
     "policy": None,
     "test": 'test "t" {{ {field} }}',
@@ -71,6 +73,13 @@ RECORDS = {
     "vip": ("proxy", "vip {{ {field} }}"),
     "vault": ("secret", "vault {{ {field} }}"),
     "ssh": ("machines", "ssh {{ {field} }}"),
+    "disk": ("machines", 'disk "/" {{ {field} }}'),
+    "installer": ("machines", "installer {{ {field} }}"),
+    "address_range": ("network", "dynamic {{ {field} }}"),
+    "dns_record": ("dns", 'record "a" {{ {field} }}'),
+    "mx_record": ("dns_record", "mx = [{{ {field} }}]"),
+    "srv_record": ("dns_record", "srv = [{{ {field} }}]"),
+    "bind_lines": ("dns", "bind {{ {field} }}"),
 }
 TAKEN = {("slaves", "secrets"), ("slaves", "env"),
          ("service", "secrets"), ("service", "env"), ("route", "auth"), ("tls", "certificates")}

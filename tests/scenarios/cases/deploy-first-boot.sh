@@ -49,8 +49,8 @@ change cluster.herd "120 step 10" "130 step 10"
 compile
 publish
 first_boot 0 ops130
-assert_equal "the role of the additional host" "Mode: observer" \
-  "$(on ops130 bash -c "exec 3<>/dev/tcp/$(address_of ops130)/2181 && echo srvr >&3 && grep Mode <&3")"
+assert_equal "the number of voting members" 3 \
+  "$(on ops100 bash -c "exec 3<>/dev/tcp/$(address_of ops100)/2181 && echo mntr >&3 && sed -n 's/^zk_quorum_size.//p' <&3")"
 
 first_boot 0 ops100
 assert_output "has already deployed this host"
