@@ -16,7 +16,7 @@ ready_port=8069
 
 # Pins that are missing from herd.lock. The script refuses everything that is listed here.
 declare -A missing_pins=(
-  [boot]='installer debian-12'
+  [boot]='an installer'
 )
 
 # Configuration files. Changing them does not replace the container.
