@@ -25,8 +25,9 @@ struct Project {
     files.add("cluster.herd",
               "cluster demo { domain = \"example.com\", targets { mesos = \"1.11\" } }\n" + text);
     files.add("key.asc", "a key");
-    standard.add("haproxy/haproxy.herd",
-                 "base image { repository = \"docker.io/library/haproxy\", tag = \"2.6\" }\n");
+    for (const std::string module : {"haproxy", "bind", "kea"})
+      standard.add(module + "/" + module + ".herd",
+                   "base image { repository = \"docker.io/library/haproxy\", tag = \"2.6\" }\n");
     const auto program = load("cluster.herd", files, standard, sources, sink);
     const BuildConfig config;
     lowered = Session(program, config, lock, files, standard, sources, sink, limits).lower();
