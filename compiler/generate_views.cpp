@@ -87,8 +87,13 @@ std::string view_of(const Field& field) {
   return view_of(field.type, field.is(varies));
 }
 
+/// Returns the field's name in C++, which cannot be a keyword.
+std::string identifier_of(const Field& field) {
+  return std::string(field.name) + (field.name == "namespace" ? "_" : "");
+}
+
 std::string id_of(const Field& field) {
-  return fmt::format("schema::field::{}::{}", info(field.owner).name, field.name);
+  return fmt::format("schema::field::{}::{}", info(field.owner).name, identifier_of(field));
 }
 
 class Generator {
@@ -143,9 +148,9 @@ class Generator {
 
   /// Accessors are defined after all classes, because they return views by value.
   void add_accessor(const std::string& owner, const Field& field, const std::string& ids) {
-    classes_ += fmt::format("  /// {}\n  {} {}() const;\n", field.doc, view_of(field), field.name);
+    classes_ += fmt::format("  /// {}\n  {} {}() const;\n", field.doc, view_of(field), identifier_of(field));
     definitions_ += fmt::format("inline {0} {1}::{2}() const {{ return {0}(member({3})); }}\n",
-                                view_of(field), owner, field.name, ids);
+                                view_of(field), owner, identifier_of(field), ids);
   }
 
   std::string declarations_, classes_, definitions_;

@@ -46,6 +46,8 @@ test_set=(
   bind9 bind9-utils bind9-dnsutils      # the consumers of dns/, and dig
   kea-dhcp4-server udhcpc               # the consumer of dhcp/, and a DHCP client
   nginx-light                           # serves dns/, dhcp/ and pxe/ from git
+  containerd containernetworking-plugins conntrack # a Kubernetes node; tests/conda.sh installs the rest
+  busybox-static                        # small images for Nomad and Kubernetes
   fdisk e2fsprogs dosfstools cpio       # disk images for the installer's decision about disks
 )
 

@@ -30,6 +30,8 @@ herdc_backend(chronos)
 # The launchers of Marathon and Chronos share their logging and their HTTP client.
 set(shared ${CMAKE_CURRENT_SOURCE_DIR}/marathon/scripts)
 herdc_embed(herdc_backend_chronos api_client ${shared} ${shared}/log.sh ${shared}/api.sh)
+herdc_backend(nomad)
+herdc_backend(kubernetes)
 herdc_backend(haproxy)
 herdc_backend(dns)
 herdc_backend(dhcp)

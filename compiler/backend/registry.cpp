@@ -11,8 +11,10 @@
 #include "compiler/backend/dns/backend.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/haproxy/backend.h"
+#include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/mesos/backend.h"
+#include "compiler/backend/nomad/backend.h"
 #include "compiler/backend/pxe/backend.h"
 #include "compiler/backend/runbook/backend.h"
 #include "compiler/base/assert.h"
@@ -21,8 +23,9 @@ namespace herdc::backend {
 namespace {
 
 constexpr std::array registered = {
-    docker::backend, mesos::backend, marathon::backend, chronos::backend, haproxy::backend,
-    dns::backend,    dhcp::backend,  pxe::backend,      runbook::backend, ansible::backend,
+    docker::backend, mesos::backend,      marathon::backend, chronos::backend,
+    nomad::backend,  kubernetes::backend, haproxy::backend,  dns::backend,
+    dhcp::backend,   pxe::backend,        runbook::backend,  ansible::backend,
 };
 
 /// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.
@@ -35,10 +38,14 @@ std::string ignored_by(std::span<const Backend> backends, const model::Model& mo
   const bool is_shared = schema::defines_hosts(declaration.kind);
   if (is_shared && is_field_of(pxe::backend) && model.of_kind(schema::BlockType::pxe).empty())
     return "a cluster without a `pxe` block";
+  const bool is_scheduled =
+      declaration.kind == schema::BlockType::app || declaration.kind == schema::BlockType::job;
   bool is_honoured = false;
   for (const auto& backend : backends) {
     if (is_field_of(backend))
       is_honoured = true;
+    else if (backend.engine != nullptr && is_scheduled && backend.claims(model, declaration))
+      is_honoured = true;  // or an error, which `report_unsupported_fields` reports
     else if (backend.claims != nullptr && backend.claims(model, declaration) && !is_shared)
       return fmt::format("the {} backend", backend.name);
   }
@@ -49,6 +56,12 @@ std::string ignored_by(std::span<const Backend> backends, const model::Model& mo
 
 std::span<const Backend> all() {
   return registered;
+}
+
+const Engine& engine_named(std::string_view name) {
+  const auto found = std::ranges::find(registered, name, &Backend::name);
+  HERDC_ASSERT(found != registered.end() && found->engine != nullptr, "every engine must be registered");
+  return *found->engine;
 }
 
 void expand(model::Model& model, ProvenanceGraph* provenance) {

@@ -27,6 +27,8 @@ struct Input {
   std::size_t max_size = std::numeric_limits<std::size_t>::max();  ///< of all generated files, in bytes
 };
 
+struct Engine;
+
 /// A target platform. Each backend defines one of these in its folder, and registry.cpp lists them.
 struct Backend {
   std::string_view name;
@@ -52,6 +54,8 @@ struct Backend {
   /// Adds the declarations that the backend needs other backends to deploy. The model may have errors, and
   /// `provenance` is null unless it is recorded.
   void (*expand)(model::Model& model, ProvenanceGraph* provenance) = nullptr;
+  /// Set if the backend runs apps or jobs on a scheduler. Its support table then replaces `honours` for them.
+  const Engine* engine = nullptr;
 };
 
 /// Implements `Backend::claims` for a backend that deploys every declaration of the given kinds.
@@ -62,6 +66,9 @@ bool claims_all(const model::Model&, const model::Declaration& declaration) {
 
 /// Returns all backends, in the order in which they run.
 std::span<const Backend> all();
+
+/// Returns the engine called `name`, which must be a result of `model::engine_of`.
+const Engine& engine_named(std::string_view name);
 
 /// Runs the `expand` of every backend. Call it after lowering and before the checks.
 void expand(model::Model& model, ProvenanceGraph* provenance);

@@ -55,7 +55,7 @@ void validate_order(const model::Model& model, DiagnosticSink& sink, std::vector
     if (model[later].valid && model[earlier].valid)  // otherwise `on` may be missing
       sink.report(catalog::order_across_schedulers, entry, model[later].path, model[earlier].path)
           .with_hint(
-              "remove this entry; jobs on Chronos are deployed after all services, other jobs and apps")
+              "remove this entry; jobs on a scheduler are deployed after all services, other jobs and apps")
           .with_fix(diagnostics::removal_fix(entry));
     if (model::scheduler_of(model[later]).valid()) invalid.push_back(later);
   };
@@ -70,10 +70,14 @@ void validate_order(const model::Model& model, DiagnosticSink& sink, std::vector
 }
 
 void validate_scheduler(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
-  const model::AppView app(model[model::scheduler_of(*job)]);
-  if (app->valid && app.provides() != "chronos")
-    sink.report(catalog::not_a_scheduler, job.on().span(), app->path)
-        .with_hint("name an app from `std.chronos.app`, or one host");
+  const auto& scheduler = model[model::scheduler_of(*job)];
+  if (const auto engine = model::engine_of(scheduler);
+      scheduler.valid && (engine.empty() || engine == "marathon"))
+    sink.report(catalog::not_a_scheduler, job.on().span(), scheduler.path)
+        .with_hint(
+            "name one host, an app from `std.chronos.app`, a service from `std.nomad.server` or a "
+            "`kubernetes` "
+            "block");
 }
 
 }  // namespace

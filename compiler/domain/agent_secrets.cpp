@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "compiler/domain/apps.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::domain {
 
@@ -26,17 +27,17 @@ std::string secret_directory(model::AppView app) {
 
 std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
   std::vector<SecretDelivery> deliveries;
-  for (const auto pool : model.of_kind(schema::BlockType::slaves))
+  for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
     if (auto uses = secret_uses(model, model[pool]); !uses.empty())
       deliveries.push_back({pool, {}, std::move(uses), {}, {}});
   std::optional<AppAgents> agents;
-  for (const auto app : model::all<model::AppView>(model)) {
+  for (const auto app : model::all_on<model::AppView>(model, "marathon")) {
     const auto uses = secret_uses(model, app);
     if (uses.empty()) continue;
     if (!agents) agents.emplace(model);
     std::map<model::DeclId, std::vector<model::HostId>> by_pool;
     for (const auto* agent : agents->of(app)) by_pool[agent->pool].push_back(agent->host);
-    for (const auto pool : model::all<model::SlavesView>(model)) {
+    for (const auto pool : model::all_on<model::SlavesView>(model, "marathon")) {
       const auto id = model.id_of(*pool);
       auto& hosts = by_pool[id];
       if (hosts.empty()) continue;

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "compiler/base/text.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::domain {
@@ -124,7 +125,7 @@ std::string_view resource_name(std::string_view key) {
 
 std::vector<Agent> agents_of(const model::Model& model) {
   std::vector<Agent> agents;
-  for (const auto pool : model.of_kind(schema::BlockType::slaves))
+  for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
     for (const auto host : model.hosts_of(pool)) {
       Agent agent{host, pool, {}, offered_ports(AnyView(agent_flag(model[pool], "resources", host)))};
       read_attributes(AnyView(agent_flag(model[pool], "attributes", host)), agent);

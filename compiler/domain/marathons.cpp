@@ -1,5 +1,6 @@
 #include "compiler/domain/marathons.h"
 
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::domain {
@@ -16,7 +17,8 @@ std::vector<model::DeclId> marathons_of(const model::Model& model) {
 
 model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
                           model::DeclId app) {
-  return model::as<model::AppView>(model[app]).on().value_or(all.size() == 1 ? all.front() : model::DeclId{});
+  if (model::as<model::AppView>(model[app]).on()) return model::scheduler_on(model, model[app], "marathon");
+  return all.size() == 1 ? all.front() : model::DeclId{};
 }
 
 std::vector<Span> provides_origins(const model::Model& model) {

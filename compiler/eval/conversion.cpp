@@ -188,7 +188,8 @@ EvalResult Conversion::convert_list(const Value& value, const Type& type) {
   const auto* list = value.get<model::List>();
   if (list == nullptr) {
     const auto* text = value.get<std::string>();
-    if (text != nullptr && type.element.front().scalar == Scalar::client_network)  // `allow_from = "cluster"`
+    // `allow_from = "cluster"` and `on = nomad` need no brackets.
+    if (text != nullptr ? type.element.front().scalar == Scalar::client_network : name_ == "on")
       return convert_list(model::make_shared_value(model::List{value}, value.span), type);
     report(catalog::wrong_type, span_, name_, "a list", describe(value))
         .with_hint(text != nullptr ? "write each argument as a separate element: [\"a\", \"b\"]"

@@ -250,7 +250,7 @@ EvalResult Conversion::convert_string(const std::string& text, Scalar scalar) {
 EvalResult Conversion::convert_hosts(const Value& value) {
   // A job may name a scheduler instead; see model/schedulers.h.
   if (const auto* id = value.get<DeclId>();
-      id != nullptr && ev_.instance(*id).kind() == schema::BlockType::app && name_ == "on" &&
+      id != nullptr && !schema::defines_hosts(ev_.instance(*id).kind()) && name_ == "on" &&
       frame_.instance.valid() && ev_.instance(frame_.instance).kind() == schema::BlockType::job) {
     ev_.record_read(*id, span_);
     return Value{*id, span_};

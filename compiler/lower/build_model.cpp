@@ -11,6 +11,7 @@
 #include "compiler/eval/hosts.h"
 #include "compiler/eval/requirements.h"
 #include "compiler/lower/declarations.h"
+#include "compiler/lower/default_schedulers.h"
 #include "compiler/lower/edges.h"
 #include "compiler/lower/inventory.h"
 #include "compiler/lower/settings.h"
@@ -113,6 +114,7 @@ Model build_model(Evaluator& ev) {
   model.declarations = lower_declarations(ev);
   if (!ev.instances().clusters().empty()) model.cluster = ev.instances().clusters().front();
   add_input_files(ev, model);
+  select_schedulers(ev, model);
   add_edges(ev, model);
   add_hosts(ev, model);
   mark_used_declarations(model);

@@ -28,10 +28,6 @@ std::string_view to_text(JobMode mode) {
   return mode == JobMode::once ? "once" : mode == JobMode::scheduled ? "scheduled" : "manual";
 }
 
-DeclId scheduler_of(const Declaration& declaration) {
-  return AnyView(declaration.find(schema::field::job::on)).as<DeclId>().value_or({});
-}
-
 Declaration as_service(Declaration job) {
   job.kind = schema::BlockType::service;
   convert_to_service_fields(job.fields);

@@ -138,10 +138,6 @@ Suggestion kind_hint(const std::string& word) {
 
 std::optional<schema::BlockType> kind_of(const ast::Name& word, DiagnosticSink& sink) {
   if (const auto kind = schema::find_kind(word.text)) return kind;
-  if (const auto later = schema::find_reserved(word.text)) {
-    sink.report(catalog::not_yet, word.span, *later);
-    return std::nullopt;
-  }
   const auto owner = owner_of_block(word.text);
   const auto familiar = foreign_kind_hint(word.text);
   sink.report(catalog::unknown_kind, word.span, word.text)
@@ -189,7 +185,6 @@ bool report_invalid_sub_block(const ast::Block& block, schema::BlockType owner, 
   if (report_renamed_field(owner, word, block.kind.span, sink)) return true;
   const auto names = sub_blocks_of(owner, quoted);
   if (quoted && names.empty()) return false;
-  if (!field_for_foreign_name(word) && schema::find_reserved(word)) return false;
   sink.report(catalog::unknown_field, block.kind.span, with_article(schema::info(owner).name), word)
       .with_hint(sub_block_hint(owner, word, names));
   return true;

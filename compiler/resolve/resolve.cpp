@@ -275,14 +275,6 @@ class Resolver {
                            : block_decl;
     if (has_broken_component(made)) return;  // already reported
     if (report_renamed_field(block_decl.kind, name.text, name.span, sink_)) return;
-    const auto later =
-        field_for_foreign_name(name.text) || schema::replacement_for(block_decl.kind, name.text)
-            ? std::nullopt
-            : schema::find_reserved(name.text);
-    if (later) {
-      sink_.report(catalog::not_yet, name.span, *later);
-      return;
-    }
     const auto names = settable_names(block_decl);
     const auto hint = suggest_name(name.text, names, block_decl);
     if (!hint && looks_like_env_var(name.text) && schema::find_field(block_decl.kind, "env"))

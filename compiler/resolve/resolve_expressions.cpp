@@ -250,10 +250,6 @@ void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Sco
     return;
   }
   if (schema::find_kind(every.kind.text)) return;
-  if (const auto later = schema::find_reserved(every.kind.text)) {
-    sink_.report(catalog::not_yet, every.kind.span, *later);
-    return;
-  }
   sink_.report(catalog::unknown_kind, every.kind.span, every.kind.text)
       .with_hint(suggest(every.kind.text, schema::kind_names(), "the available kinds are"));
 }

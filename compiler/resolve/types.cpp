@@ -108,11 +108,7 @@ std::optional<schema::Type> type_of(const ast::Type& type, const SymbolTable& sy
   }
   if (plain && name == schema::slaves_alias) return schema::find_type("slaves");
   if (plain && report_renamed_type(name, type.span, sink)) return std::nullopt;
-  if (const auto later = schema::find_reserved(name)) {
-    sink.report(catalog::not_yet, type.span, *later);
-  } else {
-    sink.report(catalog::unknown_type, type.span, name).with_hint(suggested_type(name, module));
-  }
+  sink.report(catalog::unknown_type, type.span, name).with_hint(suggested_type(name, module));
   return std::nullopt;
 }
 

@@ -104,6 +104,10 @@ constexpr T column(BlockType owner, ByKind<T> values) {
   return owner == BlockType::app ? values.of_app : values.of_service;
 }
 
+constexpr std::string_view without_underscore(std::string_view name) {
+  return name.ends_with('_') ? name.substr(0, name.size() - 1) : name;
+}
+
 struct FieldRow {
   FieldId id;
   BlockType owner;
@@ -115,19 +119,11 @@ constexpr std::array field_rows = {
 #define FIELD(owner, name, type, fallback, rules, doc) \
   FieldRow{FieldId::owner##_##name,                    \
            BlockType::owner,                           \
-           #name,                                      \
+           without_underscore(#name),                  \
            column(BlockType::owner, type),             \
            column(BlockType::owner, fallback),         \
            column(BlockType::owner, rules),            \
            column(BlockType::owner, doc)},
-#include "compiler/schema/blocks.def"
-};
-
-struct LaterRow {
-  std::string_view word, what;
-};
-constexpr std::array later_rows = {
-#define LATER(word, what) LaterRow{#word, what},
 #include "compiler/schema/blocks.def"
 };
 
@@ -295,12 +291,6 @@ std::optional<Type> find_type(std::string_view name) {
     type.shapes = {row.shape};
     return type;
   }
-  return std::nullopt;
-}
-
-std::optional<std::string_view> find_reserved(std::string_view word) {
-  for (const auto& row : later_rows)
-    if (row.word == word) return row.what;
   return std::nullopt;
 }
 

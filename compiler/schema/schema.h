@@ -184,9 +184,6 @@ bool defines_hosts(BlockType kind);
 bool accepts_base(const Type& type);
 /// Looks up a scalar, a record or a kind by its name in type notation.
 std::optional<Type> find_type(std::string_view name);
-/// Returns the description of a keyword that is reserved for a later version, or std::nullopt for other
-/// words.
-std::optional<std::string_view> find_reserved(std::string_view word);
 
 /// Returns the valid names of kinds, fields or types, for use in suggestions.
 std::vector<std::string> kind_names();

@@ -10,6 +10,7 @@
 #include "compiler/domain/marathons.h"
 #include "compiler/domain/ports.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -69,7 +70,10 @@ constexpr std::int64_t max_slots = 4000;
 
 /// Returns the Marathon service that runs `app`, or an absent view. The Marathon backend reports ambiguity.
 model::ServiceView marathon_of(const RouteBuilder& builder, model::AppView app, Span use) {
-  if (app.on()) return model::as<model::ServiceView>(builder.model, app.on());
+  if (app.on()) {
+    const auto id = model::scheduler_on(builder.model, *app, "marathon");
+    return id.valid() ? model::ServiceView(builder.model[id]) : model::ServiceView();
+  }
   const auto all = domain::marathons_of(builder.model);
   if (all.empty())
     builder.sink.report(catalog::no_marathon_for_route, use)

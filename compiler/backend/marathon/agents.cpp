@@ -7,6 +7,7 @@
 #include "compiler/base/text.h"
 #include "compiler/domain/agents.h"
 #include "compiler/domain/marathons.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::marathon {
 namespace {
@@ -33,7 +34,7 @@ void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bo
 
 AgentSummary summarize_agents(const model::Model& model) {
   AgentSummary agents;
-  for (const auto pool : model::all<model::SlavesView>(model)) {
+  for (const auto pool : model::all_on<model::SlavesView>(model, "marathon")) {
     if (has_misspelt_attributes(pool)) agents.attributes_known = false;
     update_maximum(agents.max_cpus, pool.cpus().optional(), !agents.declared);
     update_maximum(agents.max_memory, domain::offered_memory(pool), !agents.declared);

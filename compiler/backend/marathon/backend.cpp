@@ -9,6 +9,7 @@
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/base/parallel.h"
 #include "compiler/domain/marathons.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::marathon {
@@ -16,7 +17,7 @@ namespace {
 
 /// Apps are checked against all agents, so they can be checked only if every pool is valid.
 bool are_agents_valid(const model::Model& model) {
-  const auto pools = model.of_kind(schema::BlockType::slaves);
+  const auto pools = model::of_kind_on(model, schema::BlockType::slaves, "marathon");
   return std::all_of(pools.begin(), pools.end(), [&](model::DeclId id) { return model[id].valid; });
 }
 
@@ -41,7 +42,7 @@ class AppEmitter {
         cross_check_(sink) {}
 
   void run() {
-    const auto& order = input_.graph.launch_order;
+    const auto order = model::only_on(model_, input_.graph.launch_order, "marathon");
     if (order.empty()) return;
     std::vector<std::optional<BuiltApp>> apps(order.size());
     std::vector<DiagnosticSink> sinks(order.size());
@@ -74,7 +75,7 @@ class AppEmitter {
 
   LaunchPlan::App launch_of(model::DeclId id, DiagnosticSink& sink) const {
     const model::AppView app(model_[id]);
-    const auto marathon = marathon_for(model_, marathons_, id, sink);
+    const auto marathon = domain::marathon_of(model_, marathons_, id);
     check_dependencies(model_, marathons_, id, sink);
     LaunchPlan::App launch{app->name,
                            app_id(app),
@@ -114,12 +115,17 @@ class AppEmitter {
 
 }  // namespace
 
+bool claims(const model::Model& model, const model::Declaration& declaration) {
+  return declaration.kind == schema::BlockType::app && model::runs_on(model, declaration, "marathon");
+}
+
 void check(const model::Model& model, DiagnosticSink& sink) {
   if (!are_agents_valid(model)) return;
   const image::Contexts not_built;
   const auto cluster = cluster_context(model, not_built);
   CrossAppCheck cross_check(sink);
-  for (const auto id : model::valid_of_kind(model, schema::BlockType::app)) {
+  for (const auto id :
+       model::only_on(model, model::valid_of_kind(model, schema::BlockType::app), "marathon")) {
     const auto builder = build_app(cluster, id, sink);
     cross_check.add(model[id], service_port_claims(builder));
     cross_check.add_volumes(volume_claims(builder));

@@ -12,6 +12,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 /// Reports what `emit` would report for the valid apps of a model that has errors.
 void check(const model::Model& model, DiagnosticSink& sink);
 
+/// Returns whether `declaration` is an app on Marathon.
+bool claims(const model::Model& model, const model::Declaration& declaration);
+
 /// Appends a resource for each app, for `herdc plan`.
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);
 
@@ -81,7 +84,7 @@ inline constexpr backend::Backend backend = {
     .emit = &emit,
     .check = &check,
     .state = &state,
-    .claims = &backend::claims_all<schema::BlockType::app>,
+    .claims = &claims,
     .resource_kinds = resource_kinds,
     .plan_checks = plan_checks,
     .rules = model_rules,

@@ -79,23 +79,6 @@ Marathon marathon_endpoints(const model::Model& model, DeclId id, DiagnosticSink
   return marathon;
 }
 
-DeclId marathon_for(const model::Model& model, const std::vector<DeclId>& all, DeclId app,
-                    DiagnosticSink& sink) {
-  if (const auto on = model::AppView(model[app]).on()) {
-    const auto id = *on;
-    if (!domain::is_marathon(model[id]))
-      sink.report(catalog::not_a_marathon, on.span(), model[id].name,
-                  "it does not set `provides = \"marathon\"`");
-    return id;
-  }
-  if (all.size() < 2) return all.empty() ? DeclId{} : all.front();
-  std::vector<std::string> names;
-  for (const auto id : all) names.push_back("`" + model[id].name + "`");
-  sink.report(catalog::ambiguous_marathon, model[app].span, enumerate(names))
-      .with_hint(fmt::format("select the one that runs this app: `on = {}`", model[all.front()].path));
-  return {};
-}
-
 void check_dependencies(const model::Model& model, const std::vector<DeclId>& all, DeclId app,
                         DiagnosticSink& sink) {
   for (const auto value : model::AppView(model[app]).after()) {

@@ -38,11 +38,6 @@ artifact::Lines launch_script(const LaunchPlan& launch);
 /// Returns the API URLs of a Marathon service. Reports an error if its API port cannot be identified.
 Marathon marathon_endpoints(const model::Model& model, model::DeclId service, DiagnosticSink& sink);
 
-/// Returns the Marathon service that runs `app`, or an invalid id if there is none. `all` is the result of
-/// `marathons_of`. Reports an ambiguous choice, and an `on` that is not a Marathon.
-model::DeclId marathon_for(const model::Model& model, const std::vector<model::DeclId>& all,
-                           model::DeclId app, DiagnosticSink& sink);
-
 /// Reports dependencies of `app` that run on another Marathon.
 void check_dependencies(const model::Model& model, const std::vector<model::DeclId>& all, model::DeclId app,
                         DiagnosticSink& sink);

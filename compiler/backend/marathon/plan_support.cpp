@@ -14,6 +14,7 @@
 #include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/domain/routes.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::marathon {
 namespace {
@@ -158,8 +159,8 @@ void flatten(const Document& value, const std::string& path, std::vector<Propert
 
 /// Returns the Marathon of an app. A change removes the app from one Marathon and adds it to the other.
 Property marathon_property(const model::Model& model, const std::vector<model::DeclId>& marathons,
-                           model::DeclId app, DiagnosticSink& ignored) {
-  const auto id = marathon_for(model, marathons, app, ignored);
+                           model::DeclId app) {
+  const auto id = domain::marathon_of(model, marathons, app);
   return {"on", id.valid() ? model[id].name : "", Effect::move, model::AppView(model[app]).on().span(), {},
           true};
 }
@@ -267,10 +268,10 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
   const auto marathons = domain::marathons_of(input.model);
   const auto routes = routes_by_app(input.model);
   DiagnosticSink ignored;  // `emit` has already reported these
-  for (const auto id : input.model.of_kind(schema::BlockType::app)) {
+  for (const auto id : model::of_kind_on(input.model, schema::BlockType::app, "marathon")) {
     const auto& app = input.model[id];
     auto& resource = state.emplace_back(backend::Resource{"app", app.name, "", app.span, false, {}});
-    resource.properties.push_back(marathon_property(input.model, marathons, id, ignored));
+    resource.properties.push_back(marathon_property(input.model, marathons, id));
     if (!compared.differs("marathon/" + app.name + ".json")) continue;
     resource.properties.push_back({"targets.marathon", cluster.version_text, Effect::none,
                                    model::ClusterView(input.model[input.model.cluster]).targets().span()});

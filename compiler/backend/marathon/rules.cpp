@@ -15,6 +15,7 @@
 #include "compiler/domain/environment.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/domain/placement.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
 #include "compiler/model/views.h"
 
@@ -226,7 +227,7 @@ ResourceTotal add_product(ResourceTotal sum, std::int64_t count, std::int64_t ea
 
 ResourceTotal offered_by_all(const Model& model, const AgentResource& resource) {
   ResourceTotal sum = 0;
-  for (const auto id : model.of_kind(schema::BlockType::slaves)) {
+  for (const auto id : model::of_kind_on(model, schema::BlockType::slaves, "marathon")) {
     const auto each = resource.offered(SlavesView(model[id]));
     if (!each) return std::nullopt;
     sum = add_product(sum, static_cast<std::int64_t>(model.hosts_of(id).size()), *each);
@@ -251,7 +252,7 @@ std::string sum_text(const std::vector<AppView>& apps, const AgentResource& reso
 
 void check_total(const Model& model, const AgentResource& resource, DiagnosticSink& sink) {
   const auto available = offered_by_all(model, resource);
-  auto apps = model::all<AppView>(model);
+  auto apps = model::all_on<AppView>(model, "marathon");
   ResourceTotal sum = 0;
   for (const auto app : apps) sum = add_product(sum, 1, needed_by(app, resource));
   if (!available || !sum || apps.size() < 2 || *sum <= *available) return;
@@ -269,7 +270,7 @@ void check_total(const Model& model, const AgentResource& resource, DiagnosticSi
 }  // namespace
 
 void check_launch_timeouts(const Model& model, DiagnosticSink& sink) {
-  for (const auto id : model.of_kind(schema::BlockType::slaves)) {
+  for (const auto id : model::of_kind_on(model, schema::BlockType::slaves, "marathon")) {
     const SlavesView pool(model[id]);
     std::string marathon;
     const auto launch = launch_timeout(model, *pool.masters(), marathon);
@@ -292,11 +293,11 @@ void check_launch_timeouts(const Model& model, DiagnosticSink& sink) {
 void check_task_placement(const Model& model, DiagnosticSink& sink) {
   TaskPlacement placement(model, sink);
   if (!placement.has_agents()) return;
-  for (const auto app : model::all<AppView>(model)) placement.check(app);
+  for (const auto app : model::all_on<AppView>(model, "marathon")) placement.check(app);
 }
 
 void check_agent_capacity(const Model& model, DiagnosticSink& sink) {
-  if (model.of_kind(schema::BlockType::slaves).empty()) return;
+  if (model::of_kind_on(model, schema::BlockType::slaves, "marathon").empty()) return;
   check_total(model,
               {"of memory",
                [](SlavesView pool) {

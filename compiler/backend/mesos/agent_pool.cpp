@@ -11,6 +11,7 @@
 #include "compiler/diagnostics/catalog.h"
 #include "compiler/domain/apps.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 
@@ -198,13 +199,13 @@ class PoolBuilder {
 
   /// Apps with an image need the Docker containerizer, which is disabled by default.
   void enable_docker() {
-    for (const auto app : model::all<model::AppView>(model_))
+    for (const auto app : model::all_on<model::AppView>(model_, "marathon"))
       if (domain::runs_in_docker(app))
         return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span()}});
   }
 
   void add_flags_for_apps() {
-    for (const auto app : model::all<model::AppView>(model_))
+    for (const auto app : model::all_on<model::AppView>(model_, "marathon"))
       if (app.containerizer() && app.constraints())  // together they decide which hosts get the flags
         for (auto& host : result_.hosts)
           host.unset.insert(host.unset.end(), {app.containerizer().span(), app.constraints().span()});

@@ -11,6 +11,7 @@
 #include "compiler/domain/apps.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::mesos {
 namespace {
@@ -140,7 +141,7 @@ class AgentSupportCheck {
 std::map<model::HostId, std::vector<FlagFile>> flags_for_apps(const model::Model& model, model::DeclId pool) {
   std::map<model::HostId, std::vector<FlagFile>> flags;
   std::optional<domain::AppAgents> agents;
-  for (const auto app : model::all<AppView>(model)) {
+  for (const auto app : model::all_on<AppView>(model, "marathon")) {
     if (!has_mesos_image(app)) continue;
     if (!agents) agents.emplace(model);
     const std::vector origins{model[pool].span, domain::containerizer_span(app), app.constraints().span()};
@@ -154,9 +155,9 @@ std::map<model::HostId, std::vector<FlagFile>> flags_for_apps(const model::Model
 }
 
 void check_agent_support(const model::Model& model, DiagnosticSink& sink) {
-  if (model.of_kind(schema::BlockType::slaves).empty()) return;
+  if (model::of_kind_on(model, schema::BlockType::slaves, "marathon").empty()) return;
   AgentSupportCheck support(model, sink);
-  for (const auto app : model::all<AppView>(model)) {
+  for (const auto app : model::all_on<AppView>(model, "marathon")) {
     if (domain::runs_in_docker(app)) continue;
     const auto mark = sink.mark();
     support.check(app);

@@ -6,6 +6,7 @@
 
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/diagnostics/catalog_mesos.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::mesos {
@@ -78,7 +79,7 @@ void check_targets(const model::Model& model, DiagnosticSink& sink) {
 /// Reports the first app or job whose image herdc builds, if the agents have no registry to pull it from.
 void check_registry(const model::Model& model, DiagnosticSink& sink) {
   const model::ClusterView cluster(model[model.cluster]);
-  if (cluster.registry() || model.of_kind(schema::BlockType::slaves).empty()) return;
+  if (cluster.registry() || model::of_kind_on(model, schema::BlockType::slaves, "marathon").empty()) return;
   const auto report = [&](auto task) {
     if (!task.image() || model[*task.image()].kind != schema::BlockType::image) return false;
     sink.report(catalog::agents_need_registry, cluster->span, task->path)
@@ -86,25 +87,30 @@ void check_registry(const model::Model& model, DiagnosticSink& sink) {
         .with_hint("set `registry`; without it, Docker looks for the image on Docker Hub");
     return true;
   };
-  if (std::ranges::any_of(model::all<model::AppView>(model), report)) return;
-  for (const auto id : model.of_kind(schema::BlockType::job))
+  if (std::ranges::any_of(model::all_on<model::AppView>(model, "marathon"), report)) return;
+  for (const auto id : model::of_kind_on(model, schema::BlockType::job, "chronos"))
     if (report(model::JobView(model[id]))) return;
 }
 
 }  // namespace
 
+bool claims(const model::Model& model, const model::Declaration& declaration) {
+  return declaration.kind == schema::BlockType::slaves && model::runs_on(model, declaration, "marathon");
+}
+
 void check(const model::Model& model, DiagnosticSink& sink) {
   check_targets(model, sink);
-  for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves))
+  for (const auto id :
+       model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "marathon"))
     if (has_valid_masters(model, id)) build_pool(model, id, sink);
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   check_targets(input.model, sink);
-  for (const auto id : input.model.of_kind(schema::BlockType::slaves))
+  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon"))
     PoolEmitter(build_pool(input.model, id, sink), input.model[id].path, input.sources, tree).run();
   if (sink.has_errors()) return;
-  for (const auto id : input.model.of_kind(schema::BlockType::slaves))
+  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon"))
     check_installation(input.model, id, sink);
   check_registry(input.model, sink);
 }

@@ -12,6 +12,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 /// Reports what `emit` would report for the valid pools of a model that has errors.
 void check(const model::Model& model, DiagnosticSink& sink);
 
+/// Returns whether `declaration` is a pool of Mesos agents.
+bool claims(const model::Model& model, const model::Declaration& declaration);
+
 /// Appends a resource for each agent, for `herdc plan`.
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);
 
@@ -51,7 +54,7 @@ inline constexpr backend::Backend backend = {
     .emit = &emit,
     .check = &check,
     .state = &state,
-    .claims = &backend::claims_all<schema::BlockType::slaves>,
+    .claims = &claims,
     .resource_kinds = resource_kinds,
     .rules = model_rules,
 };

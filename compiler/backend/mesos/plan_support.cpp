@@ -7,6 +7,7 @@
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/base/text.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::mesos {
@@ -131,7 +132,7 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
 
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   DiagnosticSink ignored;  // `emit` has already reported these
-  for (const auto id : input.model.of_kind(schema::BlockType::slaves)) {
+  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon")) {
     const auto agents = build_pool(input.model, id, ignored);
     const auto directory = "slaves/" + agents.pool + "/";
     const bool changed = compared.differs_below(directory);

@@ -6,6 +6,7 @@
 #include "compiler/domain/agents.h"
 #include "compiler/domain/apps.h"
 #include "compiler/domain/environment.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::mesos {
@@ -20,10 +21,10 @@ bool has_docker(model::AnyView value) {
 }  // namespace
 
 void check_containerizers(const model::Model& model, DiagnosticSink& sink) {
-  const auto apps = model::all<model::AppView>(model);
+  const auto apps = model::all_on<model::AppView>(model, "marathon");
   const auto app = std::ranges::find_if(apps, domain::runs_in_docker);
   const model::Value* first = nullptr;
-  for (const auto id : model.of_kind(schema::BlockType::slaves))
+  for (const auto id : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
     for (const auto host : model.hosts_of(id)) {
       const auto* flag = domain::agent_flag(model[id], "containerizers", host);
       if (flag == nullptr || has_docker(model::AnyView(flag))) return;  // the default includes Docker

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/diagnostics/sink.h"
+#include "compiler/model/views.h"
+
+/// The interface of backends that run apps or jobs on a scheduler.
+///
+/// An engine is a `Backend` whose `engine` is set. Its name is that of `model::engine_of`, of its folder in
+/// the generated directory, and of its raw block. `Backend::emit` generates the definitions and
+/// NAME/launch.sh, `Backend::rules` check the capacity, and `Backend::state` describes the result for `plan`.
+namespace herdc::backend {
+
+/// How closely an engine implements a field.
+enum class Fidelity { exact, approximate, unsupported };
+
+/// One entry of the support matrix.
+struct FieldSupport {
+  schema::FieldId field;  ///< of `app` or `job`, or of a record or a volume in them
+  Fidelity fidelity = Fidelity::exact;
+  /// The documentation of an approximation, or the hint for an unsupported field. Starts in lowercase.
+  std::string_view note = {};
+};
+
+/// A host and port that a proxy connects to.
+struct Endpoint {
+  std::string address;
+  std::int64_t port;
+  std::vector<Span> origins;
+};
+
+/// How proxies and DNS find the tasks behind one port of an app.
+struct Discovery {
+  /// Whether `endpoints` forward connections to the tasks. Otherwise they are the scheduler's API, which a
+  /// proxy polls for the addresses of the tasks.
+  bool is_static = false;
+  std::vector<Endpoint> endpoints;
+  std::string service = {};  ///< the name under which the API lists the tasks
+  std::string port = {};     ///< the name of the port in that list, if the API needs it
+  std::vector<Span> origins = {};
+};
+
+struct Engine {
+  std::string_view title;  ///< "Nomad"
+  /// The fields that the engine translates. A field of `app` or `job` that is not listed is unsupported,
+  /// unless the schema marks it as `compiled`. A field of a record or a volume that is not listed is exact.
+  std::span<const FieldSupport> support;
+  /// Describes how to reach `port` of an app on `scheduler`. The model may have errors.
+  Discovery (*discover)(const model::Model& model, model::DeclId scheduler, model::PortView port) = nullptr;
+};
+
+}  // namespace herdc::backend

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "compiler/backend/engine.h"
+#include "compiler/backend/registry.h"
+
+namespace herdc::nomad {
+
+/// Generates the files in nomad/.
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+
+/// Returns whether `declaration` belongs to Nomad.
+bool claims(const model::Model& model, const model::Declaration& declaration);
+
+extern const backend::Engine engine;
+
+inline constexpr backend::Backend backend = {
+    .name = "nomad",
+    .summary = "Nomad jobs, a script that launches them, and the configuration of Nomad clients",
+    .honours = {},
+    .emit = &emit,
+    .claims = &claims,
+    .engine = &engine,
+};
+
+}  // namespace herdc::nomad

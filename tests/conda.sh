@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Prints the directory of a program that Debian does not package. A program that is not in PATH is installed from
+# conda-forge into build/conda, or into $HERDC_CONDA.
+#
+#   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint
+#
+# Exit status: 0 on success, 77 if neither the program nor micromamba is installed, and 2 for other errors.
+set -euo pipefail
+
+program=${1:?usage: tests/conda.sh PROGRAM}
+case $program in
+  nomad) name=nomad packages=(nomad=1.11.3) ;;
+  kubectl | kube-apiserver | kubelet)
+    name=kubernetes packages=(kubernetes-{client,server,node}=1.34.3)
+    ;;
+  etcd | actionlint) name=$program packages=("$program") ;;
+  *) printf 'tests/conda.sh: unknown program %s\n' "$program" >&2 && exit 2 ;;
+esac
+
+if found=$(command -v "$program"); then
+  dirname "$found"
+  exit
+fi
+
+cache=${HERDC_CONDA:-$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/build/conda}
+mkdir -p "$cache"
+exec 9>"$cache/lock"
+flock 9 # tests run in parallel
+if [[ ! -e $cache/$name.installed ]]; then
+  command -v micromamba >/dev/null || { printf 'SKIP: neither %s nor micromamba is installed\n' "$program" >&2 && exit 77; }
+  rm -rf "${cache:?}/$name"
+  micromamba create --quiet --yes --prefix "$cache/$name" --channel conda-forge "${packages[@]}" >&2 || exit 2
+  touch "$cache/$name.installed"
+fi
+printf '%s\n' "$cache/$name/bin"
