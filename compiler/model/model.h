@@ -186,6 +186,8 @@ struct Model {
   std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.
   std::map<std::string, Build> builds;               ///< By image name.
   std::map<std::string, std::int64_t> rebuilds;      ///< The number of requested rebuilds, by image name.
+  /// The Kubernetes node ports through which proxies reach apps, by app and port name.
+  std::map<std::pair<DeclId, std::string>, std::int64_t> node_ports;
   std::map<DeclId, DeclId>
       runners;  ///< Maps a generated service to the `proxy`, `dns`, `dhcp` or `pxe` that it runs.
   std::map<DeclId, Configuration> configurations;  ///< By service.
