@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -34,6 +35,14 @@ struct Endpoint {
   std::vector<Span> origins;
 };
 
+/// The secrets with which a proxy connects to the API of a scheduler.
+struct ApiTls {
+  std::string server_name;        ///< the name in the certificates of the servers
+  model::SecretView ca;           ///< verifies the servers
+  model::SecretView certificate;  ///< the proxy's certificate and key; absent if the API needs none
+  std::vector<Span> origins;
+};
+
 /// How proxies and DNS find the tasks behind one port of an app.
 struct Discovery {
   /// Whether `endpoints` forward connections to the tasks. Otherwise they are the scheduler's API, which a
@@ -43,6 +52,8 @@ struct Discovery {
   std::string service = {};  ///< the name under which the API lists the tasks
   std::string port = {};     ///< the name of the port in that list, if the API needs it
   std::vector<Span> origins = {};
+  std::optional<ApiTls> tls = {};  ///< absent if the API uses plain HTTP
+  bool lists_unhealthy = false;    ///< whether the API ignores health, so that a proxy must check each task
 };
 
 struct Engine {
