@@ -19,13 +19,24 @@ std::vector<NomadAddress> addresses_of(const model::Model& model, model::Service
   return addresses;
 }
 
-NomadSecret secret_output(const model::Model& model, const model::Declaration& service,
-                          const std::string& name) {
-  const auto found = service.outputs.find(name);
-  if (found == service.outputs.end()) return {};
-  const auto secret = model::as<model::SecretView>(model, model::AnyView(found->second).as<model::DeclId>());
+/// Searches outwards from `near`, because the secrets that a component declares are next to its instance.
+model::SecretView find_secret(const model::Model& model, const std::string& name, model::DeclId near) {
+  const auto count = static_cast<std::uint32_t>(model.declarations.size());
+  for (std::uint32_t distance = 1; distance < count; ++distance)
+    for (const auto index : {near.index + distance, near.index - distance})
+      if (const model::DeclId id{index};
+          index < count && model[id].kind == schema::BlockType::secret && model[id].name == name)
+        return model::SecretView(model[id]);
+  return {};
+}
+
+NomadSecret secret_output(const model::Model& model, model::DeclId id, const std::string& output) {
+  const auto found = model[id].outputs.find(output);
+  if (found == model[id].outputs.end()) return {};
+  const auto name = model::AnyView(found->second).as_string();
+  const auto secret = name ? find_secret(model, *name, id) : model::SecretView();
   if (!secret) return {};
-  return {secret, {found->second.span, service.span, secret->span, secret.file().span()}};
+  return {secret, {found->second.span, model[id].span, secret->span, secret.file().span()}};
 }
 
 }  // namespace
@@ -38,11 +49,11 @@ NomadServers nomad_servers(const model::Model& model, model::DeclId id) {
   const auto service = model::as<model::ServiceView>(model[id]);
   return {.http = addresses_of(model, service, "http"),
           .rpc = addresses_of(model, service, "rpc"),
-          .ca = secret_output(model, model[id], "ca"),
-          .server_certificate = secret_output(model, model[id], "server_certificate"),
-          .client_certificate = secret_output(model, model[id], "client_certificate"),
-          .reader_certificate = secret_output(model, model[id], "reader_certificate"),
-          .token = secret_output(model, model[id], "token")};
+          .ca = secret_output(model, id, "ca"),
+          .server_certificate = secret_output(model, id, "server_certificate"),
+          .client_certificate = secret_output(model, id, "client_certificate"),
+          .reader_certificate = secret_output(model, id, "reader_certificate"),
+          .token = secret_output(model, id, "token")};
 }
 
 }  // namespace herdc::domain

@@ -20,7 +20,7 @@ struct NomadAddress {
   std::vector<Span> origins;
 };
 
-/// An output of the service that refers to a secret. It is absent if there is no such output.
+/// The secret whose name is an output of the service. It is absent if there is no such output or secret.
 struct NomadSecret {
   model::SecretView secret;
   std::vector<Span> origins;

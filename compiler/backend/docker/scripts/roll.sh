@@ -81,8 +81,8 @@ update_container_hosts() {
     log_error "cannot add the new members to /etc/hosts in container $service: the file is read-only"
 }
 
-# run_gate OPERATION [ARG...]: runs the gate in a temporary container with the service's network and host entries. This
-# works even if the service's own container is broken or predates the gate command.
+# run_gate OPERATION SERVICE [ARG...]: runs the gate in a temporary container with the service's network, host entries
+# and installed secrets. This works even if the service's own container is broken or predates the gate command.
 run_gate() {
   local flag
   local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
@@ -93,6 +93,7 @@ run_gate() {
       data:--mount=*) words+=("$flag,readonly") ;;
     esac
   done
+  [[ ! -d $state_root/secrets/$2 ]] || words+=("--mount=type=bind,source=$state_root/secrets/$2,target=/run/secrets,readonly")
   [[ -z $cluster_network ]] || words+=("--network=$cluster_network")
   get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # the image may belong to a service that does not run on this host
   docker "${words[@]}" --entrypoint="${gate[0]}" "$found_id" "${gate[@]:1}" "$@" "$(members)" 2>&1 </dev/null | cat -v
