@@ -26,7 +26,7 @@ struct Lock {
   std::map<std::string, std::map<std::string, model::Build>> builds = {};
   /// The number of rebuilds requested with `--refresh`, by image name.
   std::map<std::string, std::int64_t> rebuilds = {};
-  /// Kubernetes node ports by output tree and "KUBERNETES/APP/PORT".
+  /// Kubernetes node ports by output tree and "APP/PORT". Unused entries are kept.
   std::map<std::string, std::map<std::string, std::int64_t>> node_ports = {};
   bool usable = true;       ///< false after a parse error, so that missing entries are not reported
   bool conflicted = false;  ///< The file has conflict markers; the members combine both sides.

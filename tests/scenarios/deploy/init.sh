@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Usage: init.sh CGROUP
-# Replaces process 1 of a virtual host (integration/machine.sh) with systemd, in a new cgroup with the name CGROUP.
+# Usage: init.sh CGROUP [COMMAND…]
+# Replaces process 1 of a virtual host (integration/machine.sh) with COMMAND, which defaults to systemd, in a new cgroup
+# with the name CGROUP.
 #
 # systemd configures the kernel, the devices and the cgroups that it finds. This script first hides those of the real
 # host or makes them read-only, and drops the capabilities to set the clock and to load modules.
@@ -60,12 +61,14 @@ protect_dev() {
   ln -s pts/ptmx /dev/ptmx
 }
 
-if (($#)); then
+if [[ $1 != --entered ]]; then
   enter_cgroups "$1"
-  exec unshare --cgroup "$0"
+  exec unshare --cgroup "$0" --entered "${@:2}"
 fi
+shift
 protect_sys
 protect_proc
 protect_dev
 mount --make-rshared /
-exec env -i container=other setpriv --bounding-set -sys_module,-sys_time,-sys_rawio,-syslog,-wake_alarm /lib/systemd/systemd
+exec env -i container=other setpriv --bounding-set -sys_module,-sys_time,-sys_rawio,-syslog,-wake_alarm \
+  "${@:-/lib/systemd/systemd}"
