@@ -9,6 +9,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/cli/lock_steps.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/image/source_context.h"
 #include "compiler/output/write.h"
 #include "compiler/platform/process.h"
@@ -20,37 +21,31 @@ namespace {
 /// `lib/ansible/cli/__init__.py`.
 constexpr int ansible_interrupted = 99;
 
-/// A generated directory that is deleted with this object.
-class TemporaryTree {
- public:
-  TemporaryTree() = default;
-  TemporaryTree(const TemporaryTree&) = delete;
-  ~TemporaryTree() {
-    std::error_code ignored;
-    if (!directory_.empty()) std::filesystem::remove_all(directory_, ignored);
-  }
-
-  /// Writes the files of `cluster`, and returns the directory that contains its tree.
-  Result<std::string> write(const Project& project, const pipeline::Cluster& cluster) {
-    auto name = (std::filesystem::temp_directory_path() / "herdc-XXXXXX").string();
-    if (::mkdtemp(name.data()) == nullptr) return platform::system_failure("create", name);
-    directory_ = name;
-    DiagnosticSink no_conflicts;  // the directory is empty
-    const auto written =
-        output::write_tree(cluster.tree, facts_of(project, cluster), directory_, no_conflicts);
-    if (!written) return written.failure();
-    return directory_;
-  }
-
- private:
-  std::string directory_;
-};
-
 std::string absolute_path(const std::string& path) {
   return std::filesystem::canonical(path).string();
 }
 
 }  // namespace
+
+GeneratedTree::~GeneratedTree() {
+  std::error_code ignored;
+  if (!temporary_.empty()) std::filesystem::remove_all(temporary_, ignored);
+}
+
+Result<std::string> GeneratedTree::open(const Project& project, const pipeline::Cluster& cluster,
+                                        const Options& options) {
+  const auto tree_in = [&](const std::string& trees) {
+    return absolute_path(trees) + "/" + cluster.tree.name;
+  };
+  if (is_generated(project, cluster, options)) return tree_in(output_directory(project, options));
+  auto name = (std::filesystem::temp_directory_path() / "herdc-XXXXXX").string();
+  if (::mkdtemp(name.data()) == nullptr) return platform::system_failure("create", name);
+  temporary_ = name;
+  DiagnosticSink no_conflicts;  // the directory is empty
+  const auto written = output::write_tree(cluster.tree, facts_of(project, cluster), temporary_, no_conflicts);
+  if (!written) return written.failure();
+  return tree_in(temporary_);
+}
 
 Status require_program(const std::string& program, const std::string& package,
                        const Environment& environment) {
@@ -115,10 +110,16 @@ Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
 Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options) {
   if (options.remote.hosts.empty()) return std::vector<std::string>{};
   const auto all = all_hosts(model);
+  const auto launchers = domain::launchers_of(model);
   std::vector<std::string> patterns;
   for (const auto& name : options.remote.hosts) {
     if (name.find_first_of("*?[!&:~@") != std::string::npos) {
       patterns.push_back(name);
+      continue;
+    }
+    if (const auto launcher = std::ranges::find(launchers, name, &domain::Launcher::name);
+        launcher != launchers.end() && launcher->is_local) {
+      patterns.push_back(launcher->hosts.front());
       continue;
     }
     const auto hosts = select_hosts(model, all, name);
@@ -157,14 +158,12 @@ json::Value untemplated(std::string text) {
 
 int run_playbook(Playbook playbook, const Project& project, const pipeline::Cluster& cluster,
                  const Options& options, Environment& environment) {
-  if (cluster.model.hosts.size() == 0)
+  if (!domain::is_deployable(cluster.model))
     return report_fatal("the cluster has no hosts; declare them in a `machines` block", environment);
-  TemporaryTree temporary;
-  const auto trees = is_generated(project, cluster, options)
-                         ? Result<std::string>(output_directory(project, options))
-                         : temporary.write(project, cluster);
-  if (!trees) return report_fatal(trees.failure().message, environment);
-  const auto directory = fmt::format("{}/{}/ansible", absolute_path(*trees), cluster.tree.name);
+  GeneratedTree generated;
+  const auto tree = generated.open(project, cluster, options);
+  if (!tree) return report_fatal(tree.failure().message, environment);
+  const auto directory = *tree + "/ansible";
   playbook.variables["herd_project"] = untemplated(absolute_path(project.root));
 
   // The user's own ANSIBLE_INVENTORY would take precedence over ansible.cfg.

@@ -31,7 +31,8 @@ Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
                                                 const std::string& name);
 
 /// Translates `--limit` to Ansible's option of that name, or to no arguments. Fails for an unknown name.
-/// Leaves Ansible's patterns, such as `web*` and `!web1`, unchanged.
+/// Accepts the name of a `kubernetes` block, and leaves Ansible's patterns, such as `web*` and `!web1`,
+/// unchanged.
 Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options);
 
 /// Returns the images that herd.lock has no up-to-date build of, in build order, except those that
@@ -40,6 +41,21 @@ Result<std::vector<std::string>> outdated_images(const Project& project, pipelin
 
 /// Returns whether the generated directory of `cluster` has the files that `herdc build` would write.
 bool is_generated(const Project& project, const pipeline::Cluster& cluster, const Options& options);
+
+/// An up-to-date generated directory, for commands that run its scripts but must not change the project.
+class GeneratedTree {
+ public:
+  GeneratedTree() = default;
+  GeneratedTree(const GeneratedTree&) = delete;
+  ~GeneratedTree();
+
+  /// Returns the absolute path of the project's directory for `cluster` if that is up to date, and otherwise
+  /// of a temporary copy that is deleted with this object.
+  Result<std::string> open(const Project& project, const pipeline::Cluster& cluster, const Options& options);
+
+ private:
+  std::string temporary_;
+};
 
 /// Wraps `text` for an extra variable, so that Ansible does not evaluate it as a template.
 json::Value untemplated(std::string text);

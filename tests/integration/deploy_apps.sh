@@ -55,7 +55,7 @@ has_flag() { grep -qzxF -e "$2" "$WORK/$1/agent"; } # HOST FLAG
 
 log "the first deployment provisions the agents and launches the apps"
 herdc 1 status
-shows '^cow1 +/one +unknown +- +not launched'
+shows '^cow1 +one +unknown +- +not launched'
 keys=$'y\r' herdc 0 deploy
 for host in cow{1..3}; do has_flag "$host" --gc_disk_headroom=0.1 || fail "$host was not provisioned: $(<"$WORK/out")"; done
 marathon_runs 'sleep 1001, sleep 2001'
@@ -81,7 +81,7 @@ shows '^cow1 +/one +2 of 2 running +- +out of date'
 log "an undeclared app is removed only with --prune"
 sed -i '/^app two/d' cluster.herd
 herdc 0 deploy --yes
-shows 'two is no longer declared'
+shows 'two on marathon is no longer declared'
 marathon_runs 'sleep 1002, sleep 2002'
 herdc 0 deploy --yes --prune
 marathon_runs 'sleep 1002'
@@ -91,7 +91,7 @@ jq -n '{apps: {"/db": {id: "/db", cmd: "exec db", labels: {"org.herdc.cluster": 
   container: {type: "MESOS", volumes: [{containerPath: "data", mode: "RW", persistent: {size: 100}}]}}}}' |
   ssh cow1 'curl -fsS -o /dev/null -d @- 127.0.0.1:8080/_control'
 herdc 0 deploy --yes --prune
-shows 'app /db is no longer declared, but has persistent volumes'
+shows '/db on marathon is no longer declared, but has persistent volumes'
 marathon_runs 'exec db, sleep 1002'
 variables=${variables/\"--marathon/\"--destroy=/db\", \"--marathon} herdc 0 deploy --yes --prune
 marathon_runs 'sleep 1002'
@@ -162,7 +162,7 @@ chronos_saw 'POST report, POST mail'
 herdc 0 deploy --yes
 shows '^No changes'
 herdc 0 status
-shows '^cow1 +report +scheduled +- +- +[0-9-]+T03:00:00 UTC +none'
+shows '^cow1 +report +scheduled +- +chronos +- +[0-9-]+T03:00:00 UTC +none'
 sed -i '/^job mail/d; s/0 3 \*/0 4 */' cluster.herd
 herdc 0 deploy --yes --only report
 chronos_saw 'POST report'

@@ -3,7 +3,7 @@
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/domain/agent_secrets.h"
 #include "compiler/domain/ensemble.h"
-#include "compiler/domain/marathons.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/domain/routes.h"
 #include "compiler/domain/servers.h"
 #include "compiler/model/jobs.h"
@@ -52,6 +52,7 @@ class ClusterData {
     for (const auto id : model_.of_kind(BlockType::proxy)) add_routes(model::ProxyView(model_[id]));
     for (const auto id : graph_.start_order) append(root_, "services", describe_service(id));
     for (const auto& delivery : domain::secret_deliveries(model_)) add_delivery(delivery);
+    for (const auto& launcher : domain::launchers_of(model_)) add_launcher(launcher);
     return std::move(root_);
   }
 
@@ -68,17 +69,12 @@ class ClusterData {
     for (const auto host : service.on())
       append(result, "hosts", Document::string(model_.hosts[*host].name, model_.hosts[*host].span));
     result.as_object()->at("hosts").extra_origins = {service.on().span()};
-    for (const auto secret : service.secrets()) add_secret(*secret, secret.span(), result);
-    for (const auto& [name, value] : service.env())
-      for (const auto variant : value.variants())
-        if (const auto secret = variant.as<DeclId>()) add_secret(*secret, secret.span(), result);
+    add_secrets(service, result);
     if (const auto update = service.rolling_update())
       result.put("gated", Document::boolean(true, update.span()));
     if (domain::ensemble_of(model_, service))
       result.put("ensemble", Document::boolean(true, (service.ensemble() ? service.ensemble().span()
                                                                          : service.image().span())));
-    if (domain::is_marathon(service))
-      result.put("marathon", Document::boolean(true, service.provides().span()));
     if (const auto job = model::job_of(model_, service)) describe_job(id, job, result);
     describe_data(service, result);
     return result;
@@ -123,6 +119,39 @@ class ClusterData {
       append(entry, "hosts", Document::string(model_.hosts[host].name, model_.hosts[host].span));
     for (const auto& use : delivery.uses) add_secret(model_.id_of(*use.secret), use.span, entry);
     append(root_, "agent_secrets", std::move(entry));
+  }
+
+  void add_launcher(const domain::Launcher& launcher) {
+    const auto span = launcher.scheduler.valid() ? model_[launcher.scheduler].span : span_;
+    auto entry = Document::object(span);
+    entry.extra_origins = launcher.origins;
+    entry.put("name", Document::string(launcher.name, span));
+    entry.put("engine", Document::string(std::string(launcher.engine), span));
+    entry.put("hosts", Document::array(span)).on_one_line = true;
+    for (const auto& host : launcher.hosts) append(entry, "hosts", Document::string(host, span));
+    if (launcher.is_local) entry.put("local", Document::boolean(true, span));
+    for (const auto& word : launcher.arguments) append(entry, "arguments", Document::string(word, span));
+    const auto add = [&](const std::string& list, auto workload) {
+      auto& own = entry.object_at(list, workload->span).object_at(workload->name, workload->span);
+      own.on_one_line = true;
+      own.extra_origins = {workload.name().span(), workload.on().span()};
+      if (!domain::uses_mesos(launcher.engine)) add_secrets(workload, own);
+    };
+    for (const auto id : launcher.workloads)
+      if (model_[id].kind == BlockType::app)
+        add("apps", model::AppView(model_[id]));
+      else
+        add("jobs", model::JobView(model_[id]));
+    append(root_, "launchers", std::move(entry));
+  }
+
+  /// Lists the secrets of a service, an app or a job in `entry`.
+  template <class View>
+  void add_secrets(View user, Document& entry) {
+    for (const auto secret : user.secrets()) add_secret(*secret, secret.span(), entry);
+    for (const auto& [name, value] : user.env())
+      for (const auto variant : value.variants())
+        if (const auto secret = variant.template as<DeclId>()) add_secret(*secret, secret.span(), entry);
   }
 
   void add_secret(DeclId id, Span use, Document& service) {

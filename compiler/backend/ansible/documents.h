@@ -5,7 +5,8 @@
 
 namespace herdc::ansible {
 
-/// Builds the YAML inventory, which has a group for each `machines` block and agent pool.
+/// Builds the YAML inventory, which has a group for each `machines` block and agent pool, and a host
+/// for each scheduler whose launcher runs on the deploying machine.
 ///
 /// Ansible evaluates inventory values as templates, so this holds only names and SSH settings, whose types
 /// exclude template syntax.

@@ -3,6 +3,7 @@
 
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/base/text.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/domain/ssh.h"
 #include "compiler/model/views.h"
 
@@ -10,6 +11,9 @@ namespace herdc::ansible {
 namespace {
 
 using artifact::Document;
+
+/// The group of the schedulers whose launchers run on the deploying machine.
+constexpr const char* schedulers_group = "herd_schedulers";
 
 /// Converts a declaration's name to a group name, which must be an identifier and not be in `taken`. Names
 /// contain no underscores, so different names stay different.
@@ -50,7 +54,7 @@ Document inventory_group(const model::Model& model, model::DeclId id) {
 }  // namespace
 
 Document inventory(const model::Model& model) {
-  std::set<std::string_view> taken = {"all", "ungrouped", "localhost"};
+  std::set<std::string_view> taken = {"all", "ungrouped", "localhost", schedulers_group};
   for (const auto& host : model.hosts) taken.insert(host.name);
 
   const auto span = model[model.cluster].span;
@@ -67,6 +71,18 @@ Document inventory(const model::Model& model) {
       lock_host.extra_origins = {model[id].span};
       for (const auto host : hosts) lock_host.extra_origins.push_back(model.hosts[host].span);
     }
+  // These hosts are never connected to. A local connection would let other playbooks change this machine.
+  for (const auto& launcher : domain::launchers_of(model)) {
+    if (!launcher.is_local) continue;
+    const auto& name = launcher.hosts.front();
+    const auto own = model[launcher.scheduler].span;
+    all.object_at("children", span)
+        .object_at(schedulers_group, own)
+        .object_at("hosts", own)
+        .object_at(name, own);
+    if (all.find("vars") == nullptr)
+      all.object_at("vars", span).put("herd_lock_host", Document::string(name, own));
+  }
   return root;
 }
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/domain/marathons.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
@@ -26,15 +26,21 @@ image::MissingPins skipped_declarations(const backend::Input& input) {
   for (const auto id : input.graph.start_order) inherit_from_needs(id);
   const auto pools = model.of_kind(BlockType::slaves);
   for (const auto id : pools) inherit(id, *model::SlavesView(model[id]).masters());
-  const bool has_agents = std::ranges::any_of(pools, [&](auto id) { return !pins.contains(id); });
-  const auto marathons = domain::marathons_of(model);
-  for (const auto id : input.graph.launch_order) {
-    inherit_from_needs(id);
-    inherit(id, domain::marathon_of(model, marathons, id));
-    if (!has_agents)
-      for (const auto pool : pools) inherit(id, pool);
+  // An app or a job needs its scheduler, and one of the pools if the scheduler has any.
+  for (const auto& launcher : domain::launchers_of(model)) {
+    auto own_pools = pools;
+    std::erase_if(own_pools, [&](auto pool) {
+      return launcher.engine == "marathon" ? !model::runs_on(model, model[pool], launcher.engine)
+                                           : *model::SlavesView(model[pool]).masters() != launcher.scheduler;
+    });
+    if (!std::ranges::all_of(own_pools, [&](auto pool) { return pins.contains(pool); })) own_pools.clear();
+    for (const auto id : launcher.workloads) {
+      needs.emplace(id, launcher.scheduler);
+      for (const auto pool : own_pools) needs.emplace(id, pool);
+    }
   }
-  for (const auto id : model.of_kind(BlockType::job)) inherit(id, model::scheduler_of(model[id]));
+  for (const auto id : input.graph.launch_order) inherit_from_needs(id);
+  for (const auto id : model.of_kind(BlockType::job)) inherit_from_needs(id);
   std::erase_if(pins, [&](const auto& entry) {
     return model[entry.first].kind == BlockType::image || model[entry.first].kind == BlockType::base;
   });

@@ -10,6 +10,7 @@
 #include "compiler/backend/chronos/definition.h"
 #include "compiler/base/assert.h"
 #include "compiler/base/text.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/image/quoting.h"
 #include "compiler/model/apps.h"
@@ -169,7 +170,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   for (const auto id : order)
     tree.add(print_json(build_job(model, input.images, id, parents[id], sink))
                  .finish(path_of(model[id]), "job " + model[id].path, false));
-  if (!order.empty()) tree.add(launch_script(input, order));
+  if (!order.empty() || domain::is_move_possible(model, "chronos")) tree.add(launch_script(input, order));
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {

@@ -8,6 +8,7 @@
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/base/parallel.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
@@ -43,7 +44,7 @@ class AppEmitter {
 
   void run() {
     const auto order = model::only_on(model_, input_.graph.launch_order, "marathon");
-    if (order.empty()) return;
+    if (order.empty() && !domain::is_move_possible(model_, "marathon")) return;
     std::vector<std::optional<BuiltApp>> apps(order.size());
     std::vector<DiagnosticSink> sinks(order.size());
     parallel_for(order.size(), [&](std::size_t i) {

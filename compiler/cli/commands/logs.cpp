@@ -7,7 +7,9 @@
 #include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/domain/ssh.h"
+#include "compiler/image/quoting.h"
 #include "compiler/model/views.h"
 #include "compiler/platform/process.h"
 
@@ -17,37 +19,16 @@ namespace {
 /// The exit status of ssh for its own errors. Source: OpenSSH 9.2, ssh(1).
 constexpr int ssh_failed = 255;
 
-/// Returns the hosts whose logs to show. A proxy runs as a service of the same name.
-Result<std::vector<model::HostId>> hosts_with_logs(const model::Model& model, const RemoteOptions& options) {
-  const auto& name = options.service;
-  std::vector<std::string> services;
-  for (const auto id : model.of_kind(schema::BlockType::service)) {
-    services.push_back(model[id].name);
-    if (services.back() != name) continue;
-    if (model::ServiceView(model[id]).log().driver() == "none")
-      return Failure{fmt::format("`{}` has no logs, because its logging driver is `none`", name)};
-    if (options.host.empty()) return model.hosts_of(id);
-    const auto hosts = select_hosts(model, model.hosts_of(id), options.host);
-    if (hosts) return hosts;
-    return Failure{fmt::format("`{}` does not run on `{}`; {}", name, options.host, hosts.failure().message)};
-  }
-  for (const auto id : model.of_kind(schema::BlockType::app))
-    if (model[id].name == name || model[id].path == name)
-      return Failure{fmt::format(
-          "`{}` is a Marathon app; its logs are the files `stdout` and `stderr` in the Mesos sandbox of each "
-          "task, which the web interfaces of Marathon and Mesos link to",
-          name)};
-  for (const auto id : model.of_kind(schema::BlockType::job))
-    if (model[id].name == name)
-      return Failure{
-          fmt::format("`{}` runs on Chronos; its logs are the files `stdout` and `stderr` in the Mesos "
-                      "sandbox of each run",
-                      name)};
-  return Failure{
-      fmt::format("unknown service `{}`; {}", name, suggest(name, services, "the services are").text)};
-}
+/// A command that prints logs.
+struct LogSource {
+  std::string name;  ///< of the host or the scheduler
+  std::vector<std::string> command;
+};
 
-std::vector<std::string> ssh_command(const domain::SshTarget& target, const RemoteOptions& options) {
+/// Returns the command that runs `program`, a shell command, on a host. It runs as root unless the test
+/// `is_permitted` succeeds.
+std::vector<std::string> ssh_command(const domain::SshTarget& target, std::string_view is_permitted,
+                                     const std::string& program, const RemoteOptions& options) {
   // ssh uses the first value of each setting, so the user's options come first.
   std::vector<std::string> words = {"ssh"};
   words.insert(words.end(), options.forwarded.begin(), options.forwarded.end());
@@ -58,15 +39,97 @@ std::vector<std::string> ssh_command(const domain::SshTarget& target, const Remo
   if (!target.user.empty()) words.insert(words.end(), {"-l", target.user});
   if (target.port) words.insert(words.end(), {"-p", std::to_string(*target.port)});
   if (!target.jump_host.empty()) words.insert(words.end(), {"-o", "ProxyJump=" + target.jump_host});
-  // The user may come from the SSH configuration, so only the host knows whether it is root. The name of a
-  // service is a DNS label and needs no quoting.
-  const auto script = fmt::format(
-      R"sh(sh -c '[ "$(id -u)" = 0 ] || id -Gn | grep -qw docker || set -- sudo -n; exec "$@" docker logs{}{} {} 2>&1')sh",
-      options.follow ? " --follow" : "", options.tail ? fmt::format(" --tail={}", *options.tail) : "",
-      options.service);
+  // The user may come from the SSH configuration, so only the host knows whether it is root.
+  const auto script = "sh -c " + image::posix_word(fmt::format(R"({} || set -- sudo -n; exec "$@" {} 2>&1)",
+                                                               is_permitted, program));
   if (target.is_local) return {"sh", "-c", "exec " + script};
   words.insert(words.end(), {"--", target.host, script});
   return words;
+}
+
+/// Returns a source for each host of a service. A proxy runs as a service of the same name.
+Result<std::vector<LogSource>> service_logs(const model::Model& model, model::DeclId id,
+                                            const RemoteOptions& options) {
+  const auto& name = options.service;
+  if (model::ServiceView(model[id]).log().driver() == "none")
+    return Failure{fmt::format("`{}` has no logs, because its logging driver is `none`", name)};
+  const auto hosts =
+      options.host.empty() ? model.hosts_of(id) : select_hosts(model, model.hosts_of(id), options.host);
+  if (!hosts)
+    return Failure{fmt::format("`{}` does not run on `{}`; {}", name, options.host, hosts.failure().message)};
+  const auto program =
+      fmt::format("docker logs{}{} {}", options.follow ? " --follow" : "",
+                  options.tail ? fmt::format(" --tail={}", *options.tail) : "", image::posix_word(name));
+  std::vector<LogSource> sources;
+  for (const auto host : *hosts)
+    sources.push_back(
+        {model.hosts[host].name,
+         ssh_command(domain::ssh_target(model, host), R"sh([ "$(id -u)" = 0 ] || id -Gn | grep -qw docker)sh",
+                     program, options)});
+  return sources;
+}
+
+/// Returns the source that runs `launcher` on the first host of its scheduler, or on the one in --host. If it
+/// is local, it is taken from the generated directory `tree`.
+Result<LogSource> launcher_logs(const model::Model& model, const domain::Launcher& launcher,
+                                const std::string& name, const std::string& tree,
+                                const RemoteOptions& options) {
+  const auto directory = launcher.is_local ? tree : "/var/lib/herd/tree/" + model[model.cluster].name;
+  std::vector words = {fmt::format("{}/{}/launch.sh", directory, launcher.engine)};
+  words.insert(words.end(), launcher.arguments.begin(), launcher.arguments.end());
+  words.insert(words.end(), {"--logs", name});
+  if (options.follow) words.emplace_back("--follow");
+  if (options.tail) words.insert(words.end(), {"--tail", std::to_string(*options.tail)});
+  if (launcher.is_local) return LogSource{launcher.name, words};
+  const auto all = model.hosts_of(launcher.scheduler);
+  const auto hosts = options.host.empty() ? all : select_hosts(model, all, options.host);
+  if (!hosts)
+    return Failure{
+        fmt::format("`--host` selects the host of `{}` that reads the logs, and `{}` is not one; {}",
+                    launcher.name, options.host, hosts.failure().message)};
+  for (auto& word : words) word = image::posix_word(word);
+  return LogSource{model.hosts[hosts->front()].name,
+                   ssh_command(domain::ssh_target(model, hosts->front()), R"sh([ "$(id -u)" = 0 ])sh",
+                               join(words, " "), options)};
+}
+
+/// Returns the sources of the logs of a service, an app or a job. Calls `open_tree` if a launcher runs on
+/// this machine.
+Result<std::vector<LogSource>> find_logs(const model::Model& model, const RemoteOptions& options,
+                                         const std::function<Result<std::string>()>& open_tree,
+                                         std::ostream& notes) {
+  const auto& name = options.service;
+  std::vector<std::string> names;
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
+    if (model[id].name == name) return service_logs(model, id, options);
+    names.push_back(model[id].name);
+  }
+  std::vector<LogSource> sources;
+  std::string on_mesos;
+  for (const auto& launcher : domain::launchers_of(model))
+    for (const auto id : launcher.workloads) {
+      names.push_back(model[id].name);
+      if (model[id].name != name && model[id].path != name) continue;
+      if (domain::uses_mesos(launcher.engine)) {
+        on_mesos = fmt::format(
+            "the logs of `{}` on `{}` are the files `stdout` and `stderr` in the Mesos sandbox of each task, "
+            "which "
+            "the web interface of Mesos links to",
+            name, launcher.name);
+        continue;
+      }
+      const auto tree = launcher.is_local ? open_tree() : std::string();
+      if (!tree) return tree.failure();
+      const auto source = launcher_logs(model, launcher, model[id].name, *tree, options);
+      if (!source) return source.failure();
+      sources.push_back(*source);
+    }
+  if (sources.empty() && on_mesos.empty())
+    return Failure{fmt::format("unknown service, app or job `{}`; {}", name,
+                               suggest(name, names, "possible values are").text)};
+  if (sources.empty()) return Failure{on_mesos};
+  if (!on_mesos.empty()) notes << "note: " << on_mesos << "\n";
+  return sources;
 }
 
 /// Escapes the control characters of a log line, except for tabs. Removes carriage returns at the end, one of
@@ -78,32 +141,30 @@ std::string printable_line(std::string_view line) {
   return join(columns, "\t");
 }
 
-int show_logs(const model::Model& model, const std::vector<model::HostId>& hosts,
-              const RemoteOptions& options, Environment& environment) {
+int show_logs(const std::vector<LogSource>& sources, Environment& environment) {
   std::vector<std::vector<std::string>> commands;
   std::size_t width = 0;
-  for (const auto id : hosts) {
-    commands.push_back(ssh_command(domain::ssh_target(model, id), options));
+  for (const auto& source : sources) {
+    commands.push_back(source.command);
     if (commands.back().front() == "ssh")
       if (const auto found = require_program("ssh", "openssh-client", environment); !found)
         return report_fatal(found.failure().message, environment);
-    width = std::max(width, model.hosts[id].name.size());
+    width = std::max(width, source.name.size());
   }
   const auto statuses =
       platform::run_concurrently(commands, [&](std::size_t index, bool is_stderr, std::string_view line) {
-        const auto prefix =
-            hosts.size() > 1 ? fmt::format("{:{}} | ", model.hosts[hosts[index]].name, width) : "";
+        const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", sources[index].name, width) : "";
         (is_stderr ? environment.err : environment.out) << prefix + printable_line(line) + "\n" << std::flush;
       });
   if (!statuses) return report_fatal(statuses.failure().message, environment);
   if (std::ranges::count(*statuses, platform::interrupted_status) > 0) return platform::interrupted_status;
   int result = exit_success;
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
+  for (std::size_t i = 0; i < sources.size(); ++i) {
     if ((*statuses)[i] == 0) continue;
     result = exit_findings;
     environment.err << fmt::format("herdc: cannot {} {}\n",
                                    (*statuses)[i] == ssh_failed ? "connect to" : "read the logs on",
-                                   model.hosts[hosts[i]].name);
+                                   sources[i].name);
   }
   return result;
 }
@@ -119,9 +180,15 @@ int run_logs(const Options& options, Environment& environment) {
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
   const auto cluster = select_cluster(run->compilation, options);
   if (!cluster) return report_fatal(cluster.failure().message, environment);
-  const auto hosts = hosts_with_logs((*cluster)->model, options.remote);
-  if (!hosts) return report_fatal(hosts.failure().message, environment);
-  return show_logs((*cluster)->model, *hosts, options.remote, environment);
+  GeneratedTree generated;
+  const auto open_tree = [&]() -> Result<std::string> {
+    const auto full = compile_project(*project, options, environment);
+    if (full->sink.has_errors()) return Failure{"the project has errors; see `herdc check`"};
+    return generated.open(*project, **select_cluster(full->compilation, options), options);
+  };
+  const auto sources = find_logs((*cluster)->model, options.remote, open_tree, environment.err);
+  if (!sources) return report_fatal(sources.failure().message, environment);
+  return show_logs(*sources, environment);
 }
 
 }  // namespace herdc::cli

@@ -1,24 +1,29 @@
 #include <fmt/format.h>
 
 #include "compiler/base/spelling.h"
+#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/domain/launchers.h"
 
 /// `herdc run`: runs a deployed job on demand.
 namespace herdc::cli {
 namespace {
 
-/// Returns the name of the host of the job `name`.
-Result<std::string> host_of_job(const model::Model& model, const std::string& name) {
+/// Returns the hosts that can start the job `name`: its own, or those of its scheduler's launcher.
+Result<std::vector<std::string>> hosts_of_job(const model::Model& model, const std::string& name) {
   std::vector<std::string> jobs;
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     if (!model.jobs.contains(id)) continue;
-    if (model[id].name == name) return model.hosts[model.hosts_of(id).front()].name;
+    if (model[id].name == name) return std::vector{model.hosts[model.hosts_of(id).front()].name};
     jobs.push_back(model[id].name);
   }
-  for (const auto id : model.of_kind(schema::BlockType::job))
-    if (model[id].name == name)
-      return Failure{fmt::format("`{0}` runs on Chronos; start it with `chronos/launch.sh --run {0}`", name)};
+  for (const auto& launcher : domain::launchers_of(model))
+    for (const auto id : launcher.workloads) {
+      if (model[id].kind != schema::BlockType::job) continue;
+      if (model[id].name == name) return launcher.hosts;
+      jobs.push_back(model[id].name);
+    }
   return Failure{
       fmt::format("unknown job `{}`; {}", name,
                   jobs.empty() ? "the cluster has none" : suggest(name, jobs, "the jobs are").text)};
@@ -29,10 +34,11 @@ Result<std::string> host_of_job(const model::Model& model, const std::string& na
 int run_job(const Options& options, Environment& environment) {
   return with_ansible_cluster(options, environment, [&](const Project& project, pipeline::Cluster& cluster) {
     const auto& job = options.remote.service;
-    const auto host = host_of_job(cluster.model, job);
-    if (!host) return report_fatal(host.failure().message, environment);
-    return run_playbook({"run.yml", {{"herd_job", untemplated(job)}}, {"--limit=" + *host}}, project, cluster,
-                        options, environment);
+    const auto hosts = hosts_of_job(cluster.model, job);
+    if (!hosts) return report_fatal(hosts.failure().message, environment);
+    Playbook playbook{"run.yml", {{"herd_job", untemplated(job)}}, {}};
+    if (!hosts->empty()) playbook.arguments = {"--limit=" + join(*hosts, ",")};
+    return run_playbook(std::move(playbook), project, cluster, options, environment);
   });
 }
 

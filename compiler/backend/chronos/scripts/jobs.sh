@@ -178,6 +178,7 @@ remove_undeclared() {
   local listed
   listed=$(find_undeclared)
   for name in $listed; do
+    [[ ${#removed[@]} == 0 || " ${removed[*]} " == *" ${name#!} "* ]] || continue
     if $planning || ! $prune; then
       name=${name#!}
       log "remove: no longer declared$($prune || echo ' (--prune removes it)')"

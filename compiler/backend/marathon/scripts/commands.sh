@@ -87,6 +87,7 @@ remove_undeclared() {
   listed=$(find_undeclared)
   resident=$(query_response '[.apps[] | select(any(.container.volumes[]?; .persistent)) | .id] | join(" ")')
   for id in $listed; do
+    [[ ${#removed[@]} == 0 || " ${removed[*]} " == *" $id "* ]] || continue
     if [[ " $resident " == *" $id "* && " ${destroyed[*]} " != *" $id "* ]]; then
       log "keep: no longer declared, but has persistent volumes (--prune --destroy=$id deletes it and its data)"
     elif $planning || ! $prune; then

@@ -10,6 +10,7 @@ prune=false
 given_marathon=${HERD_MARATHON-}
 selected=()
 restarted=()
+removed=()   # IDs of the only undeclared apps to remove
 destroyed=() # IDs of the undeclared apps that may be removed with their persistent volumes
 directory=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 
