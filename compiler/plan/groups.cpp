@@ -134,6 +134,16 @@ std::vector<std::string> service_sentences(const std::vector<Step>& steps) {
   return sentences;
 }
 
+/// Returns sentences such as "2 apps will be moved to k8s".
+std::vector<std::string> move_sentences(const std::vector<Move>& moves) {
+  std::map<std::pair<std::string, std::string>, std::size_t> counts;
+  for (const auto& move : moves) counts[{move.noun, enumerate(move.to)}] += move.names.size();
+  std::vector<std::string> sentences;
+  for (const auto& [key, count] : counts)
+    sentences.push_back(fmt::format("{} will be moved to {}", count_noun(count, key.first), key.second));
+  return sentences;
+}
+
 std::size_t count_of(const std::vector<Step>& steps, const backend::ResourceKind* kind, Action action) {
   return static_cast<std::size_t>(std::count_if(steps.begin(), steps.end(), [&](const Step& step) {
     return step.kind == kind && step.action == action;
@@ -307,8 +317,10 @@ std::vector<std::string> shown_lines(const Change& change) {
   return lines;
 }
 
-std::vector<std::string> summary(const std::vector<Step>& steps) {
-  auto sentences = service_sentences(steps);
+std::vector<std::string> summary(const ClusterPlan& cluster_plan) {
+  const auto& steps = cluster_plan.steps;
+  auto sentences = move_sentences(cluster_plan.moves);
+  std::ranges::copy(service_sentences(steps), std::back_inserter(sentences));
   const auto others = counted_sentences(steps);
   sentences.insert(sentences.end(), others.begin(), others.end());
   const auto kept = unchanged_counts(steps, sentences.empty());

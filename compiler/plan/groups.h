@@ -40,7 +40,7 @@ std::string format_change(const Change& change);
 std::vector<std::string> shown_lines(const Change& change);
 
 /// Returns the sentences of the summary: "db will be replaced on 2 of 3 ops hosts, one at a time".
-std::vector<std::string> summary(const std::vector<Step>& steps);
+std::vector<std::string> summary(const ClusterPlan& cluster_plan);
 /// Returns a line for each set of hosts with the same counts: "each of ops1 and ops2: 1 container to replace,
 /// host setup unchanged".
 std::vector<std::string> counts_by_host(const std::vector<Step>& steps);

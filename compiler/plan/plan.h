@@ -60,10 +60,20 @@ void check(const Revision& before, const Revision& after, const std::vector<Step
 /// Warns if the new cluster `added` uses a host of the cluster `removed`, which usually indicates a rename.
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink);
 
+/// Apps or jobs that move between the same schedulers in the same way.
+struct Move {
+  std::string noun;                         ///< "app" or "job"
+  std::vector<std::string> from, to;        ///< the names of the schedulers
+  std::vector<std::string> stages = {};     ///< in the order in which a deployment runs them: "start on k8s"
+  std::vector<std::string> names = {};      ///< of the apps or jobs
+  std::vector<std::string> locations = {};  ///< of their `on` fields
+};
+
 /// The steps for one cluster.
 struct ClusterPlan {
   std::string cluster;
   std::vector<Step> steps;
+  std::vector<Move> moves = {};
 };
 
 /// A diagnostic of `check`, formatted for a report.

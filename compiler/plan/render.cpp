@@ -9,6 +9,7 @@
 #include "compiler/base/wrap.h"
 #include "compiler/plan/excerpts.h"
 #include "compiler/plan/groups.h"
+#include "compiler/plan/moves.h"
 
 namespace herdc::plan {
 namespace {
@@ -37,6 +38,11 @@ void add_group(const StepGroup& group, std::string& text) {
   for (const auto& other : per_host_differences(group)) text += fmt::format("    {}\n", other);
 }
 
+void add_move(const Move& move, std::string& text) {
+  text += fmt::format("{:<16} {}  ({})\n", "move", format_move(move), backend::abbreviated_list(move.locations));
+  for (int number = 0; const auto& stage : move.stages) text += fmt::format("    {}. {}\n", ++number, stage);
+}
+
 /// Joins the summary into one line, or gives each sentence its own line if that would be too long.
 std::string summary_text(const std::vector<std::string>& sentences) {
   constexpr std::size_t longest = 200;
@@ -48,7 +54,8 @@ std::string summary_text(const std::vector<std::string>& sentences) {
 }
 
 std::string cluster_text(const ClusterPlan& cluster_plan) {
-  std::string text = summary_text(summary(cluster_plan.steps)), details;
+  std::string text = summary_text(summary(cluster_plan)), details;
+  for (const auto& move : cluster_plan.moves) add_move(move, details);
   for (const auto& group : group_steps(cluster_plan.steps)) add_group(group, details);
   if (details.empty()) return text;
   text += "\n" + details + "\n";
@@ -96,8 +103,14 @@ void add_row(const StepGroup& group, std::string& text) {
                       backend::describe_hosts(group.hosts), join(cells, "<br>"));
 }
 
+void add_row(const Move& move, std::string& text) {
+  text += fmt::format("| **move** | {} |  | {}", code_span(format_move(move)), backend::abbreviated_list(move.locations));
+  for (int number = 0; const auto& stage : move.stages) text += fmt::format("<br>{}. {}", ++number, stage);
+  text += " |\n";
+}
+
 std::string summary_markdown(const ClusterPlan& cluster_plan) {
-  const auto sentences = summary(cluster_plan.steps);
+  const auto sentences = summary(cluster_plan);
   if (sentences.size() == 1) return fmt::format("**{}**: {}\n", cluster_plan.cluster, sentences.front());
   return fmt::format("**{}**:\n\n- {}\n", cluster_plan.cluster, join(sentences, "\n- "));
 }
@@ -105,6 +118,7 @@ std::string summary_markdown(const ClusterPlan& cluster_plan) {
 std::string cluster_markdown(const ClusterPlan& cluster_plan) {
   auto text = summary_markdown(cluster_plan);
   std::string rows;
+  for (const auto& move : cluster_plan.moves) add_row(move, rows);
   for (const auto& group : group_steps(cluster_plan.steps)) add_row(group, rows);
   if (rows.empty()) return text;
   text += "\n| action | resource | hosts | details |\n|---|---|---|---|\n" + rows;
@@ -148,6 +162,16 @@ json::Value step_value(const Step& step) {
 
 json::Value cluster_value(const ClusterPlan& cluster_plan) {
   json::Value::Array steps;
+  for (const auto& move : cluster_plan.moves)
+    for (const auto& name : move.names)
+      steps.push_back(json::Value::Object{{"action", std::string("move")},
+                                          {"changes", json::Value::Array{}},
+                                          {"gated", false},
+                                          {"kind", move.noun},
+                                          {"name", name},
+                                          {"from", json_strings(move.from)},
+                                          {"to", json_strings(move.to)},
+                                          {"stages", json_strings(move.stages)}});
   std::int64_t kept = 0;
   for (const auto& step : cluster_plan.steps)
     if (step.action == Action::keep && step.changes.empty())
@@ -157,7 +181,7 @@ json::Value cluster_value(const ClusterPlan& cluster_plan) {
   return json::Value::Object{{"cluster", cluster_plan.cluster},
                              {"keep", kept},
                              {"steps", std::move(steps)},
-                             {"summary", join(summary(cluster_plan.steps), "; ")}};
+                             {"summary", join(summary(cluster_plan), "; ")}};
 }
 
 json::Value finding_value(const Finding& finding) {

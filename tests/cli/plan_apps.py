@@ -30,8 +30,8 @@ class Apps(Plan):
 
     def test_to_another_marathon(self):
         self.edit(("app cron { on = marathon", "app cron { on = second"))
-        self.assertEqual(self.apps(), [("remove", "cron"), ("add", "cron")])
-        self.assertIn("on: marathon -> second  (cluster.herd:", self.herdc("plan").out)
+        self.assertEqual(self.apps(), [("move", "cron")])
+        self.assertIn("app cron from marathon to second  (cluster.herd:", self.herdc("plan").out)
 
     def test_a_marathon_of_another_name(self):
         text = (self.directory / "cluster.herd").read_text()

@@ -13,7 +13,7 @@
 #include "compiler/image/source_context.h"
 #include "compiler/load/paths.h"
 #include "compiler/plan/groups.h"
-#include "compiler/plan/plan.h"
+#include "compiler/plan/moves.h"
 #include "compiler/platform/git.h"
 
 namespace herdc::cli {
@@ -128,8 +128,7 @@ class Comparison {
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
     std::vector<plan::ClusterPlan> cluster_plans;
     for (const auto& [name, pair] : clusters)
-      cluster_plans.push_back(
-          {(pair.second ? pair.second : pair.first)->tree.name, steps(pair.first, pair.second)});
+      cluster_plans.push_back(plan_cluster(pair.first, pair.second));
     check_successors(clusters);
     return cluster_plans;
   }
@@ -151,11 +150,12 @@ class Comparison {
     return side;
   }
 
-  std::vector<plan::Step> steps(const pipeline::Cluster* before, const pipeline::Cluster* after) {
+  plan::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
     const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
     auto steps = plan::compare(old, now);
+    auto moves = plan::extract_moves(old, now, steps, after_.run->sink);
     plan::check(old, now, steps, after_.run->sink, before_.run->sink);
-    return steps;
+    return {(after != nullptr ? after : before)->tree.name, std::move(steps), std::move(moves)};
   }
 
   /// Detects renamed clusters, which their machines would treat as different ones.
@@ -320,7 +320,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 
 bool changes_something(const std::vector<plan::ClusterPlan>& cluster_plans) {
   return std::any_of(cluster_plans.begin(), cluster_plans.end(), [](const plan::ClusterPlan& chapter) {
-    return std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const plan::Step& step) {
+    return !chapter.moves.empty() || std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const plan::Step& step) {
       return step.action != plan::Action::keep || !step.changes.empty();
     });
   });
