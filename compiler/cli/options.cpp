@@ -434,7 +434,8 @@ void add_deploy(CLI::App& app, Options& options) {
   auto* locked =
       app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
   app.add_flag("-y,--yes", remote.yes, "Do not ask for confirmation");
-  app.add_flag("--prune", remote.prune, "Remove services, jobs and members that are no longer in the source");
+  app.add_flag("--prune", remote.prune,
+               "Remove services, apps, jobs and members that are no longer declared");
   app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
   add_names(app, "--accept-new-host", "NAME", remote.new_hosts,
             "Replace the known SSH host key of these newly installed hosts or groups")
@@ -459,7 +460,7 @@ void add_status(CLI::App& app, Options& options) {
 
 void add_logs(CLI::App& app, Options& options) {
   auto& remote = options.remote;
-  app.add_option("SERVICE", remote.service, "Service, job or proxy")->type_name("")->required();
+  app.add_option("SERVICE", remote.service, "Service, app, job or proxy")->type_name("")->required();
   add_remote(app, options);
   app.add_option("--host", remote.host, "Show only the logs of this host or group")->type_name("HOST");
   app.add_flag("-f,--follow", remote.follow, "Keep printing new lines");
@@ -511,7 +512,7 @@ constexpr std::array commands = {
             run_lineage},
     Command{"lock", "Pin third-party images and packages in herd.lock (uses the network)", add_lock,
             run_lock},
-    Command{"logs", "Show the logs of a service on its hosts", add_logs, run_logs, "ssh"},
+    Command{"logs", "Show the logs of a service, an app or a job", add_logs, run_logs, "ssh"},
     Command{"man", "Print the man page in roff format", add_man, run_man},
     Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
     Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},

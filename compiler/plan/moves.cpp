@@ -25,7 +25,8 @@ struct Placement {
   explicit Placement(const model::Model& model) {
     for (const auto& launcher : domain::launchers_of(model)) {
       declared.insert(launcher.name);
-      for (const auto id : launcher.workloads) schedulers[{model[id].kind, model[id].name}].push_back(launcher.name);
+      for (const auto id : launcher.workloads)
+        schedulers[{model[id].kind, model[id].name}].push_back(launcher.name);
     }
     for (const auto proxy : model::all<model::ProxyView>(model))
       for (const auto& [label, route] : proxy.route())
@@ -75,11 +76,13 @@ class MoveFinder {
               added.empty() ? new_.schedulers[key] : added};
     if (move.from.empty() || is_same_namespace(move.from.front(), move.to.front())) return false;
 
-    const auto data = app ? data_of(before_.model, model::AppView(old)) : data_of(before_.model, model::JobView(old));
+    const auto data =
+        app ? data_of(before_.model, model::AppView(old)) : data_of(before_.model, model::JobView(old));
     if (!added.empty()) move.stages.push_back(start_stage(now, enumerate(added)));
     if (app) move.stages.push_back("wait until healthy on " + enumerate(move.to));
     if (const auto& proxies = new_.proxies[key]; !proxies.empty())
-      move.stages.push_back(fmt::format("shift the traffic of {} {}", proxies.size() == 1 ? "proxy" : "proxies",
+      move.stages.push_back(fmt::format("shift the traffic of {} {}",
+                                        proxies.size() == 1 ? "proxy" : "proxies",
                                         enumerate({proxies.begin(), proxies.end()})));
     for (const auto& scheduler : move.from) move.stages.push_back(stop_stage(scheduler, data));
 
@@ -87,9 +90,13 @@ class MoveFinder {
     const bool is_default = !now.find(app ? schema::field::app::on : schema::field::job::on);
     const auto span = is_default ? now.span : on;
     if (!data.paths.empty())
-      sink_.report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths), enumerate(move.from))
-          .with_hint(fmt::format("a move copies no data; unless it is a cache or on shared storage, stop the writers "
-                                 "and copy it to {} before you shift the traffic", enumerate(move.to)));
+      sink_
+          .report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths),
+                  enumerate(move.from))
+          .with_hint(fmt::format(
+              "a move copies no data; unless it is a cache or on shared storage, stop the writers "
+              "and copy it to {} before you shift the traffic",
+              enumerate(move.to)));
     record(std::move(move), now.name, after_.sources.place(span));
     return true;
   }
@@ -113,9 +120,11 @@ class MoveFinder {
 
   std::string stop_stage(const std::string& scheduler, const Data& data) const {
     if (!new_.declared.contains(scheduler))
-      return fmt::format("manual step: stop on {0}, or keep the declaration of {0} until after this deployment", scheduler);
+      return fmt::format(
+          "manual step: stop on {0}, or keep the declaration of {0} until after this deployment", scheduler);
     if (data.is_persistent)
-      return fmt::format("manual step: stop on {} with `launch.sh --prune --destroy=ID`, which deletes the data", scheduler);
+      return fmt::format(
+          "manual step: stop on {} with `launch.sh --prune --destroy=ID`, which deletes the data", scheduler);
     return "stop on " + scheduler;
   }
 

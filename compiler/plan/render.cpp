@@ -39,7 +39,8 @@ void add_group(const StepGroup& group, std::string& text) {
 }
 
 void add_move(const Move& move, std::string& text) {
-  text += fmt::format("{:<16} {}  ({})\n", "move", format_move(move), backend::abbreviated_list(move.locations));
+  text +=
+      fmt::format("{:<16} {}  ({})\n", "move", format_move(move), backend::abbreviated_list(move.locations));
   for (int number = 0; const auto& stage : move.stages) text += fmt::format("    {}. {}\n", ++number, stage);
 }
 
@@ -104,7 +105,8 @@ void add_row(const StepGroup& group, std::string& text) {
 }
 
 void add_row(const Move& move, std::string& text) {
-  text += fmt::format("| **move** | {} |  | {}", code_span(format_move(move)), backend::abbreviated_list(move.locations));
+  text += fmt::format("| **move** | {} |  | {}", code_span(format_move(move)),
+                      backend::abbreviated_list(move.locations));
   for (int number = 0; const auto& stage : move.stages) text += fmt::format("<br>{}. {}", ++number, stage);
   text += " |\n";
 }

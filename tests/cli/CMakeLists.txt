@@ -37,6 +37,7 @@ set(subjects
     inventory
     jobs
     large_tree
+    launchers
     layers
     limits
     lineage
@@ -58,6 +59,7 @@ set(subjects
     plan_examples
     plan_layers
     plan_literals
+    plan_moves
     plan_names
     plan_reasons
     plan_several

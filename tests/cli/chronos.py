@@ -134,6 +134,12 @@ class Launcher(Compiled):
         self.launch()
         self.api("/_log")
 
+    def test_remove_affects_only_the_named_job(self):
+        self.deploy(CHAIN)
+        self.build('job fresh { on = chronos, image = IMAGE, schedule = "manual" }')
+        self.launch("--remove=archive", "--scheduler=chronos")
+        self.happened("DELETE archive")
+
     def test_launching_never_runs_a_job(self):
         self.build(CHAIN)
         self.assertEqual(self.launch("--plan"), "export: add\ncompress: add\narchive: add\n")

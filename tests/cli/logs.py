@@ -13,6 +13,10 @@ base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-
 service site { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }
 service lone { image = debian, on = far, memory = 64MiB, cpus = 0.1 }
 """
+NOMAD = """\
+service nomad { image = debian, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
+app shop { image = debian, cpus = 1, memory = 64MiB }
+"""
 PROGRAMS = {
     "ssh": 'echo "${*:1:$#-1}" >>ssh.log; export TARGET=${*: -2:1}; '
            '[[ $TARGET != "$DOWN" ]] || { echo refused >&2; exit 255; }; exec bash -c "${*: -1}"',
@@ -69,7 +73,13 @@ class Logs(Case):
         self.write("cluster.herd", CLUSTER.replace("on = far,", 'on = far, log { driver = "none" },'))
         self.assertIn("its logging driver is `none`", self.logs("lone", code=2).err)
 
-    def test_app(self):
+    def test_app_on_nomad_is_read_through_its_launcher(self):
+        self.write("cluster.herd", CLUSTER + NOMAD)
+        self.write("bin/sudo", '#!/bin/sh\necho "sudo $* on $TARGET"\n')
+        self.assertEqual(self.logs("shop", "--host", "ops10", "--tail", "5", REMOTE_UID="1000").out,
+                         "sudo -n /var/lib/herd/tree/demo/nomad/launch.sh --logs shop --tail 5 on 10.0.0.10\n")
+
+    def test_app_on_marathon(self):
         self.assertIn("Mesos sandbox", self.logs("chronos", str(ROOT / "examples/factual/cluster.herd"), code=2).err)
 
 

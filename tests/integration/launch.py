@@ -468,6 +468,16 @@ def case_given_address_of_one(fixture):
     check({a["id"] for a in fixture.call("/v2/apps")["apps"]} == {"/db", "/web"}, "--prune removed what it had launched")
 
 
+def case_remove_one(fixture):
+    """--remove launches nothing, and leaves the other undeclared apps alone."""
+    ours = {"labels": {"org.herdc.cluster": fixture.cluster}, "cmd": "true"}
+    fixture.call("/_control", {"apps": {name: {"id": name, **ours} for name in ("/moved", "/old")}})
+    fixture.launch("--remove=/moved", "--remove=/absent")
+    check({a["id"] for a in fixture.call("/v2/apps")["apps"]} == {"/old"}, "--remove changed another app")
+    fixture.launch("--remove=/old", "web", code=2)
+    fixture.launch("--scheduler=nosuch", code=2)
+
+
 def case_usage(fixture):
     for words in (["--wat"], ["nosuch"], ["--wait", "soon"], ["--wait"], ["--status", "--rollback", "web"]):
         fixture.launch(*words, code=2)

@@ -127,8 +127,7 @@ class Comparison {
     for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
     std::vector<plan::ClusterPlan> cluster_plans;
-    for (const auto& [name, pair] : clusters)
-      cluster_plans.push_back(plan_cluster(pair.first, pair.second));
+    for (const auto& [name, pair] : clusters) cluster_plans.push_back(plan_cluster(pair.first, pair.second));
     check_successors(clusters);
     return cluster_plans;
   }
@@ -320,9 +319,10 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 
 bool changes_something(const std::vector<plan::ClusterPlan>& cluster_plans) {
   return std::any_of(cluster_plans.begin(), cluster_plans.end(), [](const plan::ClusterPlan& chapter) {
-    return !chapter.moves.empty() || std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const plan::Step& step) {
-      return step.action != plan::Action::keep || !step.changes.empty();
-    });
+    return !chapter.moves.empty() ||
+           std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const plan::Step& step) {
+             return step.action != plan::Action::keep || !step.changes.empty();
+           });
   });
 }
 

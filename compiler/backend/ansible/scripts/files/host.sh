@@ -205,7 +205,7 @@ launch() { # SCHEDULER SCRIPT [ARG...]
 
 trap '' PIPE HUP
 case $operation in
-  lock | unlock | probe | drain | recheck | resume | certificates | run_job | run_script) "$operation" "$@" ;;
+  lock | unlock | probe | drain | recheck | resume | hand_over | certificates | run_job | run_script) "$operation" "$@" ;;
   deliver) require_lock && deliver "$@" ;;
   run | update | remove | pull | load | launch)
     require_lock

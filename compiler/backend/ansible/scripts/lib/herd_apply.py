@@ -31,7 +31,8 @@ class Apply(Action):
         time.sleep(wait / STALLED_ROUNDS if stalled > 1 else 0)
         self.state.set('round', {'number': last['number'] + 1, 'pending': ids, 'stalled': stalled, 'since': since})
         return {'steps': [{'name': herd_plan.name_step(step), 'changes': {change['host']: change['id'] for change in step},
-                           'proxies': list(self.drained_servers(step[0]))}
+                           'proxies': list(self.drained_servers(step[0])),
+                           'handovers': list(filter(self.proxies_on, self.play_hosts)) if step[0]['kind'] == 'stop' else []}
                           for step in herd_plan.next_round(pending, stalled > 0)]}
 
     def change(self):
@@ -84,6 +85,17 @@ class Apply(Action):
         if status != 0 and not self.state.get('failed'):
             raise DeployError(f'{output}, although its container is healthy; it receives no requests. '
                               'Deploy a fix or the previous commit')
+        return {}
+
+    def proxies_on(self, host):
+        return list(filter(self.cluster.is_proxy, self.cluster.services_on(host)))
+
+    def do_hand_over(self):
+        if self.state.get('failed'):
+            return {'skipped': True}
+        status, output = self.call('hand_over', self.var('herd_wait'), *self.proxies_on(self.target))
+        if status != 0:
+            raise DeployError(f"a proxy still depends on the previous tasks, so they keep running on {self.change()['launcher']}\n{output}")
         return {}
 
     def postpone(self, change, output):

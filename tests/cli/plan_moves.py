@@ -1,0 +1,82 @@
+"""Tests how `herdc plan` shows apps and jobs that move between schedulers."""
+from herdc import main
+from plan import Plan
+
+CLUSTER = """\
+cluster demo { domain = "example.com" }
+machines ops { hosts = "ops1", address = "10.0.0.1", memory = 8GiB, cpus = 4 }
+service nomad { image = std.debian.image, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
+service marathon { image = std.debian.image, on = ops, memory = 1GiB, cpus = 1, provides = "marathon", ports { http = 8080 } }
+kubernetes k8s { context = "prod", namespace = "shop", nodes = ["10.0.2.1"] }
+app shop { on = nomad, image = std.debian.image, cpus = 1, memory = 64MiB, ports { http = 8080 } }
+app blog { on = marathon, image = std.debian.image, cpus = 1, memory = 64MiB }
+job report { on = nomad, image = std.debian.image, schedule = "0 3 * * *" }
+proxy edge { on = ops, route "shop.example.com" { to = shop.ports.http } }
+"""
+TO_KUBERNETES = "shop { on = nomad", "shop { on = k8s"
+
+
+class Moves(Plan):
+    def source(self):
+        return CLUSTER
+
+    def workloads(self):
+        return [(step["action"], step["name"], step.get("stages")) for step in self.steps()
+                if step["name"] in ("shop", "blog", "report")]
+
+    def start_from(self, *edits):
+        self.edit(*edits)
+        self.commit()
+
+    def test_stages_are_in_safe_order(self):
+        text = self.plan(TO_KUBERNETES)
+        self.assertTrue(text.startswith("1 app will be moved to k8s"), text)
+        self.assertIn(f"move             app shop from nomad to k8s  ({self.line('app shop')})\n"
+                      "    1. start on k8s\n    2. wait until healthy on k8s\n"
+                      "    3. shift the traffic of proxy edge\n    4. stop on nomad\n", text)
+        self.assertEqual([action for action, _, _ in self.workloads()], ["move"])
+        self.assertEqual({step["action"] for step in self.steps() if step["name"] == "edge"}, {"reload"})
+        self.assertIn("| **move** | `app shop from nomad to k8s` |", self.herdc("plan", "--format", "markdown").out)
+
+    def test_the_last_app_can_leave_marathon(self):
+        self.edit(("blog { on = marathon", "blog { on = k8s"))
+        self.assertEqual(self.workloads(), [("move", "blog", ["start on k8s", "wait until healthy on k8s", "stop on marathon"])])
+        self.commit()
+        self.assertTrue((self.directory / "generated/demo/marathon/launch.sh").exists())
+
+    def test_job(self):
+        self.edit(("report { on = nomad", "report { on = k8s"))
+        self.assertEqual(self.workloads(), [("move", "report", ["schedule on k8s", "stop on nomad"])])
+
+    def test_both_schedulers_in_between(self):
+        self.edit(("shop { on = nomad", "shop { on = [nomad, k8s]"))
+        self.assertEqual(self.workloads(), [("add", "shop", None)])
+        self.commit()
+        self.edit(("[nomad, k8s]", "k8s"))
+        self.assertEqual(self.workloads(), [("move", "shop", ["wait until healthy on k8s", "shift the traffic of proxy edge", "stop on nomad"])])
+
+    def test_an_undeclared_scheduler_cannot_stop_the_app(self):
+        self.edit(("blog { on = marathon", "blog { on = k8s"), ("service marathon", "# service marathon"))
+        self.assertIn("manual step: stop on marathon", self.workloads()[0][2][-1])
+
+    def test_a_renamed_block_moves_nothing(self):
+        self.start_from(TO_KUBERNETES)
+        self.edit(("kubernetes k8s", "kubernetes prod"), ("on = k8s", "on = prod"))
+        self.assertNotIn("move", [action for action, _, _ in self.workloads()])
+
+    def test_data_stays_behind(self):
+        volumes = 'volume files { host_path = "/srv/files" }\nvolume fonts { host_path = "/srv/fonts" }\n'
+        self.start_from(("app shop { on = nomad,", volumes + 'app shop { on = nomad, mounts { "/files" = files, "/fonts" = { volume = fonts, read_only = true } },'))
+        self.edit(TO_KUBERNETES)
+        self.assertIn("warning[HERD7052]: `shop` moves without its data in `/files`, which stays on nomad", self.herdc("plan").err)
+        self.assertEqual(self.workloads()[0][2][-1], "stop on nomad")
+
+    def test_a_persistent_volume_is_not_deleted(self):
+        self.start_from(("app shop { on = nomad,", 'volume files { size = 1GiB }\napp shop { on = nomad, mounts { "/files" = files },'))
+        self.edit(TO_KUBERNETES)
+        self.assertIn("HERD7052", self.herdc("plan").err)
+        self.assertIn("--destroy", self.workloads()[0][2][-1])
+
+
+if __name__ == "__main__":
+    main()
