@@ -136,7 +136,7 @@ class Launcher(Compiled):
 
     def test_remove_affects_only_the_named_job(self):
         self.deploy(CHAIN)
-        self.build('job fresh { on = chronos, image = IMAGE, schedule = "manual" }')
+        self.build(RESTORE)
         self.launch("--remove=archive", "--scheduler=chronos")
         self.happened("DELETE archive")
 

@@ -470,8 +470,8 @@ def case_given_address_of_one(fixture):
 
 def case_remove_one(fixture):
     """--remove launches nothing, and leaves the other undeclared apps alone."""
-    ours = {"labels": {"org.herdc.cluster": fixture.cluster}, "cmd": "true"}
-    fixture.call("/_control", {"apps": {name: {"id": name, **ours} for name in ("/moved", "/old")}})
+    ours = {"labels": {"org.herdc.cluster": "demo"}, "cmd": "true"}
+    fixture.control(apps={name: {"id": name, **ours} for name in ("/moved", "/old")})
     fixture.launch("--remove=/moved", "--remove=/absent")
     check({a["id"] for a in fixture.call("/v2/apps")["apps"]} == {"/old"}, "--remove changed another app")
     fixture.launch("--remove=/old", "web", code=2)
