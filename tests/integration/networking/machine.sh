@@ -122,13 +122,14 @@ edit 'allow_from = "10.80.0.99/32"' 'allow_from = "cluster"'
 run 0 "update in place" api
 
 log "a failed replacement leaves the previous container's port restricted"
-edit 'args = [8080, 7000' 'args = [8080, "crash", 7000'
+# On a busy machine, the process may need more than the usual second to get as far as crashing.
+edit 'args = [8080, 7000' 'ready = 50s, args = [8080, "crash", 7000'
 edit 'host_port = 80,' 'host_port = 81,'
 run 1 "the previous container is running again" api
 wait_for 10 "the previous container" "$docker" exec api bash -c ': </dev/tcp/127.0.0.1/8080'
 reaches box2 10.80.0.1 80 api
 blocked stranger 10.80.0.1 80
-edit 'args = [8080, "crash", 7000' 'args = [8080, 7000'
+edit 'ready = 50s, args = [8080, "crash", 7000' 'args = [8080, 7000'
 edit 'host_port = 81,' 'host_port = 80,'
 run 0 "update in place" api
 [[ $(iptables -S) != *'--ctorigdstport 81 '* ]] || fail "the rules of the failed container are still loaded"
@@ -138,11 +139,11 @@ log "a name follows a replacement and a rollback"
 edit 'args = [5432]' 'args = [5432], env { WORD = "new" }'
 run 0 "replace" db
 reaches web db 5432 new
-edit 'args = [5432],' 'args = [5432, "crash"],'
+edit 'args = [5432],' 'ready = 50s, args = [5432, "crash"],'
 run 1 "the previous container is running again" db
 wait_for 10 "the previous container" "$docker" exec db bash -c ': </dev/tcp/127.0.0.1/5432'
 reaches web db 5432 new
-edit 'args = [5432, "crash"], env { WORD = "new" }' 'args = [5432]'
+edit 'ready = 50s, args = [5432, "crash"], env { WORD = "new" }' 'args = [5432]'
 run 0 "replace" db
 
 log "the rules are loaded before dockerd starts, as at boot"

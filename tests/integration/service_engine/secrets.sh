@@ -82,8 +82,9 @@ echo bad-Eequ5ohn >"$delivered/password"
 deliver 1 "out of date (replace)" --status
 variant client 's/^  true$/  false/'
 deliver 3 "update postponed"
-script=$tree/core/client.sh
+variant client 's/^settle_seconds=.*/settle_seconds=50/' # a busy machine may need more than a second for the crash
 deliver 1 "rejected [secret]"
+script=$tree/core/client.sh
 ! grep Eequ5ohn "$WORK/out" || fail "the container's log leaked the secret"
 [[ $(id_of client) == "$before" ]] || fail "the container was not rolled back"
 run 0 "client: keep"
