@@ -19,7 +19,7 @@ function(herdc_backend name)
   endif()
 endfunction()
 
-add_library(herdc_backend STATIC registry.cpp)
+add_library(herdc_backend STATIC engine.cpp registry.cpp)
 target_include_directories(herdc_backend PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(herdc_backend PUBLIC herdc_image herdc_domain PRIVATE herdc_options)
 

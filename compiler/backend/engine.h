@@ -65,4 +65,14 @@ struct Engine {
   Discovery (*discover)(const model::Model& model, model::DeclId scheduler, model::PortView port) = nullptr;
 };
 
+struct Backend;
+
+/// Returns the entry for `field` in the table of an engine, or the default for a field that is not listed.
+FieldSupport support_of(const Engine& engine, schema::FieldId field);
+
+/// Reports each field of a valid app or job that one of its engines does not support (HERD5103). A raw block
+/// needs only the engine that it is named after.
+void report_unsupported_fields(std::span<const Backend> backends, const model::Model& model,
+                               DiagnosticSink& sink);
+
 }  // namespace herdc::backend

@@ -10,6 +10,7 @@
 #include "compiler/backend/dhcp/backend.h"
 #include "compiler/backend/dns/backend.h"
 #include "compiler/backend/docker/backend.h"
+#include "compiler/backend/engine.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/marathon/backend.h"
@@ -38,14 +39,16 @@ std::string ignored_by(std::span<const Backend> backends, const model::Model& mo
   const bool is_shared = schema::defines_hosts(declaration.kind);
   if (is_shared && is_field_of(pxe::backend) && model.of_kind(schema::BlockType::pxe).empty())
     return "a cluster without a `pxe` block";
-  const bool is_scheduled =
-      declaration.kind == schema::BlockType::app || declaration.kind == schema::BlockType::job;
+  if (declaration.kind == schema::BlockType::slaves) {
+    const bool on_nomad = nomad::claims(model, declaration);
+    const auto &own = on_nomad ? nomad::backend : mesos::backend,
+               &other = on_nomad ? mesos::backend : nomad::backend;
+    if (is_field_of(other) && !is_field_of(own)) return fmt::format("the {} backend", own.name);
+  }
   bool is_honoured = false;
   for (const auto& backend : backends) {
     if (is_field_of(backend))
       is_honoured = true;
-    else if (backend.engine != nullptr && is_scheduled && backend.claims(model, declaration))
-      is_honoured = true;  // or an error, which `report_unsupported_fields` reports
     else if (backend.claims != nullptr && backend.claims(model, declaration) && !is_shared)
       return fmt::format("the {} backend", backend.name);
   }
@@ -74,12 +77,14 @@ artifact::Tree emit(const Input& input, DiagnosticSink& sink) {
   tree.name = input.tree;
   tree.max_size = input.max_size;
   report_ignored_fields(all(), input.model, sink);
+  report_unsupported_fields(all(), input.model, sink);
   for (const auto& backend : all()) backend.emit(input, tree, sink);
   return tree;
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {
   if (!model.cluster.valid()) return;
+  report_unsupported_fields(all(), model, sink);
   for (const auto& backend : all())
     if (backend.check != nullptr) backend.check(model, sink);
 }
@@ -87,7 +92,10 @@ void check(const model::Model& model, DiagnosticSink& sink) {
 void report_ignored_fields(std::span<const Backend> backends, const model::Model& model,
                            DiagnosticSink& sink) {
   for (const auto& declaration : model.declarations) {
-    if (!declaration.in_use) continue;
+    // The support tables of the engines cover apps and jobs.
+    if (!declaration.in_use || declaration.kind == schema::BlockType::app ||
+        declaration.kind == schema::BlockType::job)
+      continue;
     for (const auto& entry : declaration.fields) {
       const auto& field = schema::info(entry.field);
       if (entry.is_default || field.is(schema::compiled)) continue;

@@ -19,6 +19,15 @@ void validate_job_host(const model::Model& model, model::JobView job, Diagnostic
                              model[model.hosts[*job.on().front()].machines].path));
 }
 
+void report_scheduler_fields(model::JobView job, DiagnosticSink& sink) {
+  namespace field = schema::field::job;
+  for (const auto id : {field::placement, field::nomad, field::kubernetes})
+    if (const auto* value = job->find(id))
+      sink.report(catalog::not_honoured, value->span, "a job on a host", schema::info(id).name, job->name)
+          .with_hint("remove the field, or set `on` to a scheduler")
+          .with_fix(diagnostics::removal_fix(value->span));
+}
+
 void validate_job_times(model::JobView job, DiagnosticSink& sink) {
   const bool is_scheduled = model::mode_of(job) == model::JobMode::scheduled;
   if (is_scheduled && !can_fire(*parse_cron(*job.schedule())))
@@ -92,6 +101,7 @@ std::vector<model::DeclId> validate_jobs(const model::Model& model, DiagnosticSi
     if (const auto entry = job.before().front()) validate_waiting(model, *entry, id, entry.span(), sink);
     const auto errors = sink.errors();
     validate_job_host(model, job, sink);
+    report_scheduler_fields(job, sink);
     validate_job_times(job, sink);
     if (sink.errors() != errors) invalid.push_back(id);
   }

@@ -11,6 +11,7 @@
 #include "compiler/model/build_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::checks {
 namespace {
@@ -92,8 +93,10 @@ std::optional<RouteTarget> control_plane_behind(const Model& model, model::Route
 /// get the same check as typed fields.
 class SecretSearch {
  public:
-  SecretSearch(const Declaration& declaration, DiagnosticSink& sink)
-      : declaration_(declaration), sink_(sink) {}
+  SecretSearch(const Model& model, const Declaration& declaration, DiagnosticSink& sink)
+      : declaration_(declaration),
+        is_on_chronos_(model::runs_on(model, declaration, "chronos")),
+        sink_(sink) {}
 
   void run() {
     const auto mark = sink_.mark();
@@ -183,7 +186,7 @@ class SecretSearch {
   }
 
   std::string hint(const Context& at) const {
-    if (declaration_.kind == schema::BlockType::job)
+    if (is_on_chronos_)
       return "read it from a mounted file on the agents, or run the job on a host and use a `secret`";
     const auto* use =
         at.field == "env" ? "use NAME as the value"
@@ -195,6 +198,7 @@ class SecretSearch {
   }
 
   const Declaration& declaration_;
+  const bool is_on_chronos_;
   DiagnosticSink& sink_;
 };
 
@@ -254,7 +258,7 @@ void check_open_routes(const Model& model, DiagnosticSink& sink) {
 void check_literal_secrets(const Model& model, DiagnosticSink& sink) {
   for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job,
                           schema::BlockType::slaves})
-    for (const auto id : model.of_kind(kind)) SecretSearch(model[id], sink).run();
+    for (const auto id : model.of_kind(kind)) SecretSearch(model, model[id], sink).run();
 }
 
 }  // namespace herdc::checks

@@ -13,6 +13,7 @@
 #include "compiler/domain/marathons.h"
 #include "compiler/domain/routes.h"
 #include "compiler/domain/servers.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -107,11 +108,12 @@ class CycleFinder {
       if ((edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads) &&
           !domain::is_server(model_, edge.from))
         add_edge(edge.from, edge.to, true);
-    const auto schedulers = domain::marathons_of(model_);
+    const auto marathons = domain::marathons_of(model_);
     for (const auto& dependency : dependencies_) {
       add_edge(dependency.from, dependency.to, dependency.certain);
-      if (model_[dependency.to].kind == schema::BlockType::app)
-        for (const auto scheduler : schedulers) add_edge(dependency.to, scheduler, true);
+      if (model_[dependency.to].kind != schema::BlockType::app) continue;
+      const auto named = model::schedulers_of(model_[dependency.to]);
+      for (const auto scheduler : named.empty() ? marathons : named) add_edge(dependency.to, scheduler, true);
     }
   }
 

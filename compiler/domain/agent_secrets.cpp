@@ -42,7 +42,8 @@ std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
       auto& hosts = by_pool[id];
       if (hosts.empty()) continue;
       std::vector origins{app->span, app.name().span(), app.group().span(), app.constraints().span()};
-      if (app.constraints() || app.gpus())
+      if (app.placement()) origins.insert(origins.end(), {app.placement().span(), pool.attributes().span()});
+      if (app.constraints() || app.placement() || app.gpus())
         origins.insert(origins.end(), {pool.hosts().span(), pool.flags().span()});
       if (hosts.size() == pool.hosts().size()) hosts.clear();
       deliveries.push_back({id, app, uses, std::move(hosts), std::move(origins)});

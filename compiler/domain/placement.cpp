@@ -51,12 +51,25 @@ Placement::Placement(const model::Model& model) : agents_(agents_of(model)) {
   for (auto& agent : agents_) agent.attributes["hostname"] = model.hosts[agent.host].name;
 }
 
-std::vector<Constraint> constraints_of(const model::Declaration& app) {
+std::vector<Constraint> placement_constraints(const model::Declaration& workload) {
+  const auto app = model::as<model::AppView>(workload);
+  const auto placement = app ? app.placement() : model::as<model::JobView>(workload).placement();
   std::vector<Constraint> constraints;
-  for (const auto words : model::AppView(app).constraints()) {
+  if (placement.one_per_host().is_true())
+    constraints.push_back({"hostname", "UNIQUE", "", placement.one_per_host().span()});
+  for (const auto& [name, value] : placement.attributes())
+    constraints.push_back({name, "CLUSTER", value.text().value_or(""), value.span()});
+  for (const auto name : placement.spread()) constraints.push_back({*name, "GROUP_BY", "", name.span()});
+  return constraints;
+}
+
+std::vector<Constraint> constraints_of(const model::Declaration& workload) {
+  std::vector<Constraint> constraints;
+  for (const auto words : model::as<model::AppView>(workload).constraints()) {
     const auto word = [&](std::size_t index) { return words[index].text().value_or(""); };
     constraints.push_back({word(0), to_upper(word(1)), word(2), words.span()});
   }
+  std::ranges::move(placement_constraints(workload), std::back_inserter(constraints));
   return constraints;
 }
 

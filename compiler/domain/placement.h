@@ -16,8 +16,13 @@ struct Constraint {
   Span span;
 };
 
-/// Returns the constraints of `app` in source order. They are not validated.
-std::vector<Constraint> constraints_of(const model::Declaration& app);
+/// Returns the constraints that are equivalent to the `placement` of an app or a job: `UNIQUE` for
+/// `one_per_host`, `CLUSTER` for `attributes`, and `GROUP_BY` without a value for `spread`.
+std::vector<Constraint> placement_constraints(const model::Declaration& workload);
+
+/// Returns the `constraints` of an app in source order, followed by the `placement_constraints` of an app or
+/// a job. They are not validated.
+std::vector<Constraint> constraints_of(const model::Declaration& workload);
 
 /// An index of the agents on which tasks may run. Results are cached, because most apps share constraints.
 class Placement {

@@ -5,6 +5,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/eval/hosts.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::sema {
@@ -50,29 +51,41 @@ void override_field(Model& model, DeclId id, const std::vector<HostId>& hosts, s
   set_field(group, field, make_shared_value(std::move(table), span));
 }
 
-/// Returns `attributes`, which is absent, a map or a string in Mesos syntax, with the rack of `host`.
-Value with_rack(Evaluator& ev, const Value* attributes, const model::Host& host) {
-  const auto span = attributes == nullptr ? host.span : ev.provenance().derive(attributes->span, {host.span});
-  const model::AnyView view(attributes);
-  if (host.rack.empty()) return attributes == nullptr ? Value{} : *attributes;
-  if (const auto text = view.as_string())
-    return (";" + *text).find(";rack:") == std::string::npos ? Value{*text + ";rack:" + host.rack, span}
-                                                             : *attributes;
-  if (view && !view.as_map()) return *attributes;  // The Mesos backend reports the type.
+/// Returns `flag`, which is absent, a map or a string in Mesos syntax, with the entries of `added` that it
+/// lacks.
+Value with_entries(Evaluator& ev, const Value* flag, const model::Map& added) {
+  if (added.empty()) return flag == nullptr ? Value{} : *flag;
+  const model::AnyView view(flag);
+  auto span = flag == nullptr ? added.begin()->second.span : flag->span;
+  for (const auto& [name, value] : added) span = ev.provenance().derive(span, {value.span});
+  if (const auto written = view.as_string()) {
+    auto text = *written;
+    for (const auto& [name, value] : added)
+      if ((";" + *written).find(";" + name + ":") == std::string::npos)
+        text += ";" + name + ":" + model::AnyView(value).text().value_or("");
+    return text == *written ? *flag : Value{text, span};
+  }
+  if (view && !view.as_map()) return *flag;  // The Mesos backend reports the type.
   auto entries = view.as_map().items();
-  Value rack{host.rack, host.span};
-  rack.position = static_cast<std::uint32_t>(entries.size());
-  return entries.emplace("rack", std::move(rack)).second ? make_shared_value(std::move(entries), span)
-                                                         : *attributes;
+  const auto before = entries.size();
+  for (auto [name, value] : added) {
+    value.position = static_cast<std::uint32_t>(entries.size());
+    entries.emplace(name, std::move(value));
+  }
+  return entries.size() == before ? *flag : make_shared_value(std::move(entries), span);
 }
 
-void add_rack_attributes(Evaluator& ev, Model& model, DeclId id, const std::vector<HostId>& hosts) {
-  if (std::ranges::all_of(hosts, [&](HostId host) { return model.hosts[host].rack.empty(); })) return;
+/// Adds the racks and the `attributes` of Mesos agents to their flag `attributes`.
+void add_attribute_flag(Evaluator& ev, Model& model, DeclId id, const std::vector<HostId>& hosts) {
   auto& pool = model.declarations[id];
+  if (!model::SlavesView(pool).attributes() &&
+      std::ranges::all_of(hosts, [&](HostId host) { return model.hosts[host].rack.empty(); }))
+    return;
   const auto flags = model::SlavesView(pool).flags();
   const auto span = flags.span().known() ? flags.span() : model::host_list(pool).span();
   const auto attributes_of = [&](HostId host) {
-    return with_rack(ev, flags.at(host)["attributes"].at(host).raw(), model.hosts[host]);
+    return with_entries(ev, flags.at(host)["attributes"].at(host).raw(),
+                        model::host_attributes(model, model::SlavesView(pool), host));
   };
   const auto with_attributes = [&](model::Map all, Value attributes) {
     if (const auto written = all.find("attributes"); written != all.end())
@@ -112,7 +125,7 @@ void add_hosts(Evaluator& ev, Model& model) {
     if (!schema::defines_hosts(model[id].kind) || !model[id].valid) continue;
     const auto hosts = model.hosts_of(id);
     for (const auto field : schema::info(model[id].kind).fields) override_field(model, id, hosts, field);
-    if (model[id].kind == schema::BlockType::slaves) add_rack_attributes(ev, model, id, hosts);
+    if (model::runs_on(model, model[id], "marathon")) add_attribute_flag(ev, model, id, hosts);
   }
 }
 

@@ -288,7 +288,7 @@ Box slaves(const Picture& picture, const std::vector<const Group*>& pools) {
   result.title = join(result.machines, ", ");
   std::int64_t tasks = 0;
   for (const auto& node : picture.nodes)
-    if (node.kind == BlockType::app && !node.external) {
+    if (node.kind == BlockType::app && !node.external && !node.outside_pools) {
       result.rows.push_back({title(node), amount(node.requested)});
       tasks += node.instances;
     }

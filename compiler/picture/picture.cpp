@@ -20,8 +20,9 @@ using model::Model;
 using schema::BlockType;
 
 constexpr auto max_amount = std::numeric_limits<std::int64_t>::max();
-constexpr std::array running_kinds = {BlockType::proxy,  BlockType::service, BlockType::app,  BlockType::job,
-                                      BlockType::slaves, BlockType::dns,     BlockType::dhcp, BlockType::pxe};
+constexpr std::array running_kinds = {BlockType::proxy, BlockType::service, BlockType::app,
+                                      BlockType::job,   BlockType::slaves,  BlockType::dns,
+                                      BlockType::dhcp,  BlockType::pxe,     BlockType::kubernetes};
 constexpr std::array static_kinds = {BlockType::image, BlockType::base, BlockType::volume, BlockType::secret};
 
 template <std::size_t N>
@@ -85,7 +86,9 @@ void add_apps(PictureBuilder& builder) {
     auto& node = builder.node(id);
     node.instances = *app.instances();
     node.requested = node.instances * requested_by(app);
-    builder.picture.apps = builder.picture.apps + node.requested;
+    node.outside_pools =
+        model::schedulers_of(*app).size() == 1 && model::runs_on(builder.model, *app, "kubernetes");
+    if (!node.outside_pools) builder.picture.apps = builder.picture.apps + node.requested;
   }
 }
 
@@ -150,11 +153,12 @@ std::vector<model::Edge> edges_of_proxies(const Model& model) {
 std::vector<model::Edge> edges_to_schedulers(const Model& model) {
   const auto all = domain::marathons_of(model);
   std::vector<model::Edge> edges;
-  for (const auto app : model.of_kind(BlockType::app))
-    if (const auto marathon = domain::marathon_of(model, all, app); marathon.valid())
-      edges.push_back({app, marathon, model::EdgeKind::starts, model[app].span});
-  for (const auto job : model.of_kind(BlockType::job))
-    edges.push_back({job, model::scheduler_of(model[job]), model::EdgeKind::starts, model[job].span});
+  for (const auto kind : {BlockType::app, BlockType::job})
+    for (const auto id : model.of_kind(kind)) {
+      const auto named = model::schedulers_of(model[id]);
+      for (const auto scheduler : named.empty() ? all : named)
+        edges.push_back({id, scheduler, model::EdgeKind::starts, model[id].span});
+    }
   return edges;
 }
 

@@ -45,6 +45,7 @@ struct Node {
   bool selected = false;       ///< Selected by `--around`.
   bool flagged = false;        ///< Highlighted because it has a suppression.
   std::vector<std::string> details = {};  ///< Lines that replace the subtitle.
+  bool outside_pools = false;  ///< An app whose tasks run on hosts that the cluster does not declare.
 };
 
 struct Edge {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/chronos/schedule.h"
 #include "compiler/diagnostics/catalog_chronos.h"
 #include "compiler/image/limits.h"
@@ -22,10 +23,44 @@ namespace field = schema::field;
 
 constexpr std::string_view use_a_host = "remove the field, or run the job on a host: `on = GROUP.hosts[0]`";
 
-constexpr std::array unsupported_fields = {
-    field::job::timeout,    field::job::stop_timeout, field::job::secrets,      field::job::config,
-    field::job::links,      field::job::devices,      field::job::gpus,         field::job::hostname,
-    field::job::privileged, field::job::extra_hosts,  field::job::docker_flags, field::job::dns,
+using backend::Fidelity;
+constexpr backend::FieldSupport supported_fields[] = {
+    {field::job::name},
+    {field::job::image},
+    {field::job::memory},
+    {field::job::cpus},
+    {field::job::network},
+    {field::job::env},
+    {field::job::labels},
+    {field::job::entrypoint},
+    {field::job::args},
+    {field::job::user},
+    {field::job::workdir},
+    {field::job::log},
+    {field::job::pids},
+    {field::job::stop_signal},
+    {field::job::ulimits},
+    {field::job::shm_size},
+    {field::job::capabilities},
+    {field::job::read_only},
+    {field::job::tmpfs},
+    {field::job::init},
+    {field::job::sysctls},
+    {field::job::swap},
+    {field::job::mounts, Fidelity::approximate, "a volume may have only a `host_path`"},
+    {field::job::schedule, Fidelity::approximate, "only schedules with a fixed period are accepted"},
+    {field::job::timeout, Fidelity::unsupported, use_a_host},
+    {field::job::stop_timeout, Fidelity::unsupported, use_a_host},
+    {field::job::secrets, Fidelity::unsupported, use_a_host},
+    {field::job::config, Fidelity::unsupported, use_a_host},
+    {field::job::links, Fidelity::unsupported, use_a_host},
+    {field::job::devices, Fidelity::unsupported, use_a_host},
+    {field::job::gpus, Fidelity::unsupported, use_a_host},
+    {field::job::hostname, Fidelity::unsupported, use_a_host},
+    {field::job::privileged, Fidelity::unsupported, use_a_host},
+    {field::job::extra_hosts, Fidelity::unsupported, use_a_host},
+    {field::job::docker_flags, Fidelity::unsupported, use_a_host},
+    {field::job::dns, Fidelity::unsupported, use_a_host},
 };
 
 /// The variables that Chronos sets. It drops those of the job without an error (`MesosTaskBuilder.envs`).
@@ -57,9 +92,6 @@ class JobBuilder {
 
   Document build(const image::Contexts& images, const Parents& parents) && {
     const auto mark = sink_.mark();
-    for (const auto id : unsupported_fields)
-      if (job_->is_set(id))
-        refuse(model::field_span(*job_, id), fmt::format("`{}`", schema::info(id).name), use_a_host);
     put_identity();
     put_trigger(parents);
     put_resources();
@@ -238,6 +270,8 @@ class JobBuilder {
 };
 
 }  // namespace
+
+const backend::Engine engine = {.title = "Chronos", .support = supported_fields};
 
 std::map<model::DeclId, Parents> parents_by_job(const model::Model& model) {
   std::map<model::DeclId, Parents> parents;

@@ -6,6 +6,7 @@
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/domain/agents.h"
+#include "compiler/domain/apps.h"
 #include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
 
@@ -28,6 +29,23 @@ void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bo
     maximum.reset();
   else if (first || (maximum && *maximum < *known))
     maximum = known;
+}
+
+void count_spread_values(ClusterContext& cluster) {
+  const auto& model = cluster.model;
+  std::optional<domain::AppAgents> agents;
+  for (const auto app : model::all_on<model::AppView>(model, "marathon"))
+    for (const auto name : app.placement().spread()) {
+      if (!agents) agents.emplace(model);
+      std::set<std::string_view> values;
+      for (const auto* agent : agents->of(app))
+        if (const auto found = agent->attributes.find(*name); found != agent->attributes.end())
+          values.insert(found->second);
+      cluster.spread_values[{model.id_of(*app), *name}] = values.size();
+    }
+  for (const auto pool : model::all_on<model::SlavesView>(model, "marathon"))
+    cluster.attribute_origins.insert(cluster.attribute_origins.end(),
+                                     {pool.hosts().span(), pool.flags().span(), pool.attributes().span()});
 }
 
 }  // namespace
@@ -58,8 +76,10 @@ bool AgentSummary::offers_port(std::int64_t port) const {
 
 ClusterContext cluster_context(const model::Model& model, const image::Contexts& images) {
   const auto version = model::ClusterView(model[model.cluster]).targets().marathon().value_or("1.11");
-  return {
+  ClusterContext cluster{
       model, images, parse_version(version), version, summarize_agents(model), domain::marathons_of(model)};
+  count_spread_values(cluster);
+  return cluster;
 }
 
 }  // namespace herdc::marathon

@@ -10,6 +10,7 @@
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/base/text.h"
 #include "compiler/domain/apps.h"
+#include "compiler/domain/placement.h"
 #include "compiler/image/data_owner.h"
 #include "compiler/image/limits.h"
 #include "compiler/image/run_options.h"
@@ -264,17 +265,37 @@ Document constraint(const AppBuilder& builder, model::ListView<model::AnyView> v
   return entry;
 }
 
+/// Converts an entry of `placement`. Without a number of groups, `GROUP_BY` would accept all tasks in the
+/// first group that Marathon sees (`Constraints.checkGroupBy`).
+Document constraint(const AppBuilder& builder, const domain::Constraint& rule) {
+  auto entry = Document::array(rule.span);
+  entry.add(Document::string(rule.field, rule.span));
+  entry.add(Document::string(rule.operation, rule.span));
+  if (rule.operation == "CLUSTER") entry.add(Document::string(rule.value, rule.span));
+  if (rule.operation != "GROUP_BY") return entry;
+  const auto& cluster = builder.cluster();
+  const auto app = builder.app();
+  if (const auto count = cluster.spread_values.at({builder.model().id_of(*app), rule.field}); count > 0)
+    entry.add(Document::string(std::to_string(count), rule.span));
+  entry.extra_origins = cluster.attribute_origins;
+  entry.extra_origins.insert(entry.extra_origins.end(), {app.placement().span(), app.constraints().span()});
+  return entry;
+}
+
 void put_constraints(AppBuilder& builder) {
-  const auto constraints = builder.app().constraints();
-  if (constraints.empty()) return;
+  const auto app = builder.app();
   std::map<std::string, Document> sorted;  // Marathon treats constraints as a set
-  for (const auto& value : constraints) {
-    auto entry = constraint(builder, value);
+  const auto add = [&](Document entry) {
     std::string words;
-    for (const auto& word : *entry.as_array()) words += *word.as_string() + '\n';
-    sorted.emplace(std::move(words), std::move(entry));
-  }
-  auto& list = builder.document.put("constraints", Document::array(builder.app().constraints().span()));
+    for (const auto& word : *entry.as_array())
+      words += *word.as_string() + '
+'; sorted.emplace(std::move(words), std::move(entry));
+  };
+  for (const auto& value : app.constraints()) add(constraint(builder, value));
+  for (const auto& rule : domain::placement_constraints(*app)) add(constraint(builder, rule));
+  if (sorted.empty()) return;
+  auto& list = builder.document.put(
+      "constraints", Document::array(app.constraints() ? app.constraints().span() : app.placement().span()));
   for (auto& [words, entry] : sorted) list.add(std::move(entry));
 }
 

@@ -45,6 +45,9 @@ struct ClusterContext {
   std::string version_text;  ///< as written in `targets`
   AgentSummary agents;
   std::vector<model::DeclId> marathons;
+  /// For each attribute in the `placement.spread` of an app, the number of values that its agents have.
+  std::map<std::pair<model::DeclId, std::string>, std::size_t> spread_values = {};
+  std::vector<Span> attribute_origins = {};  ///< the expressions that determine the attributes of agents
 };
 
 using model::app_id;

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "compiler/backend/engine.h"
 #include "compiler/backend/registry.h"
 
 namespace herdc::marathon {
@@ -48,33 +49,12 @@ inline constexpr std::array model_rules = {
     domain::Rule{"agent-capacity", check_agent_capacity},
 };
 
+extern const backend::Engine engine;
+
 namespace honoured {
 namespace field = schema::field;
-inline constexpr std::array fields = {
-    field::app::name,          field::app::group,
-    field::app::image,         field::app::instances,
-    field::app::cpus,          field::app::memory,
-    field::app::disk,          field::app::cmd,
-    field::app::args,          field::app::network,
-    field::app::ports,         field::app::mounts,
-    field::app::env,           field::app::labels,
-    field::app::user,          field::app::health,
-    field::app::upgrade,       field::app::constraints,
-    field::app::after,         field::app::on,
-    field::app::log,           field::app::pids,
-    field::app::stop_timeout,  field::app::stop_signal,
-    field::app::ulimits,       field::app::shm_size,
-    field::app::capabilities,  field::app::read_only,
-    field::app::tmpfs,         field::app::init,
-    field::app::sysctls,       field::app::swap,
-    field::app::marathon,      field::volume::size,
-    field::secret::marathon,   field::app::secrets,
-    field::app::containerizer, field::app::force_pull,
-    field::app::gpus,          field::app::accepted_roles,
-    field::app::fetch,         field::app::health_checks,
-    field::app::readiness,     field::volume::disk,
-    field::volume::max_size,   field::volume::external,
-};
+inline constexpr std::array fields = {field::volume::size, field::volume::disk, field::volume::max_size,
+                                      field::volume::external, field::secret::marathon};
 }  // namespace honoured
 
 inline constexpr backend::Backend backend = {
@@ -88,6 +68,7 @@ inline constexpr backend::Backend backend = {
     .resource_kinds = resource_kinds,
     .plan_checks = plan_checks,
     .rules = model_rules,
+    .engine = &engine,
 };
 
 }  // namespace herdc::marathon

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ostream>
 
+#include "compiler/backend/engine.h"
+#include "compiler/backend/registry.h"
 #include "compiler/base/json.h"
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
@@ -62,6 +64,7 @@ std::string reference_json() {
                                    {"units", list(syntax::all_units())}});
 }
 
+using backend::Fidelity;
 using schema::BlockTypeInfo;
 using schema::Field;
 using schema::Type;
@@ -73,6 +76,7 @@ a terminal, run `herdc reference service.memory`. For syntax and expressions, se
 
 - **Per host** marks fields whose value may refer to `host`. In a map, this applies to the values but not to the keys.
 - A type such as `image | base` is a reference to a declaration of one of those block types.
+- The [support matrix](#support-matrix) shows which fields of apps and jobs each engine supports.
 - Some fields are computed: every declaration has a `name`, services and proxies have `hosts`, and the ports of a
   service have `endpoint` and `endpoints`.
 )";
@@ -116,10 +120,72 @@ std::string section(const BlockTypeInfo& shape) {
   return text;
 }
 
+constexpr std::string_view matrix_head = R"(
+## Support matrix
+
+These tables show which fields each engine supports. An unsupported field is an error
+([HERD5103](../diagnostics/HERD5103.md)), and the notes describe each approximation. A field of a record that is not
+listed is supported wherever its record is. An engine may also reject individual values, which is always an error.
+)";
+
+/// Returns the engines that run declarations of `kind`.
+std::vector<const backend::Engine*> engines_for(schema::BlockType kind) {
+  std::vector<const backend::Engine*> engines;
+  for (const auto& one : backend::all())
+    if (one.engine != nullptr &&
+        backend::support_of(*one.engine, *schema::find_field(kind, "image")).fidelity !=
+            Fidelity::unsupported)
+      engines.push_back(one.engine);
+  return engines;
+}
+
+std::string_view support_word(Fidelity fidelity) {
+  return fidelity == Fidelity::exact ? "yes" : fidelity == Fidelity::approximate ? "approximate" : "no";
+}
+
+/// Adds the fields of `shape` to `found`, each followed by the fields of its records, volumes and secrets.
+void collect_fields(schema::BlockType shape, std::vector<const Field*>& found) {
+  for (const auto id : schema::info(shape).fields) {
+    const auto& field = schema::info(id);
+    if (std::ranges::count(found, &field) > 0) return;
+    found.push_back(&field);
+    const auto& type = field.type.element.empty() ? field.type : field.type.element.front();
+    for (const auto inner : type.shapes)
+      if (!schema::info(inner).is_kind || inner == schema::BlockType::volume ||
+          inner == schema::BlockType::secret)
+        collect_fields(inner, found);
+  }
+}
+
+std::string matrix(schema::BlockType kind) {
+  const auto engines = engines_for(kind);
+  std::string head = "| field |", rule = "|---|", rows, notes;
+  for (const auto* engine : engines) head += fmt::format(" {} |", engine->title), rule += "---|";
+  std::vector<const Field*> fields;
+  collect_fields(kind, fields);
+  for (const auto* field : fields) {
+    const auto name = field->owner == kind
+                          ? std::string(field->name)
+                          : fmt::format("{}.{}", schema::info(field->owner).name, field->name);
+    std::string cells;
+    bool is_listed = field->owner == kind;
+    for (const auto* engine : engines) {
+      const auto support = backend::support_of(*engine, field->id);
+      cells += fmt::format(" {} |", support_word(support.fidelity));
+      is_listed |= support.fidelity != Fidelity::exact;
+      if (support.fidelity == Fidelity::approximate)
+        notes += fmt::format("- `{}` on {}: {}.\n", name, engine->title, support.note);
+    }
+    if (is_listed) rows += fmt::format("| `{}` |{}\n", name, cells);
+  }
+  return fmt::format("\n### Support for `{}`\n\n{}\n{}\n{}\n{}", schema::info(kind).name, head, rule, rows,
+                     notes);
+}
+
 std::string markdown_page() {
   std::string text(page_head);
   for (const auto* shape : sorted_block_types()) text += section(*shape);
-  return text;
+  return text + std::string(matrix_head) + matrix(schema::BlockType::app) + matrix(schema::BlockType::job);
 }
 
 // --- Terminal ---
@@ -165,6 +231,12 @@ std::string details(const BlockTypeInfo& shape, const Field& field) {
   text += fmt::format("  required  {}\n", field.is(schema::required) ? "yes" : "no");
   text +=
       fmt::format("  per host  {}\n", field.is(schema::varies) ? "yes (values may refer to `host`)" : "no");
+  if (shape.shape == schema::BlockType::app || shape.shape == schema::BlockType::job)
+    for (const auto* engine : engines_for(shape.shape)) {
+      const auto support = backend::support_of(*engine, field.id);
+      text += fmt::format("  on {}: {}{}\n", engine->title, support_word(support.fidelity),
+                          support.note.empty() ? "" : fmt::format(" ({})", support.note));
+    }
   return text;
 }
 
