@@ -4,6 +4,7 @@
 
 #include "compiler/backend/registry.h"
 #include "compiler/diagnostics/catalog_engines.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 
 namespace herdc::backend {

@@ -287,9 +287,8 @@ void put_constraints(AppBuilder& builder) {
   std::map<std::string, Document> sorted;  // Marathon treats constraints as a set
   const auto add = [&](Document entry) {
     std::string words;
-    for (const auto& word : *entry.as_array())
-      words += *word.as_string() + '
-'; sorted.emplace(std::move(words), std::move(entry));
+    for (const auto& word : *entry.as_array()) words += *word.as_string() + '\n';
+    sorted.emplace(std::move(words), std::move(entry));
   };
   for (const auto& value : app.constraints()) add(constraint(builder, value));
   for (const auto& rule : domain::placement_constraints(*app)) add(constraint(builder, rule));
