@@ -59,6 +59,9 @@ std::string yaml_escaped(std::string_view text) {
 std::string yaml_string(std::string_view text) {
   if (is_plain_yaml(text)) return std::string(text);
   std::string quoted = "\"";
+  // Most strings need no escapes, and creating an emitter is slow.
+  if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; }))
+    return quoted.append(text) += '"';
   std::size_t pending = 0;
   for (std::size_t at = 0; at < text.size();) {
     const auto [code_point, size] = utf8::decode(text, at);

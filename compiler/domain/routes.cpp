@@ -8,7 +8,6 @@
 #include "compiler/base/text.h"
 
 namespace herdc::domain {
-namespace {
 
 RoutePattern parse_pattern(const std::string& text, Span span) {
   RoutePattern pattern{text, span};
@@ -20,8 +19,6 @@ RoutePattern parse_pattern(const std::string& text, Span span) {
   pattern.path = text.substr(pattern.host.size());
   return pattern;
 }
-
-}  // namespace
 
 std::vector<RoutePattern> patterns_of(const std::string& label, model::RouteView route) {
   std::vector<RoutePattern> patterns{parse_pattern(label, route.key_span())};

@@ -26,6 +26,9 @@ struct RoutePattern {
   bool is_exact() const { return !host.empty() && host.front() != '*'; }
 };
 
+/// Splits a valid `route_pattern` into its parts.
+RoutePattern parse_pattern(const std::string& text, Span span);
+
 /// Returns the label of a route, followed by its aliases.
 std::vector<RoutePattern> patterns_of(const std::string& label, model::RouteView route);
 

@@ -67,6 +67,7 @@ class LockReader {
     for (const auto& [tree, images] : members(document.member("images")))
       for (const auto& [image, build] : members(&images)) add_build(lock.builds[tree], image, build);
     for (const auto& [image, count] : members(document.member("rebuilds"))) add_rebuilds(lock, image, count);
+    add_node_ports(lock, document.member("node_ports"));
     return lock;
   }
 
@@ -126,6 +127,23 @@ class LockReader {
     if (value.integer() == nullptr || *value.integer() < 1)
       return report_invalid(fmt::format("`rebuilds` of `{}` is not a positive integer", image));
     lock.rebuilds[image] = *value.integer();
+  }
+
+  void add_node_ports(Lock& lock, const json::Value* trees) {
+    std::map<std::int64_t, std::string> holders;
+    for (const auto& [tree, ports] : members(trees))
+      for (const auto& [key, value] : members(&ports)) {
+        if (value.integer() == nullptr || *value.integer() < 1 || *value.integer() > 65535)
+          return report_invalid(fmt::format("the node port of `{}` is not an integer from 1 to 65535", key));
+        if (const auto [holder, is_new] = holders.emplace(*value.integer(), key); !is_new)
+          sink_
+              .report(catalog::bad_lock, span_,
+                      fmt::format("`{}` and `{}` have the same node port", holder->second, key))
+              .with_hint(
+                  "this happens when two branches each add a route: remove the entry that was not "
+                  "deployed from `node_ports`, and run `herdc build`");
+        lock.node_ports[tree][key] = *value.integer();
+      }
   }
 
   /// Locates a host's row by searching the text, which need not be valid JSON during a merge.
@@ -346,6 +364,10 @@ std::string write_lock(const Lock& lock) {
   for (const auto& [image, count] : lock.rebuilds) rebuilds[image] = count;
   if (!images.empty()) document["images"] = std::move(images);
   if (!rebuilds.empty()) document["rebuilds"] = std::move(rebuilds);
+  json::Value::Object node_ports;
+  for (const auto& [tree, ports] : lock.node_ports)
+    node_ports[tree] = json::Value::Object(ports.begin(), ports.end());
+  if (!node_ports.empty()) document["node_ports"] = std::move(node_ports);
   if (!lock.verdicts.empty()) document["verdicts"] = to_json(lock.verdicts);
   return separate_digests(separate_digests(json::write(document), "bases"), "packages");
 }

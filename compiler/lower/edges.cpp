@@ -107,7 +107,8 @@ class EdgeBuilder {
     const bool names_image =
         id == field::service::image || id == field::image::base || id == field::job::image ||
         id == field::app::image || id == field::proxy::image || id == field::dns::image ||
-        id == field::dhcp::image || id == field::pxe::image || id == field::service::rolling_update;
+        id == field::dhcp::image || id == field::pxe::image || id == field::service::rolling_update ||
+        id == field::app::kubernetes || id == field::job::kubernetes;
     if (names_image && (target == BlockType::image || target == BlockType::base)) return EdgeKind::builds;
     if (target == BlockType::volume) return EdgeKind::mounts;
     if (id == field::proxy::route && target != BlockType::secret) return EdgeKind::routes;

@@ -15,6 +15,7 @@
 #include "compiler/image/packages.h"
 #include "compiler/lower/session.h"
 #include "compiler/model/instances.h"
+#include "compiler/pipeline/node_ports.h"
 #include "compiler/pipeline/suppressions.h"
 #include "compiler/syntax/dump.h"
 #include "herdc/embedded_standard_library.h"
@@ -168,6 +169,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     cluster.tree.name = lowered.tree;
 
     backend::expand(cluster.model, inputs.origins);
+    cluster.model.node_ports = assign_node_ports(cluster.model, lowered.tree, c.lowered.lock, sink);
     check(cluster.model, inputs, sink);
     ended("check");
 

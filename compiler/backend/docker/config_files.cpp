@@ -8,10 +8,8 @@
 
 #include "compiler/artifact/tree.h"
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/file_system.h"
 #include "compiler/base/text.h"
-#include "compiler/dockerfile/secrets.h"
-#include "compiler/image/steps.h"
+#include "compiler/image/config_entries.h"
 
 namespace herdc::docker {
 namespace {
@@ -19,20 +17,8 @@ namespace {
 /// The part of a path in `ReloadedFiles::files` that marks a file that varies by host.
 constexpr std::string_view per_host_part = ".hosts/{host}/";
 
-using Content = model::PerHostView<model::Typed<std::string>>;
-
-/// A file that the container receives: a copy of a project file, or generated content.
-struct ConfigEntry {
-  std::string target;   ///< The path in the container.
-  std::string subject;  ///< The name in diagnostics.
-  Span span;
-  const model::InputFile* source = nullptr;
-  Content content = {};
-};
-
-std::string with_slash(const std::string& directory) {
-  return directory.ends_with('/') ? directory : directory + "/";
-}
+using image::ConfigEntry;
+using image::with_slash;
 
 /// Returns a file with the string `content`. Each line is attributed to its origin and to `hosts`.
 artifact::Artifact content_file(std::string path, model::Typed<std::string> content, Span hosts) {
@@ -55,9 +41,10 @@ class ConfigBuilder {
       : builder_(builder), sink_(builder.sink()), config_(builder.service().config()) {}
 
   std::optional<ReloadedFiles> build() && {
-    if (!check_fields()) return std::nullopt;
-    collect_entries();
-    if (!check_directory_is_used()) return std::nullopt;
+    auto files = image::config_entries(builder_.model(), config_, builder_.service(), sink_);
+    if (!files) return std::nullopt;
+    entries_ = std::move(files->entries);
+    directories_ = std::move(files->directories);
     result_.validate = config_.validate().to_vector();
     result_.signal = config_.reload().value_or("");
     result_.span = config_.span();
@@ -67,59 +54,6 @@ class ConfigBuilder {
   }
 
  private:
-  bool check_fields() const {
-    const auto content = config_.content();
-    if (config_.files().empty() && content.empty() && config_.mounts().empty()) {
-      sink_.report(catalog::missing_field, config_.span(), "this config", "any file")
-          .with_hint("add an entry to `files`, `content` or `mounts`");
-      return false;
-    }
-    const auto is_absolute = [](const auto& entry) { return entry.first.starts_with('/'); };
-    if (config_.to() || (config_.files().empty() && std::ranges::all_of(content.items(), is_absolute)))
-      return true;
-    sink_.report(catalog::missing_field, config_.span(), "this config", "`to`")
-        .with_hint(
-            "add `to = …`: the directory in the container for `files` and for relative paths in `content`");
-    return false;
-  }
-
-  void collect_entries() {
-    const auto to = with_slash(config_.to().value_or(""));
-    if (config_.to()) directories_.insert(*config_.to());
-    for (const auto named : config_.files())
-      collect_project_files(named, is_directory(named) ? *config_.to() : to + base_name(named->path));
-    for (const auto& [target, named] : config_.mounts()) collect_project_files(named, target);
-    for (const auto& [key, content] : config_.content())
-      entries_.push_back({key.starts_with('/') ? key : to + key, key, content.key_span(), nullptr, content});
-  }
-
-  bool is_directory(model::Typed<model::Files> named) const {
-    return builder_.model().files[named->files.front()].path != named->path;
-  }
-
-  /// Adds a file or a directory of the project, which becomes `target` in the container.
-  void collect_project_files(model::Typed<model::Files> named, const std::string& target) {
-    image::report_secret_files(builder_.model(), named, builder_.service(), sink_);
-    if (is_directory(named)) directories_.insert(target);
-    for (const auto id : named->files) {
-      const auto& file = builder_.model().files[id];
-      const auto inner = std::string(trim(std::string_view(file.path).substr(named->path.size()), "/"));
-      entries_.push_back(
-          {inner.empty() ? target : with_slash(target) + inner, file.path, named.span(), &file});
-    }
-  }
-
-  /// Checks that `to` does not hide the files of the image behind an empty directory.
-  bool check_directory_is_used() const {
-    const auto to = config_.to();
-    const auto is_below = [&](const ConfigEntry& entry) { return entry.target.starts_with(with_slash(*to)); };
-    if (!to || std::ranges::any_of(entries_, is_below)) return true;
-    sink_.report(catalog::out_of_range, to.span(), "to", "a directory that receives a file", "an empty one")
-        .with_hint("remove `to`: absolute paths do not need it")
-        .with_fix(diagnostics::removal_fix(to.span()));
-    return false;
-  }
-
   /// Mounts the outermost directories, and each file that is in none of them.
   void choose_mounts() {
     std::set<std::string> mounts;
@@ -173,13 +107,6 @@ class ConfigBuilder {
   }
 
   void add_content(const std::string& path, const ConfigEntry& entry, model::Typed<std::string> content) {
-    // Only the bytes count: a generated file such as `.env` cannot contain a declared secret.
-    if (const auto kind = dockerfile::secret_file_kind("", *content))
-      sink_
-          .report(catalog::secret_file, entry.span, entry.subject, std::string(*kind),
-                  "the generated directory")
-          .with_note(builder_.service()->span, "in this block")
-          .with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");
     // A file that varies exists once for each host.
     const auto hosts = entry.content.varies() ? builder_.service().on().span() : Span{};
     builder_.container.contents.push_back(content_file(path, content, hosts));

@@ -62,6 +62,7 @@ std::vector<std::string> changed_since_build(const pipeline::Compilation& c) {
 /// Describes why herd.lock is out of date, as the predicate of a sentence.
 std::string describe_stale_lock(const pipeline::Compilation& c) {
   if (c.lock.conflicted) return "has a merge conflict";
+  if (c.lock.node_ports != c.lowered.lock.node_ports) return "is missing Kubernetes node ports";
   std::vector<std::string> services;
   for (const auto& cluster : c.clusters)
     for (const auto& [service, numbers] : cluster.model.ordinals) {

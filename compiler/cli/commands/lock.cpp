@@ -11,6 +11,7 @@
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/pin_images.h"
 #include "compiler/cli/pin_packages.h"
+#include "compiler/pipeline/node_ports.h"
 
 namespace herdc::cli {
 namespace {
@@ -68,13 +69,17 @@ Pinnable find_pinnable(const ProjectCheck& check) {
   return found;
 }
 
-/// Returns herd.lock with the ordinals that the compilations have assigned.
+/// Returns herd.lock with the ordinals and node ports that the compilations have assigned.
 sema::Lock with_new_ordinals(const ProjectCheck& check) {
   auto lock = check.runs.front()->compilation.lowered.lock;
+  DiagnosticSink repeated;
   for (const auto& run : check.runs)
-    for (const auto& cluster : run->compilation.clusters)
+    for (const auto& cluster : run->compilation.clusters) {
       for (const auto& [service, ordinals] : cluster.model.ordinals)
         lock.ordinals[cluster.tree.name][service] = ordinals;
+      // Each compilation has chosen its node ports without knowing those of the others.
+      pipeline::assign_node_ports(cluster.model, cluster.tree.name, lock, repeated);
+    }
   return lock;
 }
 

@@ -43,7 +43,7 @@ Disables color unless \fB\-\-color=always\fR is given.
 The entry file of a project.
 .TP
 .I herd.lock
-Pinned image digests, package checksums and host ordinals. Written by herdc; commit it.
+Pinned image digests, package checksums, host ordinals and node ports. Written by herdc; commit it.
 .TP
 .I herd.toml
 Optional defaults for \fBherdc check\fR.

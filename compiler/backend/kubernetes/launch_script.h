@@ -1,0 +1,21 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "compiler/backend/kubernetes/builder.h"
+#include "compiler/backend/registry.h"
+
+namespace herdc::kubernetes {
+
+/// What launch.sh needs to know about an app or a job in addition to its manifest.
+struct LaunchRow {
+  model::DeclId workload;
+  std::map<std::string, SecretKey> secrets;
+};
+
+/// Generates kubernetes/launch.sh. `rows` are in launch order.
+artifact::Artifact launch_script(const backend::Input& input, const std::vector<LaunchRow>& rows);
+
+}  // namespace herdc::kubernetes

@@ -1,0 +1,209 @@
+// Translates the network and the ports of an app, and generates its Services and its Ingress.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/backend/kubernetes/builder.h"
+#include "compiler/base/spelling.h"
+#include "compiler/base/text.h"
+#include "compiler/diagnostics/catalog_marathon.h"
+#include "compiler/domain/routes.h"
+
+namespace herdc::kubernetes {
+namespace {
+
+/// Each pod has its own address, so all apps can use the same numbers for ports that have none.
+constexpr std::int64_t first_assigned_port = 8080;
+
+/// Returns whether `name` can be the name of a container's port, which is an IANA service name.
+bool is_container_port_name(const std::string& name) {
+  return name.size() <= 15 && std::ranges::any_of(name, is_lower) && name.find("--") == std::string::npos;
+}
+
+model::Typed<std::int64_t> fixed_number(model::PortView port) {
+  return port.listen() ? port.listen() : port.host_port();
+}
+
+std::vector<Port> numbered_ports(model::AppView app) {
+  std::set<std::int64_t> taken;
+  std::vector<Span> all_origins{app.ports().span()};
+  for (const auto& [name, port] : app.ports()) {
+    taken.insert(fixed_number(port).value_or(0));
+    all_origins.insert(all_origins.end(), {port.span(), fixed_number(port).span()});
+  }
+  std::vector<Port> ports;
+  auto next = first_assigned_port;
+  for (const auto& [name, port] : app.ports().in_written_order()) {
+    while (taken.contains(next)) ++next;
+    if (const auto fixed = fixed_number(port))
+      ports.push_back({port, dns_label(name), *fixed, {port.span(), fixed.span()}});
+    else
+      ports.push_back({port, dns_label(name), next++, all_origins});
+  }
+  return ports;
+}
+
+Document number_of(const Port& port) {
+  return with_origins(Document::integer(port.number, port.source.span()), port.origins);
+}
+
+Document port_entry(const Port& port) {
+  auto entry = with_origins(Document::object(port.source.span()), {port.source.span()});
+  entry.put("protocol", text(to_upper(*port.source.protocol()), port.source.protocol().span()));
+  return entry;
+}
+
+void check_host_network_port(const Builder& builder, model::PortView port) {
+  if (!fixed_number(port))
+    builder
+        .reject(port.span(),
+                fmt::format("port `{}` has no number, and none is assigned on the host network", port->key))
+        .with_hint("set `listen`, or remove `network`");
+  else if (port.listen() && port.host_port() && *port.listen() != *port.host_port())
+    builder.reject(port.host_port().span(), "`host_port` differs from `listen` on the host network")
+        .with_hint("remove `host_port`");
+}
+
+void check_distinct(const Builder& builder) {
+  std::set<std::string> seen;
+  for (const auto& port : builder.ports) {
+    const auto& protocol = *port.source.protocol();
+    const auto number = port.source.service().value_or(port.number);
+    if (!seen.insert(port.name).second || !seen.insert(fmt::format("{}/{}", port.number, protocol)).second ||
+        !seen.insert(fmt::format("service {}/{}", number, protocol)).second)
+      builder
+          .reject(port.source.span(),
+                  fmt::format("port `{}` has the name or the number of another port", port.source->key))
+          .with_hint("declare each port once");
+  }
+}
+
+Document service_port(const Port& port) {
+  const auto span = port.source.span();
+  const auto service = port.source.service();
+  auto entry = port_entry(port);
+  entry.put("name", text(port.name, span));
+  entry.put("port", service ? Document::integer(*service, service.span()) : number_of(port));
+  // A name stays valid while old and new pods listen on different numbers.
+  entry.put("targetPort", is_container_port_name(port.name) ? text(port.name, span) : number_of(port));
+  if (const auto speaks = port.source.speaks(); speaks && speaks != "tcp")
+    entry.put("appProtocol", text(*speaks, speaks.span()));
+  return entry;
+}
+
+Document new_service(const Builder& builder, Span origin, std::string_view suffix = "") {
+  auto service = builder.new_object("v1", "Service", origin, suffix);
+  service.object_at("spec", origin).put("selector", builder.selector());
+  return service;
+}
+
+/// A Service of the type NodePort opens all of its ports on the nodes, so the routed ports have their own.
+void add_node_service(Builder& builder) {
+  const auto routes = builder.cluster.routes.find(builder.id);
+  if (routes == builder.cluster.routes.end()) return;
+  const auto span = routes->second.front();
+  auto service = with_origins(new_service(builder, span, "-nodes"), routes->second);
+  put(service, "spec.type", text("NodePort", span));
+  for (const auto& port : builder.ports) {
+    const auto found = builder.model.node_ports.find({builder.id, port.source->key});
+    if (found == builder.model.node_ports.end()) continue;
+    auto number = with_origins(Document::integer(found->second, port.source.span()), builder.name_origins);
+    const auto range = builder.target.node_ports();
+    append(service, "spec.ports", service_port(port))
+        .put("nodePort", with_origins(std::move(number), {range.first().span(), range.last().span()}));
+  }
+  if (service.find("spec.ports") != nullptr) builder.objects.push_back(std::move(service));
+}
+
+void add_ingress_rule(const Builder& builder, Document& ingress, model::IngressView source) {
+  const auto span = source.host().span();
+  const auto pattern = domain::parse_pattern(*source.host(), span);
+  const auto* port = find_tcp_port(builder, source.port());
+  if (pattern.port != 0)
+    builder.reject(span, "an Ingress routes host names and paths, not ports")
+        .with_hint("write a host name, or add the route to a `proxy`");
+  if (port == nullptr) return;
+  auto& rule = append(ingress, "spec.rules", with_origins(Document::object(span), {source.span()}));
+  const bool has_host = pattern.host != domain::any_host;
+  if (has_host) rule.put("host", text(pattern.host, span));
+  auto& path = append(rule, "http.paths", Document::object(span));
+  path.put("path", text(pattern.path.empty() ? "/" : pattern.path, span));
+  path.put("pathType", text("Prefix", span));
+  object_at(path, "backend.service", span).put("name", builder.name_with());
+  put(path, "backend.service.port.name", with_origins(text(port->name, source.port().span()), port->origins));
+  if (const auto secret = source.tls_secret()) {
+    auto& tls = append(ingress, "spec.tls", with_origins(Document::object(secret.span()), {secret.span()}));
+    tls.put("secretName", text(*secret, secret.span()));
+    if (has_host) append(tls, "hosts", text(pattern.host, span));
+  }
+}
+
+void add_ingress(Builder& builder) {
+  const auto rules = builder.app.ingress();
+  if (rules.empty()) return;
+  auto ingress = builder.new_object("networking.k8s.io/v1", "Ingress", rules.span());
+  for (const auto rule : rules) add_ingress_rule(builder, ingress, rule);
+  if (const auto name = builder.target.ingress_class())
+    put(ingress, "spec.ingressClassName", text(*name, name.span()));
+  merge_raw_fields(builder, ingress, builder.app.kubernetes().ingress());
+  builder.objects.push_back(std::move(ingress));
+}
+
+}  // namespace
+
+const Port* find_tcp_port(const Builder& builder, model::Typed<std::string> name) {
+  std::vector<std::string> names;
+  for (const auto& port : builder.ports) {
+    if (port.source.protocol() != "tcp") continue;
+    if (!name || *name == port.source->key) return &port;
+    names.push_back(port.source->key);
+  }
+  builder.sink
+      .report(catalog::no_such_port, name.span(), builder.app->name,
+              name ? fmt::format(" `{}` for TCP", *name) : " for TCP")
+      .with_hint(names.empty() ? "add a port, such as `ports { http = 80 }`"
+                               : suggest(*name, names, "the TCP ports are"));
+  return nullptr;
+}
+
+void build_ports(Builder& builder) {
+  const auto network = builder.workload.network();
+  if (network == "none")
+    builder.report_unsupported(network.span(), "network = \"none\"", "isolate the pod with a NetworkPolicy");
+  if (network == "host") {
+    put(builder.pod, "spec.hostNetwork", Document::boolean(true, network.span()));
+    put(builder.pod, "spec.dnsPolicy", text("ClusterFirstWithHostNet", network.span()));
+  }
+  builder.ports = numbered_ports(builder.app);
+  check_distinct(builder);
+  for (const auto& port : builder.ports) {
+    const auto host_port = port.source.host_port();
+    auto& entry = append(builder.container, "ports", port_entry(port));
+    entry.put("containerPort", number_of(port));
+    if (is_container_port_name(port.name)) entry.put("name", text(port.name, port.source.span()));
+    if (host_port) entry.put("hostPort", Document::integer(*host_port, host_port.span()));
+    if (network == "host") check_host_network_port(builder, port.source);
+    if (host_port || network == "host")
+      builder.exclusive.push_back(host_port ? host_port.span() : network.span());
+  }
+}
+
+void add_services(Builder& builder) {
+  if (!builder.ports.empty()) {
+    auto service = new_service(builder, builder.app.ports().span());
+    for (const auto& port : builder.ports) append(service, "spec.ports", service_port(port));
+    merge_raw_fields(builder, service, builder.app.kubernetes().service());
+    builder.objects.push_back(std::move(service));
+  }
+  if (!builder.claims.as_array()->empty()) {  // gives each pod of the StatefulSet a DNS name
+    auto& service = builder.objects.emplace_back(new_service(builder, builder.claims.span, "-pods"));
+    put(service, "spec.clusterIP", text("None", builder.claims.span));
+    put(service, "spec.publishNotReadyAddresses", Document::boolean(true, builder.claims.span));
+  }
+  add_node_service(builder);
+  add_ingress(builder);
+}
+
+}  // namespace herdc::kubernetes

@@ -1,0 +1,171 @@
+// Translates mounts, in-memory directories, secret files and configuration files.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/backend/kubernetes/builder.h"
+#include "compiler/base/text.h"
+#include "compiler/base/utf8.h"
+#include "compiler/image/config_entries.h"
+
+namespace herdc::kubernetes {
+namespace {
+
+constexpr std::size_t max_config_map_bytes = 1 << 20;
+
+Document& add_volume(Builder& builder, const Document& name) {
+  auto& volume = append(builder.pod, "spec.volumes", with_origins(Document::object(name.span), {name.span}));
+  volume.put("name", name);
+  return volume;
+}
+
+Document& add_mount(Builder& builder, const Document& name, const std::string& path, Span span) {
+  auto& mount = append(builder.container, "volumeMounts", with_origins(Document::object(span), {span}));
+  mount.put("mountPath", text(path, span));
+  mount.put("name", name);
+  return mount;
+}
+
+/// Mounts one key of a Secret or a ConfigMap. Unlike a whole directory, that leaves room for the token of a
+/// service account in /run/secrets.
+void mount_file(Builder& builder, const Document& name, const std::string& path, Document key) {
+  auto& mount = add_mount(builder, name, path, key.span);
+  mount.extra_origins.insert(mount.extra_origins.end(), key.extra_origins.begin(), key.extra_origins.end());
+  mount.put("readOnly", Document::boolean(true, key.span));
+  mount.put("subPath", std::move(key));
+}
+
+void add_claim(Builder& builder, const Document& name, model::Typed<model::Bytes> size) {
+  if (builder.job)
+    builder.report_unsupported(size.span(), "volume.size",
+                               "mount a `host_path`, or an existing claim in `kubernetes`");
+  auto claim = with_origins(Document::object(name.span), {name.span, size.span()});
+  put(claim, "metadata.name", name);
+  append(claim, "spec.accessModes", text("ReadWriteOnce", size.span()));
+  put(claim, "spec.resources.requests.storage", quantity(*size, size.span()));
+  if (const auto type = builder.target.storage_class())
+    put(claim, "spec.storageClassName", text(*type, type.span()));
+  builder.claims.add(std::move(claim));
+}
+
+void add_host_path(Builder& builder, const Document& name, model::VolumeView source) {
+  const auto path = source.host_path();
+  if (path.varies())
+    builder.reject(path.span(), fmt::format("the path of volume `{}` differs between hosts", source->path))
+        .with_hint("mount a volume whose `host_path` is the same on all hosts");
+  // Without a type, the container runtime creates a missing directory and also accepts a file.
+  put(add_volume(builder, name), "hostPath.path", text(path.uniform().value_or(""), path.span()));
+}
+
+void build_mounts(Builder& builder) {
+  std::set<model::DeclId> added;
+  for (const auto& [path, mount] : builder.workload.mounts()) {
+    const model::VolumeView volume(builder.model[*mount.volume()]);
+    const auto name =
+        with_origins(text(dns_label(volume->name), mount.span()), {volume->span, mount.volume().span()});
+    auto& entry = add_mount(builder, name, path, mount.span());
+    if (mount.read_only().is_true()) entry.put("readOnly", Document::boolean(true, mount.read_only().span()));
+    if (!added.insert(*mount.volume()).second) continue;
+    if (volume.size())
+      add_claim(builder, name, volume.size());
+    else
+      add_host_path(builder, name, volume);
+  }
+}
+
+void add_memory_directory(Builder& builder, const Document& name, const std::string& path,
+                          model::Typed<model::Bytes> size) {
+  auto& directory = add_volume(builder, name).object_at("emptyDir", name.span);
+  directory.put("medium", text("Memory", name.span));
+  directory.put("sizeLimit", quantity(*size, size.span()));
+  add_mount(builder, name, path, name.span);
+}
+
+void build_memory_directories(Builder& builder) {
+  std::vector<Span> earlier;
+  for (const auto& [path, tmpfs] : builder.workload.tmpfs()) {
+    const auto name =
+        with_origins(text(fmt::format("herdc-tmpfs-{}", earlier.size()), tmpfs.span()), earlier);
+    add_memory_directory(builder, name, path, tmpfs.size());
+    earlier.push_back(tmpfs.span());
+  }
+  if (const auto size = builder.workload.shm_size())
+    add_memory_directory(builder, text("herdc-shm", size.span()), "/dev/shm", size);
+}
+
+void build_secret_files(Builder& builder) {
+  const auto secrets = builder.workload.secrets();
+  if (secrets.empty()) return;
+  const auto name = text("herdc-secrets", secrets.span());
+  add_volume(builder, name).object_at("secret", name.span).put("secretName", builder.name_with());
+  std::set<model::DeclId> added;
+  for (const auto reference : secrets)
+    if (const model::SecretView secret(builder.model[*reference]); added.insert(*reference).second)
+      mount_file(builder, name, "/run/secrets/" + secret->name,
+                 builder.secret_key(secret, false, reference.span()));
+}
+
+Document content_of(const image::ConfigEntry& entry) {
+  if (entry.source == nullptr) return text(entry.content.uniform().value_or(""), entry.content.span());
+  const auto& file = *entry.source;
+  return with_origins(text(file.bytes, entry.span),
+                      {{file.source, 0, static_cast<std::uint32_t>(file.bytes.size())}});
+}
+
+/// Returns a key of the ConfigMap for a path in the container: "db_schema.sql" for "/db/schema.sql".
+std::string config_key(const std::string& path) {
+  auto key = path.substr(1);
+  std::ranges::replace_if(
+      key, [](char c) { return !is_letter(c) && !is_digit(c) && c != '.' && c != '-'; }, '_');
+  return key;
+}
+
+void build_config_files(Builder& builder) {
+  const auto config = builder.job.config();
+  if (!config) return;
+  const auto files = image::config_entries(builder.model, config, *builder.job, builder.sink);
+  if (!files) return;
+  auto object = builder.new_object("v1", "ConfigMap", config.span());
+  auto& data = object.object_at("data", config.span());
+  const auto name = text("herdc-config", config.span());
+  auto& volume = add_volume(builder, name).object_at("configMap", name.span);
+  volume.put("name", builder.name_with());
+  std::size_t size = 0;
+  for (const auto& entry : files->entries) {
+    const std::vector origins{entry.span, config.to().span()};
+    const auto key = with_origins(text(config_key(entry.target), entry.span), origins);
+    const auto content = with_origins(content_of(entry), origins);
+    size += content.as_string()->size();
+    if (utf8::first_invalid(*content.as_string()))
+      builder.sink.report(catalog::config_file, entry.span, entry.subject, "it is not UTF-8")
+          .with_hint("add the file to the image");
+    else if (!data.as_object()->emplace(*key.as_string(), content).second)
+      builder.sink
+          .report(catalog::config_file, entry.span, entry.subject,
+                  "another file has the same key in the ConfigMap")
+          .with_hint("rename one of them");
+    auto& item = append(volume, "items", with_origins(Document::object(entry.span), origins));
+    item.put("key", key);
+    item.put("path", key);
+    if (entry.source != nullptr && entry.source->executable)
+      item.put("mode", Document::integer(0755, entry.span));
+    mount_file(builder, name, entry.target, key);
+  }
+  if (size > max_config_map_bytes)
+    builder.reject(config.span(), "its files exceed the 1 MiB of a ConfigMap")
+        .with_hint("add large files to the image");
+  builder.objects.push_back(std::move(object));
+}
+
+}  // namespace
+
+void build_volumes(Builder& builder) {
+  build_mounts(builder);
+  build_memory_directories(builder);
+  build_secret_files(builder);
+  build_config_files(builder);
+}
+
+}  // namespace herdc::kubernetes
