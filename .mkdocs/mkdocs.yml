@@ -46,6 +46,7 @@ nav:
       - how-to/jobs.md
       - how-to/apps.md
       - how-to/chronos.md
+      - how-to/kubernetes.md
       - how-to/proxy.md
       - how-to/certificates.md
       - how-to/ensemble.md
@@ -78,6 +79,7 @@ nav:
       - reference/grammar.md
       - reference/limits.md
       - reference/cli.md
+      - reference/kubernetes.md
       - reference/lock.md
       - reference/reports.md
       - reference/scripts.md

@@ -47,15 +47,11 @@ std::vector<DeclId> ordered_jobs(const model::Model& model) {
   return order;
 }
 
-/// Returns the jobs that run once, such as migrations, then the apps, and then the other jobs.
 std::vector<LaunchRow> launch_rows(const backend::Input& input) {
-  auto order = ordered_jobs(input.model);
-  const auto later = std::ranges::stable_partition(
-      order, [&](DeclId id) { return !model::JobView(input.model[id]).schedule(); });
-  const auto apps = model::only_on(input.model, input.graph.launch_order, engine_name);
-  order.insert(later.begin(), apps.begin(), apps.end());
   std::vector<LaunchRow> rows;
-  for (const auto id : order) rows.push_back({id, {}});
+  for (const auto id : model::only_on(input.model, input.graph.launch_order, engine_name))
+    rows.push_back({id, {}});
+  for (const auto id : ordered_jobs(input.model)) rows.push_back({id, {}});
   return rows;
 }
 

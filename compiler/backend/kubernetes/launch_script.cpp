@@ -40,7 +40,7 @@ void add_workloads(Lines& lines, const backend::Input& input, const std::vector<
     auto origins = identity_origins(workload);
     const auto& order = input.graph.order_origins_for(row.workload);
     origins.insert(origins.end(), order.begin(), order.end());
-    origins.insert(origins.end(), {target.span, model::as<model::JobView>(workload).schedule().span()});
+    origins.push_back(target.span);
     for (const auto& [key, entry] : row.secrets) {
       words += " " + key;
       origins.insert(origins.end(), entry.origins.begin(), entry.origins.end());

@@ -1,0 +1,8 @@
+# herdc replaces this name with Debian 12, pinned by digest in herd.lock.
+FROM std.debian.base
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends busybox \
+    && rm -rf /var/lib/apt/lists/*
+COPY index.html /www/
+# A numeric user other than root lets the pods pass Pod Security `restricted`.
+USER 10000:10000

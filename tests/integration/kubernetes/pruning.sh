@@ -1,0 +1,38 @@
+# shellcheck shell=bash disable=SC2154 # a part of ../kubernetes_launch.sh
+log "objects that herdc did not create are changed only with --adopt"
+kube create service clusterip db --tcp 5432 >/dev/null
+kube create configmap other >/dev/null
+mkdir -m 0777 "$WORK/disk"
+kube create --filename - >/dev/null <<END
+{"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "disk"}, "spec": {"storageClassName": "manual",
+ "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "$WORK/disk"}}}
+END
+declare_only <<'END'
+volume data { size = 1GiB }
+app db from small {
+  cmd = "echo one >>/data/starts; exec nc -lk -p 5432 -e true"
+  ports { "5432" = 5432 }
+  mounts { "/data" = data }
+}
+END
+launch 2
+assert_output 'service/db is not managed by this script'
+
+log "a persistent volume survives an update and a rollback"
+launch 0 --adopt
+edit 'echo one' 'echo two'
+launch 0
+launch 0 --rollback db
+same "$(<"$WORK/disk/starts")" $'one\ntwo\none' "the data"
+
+log "pruning removes only this cluster's objects, and data only with --destroy"
+declare_only </dev/null
+remaining() { kube get deployments,statefulsets,cronjobs,jobs,pods,services,configmaps,secrets,persistentvolumeclaims --output name; }
+launch 0 --plan --prune
+launch 0 --remove k8s/web
+same "$output" 'k8s/web: remove' "the output"
+launch 0 --prune
+assert_output 'k8s/lab_echo.v1: remove' 'k8s/tick: remove' 'k8s/db: keep: no longer declared, but has persistent volumes'
+remaining | grep -x pod/db-0 >/dev/null || fail "the app with a volume was removed"
+launch 0 --prune --destroy k8s/db
+same "$(remaining)" $'configmap/kube-root-ca.crt\nconfigmap/other' "the remaining objects"
