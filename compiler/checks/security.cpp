@@ -6,6 +6,7 @@
 #include "compiler/checks/rules.h"
 #include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/secrets.h"
+#include "compiler/domain/kubernetes.h"
 #include "compiler/domain/routes.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/build_options.h"
@@ -35,6 +36,8 @@ void check_docker_variables(const Declaration& owner, model::MapView<AnyView> en
   for (const auto& [name, value] : env)
     if (name.starts_with("DOCKER_"))
       check_docker_variable(owner, name, value.span(), diagnostics::removal_fix(value.span()), sink);
+  for (const auto map : domain::raw_kubernetes_maps(owner))
+    if (const auto name = map["name"].as_string()) check_docker_variable(owner, *name, name.span(), {}, sink);
   for (const auto& [name, value] : model::raw_variables(owner))
     check_docker_variable(owner, name, value.span, {}, sink);
 }
@@ -140,9 +143,10 @@ class SecretSearch {
     return found;
   }
 
-  /// Returns NAME for `{ key = NAME, value = … }`, as in Docker parameters and Mesos modules.
+  /// Returns NAME for `{ key = NAME, value = … }`, as in Docker parameters and Mesos modules, and for
+  /// `{ name = NAME, value = … }`, as in Kubernetes.
   static std::string_view name_of_pair(model::MapView<AnyView> pair) {
-    const auto name = pair["key"].as_string();
+    const auto name = pair[pair.contains("key") ? "key" : "name"].as_string();
     return name ? std::string_view(*name) : "value";
   }
 

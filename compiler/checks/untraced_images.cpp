@@ -8,6 +8,7 @@
 #include "compiler/checks/rules.h"
 #include "compiler/dockerfile/commands.h"
 #include "compiler/domain/apps.h"
+#include "compiler/domain/kubernetes.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/instances.h"
 
@@ -80,6 +81,12 @@ void check_command_line(std::initializer_list<const model::Value*> parts, Diagno
       }
 }
 
+/// Checks the commands of containers, probes and hooks in `kubernetes { … }`.
+void check_kubernetes_commands(const Declaration& workload, DiagnosticSink& sink) {
+  for (const auto map : domain::raw_kubernetes_maps(workload))
+    check_command_line({map["command"].raw(), map["args"].raw()}, sink);
+}
+
 /// Checks the commands in `marathon { … }`: a custom executor, and those of raw health checks.
 void check_raw_commands(AppView app, DiagnosticSink& sink) {
   visit_nested(AnyView(app.marathon().raw()), "", [&](std::string_view key, AnyView value) {
@@ -140,6 +147,7 @@ void check_docker_commands(const Model& model, DiagnosticSink& sink) {
   check_instances<AppView>(model, sink, [&](AppView app) {
     check_command_line({app.cmd().raw(), app.args().raw()}, sink);
     for (const auto check : domain::health_checks_of(app)) check_command_line({check.command().raw()}, sink);
+    check_kubernetes_commands(app, sink);
     check_raw_commands(app, sink);
   });
   check_instances<ServiceView>(model, sink, [&](ServiceView service) {
@@ -147,6 +155,7 @@ void check_docker_commands(const Model& model, DiagnosticSink& sink) {
     check_command_line({service.health().command().raw()}, sink);
   });
   check_instances<model::JobView>(model, sink, [&](model::JobView job) {
+    check_kubernetes_commands(job, sink);
     check_command_line({job.entrypoint().raw(), job.args().raw()}, sink);
   });
   check_instances<ImageView>(model, sink, [&](ImageView image) {
