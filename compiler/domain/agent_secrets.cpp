@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "compiler/domain/apps.h"
+#include "compiler/domain/nomad.h"
 #include "compiler/model/schedulers.h"
 
 namespace herdc::domain {
@@ -30,6 +31,16 @@ std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
   for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
     if (auto uses = secret_uses(model, model[pool]); !uses.empty())
       deliveries.push_back({pool, {}, std::move(uses), {}, {}});
+  for (const auto pool : model::all_on<model::SlavesView>(model, "nomad")) {
+    SecretDelivery delivery{model.id_of(*pool), {}, secret_uses(model, pool), {}, {}};
+    const auto servers = nomad_servers(model, *pool.masters());
+    for (const auto& output : {servers.ca, servers.client_certificate}) {
+      if (!output) continue;
+      delivery.uses.push_back({output.secret, "", pool.masters().span()});
+      delivery.origins.insert(delivery.origins.end(), output.origins.begin(), output.origins.end());
+    }
+    if (!delivery.uses.empty()) deliveries.push_back(std::move(delivery));
+  }
   std::optional<AppAgents> agents;
   for (const auto app : model::all_on<model::AppView>(model, "marathon")) {
     const auto uses = secret_uses(model, app);

@@ -5,7 +5,6 @@
 #include "compiler/image/missing_pins.h"
 #include "compiler/image/users.h"
 #include "compiler/model/instances.h"
-#include "compiler/model/schedulers.h"
 
 namespace herdc::image {
 
@@ -26,8 +25,7 @@ std::vector<ThirdPartyPackage> third_party_packages(const model::Model& model) {
   };
   for (const auto id : model::valid_of_kind(model, schema::BlockType::image))
     for (const auto step : model::ImageView(model[id]).steps()) add(step.package(), id);
-  for (const auto id :
-       model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "marathon"))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves))
     add(model::SlavesView(model[id]).package(), id);
   return found;
 }

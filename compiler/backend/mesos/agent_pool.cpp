@@ -89,6 +89,15 @@ bool has_file(const Flag& flag, const std::string& text) {
   return flag.name != "logger" || text == "false";
 }
 
+/// Returns the flag that a variable sets, or "". The agent reads MESOS_FLAG, and the init wrapper turns four
+/// more variables into flags.
+std::string flag_of_variable(const std::string& name) {
+  if (name == "MASTER" || name == "IP" || name == "ISOLATION") return to_lower(name);
+  if (name == "LOGS") return "log_dir";
+  const auto flag = name.starts_with("MESOS_") ? to_lower(name.substr(6)) : "";
+  return find_flag(flag) == nullptr ? "" : flag;
+}
+
 class PoolBuilder {
  public:
   PoolBuilder(const model::Model& model, model::DeclId pool, DiagnosticSink& sink)
@@ -114,7 +123,8 @@ class PoolBuilder {
     disable_systemd_support();
     enable_docker();
     add_flags_for_apps();
-    result_.private_entries = private_entries(model_, model_.id_of(*pool_), sink_);
+    check_variables();
+    result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
     return std::move(result_);
   }
 
@@ -124,6 +134,14 @@ class PoolBuilder {
     result_.targets_span = targets.span();
     result_.layout_span = layout_span(model_, pool_);
     result_.program = target_.clusterd ? "mesos-agent" : "mesos-slave";
+  }
+
+  void check_variables() {
+    for (const auto& [name, value] : pool_.env())
+      if (const auto flag = flag_of_variable(name); !flag.empty())
+        sink_.report(catalog::reserved_agent_variable, value.key_span(), name, flag)
+            .with_hint(
+                "set flags in `flags`, where herdc checks them and knows which ones need a drained agent");
   }
 
   bool reads_invalid(model::DeclId id) const {

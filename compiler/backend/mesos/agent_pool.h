@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "compiler/artifact/lines.h"
+#include "compiler/backend/agent_files.h"
 #include "compiler/backend/mesos/flag_table.h"
-#include "compiler/backend/mesos/private_files.h"
 #include "compiler/diagnostics/catalog_mesos.h"
 #include "compiler/diagnostics/sink.h"
 #include "compiler/model/views.h"
@@ -65,7 +65,7 @@ struct AgentPool {
   std::vector<FlagFile> settings;
   std::vector<AgentHost> hosts;
   std::optional<Package> package;
-  std::vector<PrivateEntry> private_entries;
+  std::vector<backend::PrivateEntry> private_entries;
 };
 
 /// Returns whether the agents of `pool` run ClusterD, according to `targets.layout` or else to their package.

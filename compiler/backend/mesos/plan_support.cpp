@@ -47,22 +47,6 @@ void add_source(const Package& package, const std::string& directory, const arti
                           backend::lines_of(key->second), false, false, backend::origins_of(key->second)});
 }
 
-/// Adds the variables and the secrets. Those of apps are installed without restarting the agent.
-void add_private_properties(const AgentPool& agents, const AgentHost& host,
-                            std::vector<Property>& properties) {
-  for (const auto& entry : agents.private_entries) {
-    if (!entry.hosts.empty() && std::ranges::count(entry.hosts, host.name) == 0) continue;
-    const auto name = entry.variable.empty() ? "secret " + entry.secret : "env " + entry.variable;
-    const auto value = entry.secret.empty()     ? entry.text
-                       : !entry.text.empty()    ? "file " + entry.text
-                       : entry.variable.empty() ? "delivered"
-                                                : "secret " + entry.secret;
-    properties.push_back(backend::property(
-        entry.app.empty() ? name : name + " of " + entry.app, value,
-        entry.app.empty() ? backend::Effect::restart : backend::Effect::update_in_place, entry.origins));
-  }
-}
-
 std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& host,
                                     const std::string& directory, const artifact::Tree& tree) {
   std::vector<Property> properties;
@@ -76,7 +60,7 @@ std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& ho
   }
   add_flag_properties(agents.settings, properties);
   add_flag_properties(host.own, properties);
-  add_private_properties(agents, host, properties);
+  backend::add_private_properties(agents.private_entries, host.name, properties);
   return properties;
 }
 

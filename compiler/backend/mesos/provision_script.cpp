@@ -112,7 +112,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_masters(lines, agents);
   add_flags(lines, agents);
   add_package(lines, agents);
-  add_private_entries(lines, agents.private_entries);
+  backend::add_private_entries(lines, agents.private_entries);
   add_table(lines, agents);
   for (const auto* part :
        {"log", "host", "differences", "init", "package", "defaults", "versions", "private", "provision"})

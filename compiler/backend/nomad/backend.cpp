@@ -10,6 +10,8 @@ bool claims(const model::Model& model, const model::Declaration& declaration) {
   return model::runs_on(model, declaration, "nomad");
 }
 
-void emit(const backend::Input&, artifact::Tree&, DiagnosticSink&) {}
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
+  emit_clients(input, tree, sink);
+}
 
 }  // namespace herdc::nomad

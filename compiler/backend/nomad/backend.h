@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/backend/engine.h"
+#include "compiler/backend/nomad/clients.h"
 #include "compiler/backend/registry.h"
 
 namespace herdc::nomad {
@@ -16,8 +17,10 @@ extern const backend::Engine engine;
 inline constexpr backend::Backend backend = {
     .name = "nomad",
     .summary = "Nomad jobs, a script that launches them, and the configuration of Nomad clients",
-    .honours = {},
+    .honours = client_fields,
     .emit = &emit,
+    .check = &check_clients,
+    .state = &client_state,
     .claims = &claims,
     .engine = &engine,
 };

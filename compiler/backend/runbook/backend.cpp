@@ -12,6 +12,7 @@
 #include "compiler/backend/runbook/network.h"
 #include "compiler/base/text.h"
 #include "compiler/domain/ensemble.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 
@@ -95,7 +96,8 @@ void add_agent_pool(Lines& lines, const Model& model, model::SlavesView pool) {
   const auto hosts = model.hosts_of(model.id_of(pool));
   if (hosts.empty()) return;
   lines.add("", pool->span);
-  lines.add(fmt::format("Mesos agents `{}`: {} host{}, {} to {}, provisioned by {}.", pool->name,
+  lines.add(fmt::format("{} `{}`: {} host{}, {} to {}, provisioned by {}.",
+                        model::runs_on(model, *pool, "nomad") ? "Nomad clients" : "Mesos agents", pool->name,
                         hosts.size(), hosts.size() == 1 ? "" : "s", code(model.hosts[hosts.front()].name),
                         code(model.hosts[hosts.back()].name), code("slaves/" + pool->name + "/provision.sh")),
             {pool->span, pool.hosts().span()});
