@@ -7,7 +7,7 @@ machines=(ops100 ops110 ops120)
 declare -A machine_pid=() # each host's init process, in our PID namespace
 network=10.77.0
 
-address_of() { printf '%s.%s' "$network" "${1#ops}"; }
+address_of() { printf '%s.%s' "$network" "${1##*[a-z]}"; }
 
 # The switch is a bridge in its own network namespace, out of reach of the real host's firewall.
 start_switch() {

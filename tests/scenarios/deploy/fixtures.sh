@@ -4,7 +4,7 @@
 # data directory with the images from the standard library.
 
 server_packages=(systemd systemd-sysv openssh-server sudo iproute2)
-repository_packages=(docker.io chrony python3) # only the benchmark installs Python, for Ansible's ping module
+repository_packages=(docker.io chrony curl jq python3) # only the benchmark installs Python, for Ansible's ping module
 
 # Units that would change the real host's kernel or wait for hardware.
 masked_units=(

@@ -1,0 +1,91 @@
+# examples/nomad on three servers and two clients: TLS and ACLs, an app behind the proxy, updates of the app, the
+# servers and the clients under load, and the loss of the leader.
+# shellcheck source=tests/scenarios/deploy/nomad.sh
+source "$scenarios/deploy/nomad.sh"
+start_nomad_machines worker130 worker140
+
+api() { nomad_cli "${via:-ops100}" operator api "/v1/$1" </dev/null; }
+nomad_leader() { api operator/raft/configuration | jq --exit-status --raw-output '.Servers[] | select(.Leader).Node | rtrimstr(".global")'; }
+has_three_voters() { api operator/autopilot/health | jq --exit-status '.Healthy and (.Voters | length) == 3'; }
+tasks() { for host in "${nomad_clients[@]}"; do on "$host" docker ps --quiet --no-trunc --filter name=web; done; }
+greets() { [[ $(greeting "$1") == "$2" ]]; }
+
+# status_of PATH [CURL_OPTION…]: prints the HTTP status of a request from the workstation to a server.
+status_of() {
+  on workstation curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' --cacert secrets/nomad/ca.pem \
+    --connect-to "::$(address_of ops100):4646" "${@:2}" "https://server.global.nomad/v1/$1" || true
+}
+
+deploy
+commit "First deployment"
+for host in "${machines[@]}"; do wait_for 60 "the page on $host" greets "$host" "Hello from Nomad"; done
+deploy
+assert_matches '^No changes\.'
+expect 0 workstation herdc status
+expect 0 workstation herdc run report
+expect 0 workstation herdc logs report
+assert_output "report of "
+log "the app and the job run"
+
+reader=(--cert secrets/nomad/reader.pem)
+assert_equal "the status without a certificate" 000 "$(status_of services)"
+assert_equal "the status of the proxy's request" 200 "$(status_of services "${reader[@]}")"
+assert_equal "the status of a deletion with the proxy's certificate" 403 "$(status_of job/web "${reader[@]}" --request DELETE)"
+assert_equal "the status of reading secrets with it" 403 "$(status_of var/nomad/jobs/web "${reader[@]}")"
+assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
+assert_equal "the secrets of a proxy" "nomad-ca nomad-reader-tls" "$(on ops100 docker exec edge ls /run/secrets | paste -s -d ' ')"
+[[ $(nomad_cli ops100 operator gossip keyring list) == *"$(<"$source/secrets/nomad/gossip-key")"* ]] || fail "the gossip is not encrypted"
+
+requests=$WORK/monitor/requests
+mkdir "$WORK/monitor"
+start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
+load=$started
+wait_for 30 "a response" grep -q Hello "$requests"
+
+change cluster.herd 'Hello from' 'Greetings from'
+deploy
+wait_for 60 "the new version" greets ops110 "Greetings from Nomad"
+two_tasks() { [[ $(tasks | wc -l) == 2 ]]; }
+wait_for 60 "the old tasks to stop" two_tasks
+running=$(tasks)
+log "the app is updated"
+
+leader=$(nomad_leader)
+mapfile -t followers < <(printf '%s\n' "${machines[@]}" | grep -vxF "$leader")
+via=${followers[0]}
+on "$leader" sh -c 'docker update --restart=no nomad && docker kill nomad' >/dev/null
+has_new_leader() { [[ $(nomad_leader || echo "$leader") != "$leader" ]]; }
+wait_for 120 "a new leader" has_new_leader
+log "the leader $leader is killed"
+
+# With one server down, the gate protects the other two.
+servers=$(instances nomad)
+change cluster.herd 'memory = 1GiB' 'memory = 1GiB, settings { "server.heartbeat_grace" = "30s" }'
+refused herdc deploy --yes --only nomad --limit "$via" --wait 10
+assert_output "$leader is not a healthy voter"
+assert_equal "the servers after a refused update" "$servers" "$(instances nomad)"
+
+# This deployment also gives every server, client and proxy a new certificate.
+expect 0 workstation generated/e2e/nomad/keys.sh --renew secrets/nomad
+change cluster.herd 'attributes { disk = "ssd" }' 'attributes { disk = "ssd", tier = "web" }'
+deploy
+wait_for 60 "three voters" has_three_voters
+for host in "${machines[@]}"; do
+  assert_equal "the setting on $host" 30000000000 "$(via=$host api agent/self | jq .config.Server.HeartbeatGrace)"
+done
+node=$(api nodes | jq --raw-output '.[0].ID')
+assert_equal "the new attribute" web "$(api "node/$node" | jq --raw-output .Meta.tier)"
+log "the servers and the clients are updated"
+
+change cluster.herd 'masters = nomad' 'masters = nomad, nomad { misspelt = true }'
+refused herdc deploy --yes
+assert_output misspelt
+assert_output "rolled back"
+change cluster.herd ', nomad { misspelt = true }' ''
+deploy
+expect 0 workstation herdc status
+
+kill "$load"
+assert_equal "the tasks" "$running" "$(tasks)"
+assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+report "$(wc -l <"$requests") requests during updates of the app, the servers and the clients, and the loss of the leader; none failed"

@@ -1,0 +1,81 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
+# Machines for examples/nomad. HashiCorp's package is replaced by one that contains the Nomad binary of tests/conda.sh,
+# and herd.lock pins it at a mirror on the loopback interface.
+
+mirror_port=14646 # is part of the image's definition, so it must be the same in every run
+nomad_clients=()
+
+# start_nomad_machines CLIENT…: starts the workstation with examples/nomad and its keys, the three servers, and the
+# clients, such as worker130.
+start_nomad_machines() {
+  local host contexts=$tree/images
+  nomad_clients=("$@")
+  prepare_base
+  prepare_server
+  prepare_nomad_package
+  mkdir "$source"
+  cp "$root/examples/nomad"/{cluster.herd,server.pl} "$source/"
+  change cluster.herd 'cluster shop' 'cluster e2e'
+  change cluster.herd 10.0.0.0/24 "$network.0/24"
+  change cluster.herd '"worker[130..140 step 10]"' "$(jq --null-input --compact-output '$ARGS.positional' --args "$@")"
+  pin_nomad <"$base/herd.lock" >"$source/herd.lock"
+  compile
+  local library=$contexts
+  cached nomad-images \
+    "$(cd "$contexts" && find . -mindepth 2 -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_nomad_images
+  images=$cached
+  cp "$images/built.json" "$contexts/" # images/build.sh reuses only the images that this file lists
+
+  mkdir "$disks"
+  mount -t tmpfs -o size=12g tmpfs "$disks"
+  start_switch
+  start_workstation
+  : >"$home/environment"
+  for host in "${machines[@]}" "$@"; do new_server "$host"; done
+  for host in "$@"; do serve_nomad_package "mirror-$host" nsenter --target "${machine_pid[$host]}" --net; done
+  on workstation git init --quiet
+  expect 0 workstation generated/e2e/nomad/keys.sh secrets/nomad
+  log "the machines are up"
+}
+
+# Sets $nomad_package to a directory that contains nomad.deb.
+prepare_nomad_package() {
+  nomad_binary=$("$root/tests/conda.sh" nomad)/nomad
+  cached nomad-package "$(stat --dereference --format '%s %Y' "$nomad_binary" | key_of)" make_nomad_package
+  nomad_package=$cached
+}
+
+make_nomad_package() {
+  install -D "$nomad_binary" "$WORK/package/usr/bin/nomad"
+  mkdir "$WORK/package/DEBIAN"
+  printf '%s\n' 'Package: nomad' 'Version: 1.11.3-1' 'Architecture: amd64' 'Maintainer: Test <test@example.com>' \
+    'Description: Nomad for tests' >"$WORK/package/DEBIAN/control"
+  dpkg-deb --build -Znone "$WORK/package" "$1/nomad.deb" >/dev/null
+  rm -r "$WORK/package"
+  sha256sum <"$1/nomad.deb" | cut -d ' ' -f 1 >"$1/sha256"
+}
+
+# Adds the package to the lock file on stdin.
+pin_nomad() {
+  jq --arg digest "sha256:$(<"$nomad_package/sha256")" --arg url "http://127.0.0.1:$mirror_port/nomad.deb" \
+    '.debs["https://apt.releases.hashicorp.com bookworm nomad=1.11.3-1"] = { $digest, $url, version: "1.11.3-1" }'
+}
+
+# serve_nomad_package NAME [COMMAND…]: starts the mirror, in the network namespace that COMMAND enters.
+serve_nomad_package() {
+  start "$1" "${@:2}" python3 -m http.server --bind 127.0.0.1 --directory "$nomad_package" "$mirror_port"
+  wait_for 60 "the mirror" "${@:2}" curl --silent --fail --noproxy '*' "http://127.0.0.1:$mirror_port/sha256"
+}
+
+make_nomad_images() {
+  serve_nomad_package mirror
+  local mirror=$started
+  make_library "$1"
+  stop "$mirror"
+}
+
+# nomad_cli HOST ARG…: runs the Nomad CLI in the container of a server.
+nomad_cli() { on "$1" docker exec nomad nomad "${@:2}"; }
+
+greeting() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of "$1")/"; }
