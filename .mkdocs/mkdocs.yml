@@ -47,6 +47,7 @@ nav:
       - how-to/apps.md
       - how-to/chronos.md
       - how-to/kubernetes.md
+      - how-to/nomad.md
       - how-to/proxy.md
       - how-to/certificates.md
       - how-to/ensemble.md

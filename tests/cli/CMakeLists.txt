@@ -47,6 +47,7 @@ set(subjects
     marathon_apps
     mutate
     networking
+    nomad_clients
     old_spellings
     packages
     pins
