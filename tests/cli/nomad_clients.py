@@ -64,5 +64,5 @@ class Nomad(Plan):
         self.assertIn("systemctl disable --now nomad", self.plan(("worker[1..2]", "worker1")))
 
 
-del Plan  # so that only the tests above run
-main()
+if __name__ == "__main__":
+    main()
