@@ -1,4 +1,4 @@
-# Answers every request with $GREETING. Debian's base image includes Perl, so the example needs no registry.
+# Answers every request with the greeting. Debian's base image includes Perl, so the example needs no registry.
 use IO::Socket::INET;
 
 $SIG{TERM} = sub { exit };
