@@ -73,7 +73,7 @@ may_change() {
 install_binary() {
   if ! curl --version &>/dev/null && begin_change 'add: the package curl'; then
     apt-get update 9>&-
-    DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates curl 9>&-
+    DEBIAN_FRONTEND=noninteractive apt-get install --yes curl 9>&- # it recommends ca-certificates
   fi
   if [[ -x $binary ]] || ! begin_change "add: $package_name $package_version"; then return 0; fi
   mkdir -p "$binaries"
@@ -150,7 +150,7 @@ END
 }
 
 install_unit() {
-  if ! cmp --silent <(print_unit) "$unit"; then
+  if [[ ! -f $unit || $(<"$unit") != "$(print_unit)" ]]; then
     private_changed=yes
     begin_change "add: $unit" || return 0
     print_unit >"$unit.herd-new"
