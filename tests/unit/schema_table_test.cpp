@@ -60,12 +60,8 @@ TEST_CASE("kinds and records") {
   CHECK_FALSE(find_field(BlockType::service, "memroy"));
 }
 
-TEST_CASE("a reserved keyword is not a kind") {
-  for (const auto* word : {"kubernetes"}) {
-    CHECK(find_reserved(word));
-    CHECK_FALSE(find_kind(word));
-  }
-  CHECK_FALSE(find_reserved("service"));
+TEST_CASE("a field can have the name of a C++ keyword") {
+  CHECK(find_field(BlockType::kubernetes, "namespace") == field::kubernetes::namespace_);
 }
 
 }  // namespace
