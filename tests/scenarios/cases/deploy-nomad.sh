@@ -4,9 +4,6 @@
 source "$scenarios/deploy/nomad.sh"
 start_nomad_machines worker130 worker140
 
-api() { nomad_cli "${via:-ops100}" operator api "/v1/$1" </dev/null; }
-nomad_leader() { api operator/raft/configuration | jq --exit-status --raw-output '.Servers[] | select(.Leader).Node | rtrimstr(".global")'; }
-has_three_voters() { api operator/autopilot/health | jq --exit-status '.Healthy and (.Voters | length) == 3'; }
 tasks() { for host in "${nomad_clients[@]}"; do on "$host" docker ps --quiet --no-trunc --filter name=web; done; }
 greets() { [[ $(greeting "$1") == "$2" ]]; }
 
@@ -71,10 +68,10 @@ change cluster.herd 'attributes { disk = "ssd" }' 'attributes { disk = "ssd", ti
 deploy
 wait_for 60 "three voters" has_three_voters
 for host in "${machines[@]}"; do
-  assert_equal "the setting on $host" 30000000000 "$(via=$host api agent/self | jq .config.Server.HeartbeatGrace)"
+  assert_equal "the setting on $host" 30000000000 "$(via=$host nomad_api agent/self | jq .config.Server.HeartbeatGrace)"
 done
-node=$(api nodes | jq --raw-output '.[0].ID')
-assert_equal "the new attribute" web "$(api "node/$node" | jq --raw-output .Meta.tier)"
+node=$(nomad_api nodes | jq --raw-output '.[0].ID')
+assert_equal "the new attribute" web "$(nomad_api "node/$node" | jq --raw-output .Meta.tier)"
 log "the servers and the clients are updated"
 
 change cluster.herd 'masters = nomad' 'masters = nomad, nomad { misspelt = true }'

@@ -1,0 +1,43 @@
+# The procedures of docs/how-to/nomad.md that concern only the servers: a new token, a new gossip key, and the
+# replacement of a server.
+# shellcheck source=tests/scenarios/deploy/nomad.sh
+source "$scenarios/deploy/nomad.sh"
+start_nomad_machines worker130
+deploy --only nomad
+
+keys=$source/secrets/nomad
+old_token=$(nomad_api acl/token/self | jq --raw-output .AccessorID)
+old_key=$(<"$keys/gossip-key")
+new_key=$(head -c 32 /dev/urandom | base64)
+
+# The servers do not know the new key yet. The first one is rolled back, and the others are not stopped.
+untouched=$(instances nomad | tail -n 2)
+echo "$new_key" >"$keys/gossip-key"
+refused herdc deploy --yes --only nomad
+assert_output "the gossip key is not in the servers' keyring"
+assert_equal "a server after the first" "$untouched" "$(instances nomad | tail -n 2)"
+wait_for 120 "three voters" has_three_voters
+
+nomad_cli ops100 operator gossip keyring install "$new_key"
+nomad_cli ops100 operator gossip keyring use "$new_key"
+nomad_cli ops100 acl token create -type=management -json | jq --raw-output .SecretID >"$keys/token"
+deploy --only nomad
+nomad_cli ops100 operator gossip keyring remove "$old_key"
+nomad_cli ops100 acl token delete "$old_token"
+wait_for 120 "three voters" has_three_voters
+deploy --only nomad
+assert_matches '^No changes\.'
+
+# A server that is being updated keeps the others from stopping, until its lock is broken.
+nomad_cli ops100 var put herd/roll lock=ops120 >/dev/null
+new_server ops150
+change cluster.herd 'on     = ops' 'on     = ["ops100", "ops110", "ops150"]'
+change cluster.herd 'ops[100..120 step 10]"' 'ops[100..120 step 10]", "ops150"]'
+change cluster.herd 'hosts   = "ops' 'hosts   = ["ops'
+refused herdc deploy --yes --only nomad --prune --wait 30
+assert_output "ops120 is being updated"
+expect 0 ops100 /var/lib/herd/tree/e2e/core/nomad.sh --break-lock
+deploy --only nomad --prune
+wait_for 120 "three voters" has_three_voters
+assert_equal "the servers" "ops100.global ops110.global ops150.global" \
+  "$(nomad_api operator/raft/configuration | jq --raw-output '[.Servers[].Node] | sort | join(" ")')"
