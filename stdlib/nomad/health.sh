@@ -3,4 +3,4 @@
 set -euo pipefail
 # shellcheck source=stdlib/nomad/api.sh
 source /usr/local/lib/nomad-api.sh
-api "127.0.0.1:$PORT_HTTP" acl/policy/anonymous --max-time 4
+api "127.0.0.1:$PORT_HTTP" acl/policy/anonymous --max-time 4 --output /dev/null
