@@ -28,15 +28,17 @@ wait_for 120 "three voters" has_three_voters
 deploy --only nomad
 assert_matches '^No changes\.'
 
-# A server that is being updated keeps the others from stopping, until its lock is broken.
-nomad_cli ops100 var put herd/roll lock=ops120 >/dev/null
+# The lock of a lost host keeps the servers from stopping, until it is broken.
+nomad_cli ops100 var put herd/roll lock=ops190 >/dev/null
+change cluster.herd 'memory = 1GiB' 'memory = 1GiB, settings { log_level = "warn" }'
+refused herdc deploy --yes --only nomad --limit ops100 --wait 5
+assert_output "ops190 is being updated"
+expect 0 ops100 /var/lib/herd/tree/e2e/core/nomad.sh --break-lock
+
 new_server ops150
 change cluster.herd 'on     = ops' 'on     = ["ops100", "ops110", "ops150"]'
 change cluster.herd 'ops[100..120 step 10]"' 'ops[100..120 step 10]", "ops150"]'
 change cluster.herd 'hosts   = "ops' 'hosts   = ["ops'
-refused herdc deploy --yes --only nomad --prune --wait 30
-assert_output "ops120 is being updated"
-expect 0 ops100 /var/lib/herd/tree/e2e/core/nomad.sh --break-lock
 deploy --only nomad --prune
 wait_for 120 "three voters" has_three_voters
 assert_equal "the servers" "ops100.global ops110.global ops150.global" \
