@@ -33,6 +33,10 @@ bool has_private_port(model::ServiceView service) {
   return false;
 }
 
+std::optional<std::int64_t> reachable_number(model::PortView port) {
+  return (port.host_port() && !is_private(port) ? port.host_port() : port.listen()).optional();
+}
+
 bool is_restricted(model::PortView port) {
   return port.allow_from() &&
          std::ranges::none_of(port.allow_from(), [](auto network) { return network->ends_with("/0"); });

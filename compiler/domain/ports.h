@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,6 +16,10 @@ inline constexpr std::string_view cluster_clients = "cluster";
 /// Returns whether the port sets `publish = false`.
 bool is_private(model::PortView port);
 bool has_private_port(model::ServiceView service);
+
+/// Returns the number at which other containers reach a port of a service. The Docker backend reports ports
+/// that have none.
+std::optional<std::int64_t> reachable_number(model::PortView port);
 
 /// Returns whether the port's `allow_from` excludes any client.
 bool is_restricted(model::PortView port);

@@ -45,7 +45,7 @@ std::vector<RouteTarget> targets_of(model::RouteView route) {
   std::vector<RouteTarget> targets;
   if (route.to() || route.servers()) targets.push_back({route.to(), route.servers(), {}, route.span()});
   for (const auto target : route.targets())
-    targets.push_back({target.to(), target.servers(), target.weight(), target.span()});
+    targets.push_back({target.to(), target.servers(), target.weight(), target.span(), target.on()});
   return targets;
 }
 

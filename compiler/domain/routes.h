@@ -44,6 +44,7 @@ struct RouteTarget {
   model::ListView<model::Typed<std::string>> servers;
   model::Typed<std::int64_t> weight;  ///< absent unless the target is an entry of `targets`
   Span span;
+  model::Typed<model::DeclId> on = {};  ///< absent unless the target selects one scheduler of its app
 };
 
 /// Returns the entries of `targets`, and the route's own `to` or `servers`. A redirect has none.

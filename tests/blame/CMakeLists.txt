@@ -10,7 +10,7 @@ foreach(input IN LISTS examples)
 endforeach()
 # Golden cases that cover features which no example uses.
 foreach(case chronos/jobs dhcp/networks dns/zones
-             haproxy/forms haproxy/options haproxy/routing haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
+             haproxy/forms haproxy/options haproxy/routing haproxy/schedulers haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
              marathon/several marathon/typed mesos/agents mesos/clusterd nomad/clients pxe/boot pxe/installation services/network services/options services/start-order
              kubernetes/objects services/config services/jobs stdlib/databases)
   add_test(NAME blame/${case} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})

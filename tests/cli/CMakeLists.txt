@@ -53,6 +53,7 @@ set(subjects
     pins
     plan
     plan_app_ports
+    plan_routes
     plan_apps
     plan_by_hand
     plan_checkout

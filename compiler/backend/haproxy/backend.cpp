@@ -8,16 +8,18 @@
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
 #include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/model/views.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::haproxy {
 namespace {
 
-/// Returns whether all services and apps that the proxy routes to are valid.
+/// Returns whether all services and apps that the proxy routes to are valid, and so are their schedulers.
 bool has_valid_targets(const model::Model& model, model::ProxyView proxy) {
+  const auto is_valid = [&](model::DeclId id) { return model[id].valid; };
   for (const auto& [host, route] : proxy.route())
     for (const auto port : domain::ports_of(route))
-      if (!model[port->owner].valid) return false;
+      if (!is_valid(port->owner) || !std::ranges::all_of(model::schedulers_of(model[port->owner]), is_valid))
+        return false;
   return true;
 }
 
@@ -56,6 +58,32 @@ void check_renamed_ports(const backend::PlanContext& context) {
       for (const auto old_port : domain::ports_of(model::ProxyView(*old_proxy).route()[label]))
         for (const auto new_port : domain::ports_of(route))
           check_renamed_port(context, label, old_port, new_port);
+  }
+}
+
+void check_moved_health_paths(const backend::PlanContext& context) {
+  const auto &before = context.before.model, &after = context.after.model;
+  DiagnosticSink reported_earlier;
+  for (const auto id : after.of_kind(schema::BlockType::proxy)) {
+    const auto* old_proxy = domain::find_by_name(before, schema::BlockType::proxy, after[id].name);
+    if (old_proxy == nullptr) continue;
+    std::map<std::pair<std::string, std::string>, std::string> old_paths;  // by route and app
+    for (const auto& route : build_proxy(before, before.id_of(*old_proxy), reported_earlier).routes)
+      for (const auto& target : route.targets)
+        if (route.check.is_of_app)
+          old_paths[{route.label, before[target.port->owner].name}] = *route.check.path;
+    if (old_paths.empty()) continue;
+    for (const auto& route : build_proxy(after, id, reported_earlier).routes) {
+      if (!route.check.is_of_app) continue;
+      const auto app = app_of(after, route.targets.front().port);
+      const auto old_path = old_paths.find({route.label, app->name});
+      if (old_path != old_paths.end() && old_path->second != *route.check.path)
+        context.sink
+            .report(catalog::moved_health_path, app.health().path().span(), route.label, old_path->second)
+            .with_hint(fmt::format("the proxy is reloaded after the update of `{}`, so the new version must "
+                                   "serve both paths",
+                                   app->name));
+    }
   }
 }
 

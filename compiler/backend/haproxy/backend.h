@@ -20,6 +20,10 @@ void check(const model::Model& model, DiagnosticSink& sink);
 /// ports. The proxy finds ports by name, so no deployment order keeps such a route available.
 void check_renamed_ports(const backend::PlanContext& context);
 
+/// Reports each route whose health check comes from an app that changes its path. Until the proxy is
+/// reloaded, it checks the new tasks at the old path.
+void check_moved_health_paths(const backend::PlanContext& context);
+
 /// Adds a route to `proxy` for each port that its `service_ports` selects, unless a route already has that
 /// port.
 void add_service_port_routes(model::Model& model, model::DeclId proxy, ProvenanceGraph* provenance);
@@ -33,7 +37,8 @@ void check_marathon_lb_labels(const model::Model& model, DiagnosticSink& sink);
 inline constexpr std::array model_rules = {domain::Rule{"service-ports", check_service_ports},
                                            domain::Rule{"marathon-lb-label", check_marathon_lb_labels}};
 
-inline constexpr std::array<backend::PlanCheck, 1> plan_checks = {&check_renamed_ports};
+inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_renamed_ports,
+                                                                  &check_moved_health_paths};
 
 namespace honoured {
 namespace field = schema::field;

@@ -151,8 +151,9 @@ SpannedString check_host(const Route& route) {
                             : SpannedString{pattern->host, pattern->span};
 }
 
-void add_check(Lines& lines, const Proxy& proxy, const Route& route) {
+void add_check(Lines& all, const Proxy& proxy, const Route& route) {
   if (!route.check.path) return;
+  Lines lines(route.span);
   const auto& check = route.check;
   const auto host = check_host(route);
   const auto status = route.source.check_status();
@@ -163,8 +164,18 @@ void add_check(Lines& lines, const Proxy& proxy, const Route& route) {
                         format_word(host.text),
                         logs_in ? " hdr Authorization \"Basic ${HERD_MARATHON_LOGIN}\"" : ""),
             {check.span, host.span, logs_in ? proxy.marathon_credentials->span : Span()});
-  lines.add("  http-check expect status " + word(status.text().value_or("200")), {check.span, status.span()});
+  lines.add("  http-check expect status " + word(status.text().value_or(check.status)),
+            {check.span, status.span()});
   if (!check.expected.empty()) lines.add("  http-check expect string " + word(check.expected), check.span);
+  all.append(lines, check.origins);
+}
+
+// A node selects a task for each connection, so a reused one would keep a task busy after it has left the
+// pool.
+void add_connection_mode(Lines& lines, const Route& route) {
+  const auto found = std::ranges::find_if(route.targets, &Target::forwards);
+  if (route.http && found != route.targets.end() && !found->servers.empty())
+    lines.add("  option http-server-close", found->servers.front().spans);
 }
 
 // `fastinter` and `downinter` are written only if they differ from `inter`.
@@ -214,7 +225,7 @@ void add_servers(Lines& all, const Route& route, const Target& target) {
   if (const auto& slots = target.slots) {
     // The placeholder name is never resolved. HAProxy restores the last address from the state file only for
     // a server that has a name, and the runtime API can change the address only of a server that has one.
-    lines.add(fmt::format("  # The refresher fills these slots with the tasks of {}.", slots->app),
+    lines.add(fmt::format("  # The refresher fills these slots with the tasks of {}.", slots->service),
               slots->spans);
     lines.add(
         fmt::format("  server-template {} 1-{} task.invalid:9 check{} disabled init-addr last,127.0.0.1",
@@ -257,6 +268,7 @@ void add_backend(Lines& all, const Proxy& proxy, const Route& route) {
   } else {
     add_balancing(lines, route);
     add_timeouts(lines, source.timeouts());
+    add_connection_mode(lines, route);
     add_check(lines, proxy, route);
     add_timing(lines, route);
   }

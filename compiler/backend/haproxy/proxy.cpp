@@ -124,7 +124,7 @@ Version target_version(const model::Model& model, schema::FieldId id) {
 }
 
 bool has_apps(const Proxy& proxy) {
-  return !proxy.marathons.empty();
+  return !proxy.apis.empty();
 }
 
 Proxy build_proxy(const model::Model& model, model::DeclId id, DiagnosticSink& sink) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "compiler/backend/engine.h"
 #include "compiler/backend/haproxy/route.h"
 #include "compiler/diagnostics/sink.h"
 #include "compiler/model/model.h"
@@ -63,6 +64,14 @@ struct RawLines {
   std::vector<SpannedString> global, defaults, frontend, sections;
 };
 
+/// The API of a scheduler that the refresher polls.
+struct SchedulerApi {
+  std::string_view engine;
+  std::vector<backend::Endpoint> endpoints;
+  std::optional<backend::ApiTls> tls;
+  Span name_span;
+};
+
 /// The settings of one proxy, which are the same on each of its hosts.
 struct Proxy {
   std::string name;
@@ -84,9 +93,9 @@ struct Proxy {
   RawLines raw;
   std::optional<SpannedString> marathon_credentials;  ///< the name of a secret
   std::vector<Route> routes;
-  Span routes_span;                                             ///< the `route` field
-  std::map<std::string, std::vector<SpannedString>> marathons;  ///< the addresses of each Marathon in use
-  std::vector<std::pair<std::string, SpannedString>> hosts;     ///< the names and addresses of the agents
+  Span routes_span;                                          ///< the `route` field
+  std::map<std::string, SchedulerApi> apis;                  ///< by the name of the scheduler
+  std::vector<std::pair<std::string, SpannedString>> hosts;  ///< the names and addresses of the Mesos agents
 };
 
 /// Builds the settings of a `proxy` declaration, and reports those that HAProxy cannot represent.
@@ -103,7 +112,7 @@ using Site = std::map<std::string, SiteEntry>;
 /// Returns the routes of each host pattern, with those of more general patterns for the paths that it lacks.
 std::map<std::string, Site> sites_of(const Proxy& proxy);
 
-/// Returns whether the proxy has a route to an app.
+/// Returns whether the proxy has slots that the refresher fills.
 bool has_apps(const Proxy& proxy);
 
 }  // namespace herdc::haproxy

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <utility>
 
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/backend/haproxy/listeners.h"
@@ -95,6 +96,25 @@ void add_defaults(Lines& lines) {
     lines.add(line);
 }
 
+/// Adds the rows of the app table that describe the schedulers.
+void add_apis(Lines& lines, const Proxy& proxy) {
+  std::string_view engine;
+  for (const auto& [name, api] : proxy.apis) {
+    Lines rows(api.name_span);
+    if (std::exchange(engine, api.engine) != api.engine)
+      lines.add("").add(fmt::format("# {} NAME ADDRESS:PORT", engine));
+    for (const auto& [address, port, origins] : api.endpoints)
+      rows.add(fmt::format("{} {} {}:{}", engine, name, address, port), origins);
+    if (const auto& tls = api.tls) {
+      rows.add("# tls NAME SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", tls->origins);
+      rows.add(fmt::format("tls {} {} {}{}", name, tls->server_name, tls->ca->name,
+                           tls->certificate ? " " + tls->certificate->name : ""),
+               tls->origins);
+    }
+    lines.append(rows, std::array{api.name_span, proxy.routes_span});
+  }
+}
+
 }  // namespace
 
 void add_binds(Lines& lines, const Proxy& proxy) {
@@ -163,24 +183,28 @@ artifact::Lines render_app_table(const Proxy& proxy) {
   lines.add(fmt::format("# Apps whose tasks the refresher adds to proxy {} in cluster {}.", proxy.name,
                         proxy.cluster),
             {proxy.routes_span, proxy.cluster_span});
-  lines.add("").add("# marathon NAME ADDRESS:PORT");
-  for (const auto& [name, addresses] : proxy.marathons)
-    for (const auto& address : addresses)
-      lines.add(
-          fmt::format("marathon {} {}", name, address.text),
-          {address.span, address.host_span, address.placement_span, address.name_span, proxy.routes_span});
-  lines.add("").add("# app BACKEND/SLOT-PREFIX MARATHON APP-ID PORT-NAME SLOTS [CHECK-PORT-NAME]");
+  add_apis(lines, proxy);
+  const auto uses = [&](std::string_view engine) {
+    return std::ranges::any_of(proxy.apis, [&](const auto& entry) { return entry.second.engine == engine; });
+  };
+  lines.add("");
+  if (uses("marathon"))
+    lines.add("# app BACKEND/SLOT-PREFIX MARATHON APP-ID PORT-NAME SLOTS [CHECK-PORT-NAME]");
+  if (uses("nomad")) lines.add("# app BACKEND/SLOT-PREFIX NOMAD SERVICE - SLOTS [CHECK-SERVICE]");
   for (const auto& route : proxy.routes)
     for (const auto& target : route.targets) {
       if (!target.slots) continue;
       const auto& slots = *target.slots;
       auto origins = slots.spans;
       origins.insert(origins.end(), {route.span, route.source.check_port().span()});
-      lines.add(fmt::format("app {}/{} {} {} {} {}{}", route.backend, slots.prefix, slots.marathon, slots.app,
-                            slots.port, slots.count, slots.check_port.empty() ? "" : " " + slots.check_port),
+      origins.insert(origins.end(), route.check.origins.begin(), route.check.origins.end());
+      lines.add(fmt::format("app {}/{} {} {} {} {}{}", route.backend, slots.prefix, slots.scheduler,
+                            slots.service, slots.port.empty() ? "-" : slots.port, slots.count,
+                            slots.check_port.empty() ? "" : " " + slots.check_port),
                 origins);
     }
-  lines.add("").add("# host NAME ADDRESS (agents; unlisted hosts are resolved by name)");
+  if (uses("marathon"))
+    lines.add("").add("# host NAME ADDRESS (agents; unlisted hosts are resolved by name)");
   for (const auto& [name, address] : proxy.hosts)
     lines.add(fmt::format("host {} {}", name, address.text), {address.span, proxy.routes_span});
   return lines;

@@ -11,13 +11,10 @@
 
 namespace herdc::haproxy {
 
-/// A string and its source span. The further spans are set only for the address of a Marathon.
+/// A string and its source span.
 struct SpannedString {
   std::string text;
   Span span;
-  Span host_span = {};       ///< the host that has the address
-  Span placement_span = {};  ///< the `on` of the service
-  Span name_span = {};       ///< the `name` of the service
 };
 
 /// The health check of a route's servers. Without a path, it only opens a TCP connection.
@@ -25,7 +22,10 @@ struct HealthCheck {
   std::optional<std::string> path;
   std::string expected;  ///< a substring of the response body; empty if the status is enough
   Span span;
-  bool is_marathon = false;  ///< whether the check needs the proxy's `marathon_credentials`
+  bool is_marathon = false;        ///< whether the check needs the proxy's `marathon_credentials`
+  std::string status = "200";      ///< of a healthy server, unless the route sets `check_status`
+  bool is_of_app = false;          ///< whether it comes from the `health` of the route's apps
+  std::vector<Span> origins = {};  ///< in addition to `span`
 };
 
 /// The `inter`, `fastinter`, `fall` and `rise` settings of a health check.
@@ -50,15 +50,23 @@ struct Server {
 struct Slots {
   std::string prefix;  ///< the name of a slot without its number
   std::int64_t count = 0;
-  std::string marathon;  ///< the name of the service that runs the app
-  std::string app;       ///< the app's ID in Marathon
-  std::string port;      ///< the port's name, or `@INDEX` if the target Marathon has no port names
+  std::string scheduler;  ///< the name of the service that runs the app
+  std::string service;    ///< see `backend::Discovery`
+  std::string port;       ///< see `backend::Discovery`
   std::vector<Span> spans;
-  std::string check_port = {};  ///< like `port`; empty unless checks use another port of the task
+  bool lists_unhealthy = false;  ///< see `backend::Discovery`
+  /// The `port` of the port that checks use, or else its `service`. Empty if they use the routed port.
+  std::string check_port = {};
 };
 
-/// The servers of one destination of a route, and the settings that they share.
+/// The servers of one destination of a route, and the settings that they share. An app has one target for
+/// each of its schedulers.
 struct Target {
+  model::PortView port;     ///< absent for `servers`
+  model::DeclId scheduler;  ///< invalid unless the port belongs to an app
+  bool forwards = false;    ///< whether the servers are nodes that pass each connection on to some task
+  model::PortView checked;  ///< set if checks use a port of the same service or app, selected by name
+  std::int64_t share = 0;   ///< of the traffic, relative to the other targets
   std::vector<Server> servers;
   std::optional<Slots> slots;
   std::int64_t instances = 0;              ///< the number of servers when all are healthy
@@ -93,5 +101,9 @@ struct Route {
   bool has_host() const;
   bool has_port() const;
 };
+
+/// Sets the `weight` of each target: its `share` divided among its `instances`, and scaled to HAProxy's
+/// range.
+void scale_weights(std::vector<Target>& targets);
 
 }  // namespace herdc::haproxy

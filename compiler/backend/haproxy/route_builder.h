@@ -21,7 +21,7 @@ using Version = std::pair<std::int64_t, std::int64_t>;
 /// Returns the version in the field `id` of the cluster's `targets`, or the schema's default.
 Version target_version(const model::Model& model, schema::FieldId id);
 
-/// Adds the routes of `declaration` to `proxy`, whose `tls` must already be set, with the Marathons and
+/// Adds the routes of `declaration` to `proxy`, whose `tls` must already be set, with the schedulers and
 /// agents that they need. Reports invalid settings.
 void build_routes(const model::Model& model, model::ProxyView declaration, Proxy& proxy,
                   DiagnosticSink& sink);

@@ -1,11 +1,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "compiler/backend/haproxy/app_targets.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/base/text.h"
-#include "compiler/model/views.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -82,9 +84,41 @@ Value proxy_ports(ProxyView proxy, DeclId owner, ProvenanceGraph* provenance) {
                                         : proxy.port().span());
 }
 
+/// What the refresher in a proxy's container needs to poll the schedulers.
+struct Polling {
+  bool is_needed = false;
+  std::map<std::string, Value> secrets;  ///< by name
+  std::vector<Span> origins;             ///< the `on` fields that decide it
+};
+
+Polling polling_of(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
+  Polling polling;
+  std::set<DeclId> seen;
+  for (const auto& [label, route] : proxy.route())
+    for (const auto& target : domain::targets_of(route)) {
+      const auto app = target.port ? model::as<model::AppView>(model[target.port->owner]) : model::AppView();
+      polling.is_needed |= app && !app.on();  // it runs on Marathon
+      for (const auto entry : app.on()) {
+        if (target.on.value_or(*entry) != *entry || model::engine_of(model[*entry]).empty() ||
+            !seen.insert(*entry).second)
+          continue;
+        const auto discovery = discover(model, *entry, target.port);
+        auto span =
+            derive_span(provenance, entry.span(), {app.on().span(), target.port.span(), target.on.span()});
+        polling.origins.push_back(span);
+        polling.is_needed |= !discovery.is_static;
+        if (!discovery.tls) continue;
+        for (const auto origin : discovery.tls->origins) span = derive_span(provenance, span, {origin});
+        for (const auto secret : {discovery.tls->ca, discovery.tls->certificate})
+          if (secret) polling.secrets.emplace(secret->name, Value{model.id_of(secret), span});
+      }
+    }
+  return polling;
+}
+
 /// Returns the secrets that the proxy uses, sorted by name and unique.
-Value proxy_secrets(const Model& model, ProxyView proxy) {
-  std::map<std::string, Value> secrets;
+Value proxy_secrets(const Model& model, ProxyView proxy, const Polling& polling) {
+  auto secrets = polling.secrets;
   for (const auto certificate : proxy.tls().certificates())
     secrets.emplace(model[*certificate].name, *certificate.raw());
   for (const auto& [domain, route] : proxy.route())
@@ -121,7 +155,7 @@ Value state_mounts(DeclId volume, Span span) {
 
 /// Creates the service that runs `proxy`. `id` is the id that the service will have.
 Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId volume,
-                          ProvenanceGraph* provenance) {
+                          const Polling& polling, ProvenanceGraph* provenance) {
   const auto span = proxy->span;
   std::vector<model::FieldValue> fields{
       {service::restart, Value{std::string("always"), span}, true},
@@ -130,7 +164,7 @@ Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId
        true},  // lets requests in progress finish
       {service::ports, proxy_ports(proxy, id, provenance), true},
       {service::mounts, state_mounts(volume, span), true},
-      {service::secrets, proxy_secrets(model, proxy), true},
+      {service::secrets, proxy_secrets(model, proxy, polling), true},
   };
   const auto copy = [&](schema::FieldId field, const auto& value) {
     if (value.exists()) fields.push_back({field, *value.raw(), !value.is_set()});
@@ -143,23 +177,21 @@ Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId
   return generated_service(proxy, "", span, std::move(fields));
 }
 
-model::Configuration proxy_configuration(const Model& model, ProxyView proxy) {
+model::Configuration proxy_configuration(ProxyView proxy, const Polling& polling) {
   std::vector<std::string> files{"haproxy/" + proxy->name + ".cfg", "haproxy/" + proxy->name + ".map"};
-  bool routes_to_app = false;
-  for (const auto& [label, route] : proxy.route())
-    for (const auto port : domain::ports_of(route))
-      routes_to_app |= model[port->owner].kind == BlockType::app;
-  if (routes_to_app) files.push_back("haproxy/" + proxy->name + ".apps");
+  if (polling.is_needed) files.push_back("haproxy/" + proxy->name + ".apps");
   if (has_settings_file(proxy)) files.push_back("haproxy/" + proxy->name + ".settings");
   // The image's own script validates the files, because it also loads others, such as the user lists.
   const std::string program(proxy_program);
+  std::vector origins{proxy.tls().span(), proxy.marathon_credentials().span()};
+  origins.insert(origins.end(), polling.origins.begin(), polling.origins.end());
   return {std::move(files),
           std::string(proxy_config_directory),
           {program, "check"},
           {program, "check", "--running"},
           std::string(proxy_reload_signal),
           proxy.route().span(),
-          {proxy.tls().span(), proxy.marathon_credentials().span()}};
+          std::move(origins)};
 }
 
 // The service that holds the virtual IP
@@ -219,11 +251,12 @@ void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
   add_service_port_routes(model, id, provenance);
   const Declaration declaration = model[id];  // Adding declarations invalidates references into the model.
   const ProxyView proxy(declaration);
+  const auto polling = polling_of(model, proxy, provenance);
   const auto volume = model.declarations.push(state_volume(declaration));
   const DeclId runner{volume.index + 1};
-  model.declarations.push(proxy_service(model, proxy, runner, volume, provenance));
+  model.declarations.push(proxy_service(model, proxy, runner, volume, polling, provenance));
   model.runners[runner] = id;
-  model.configurations[runner] = proxy_configuration(model, proxy);
+  model.configurations[runner] = proxy_configuration(proxy, polling);
   for (auto& edge : model.edges)
     if (edge.from == id && edge.kind != model::EdgeKind::routes) edge.from = runner;
 

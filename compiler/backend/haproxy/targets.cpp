@@ -1,4 +1,4 @@
-// Builds the targets of a route: fixed servers, slots for the tasks of apps, and weights.
+// Builds the targets of a route: fixed servers, their check ports, and weights.
 
 #include <fmt/format.h>
 
@@ -6,34 +6,15 @@
 #include <numeric>
 #include <set>
 
-#include "compiler/backend/haproxy/route_builder.h"
-#include "compiler/domain/marathons.h"
+#include "compiler/backend/haproxy/app_targets.h"
 #include "compiler/domain/ports.h"
-#include "compiler/model/apps.h"
-#include "compiler/model/schedulers.h"
 
 namespace herdc::haproxy {
 namespace {
 
-namespace field = schema::field;
 using domain::is_private;
 using domain::RouteTarget;
 using model::PortView;
-
-/// Returns whether a port has a number. The Docker backend reports service ports that have none.
-bool has_number(PortView port) {
-  return port.host_port() || port.listen();
-}
-
-/// Returns the number at which a proxy reaches a port of a service.
-std::int64_t number_of(PortView port) {
-  return port.host_port() && !is_private(port) ? *port.host_port() : *port.listen();
-}
-
-/// Returns "ADDRESS:PORT" for a port of a service on `host`. The port must have a number.
-std::string socket_address(const model::Model& model, PortView port, model::HostId host) {
-  return fmt::format("{}:{}", port.address().at(host).value_or(model.hosts[host].address), number_of(port));
-}
 
 void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
   if (source.servers.empty())
@@ -45,13 +26,14 @@ void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source,
 /// Adds one server for each host of a service, or its container on the proxy's host if the port is private.
 void add_service(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
   const auto port = source.port;
-  if (!has_number(port)) return;
+  const auto number = domain::reachable_number(port);
+  if (!number) return;
   const model::ServiceView service(builder.model[port->owner]);
   const auto prefix = source.weight ? domain::server_prefix(builder.model, port) : "";
   if (source.weight) target.spans.insert(target.spans.end(), {service->span, service.name().span()});
   if (is_private(port)) {
     target.servers.push_back({prefix + "local",
-                              fmt::format("{}:{}", service->name, number_of(port)),
+                              fmt::format("{}:{}", service->name, *number),
                               {port.span(), port.publish().span(), service->span, service.name().span()},
                               true});
     return;
@@ -59,89 +41,9 @@ void add_service(const RouteBuilder& builder, const RouteTarget& source, Target&
   for (const auto id : service.on()) {
     const auto& host = builder.model.hosts[*id];
     target.servers.push_back({prefix + host.name,
-                              socket_address(builder.model, port, *id),
+                              fmt::format("{}:{}", port.address().at(*id).value_or(host.address), *number),
                               {port.span(), host.span, service.on().span()}});
   }
-}
-
-constexpr std::int64_t min_slots = 8;
-// The `roundrobin` algorithm supports 4095 active servers.
-constexpr std::int64_t max_slots = 4000;
-
-/// Returns the Marathon service that runs `app`, or an absent view. The Marathon backend reports ambiguity.
-model::ServiceView marathon_of(const RouteBuilder& builder, model::AppView app, Span use) {
-  if (app.on()) {
-    const auto id = model::scheduler_on(builder.model, *app, "marathon");
-    return id.valid() ? model::ServiceView(builder.model[id]) : model::ServiceView();
-  }
-  const auto all = domain::marathons_of(builder.model);
-  if (all.empty())
-    builder.sink.report(catalog::no_marathon_for_route, use)
-        .with_note(app->span, "the app is declared here")
-        .with_hint("declare a service from `std.marathon.server`, or one with `provides = \"marathon\"`");
-  return all.size() == 1 ? model::ServiceView(builder.model[all.front()]) : model::ServiceView();
-}
-
-/// Records the addresses of Marathon's API, which is on the port `http` or else on the first port.
-void add_marathon(RouteBuilder& builder, model::ServiceView marathon) {
-  auto& addresses = builder.proxy.marathons[marathon->name];
-  const auto ports = marathon.ports();
-  const auto port = ports.contains("http") || ports.empty() ? ports["http"] : (*ports.begin()).second;
-  if (!has_number(port) || !addresses.empty()) return;
-  for (const auto host : marathon.on())
-    addresses.push_back({socket_address(builder.model, port, *host), ports.span(),
-                         builder.model.hosts[*host].span, marathon.on().span(), marathon.name().span()});
-}
-
-/// Records the addresses of the agents, because Marathon identifies the agent of a task by its host name.
-void add_agents(RouteBuilder& builder) {
-  if (!builder.proxy.hosts.empty()) return;
-  for (const auto id : builder.model.of_kind(schema::BlockType::slaves))
-    for (const auto host : builder.model.hosts_of(id)) {
-      const auto& row = builder.model.hosts[host];
-      if (!row.address.empty()) builder.proxy.hosts.push_back({row.name, {row.address, row.span}});
-    }
-}
-
-/// Returns the word by which the refresher finds the port `name` of `app`: the name itself, or `@INDEX` for
-/// Marathon before 1.1, whose app definitions have no port names.
-std::string port_selector(const RouteBuilder& builder, model::AppView app, const std::string& name) {
-  if (target_version(builder.model, field::targets::marathon) >= Version{1, 1}) return name;
-  const auto ports = app.ports().in_written_order();
-  const auto found = std::ranges::find(ports, name, [](const auto& entry) { return entry.first; });
-  return fmt::format("@{}", found - ports.begin());
-}
-
-void check_slot_count(const RouteBuilder& builder, model::AppView app, std::int64_t count) {
-  const auto instances = *app.instances();
-  const auto span = builder.source.slots().span();
-  if (count < 1 || count > max_slots)
-    builder.sink.report(catalog::haproxy_limit, span, "slots", std::to_string(count),
-                        fmt::format("1 to {}", max_slots));
-  else if (count < instances)
-    builder.sink.report(catalog::too_few_slots, span, count, app->name, instances)
-        .with_note(app.instances().span(), "the instances are set here")
-        .with_fix(diagnostics::replacement_fix(span, std::to_string(instances)));
-}
-
-void add_slots(RouteBuilder& builder, PortView port, Target& target) {
-  const model::AppView app(builder.model[port->owner]);
-  const auto marathon = marathon_of(builder, app, port.span());
-  if (!marathon) return;
-  const auto slots = builder.source.slots();
-  target.instances = *app.instances();
-  // The names identify the app, so that its tasks survive a reload that adds or removes other targets.
-  target.slots = Slots{fmt::format("{}.{}.task", app->name, port->key),
-                       slots.value_or(std::max(min_slots, 2 * target.instances)),
-                       marathon->name,
-                       model::app_id(app),
-                       port_selector(builder, app, port->key),
-                       {port.span(), app->span, app.name().span(), app.group().span(), app.instances().span(),
-                        slots.span(), app.ports().span(), app.on().span(), marathon.name().span(),
-                        model::ClusterView(builder.model[builder.model.cluster]).targets().span()}};
-  check_slot_count(builder, app, target.slots->count);
-  add_marathon(builder, marathon);
-  add_agents(builder);
 }
 
 /// Returns the port of the target that `check_port` names. Reports and returns an absent view if there is
@@ -177,45 +79,67 @@ void set_check_port(const RouteBuilder& builder, PortView port, Target& target) 
   }
   const auto named = named_check_port(builder, port);
   if (!named) return;
+  target.checked = named;
   if (named->key != port->key) target.check_tls = named.speaks() == "https";
   target.spans.insert(target.spans.end(), {named.span(), named.speaks().span()});
-  if (target.slots)
-    target.slots->check_port = port_selector(builder, model::AppView(builder.model[port->owner]), named->key);
-  else if (has_number(named))
-    target.check_port = is_private(port) ? named.listen().value_or(0) : number_of(named);
+  if (target.scheduler.valid())
+    check_on_app_port(builder, target);
+  else if (const auto number = domain::reachable_number(named))
+    target.check_port = is_private(port) ? named.listen().value_or(0) : *number;
 }
 
-Target build_target(RouteBuilder& builder, const RouteTarget& source) {
+bool is_app(const RouteBuilder& builder, PortView port) {
+  return port && builder.model[port->owner].kind == schema::BlockType::app;
+}
+
+Target build_fixed_target(const RouteBuilder& builder, const RouteTarget& source) {
   Target target;
-  if (!source.port)
-    add_literal_servers(builder, source, target);
-  else if (builder.model[source.port->owner].kind == schema::BlockType::app)
-    add_slots(builder, source.port, target);
-  else
+  target.port = source.port;
+  if (source.port)
     add_service(builder, source, target);
-  if (!target.slots) target.instances = std::ssize(target.servers);
-  const auto tls = builder.source.backend_tls();
-  target.tls = tls || (builder.route.http && source.port.speaks() == "https");
-  if (tls) target.spans.push_back(tls.span());
-  if (source.port.speaks()) target.spans.push_back(source.port.speaks().span());
-  set_check_port(builder, source.port, target);
+  else
+    add_literal_servers(builder, source, target);
+  if (source.on)
+    builder.sink
+        .report(catalog::inapplicable_route_field, source.on.span(), "on", builder.route.label,
+                "this target is not an app")
+        .with_fix(diagnostics::removal_fix(source.on.span()));
+  target.instances = std::ssize(target.servers);
   return target;
 }
 
+constexpr std::int64_t max_target_weight = 1'000'000;
+
+/// Adds the targets of `source`, which share its weight equally.
+void add_targets(RouteBuilder& builder, const RouteTarget& source) {
+  auto targets = is_app(builder, source.port) ? build_app_targets(builder, source)
+                                              : std::vector{build_fixed_target(builder, source)};
+  const auto weight = std::clamp<std::int64_t>(source.weight.value_or(1), 0, max_target_weight);
+  const auto tls = builder.source.backend_tls();
+  for (auto& target : targets) {
+    target.share = weight * 1'000'000 / std::ssize(targets);
+    target.tls = tls || (builder.route.http && source.port.speaks() == "https");
+    if (tls) target.spans.push_back(tls.span());
+    if (source.port.speaks()) target.spans.push_back(source.port.speaks().span());
+    set_check_port(builder, source.port, target);
+    builder.route.targets.push_back(target);
+  }
+}
+
 void check_duplicates(const RouteBuilder& builder) {
-  std::set<std::string> seen;
-  const auto add = [&](const std::string& name, Span span) {
-    if (!seen.insert(name).second)
+  std::set<std::pair<std::string, model::DeclId>> seen;
+  std::set<std::string> reported;
+  const auto add = [&](const std::string& name, model::DeclId scheduler, Span span) {
+    if (!seen.emplace(name, scheduler).second && reported.insert(name).second)
       builder.sink.report(catalog::duplicate_server, span, name, builder.route.label)
           .with_fix(diagnostics::removal_fix(span));
   };
-  for (const auto address : domain::servers_of(builder.source)) add(*address, address.span());
-  for (const auto port : domain::ports_of(builder.source))
-    add(fmt::format("{}.ports.{}", builder.model[port->owner].path, port->key), port.span());
+  for (const auto address : domain::servers_of(builder.source)) add(*address, {}, address.span());
+  for (const auto& target : builder.route.targets)
+    if (const auto port = target.port)
+      add(fmt::format("{}.ports.{}", builder.model[port->owner].path, port->key), target.scheduler,
+          port.span());
 }
-
-constexpr std::int64_t max_server_weight = 256;
-constexpr std::int64_t max_target_weight = 1'000'000;
 
 bool has_valid_weights(const RouteBuilder& builder, const std::vector<RouteTarget>& sources) {
   for (const auto& source : sources) {
@@ -232,42 +156,48 @@ bool has_valid_weights(const RouteBuilder& builder, const std::vector<RouteTarge
   return false;
 }
 
-/// Divides the weight of each target among its instances, and scales the results to HAProxy's range.
 void set_weights(RouteBuilder& builder, const std::vector<RouteTarget>& sources) {
   auto& targets = builder.route.targets;
-  std::vector<std::int64_t> shares;
   std::vector<Span> origins{builder.source.targets().span()};
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    shares.push_back(*sources[i].weight * 1'000'000 / std::max<std::int64_t>(targets[i].instances, 1));
-    origins.push_back(sources[i].weight.span());
-    for (const auto& spans : {targets[i].slots ? targets[i].slots->spans : std::vector<Span>{},
-                              targets[i].servers.empty() ? std::vector<Span>{} : targets[i].servers[0].spans})
+  for (const auto& source : sources) origins.push_back(source.weight.span());
+  for (const auto& target : targets)
+    for (const auto& spans : {target.slots ? target.slots->spans : std::vector<Span>{},
+                              target.servers.empty() ? std::vector<Span>{} : target.servers[0].spans})
       origins.insert(origins.end(), spans.begin(), spans.end());
-  }
-  // Small weights interleave the servers best, so exact ratios are not scaled up.
-  const auto divisor = std::accumulate(shares.begin(), shares.end(), std::int64_t{0},
-                                       [](auto a, auto b) { return std::gcd(a, b); });
-  const auto largest = std::max<std::int64_t>(std::ranges::max(shares), 1);
-  const auto top = std::min(max_server_weight, largest / std::max<std::int64_t>(divisor, 1));
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const auto rounded = (shares[i] * top + largest / 2) / largest;
-    targets[i].weight = *sources[i].weight == 0 ? 0 : std::max<std::int64_t>(rounded, 1);
-    targets[i].spans.insert(targets[i].spans.end(), origins.begin(), origins.end());
-  }
+  scale_weights(targets);
+  for (auto& target : targets) target.spans.insert(target.spans.end(), origins.begin(), origins.end());
 }
 
 }  // namespace
 
+void scale_weights(std::vector<Target>& targets) {
+  constexpr std::int64_t max_server_weight = 256;
+  const auto per_server = [](const Target& target) {
+    return target.share / std::max<std::int64_t>(target.instances, 1);
+  };
+  std::int64_t divisor = 0, largest = 1;
+  for (const auto& target : targets) {
+    divisor = std::gcd(divisor, per_server(target));
+    largest = std::max(largest, per_server(target));
+  }
+  // Small weights interleave the servers best, so exact ratios are not scaled up.
+  const auto top = std::min(max_server_weight, largest / std::max<std::int64_t>(divisor, 1));
+  for (auto& target : targets) {
+    const auto rounded = (per_server(target) * top + largest / 2) / largest;
+    target.weight = target.share == 0 ? 0 : std::max<std::int64_t>(rounded, 1);
+  }
+}
+
 void build_targets(RouteBuilder& builder) {
   const auto sources = domain::targets_of(builder.source);
-  for (const auto& source : sources) builder.route.targets.push_back(build_target(builder, source));
+  for (const auto& source : sources) add_targets(builder, source);
   check_duplicates(builder);
-  if (builder.source.targets() && has_valid_weights(builder, sources)) set_weights(builder, sources);
-  const auto is_app = [&](PortView port) {
-    return builder.model[port->owner].kind == schema::BlockType::app;
-  };
+  use_health_of_apps(builder);
+  if (builder.source.targets() ? has_valid_weights(builder, sources) : builder.route.targets.size() > 1)
+    set_weights(builder, sources);
   const auto slots = builder.source.slots();
-  if (slots && std::ranges::none_of(domain::ports_of(builder.source), is_app))
+  if (slots &&
+      std::ranges::none_of(sources, [&](const auto& source) { return is_app(builder, source.port); }))
     builder.sink.report(catalog::slots_without_app, slots.span(), builder.route.label)
         .with_fix(diagnostics::removal_fix(slots.span()));
 }

@@ -1,6 +1,7 @@
 // The fields of an app that Marathon supports.
 
 #include "compiler/backend/marathon/backend.h"
+#include "compiler/backend/marathon/discovery.h"
 
 namespace herdc::marathon {
 namespace {
@@ -58,6 +59,6 @@ constexpr backend::FieldSupport supported_fields[] = {
 
 }  // namespace
 
-const backend::Engine engine = {.title = "Marathon", .support = supported_fields};
+const backend::Engine engine = {.title = "Marathon", .support = supported_fields, .discover = &discover};
 
 }  // namespace herdc::marathon
