@@ -4,17 +4,23 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "compiler/base/text.h"
 #include "compiler/image/limits.h"
 #include "compiler/image/quoting.h"
 #include "compiler/image/run_options.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::compose {
 namespace {
 
 using artifact::Document;
+
+/// Docker runs the first check after one interval, for which `herdc up` waits. The default of apps is a
+/// minute.
+constexpr model::Duration max_health_interval{5000};
 
 enum class Shape { string, number, boolean, seconds, list, map };
 
@@ -90,13 +96,14 @@ Flag evaluate(const docker::Word& word, const docker::Row& row) {
   return result;
 }
 
-/// Adds the variables that Marathon sets. Source: Marathon 1.11, `EnvironmentHelper.scala`.
-void add_task_variables(const Unit& unit, std::size_t index, std::vector<Flag>& flags) {
+/// Adds the variables that an app has on every scheduler. Source: Marathon 1.11, `EnvironmentHelper.scala`.
+void add_task_variables(const model::Model& model, const Unit& unit, std::size_t index,
+                        std::vector<Flag>& flags) {
   const auto set = [&](const std::string& name, const std::string& value) {
     flags.push_back({"env", name + "=" + value});
   };
   set("HOST", unit.containers[index]);
-  set("MARATHON_APP_ID", model::app_id(unit.view));
+  if (model::runs_on(model, *unit.view, "marathon")) set("MARATHON_APP_ID", model::app_id(unit.view));
   std::vector<std::string> numbers;
   for (const auto& [name, port] : unit.view.ports().in_written_order()) {
     const auto text = std::to_string(unit.port(name));
@@ -108,6 +115,27 @@ void add_task_variables(const Unit& unit, std::size_t index, std::vector<Flag>& 
   if (numbers.empty()) return;
   set("PORT", numbers.front());
   set("PORTS", join(numbers, ","));
+}
+
+/// Adds the flags for the fields that only apps have.
+void add_app_flags(model::AppView app, std::vector<Flag>& flags) {
+  flags.push_back({"restart", "always"});
+  if (const auto health = app.health(); health.command())
+    flags.insert(flags.end(), {{"health-cmd", *health.command()},
+                               {"health-interval",
+                                image::docker_duration(std::min(*health.interval(), max_health_interval))},
+                               {"health-timeout", image::docker_duration(*health.timeout())},
+                               {"health-start-period", image::docker_duration(*health.start_period())},
+                               {"health-retries", std::to_string(*health.retries())}});
+  if (app.cmd()) flags.insert(flags.end(), {{"entrypoint", "/bin/sh"}, {"", "-c"}, {"", *app.cmd()}});
+}
+
+/// Adds the flags for the fields that only jobs have.
+void add_job_flags(const model::Model& model, model::JobView job, std::vector<Flag>& flags) {
+  if (job.workdir()) flags.push_back({"workdir", *job.workdir()});
+  const char* name = "entrypoint";
+  for (const auto word : job.entrypoint())
+    flags.push_back({std::exchange(name, ""), model::word(model, *word)});
 }
 
 }  // namespace
@@ -131,32 +159,30 @@ std::vector<Flag> service_flags(const docker::Container& container, std::size_t 
   return flags;
 }
 
-std::vector<Flag> app_flags(const model::Model& model, const Unit& unit, std::size_t index) {
-  const model::AppView app(*unit.view);
-  std::vector<Flag> flags{{"memory", image::docker_size(*app.memory())}, {"restart", "always"}};
-  if (app.swap()) flags.push_back({"memory-swap", image::memory_with_swap(app)});
-  if (app.pids()) flags.push_back({"pids-limit", std::to_string(*app.pids())});
-  if (app.user()) flags.push_back({"user", *app.user()});
-  if (app.stop_signal()) flags.push_back({"stop-signal", *app.stop_signal()});
-  if (app.stop_timeout())
-    flags.push_back({"stop-timeout", std::to_string(app.stop_timeout()->milliseconds / 1000)});
+std::vector<Flag> task_flags(const model::Model& model, const Unit& unit, std::size_t index) {
+  const auto task = unit.view;
+  std::vector<Flag> flags{{"memory", image::docker_size(*task.memory())}};
+  if (task.swap()) flags.push_back({"memory-swap", image::memory_with_swap(task)});
+  if (task.pids()) flags.push_back({"pids-limit", std::to_string(*task.pids())});
+  if (task.user()) flags.push_back({"user", *task.user()});
+  if (task.stop_signal()) flags.push_back({"stop-signal", *task.stop_signal()});
+  if (task.stop_timeout())
+    flags.push_back({"stop-timeout", std::to_string(task.stop_timeout()->milliseconds / 1000)});
   DiagnosticSink reported_earlier;
   for (const auto& options :
-       {image::run_options(model, app, reported_earlier), image::log_options(model, app.log())})
+       {image::run_options(model, task, reported_earlier), image::log_options(model, task.log())})
     for (const auto& option : options) flags.push_back({option.name, option.value});
-  add_task_variables(unit, index, flags);
-  for (const auto& [name, value] : app.env())
+  if (unit.job) {
+    add_job_flags(model, unit.job, flags);
+  } else {
+    add_app_flags(model::AppView(*task), flags);
+    add_task_variables(model, unit, index, flags);
+  }
+  for (const auto& [name, value] : task.env())
     flags.push_back({"env", name + "=" + model::word(model, *value)});
-  for (const auto& [name, value] : app.labels())
+  for (const auto& [name, value] : task.labels())
     flags.push_back({"label", name + "=" + model::word(model, *value)});
-  if (const auto health = app.health(); health.command())
-    flags.insert(flags.end(), {{"health-cmd", *health.command()},
-                               {"health-interval", image::docker_duration(*health.interval())},
-                               {"health-timeout", image::docker_duration(*health.timeout())},
-                               {"health-start-period", image::docker_duration(*health.start_period())},
-                               {"health-retries", std::to_string(*health.retries())}});
-  if (app.cmd()) flags.insert(flags.end(), {{"entrypoint", "/bin/sh"}, {"", "-c"}, {"", *app.cmd()}});
-  for (const auto value : app.args()) flags.push_back({"", model::word(model, *value)});
+  for (const auto value : task.args()) flags.push_back({"", model::word(model, *value)});
   return flags;
 }
 

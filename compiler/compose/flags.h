@@ -17,9 +17,9 @@ struct Flag {
 /// Returns the flags and arguments of a service on the host in row `index`, without its secrets.
 std::vector<Flag> service_flags(const docker::Container& container, std::size_t index);
 
-/// Returns the flags and arguments that Marathon and Mesos would give the task `index` of an app, without its
-/// secrets.
-std::vector<Flag> app_flags(const model::Model& model, const Unit& unit, std::size_t index);
+/// Returns the flags and arguments that a scheduler would give the task `index` of an app or a job, without
+/// its secrets.
+std::vector<Flag> task_flags(const model::Model& model, const Unit& unit, std::size_t index);
 
 /// Adds `flag` to the definition of a Compose service, unless it does not apply locally.
 void apply(const Flag& flag, artifact::Document& service);

@@ -14,7 +14,7 @@
 #include "compiler/image/health.h"
 #include "compiler/image/quoting.h"
 #include "compiler/model/host_paths.h"
-#include "compiler/model/jobs.h"
+#include "compiler/model/schedulers.h"
 #include "herdc/embedded_compose_scripts.h"
 
 namespace herdc::compose {
@@ -64,7 +64,6 @@ class Generator {
   void put(std::string path, std::string bytes, bool executable = false) {
     result_.files.add({std::move(path), "", executable, std::move(bytes), {}});
   }
-  bool is_job(const Unit& unit) const { return model_.jobs.contains(unit.id); }
   const std::string& image_of(const Unit& unit) const {
     return input_.images.references.at(*unit.view.image());
   }
@@ -74,7 +73,7 @@ class Generator {
     const auto ignore = [&](bool is_set, std::string_view field) {
       if (is_set) selection_.note(fmt::format("Ignores `{}`", field), name);
     };
-    for (const auto& entry : (is_job(unit) ? model_.jobs.at(unit.id) : *unit.view).fields) {
+    for (const auto& entry : (unit.job ? *unit.job : *unit.view).fields) {
       const auto field = schema::info(entry.field).name;
       ignore(!entry.is_default && applied_fields.find(fmt::format(" {} ", field)) == std::string_view::npos,
              field);
@@ -111,7 +110,7 @@ class Generator {
     for (std::size_t i = 0; i < unit.containers.size(); ++i, ++result_.containers) {
       auto& service = root_.object_at("services", {}).object_at(unit.containers[i], {});
       service.put("image", literal(image_of(unit)));
-      add_flags(unit, i, unit.hosts.empty() ? app_flags(model_, unit, i) : service_flags(container, i),
+      add_flags(unit, i, unit.hosts.empty() ? task_flags(model_, unit, i) : service_flags(container, i),
                 service);
       add_names(unit, i, service);
       add_dependencies(unit, service);
@@ -124,7 +123,11 @@ class Generator {
         checked_.insert(unit.id);
     }
     auto words = unit.containers;
-    words.insert(words.begin(), is_job(unit) ? "run_job" : "start");
+    words.insert(words.begin(), unit.job ? "run_job" : "start");
+    steps_ += command(words);
+    if (proxy.app_backends.empty()) return;
+    words = proxy.app_backends;
+    words.insert(words.begin(), {"await_routes", unit.containers.front()});
     steps_ += command(words);
   }
 
@@ -151,7 +154,14 @@ class Generator {
   void add_names(const Unit& unit, std::size_t index, Document& service) const {
     for (const auto& [name, address] : model::as<model::ServiceView>(*unit.view).extra_hosts())
       append(service, "extra_hosts", literal(name + ":" + *address.at(unit.host(index))));
-    if (unit.hosts.empty() || is_job(unit) || unit.view.network() == "none") return;
+    if (unit.job || unit.view.network() == "none") return;
+    if (unit.view.is_app()) {
+      // The name of its Service. The other schedulers give an app no name.
+      if (model::runs_on(model_, *unit.view, "kubernetes"))
+        append(service.object_at("networks", {}).object_at("default", {}), "aliases",
+               literal(replace_all(replace_all(unit.view->name, "_", "-"), ".", "-")));
+      return;
+    }
     auto& network = service.object_at("networks", {}).object_at("default", {});
     append(network, "aliases", literal(unit.view->name));
     if (const auto domain = model::ClusterView(model_[model_.cluster]).domain();
@@ -162,7 +172,7 @@ class Generator {
   void add_dependencies(const Unit& unit, Document& service) const {
     for (const auto id : unit.after) {
       const auto& other = *selection_.find(id);
-      const auto* condition = is_job(other)           ? "service_completed_successfully"
+      const auto* condition = other.job               ? "service_completed_successfully"
                               : checked_.contains(id) ? "service_healthy"
                                                       : "service_started";
       for (const auto& name : other.containers)
@@ -181,7 +191,7 @@ class Generator {
   }
 
   void add_volumes(const Unit& unit, std::size_t index, Document& service) {
-    if (unit.proxy) return;  // it only caches the tasks of Marathon and certificates
+    if (unit.proxy) return;  // it only caches the tasks of apps and certificates
     for (const auto& [target, source] : unit.view.mounts()) {
       const model::VolumeView view(model_[*source.volume()]);
       const auto path = view.host_path().at(unit.host(index)).value_or("");
@@ -190,14 +200,14 @@ class Generator {
         continue;
       }
       // As in production, containers share a directory if they have the same host, and tasks share all but
-      // a Mesos persistent volume.
+      // a persistent volume.
       const auto place = !unit.hosts.empty() ? "." + model_.hosts[unit.host(index)].name
                          : view.size()       ? "." + unit.containers[index]
                                              : "";
       auto& volume = volumes_[{place, path.empty() ? view->name : path}];
       if (volume.name.empty()) volume.name = view->name + place;
       const bool read_only = source.read_only().is_true();
-      if (const int rank = read_only ? 0 : is_job(unit) ? 1 : 2; rank > volume.rank)
+      if (const int rank = read_only ? 0 : unit.job ? 1 : 2; rank > volume.rank)
         volume = {volume.name, view.owner().value_or(image::data_owner(model_, unit.view)), image_of(unit),
                   rank};
       root_.object_at("volumes", {}).object_at(volume.name, {});
@@ -374,6 +384,10 @@ class Generator {
 };
 
 }  // namespace
+
+bool lacks_pins(const backend::Input& input) {
+  return Selection(input).lacks_pins;
+}
 
 Project generate(const backend::Input& input, const artifact::Tree& generated, const std::string& name,
                  int port) {

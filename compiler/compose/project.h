@@ -18,6 +18,9 @@ struct Project {
   std::size_t containers = 0;
 };
 
+/// Returns whether `generate` would leave out a container because herd.lock has no pin for its image.
+bool lacks_pins(const backend::Input& input);
+
 /// Generates the project `name` from a cluster without errors and its `generated` files.
 ///
 /// The first proxy publishes plain HTTP on `port` of the loopback address. Docker chooses all other ports,

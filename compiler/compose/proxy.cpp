@@ -15,8 +15,8 @@ namespace field = schema::field;
 
 /// Replaces the servers of `target` with containers. Returns false if its service or app is left out.
 bool use_containers(Selection& selection, const Unit& proxy, const haproxy::Route& route,
-                    const domain::RouteTarget& source, haproxy::Target& target) {
-  if (!source.port) {
+                    haproxy::Target& target) {
+  if (!target.port) {
     for (auto& server : target.servers) {
       server.address = selection.localize(proxy, "servers", server.address);
       server.is_container = server.address != server.name;
@@ -24,19 +24,41 @@ bool use_containers(Selection& selection, const Unit& proxy, const haproxy::Rout
     }
     return true;
   }
-  const auto* unit = selection.find(source.port->owner);
+  const auto* unit = selection.find(target.port->owner);
   if (unit == nullptr) return false;
-  const auto prefix = source.weight ? domain::server_prefix(selection.model, source.port) : "";
+  const auto prefix = target.weight ? domain::server_prefix(selection.model, target.port) : "";
   target.slots.reset();
+  target.forwards = false;
   target.servers.clear();
   for (const auto& name : unit->containers)
     target.servers.push_back(
-        {prefix + name, fmt::format("{}:{}", name, unit->port(source.port->key)), {route.span}, true});
-  const auto check_port = route.source.check_port();
+        {prefix + name, fmt::format("{}:{}", name, unit->port(target.port->key)), {route.span}, true});
+  target.instances = std::ssize(target.servers);
+  if (target.checked) target.check_port = unit->port(target.checked->key);
   for (const auto& [name, port] : unit->view.ports())
-    if (check_port.as_string() == name ||
-        (port.host_port() && check_port.as<std::int64_t>() == *port.host_port()))
+    if (port.host_port() && route.source.check_port().as<std::int64_t>() == *port.host_port())
       target.check_port = unit->port(name);
+  return true;
+}
+
+/// Replaces the targets of `route` with the local ones. Returns false if none of them runs.
+bool use_local_targets(Selection& selection, const Unit& proxy, haproxy::Route& route) {
+  if (route.targets.empty()) return true;  // a redirect
+  for (auto& target : std::exchange(route.targets, {})) {
+    // An app has one set of containers, whatever the number of its schedulers.
+    const auto same = std::ranges::find_if(route.targets, [&](const haproxy::Target& other) {
+      return target.port && other.port && other.port->owner == target.port->owner &&
+             other.port->key == target.port->key;
+    });
+    if (same != route.targets.end())
+      same->share += target.share;
+    else if (use_containers(selection, proxy, route, target))
+      route.targets.push_back(std::move(target));
+    else
+      selection.note("Route left out for the targets that do not run", route.label);
+  }
+  if (route.targets.empty()) return false;
+  if (route.targets.front().weight) haproxy::scale_weights(route.targets);
   return true;
 }
 
@@ -73,18 +95,17 @@ LocalProxy local_proxy(Selection& selection, const Unit& unit) {
   proxy.listeners.proxy_protocol.clear();
   proxy.listeners.ipv6 = false;
   proxy.marathon_credentials.reset();
-  proxy.marathons.clear();
+  proxy.apis.clear();
 
   LocalProxy result;
   std::deque<model::Value> sources;  // the routes refer to them
   for (auto& route : std::exchange(proxy.routes, {})) {
-    const auto targets = domain::targets_of(route.source);
-    auto built = std::exchange(route.targets, {});
-    for (std::size_t i = 0; i < built.size(); ++i)
-      if (use_containers(selection, unit, route, targets[i], built[i])) route.targets.push_back(built[i]);
-    if (route.targets.size() < built.size())
-      selection.note("Route left out for the targets that do not run", route.label);
-    if (route.targets.empty() && !built.empty()) continue;
+    if (!use_local_targets(selection, unit, route)) continue;
+    if (std::ranges::any_of(route.targets, [](const auto& target) { return target.scheduler.valid(); })) {
+      // HAProxy spreads its first checks over the interval, and run.sh waits for them.
+      route.timing.interval = std::min(route.timing.interval, model::Duration{1000});
+      result.app_backends.push_back(route.backend);
+    }
     route.https_redirect = false;
     // Requests come from Docker's gateway, and only this machine can send them.
     auto record = *route.source;

@@ -18,6 +18,7 @@ struct LocalProxy {
   std::map<std::string, std::string> files;  ///< By file name.
   std::set<std::string> secrets;             ///< The names of the secrets that the files refer to.
   std::vector<Url> urls;
+  std::vector<std::string> app_backends;  ///< HAProxy's names for the routes to apps.
 };
 
 /// Renders the configuration of `unit`, a proxy, with local containers as its servers. Notes what differs.

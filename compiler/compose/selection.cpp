@@ -8,7 +8,9 @@
 #include "compiler/domain/ensemble.h"
 #include "compiler/domain/mentions.h"
 #include "compiler/domain/ports.h"
+#include "compiler/domain/routes.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::compose {
@@ -68,11 +70,13 @@ Selection::Selection(const backend::Input& input) : model(input.model), input_(i
     if (domain) hosts_.emplace(host.name + "." + *domain, id);
     if (!host.address.empty()) hosts_.emplace(host.address, id);
   }
+  for (const auto proxy : model::all<model::ProxyView>(model))
+    for (const auto& [name, span] : domain::host_names(proxy)) route_names_.insert(name);
   omit_infrastructure();
-  for (const auto id : model.of_kind(BlockType::job))
-    note("Left out, because Chronos runs it", model[id].name);
+  // The launchers also run the jobs before the apps.
+  const auto jobs = model.of_kind(BlockType::job);
   for (const bool proxies : {false, true})
-    for (const auto* order : {&input.graph.start_order, &input.graph.launch_order})
+    for (const auto* order : {&input.graph.start_order, &jobs, &input.graph.launch_order})
       for (const auto id : *order)
         if (bool(proxy_of(model, id)) == proxies) add(id);
 }
@@ -106,26 +110,34 @@ void Selection::omit_infrastructure() {
       note("Left out, because only schedulers and host management use it", model[*id].name);
 }
 
-std::string Selection::reason_to_omit(DeclId id) const {
+std::string Selection::reason_to_omit(DeclId id, model::JobView job) const {
   const auto app = model::as<model::AppView>(model[id]);
+  // A job of Chronos without a schedule can depend on a scheduled one.
+  if (model::runs_on(model, model[id], "chronos")) return "Chronos runs it";
   if (app && !app.image()) return "it has no image";
-  if (app ? *app.instances() == 0 : model.hosts_of(id).empty()) return "it has no instances";
-  if (model.jobs.contains(id) && !model::runs_once(model, model[id]))
-    return "it is a scheduled or manual job";
-  if (input_.images.missing_pins.contains(id)) return "herd.lock lacks a pin for its image";
+  if (app ? *app.instances() == 0 : !job && model.hosts_of(id).empty()) return "it has no instances";
+  if (job && model::mode_of(job) != model::JobMode::once) return "it is a scheduled or manual job";
   return "";
 }
 
 void Selection::add(DeclId id) {
   const auto& declaration = model[id];
   const bool is_app = declaration.kind == BlockType::app;
-  if ((!is_app && declaration.kind != BlockType::service) || !declaration.in_use ||
+  const auto scheduled_job = model::as<model::JobView>(declaration);
+  if ((!is_app && !scheduled_job && declaration.kind != BlockType::service) || !declaration.in_use ||
       infrastructure_.contains(id) || !visited_.insert(id).second)
     return;
-  if (const auto reason = reason_to_omit(id); !reason.empty())
+  const auto job = scheduled_job ? scheduled_job : model::job_of(model, declaration);
+  if (const auto reason = reason_to_omit(id, job); !reason.empty())
     return note("Left out, because " + reason, declaration.name);
+  const model::Workload view(scheduled_job ? job_services_.emplace_back(model::as_service(declaration))
+                                           : declaration);
+  if (input_.images.missing_pins.contains(id) || input_.images.missing_pins.contains(*view.image())) {
+    lacks_pins = true;
+    return note("Left out, because herd.lock lacks a pin for its image", declaration.name);
+  }
 
-  Unit unit{id, model::Workload(declaration), model.hosts_of(id), {}, {}, {}, false, proxy_of(model, id)};
+  Unit unit{id, view, model.hosts_of(id), {}, {}, {}, false, proxy_of(model, id), job};
   for (const auto from : {id, unit.proxy ? model.runners.at(id) : DeclId{}})
     for (auto [at, end] = edges_.equal_range(from); at != end; ++at) {
       const auto& edge = *at->second;
@@ -134,17 +146,19 @@ void Selection::add(DeclId id) {
       add(edge.to);
       if (find(edge.to) != nullptr) unit.after.push_back(edge.to);
     }
-  unit.has_peers = (!is_app && domain::ensemble_of(model, declaration)) ||
-                   model::replication_of(model, declaration).mode == model::Replication::Mode::replicated;
-  const auto declared =
-      is_app ? static_cast<std::size_t>(*model::AppView(declaration).instances()) : unit.hosts.size();
+  unit.has_peers =
+      !job && ((!is_app && domain::ensemble_of(model, declaration)) ||
+               model::replication_of(model, declaration).mode == model::Replication::Mode::replicated);
+  const auto declared = is_app ? static_cast<std::size_t>(*model::AppView(declaration).instances())
+                               : std::max<std::size_t>(unit.hosts.size(), 1);
   const auto count = unit.has_peers ? declared : std::min(declared, unit.proxy ? 1 : max_instances);
   if (count < declared)
     note("Runs fewer instances", fmt::format("{} ({} of {})", declaration.name, count, declared));
   for (std::size_t i = 0; i < count; ++i)
-    unit.containers.push_back(is_app       ? fmt::format("{}.task{}", declaration.name, i + 1)
-                              : count == 1 ? declaration.name
-                                           : declaration.name + "." + model.hosts[unit.hosts[i]].name);
+    unit.containers.push_back(is_app          ? fmt::format("{}.task{}", declaration.name, i + 1)
+                              : scheduled_job ? declaration.name + ".job"
+                              : count == 1    ? declaration.name
+                                              : declaration.name + "." + model.hosts[unit.hosts[i]].name);
   add_sockets(unit);
   positions_[id] = units.size();
   units.push_back(std::move(unit));
@@ -203,6 +217,9 @@ std::string Selection::localize(const Unit& unit, const std::string& setting, co
         note("Hosts are replaced with the names of containers", subject);
       else if (is_host)
         note("Still refers to a production host, which has no matching container", subject);
+    } else if (route_names_.contains(word) && domain::is_used_as_host(context, word, unit.view)) {
+      note("Still refers to a route of the production proxy",
+           fmt::format("{} ({})", unit.view->name, setting));
     }
     result += replacement.empty() ? all.substr(at, size) : std::string_view(replacement);
     at += size;

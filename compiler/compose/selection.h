@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -13,15 +14,16 @@ namespace herdc::compose {
 /// A service, run-once job, proxy or app that runs locally.
 struct Unit {
   model::DeclId id;
-  model::Workload view;
-  std::vector<model::HostId> hosts;     ///< The hosts in production; empty for an app.
+  model::Workload view;                 ///< A job appears as a service.
+  std::vector<model::HostId> hosts;     ///< The hosts in production; empty if a scheduler runs it.
   std::vector<std::string> containers;  ///< Their names in Compose, which are also their DNS names.
   std::vector<model::DeclId> after;     ///< The units that start first.
   std::set<model::DeclId> references;   ///< The declarations that it reads.
   bool has_peers = false;               ///< Its instances replicate their state, so all of them run.
   model::ProxyView proxy = {};
+  model::JobView job = {};
 
-  /// Returns the host that the container `index` represents; invalid for an app.
+  /// Returns the host that the container `index` represents; invalid if a scheduler runs it.
   model::HostId host(std::size_t index) const { return hosts.empty() ? model::HostId{} : hosts[index]; }
   /// Returns the port on which its containers listen for the port `name`.
   std::int64_t port(const std::string& name) const;
@@ -34,6 +36,7 @@ class Selection {
 
   const model::Model& model;
   std::vector<Unit> units;  ///< In start order.
+  bool lacks_pins = false;  ///< Something is left out because herd.lock has no pin for it.
   /// The differences from production: for each sentence, the names that it applies to.
   std::map<std::string, std::set<std::string>> differences;
 
@@ -52,7 +55,7 @@ class Selection {
                        model::HostId own = {});
 
  private:
-  std::string reason_to_omit(model::DeclId id) const;
+  std::string reason_to_omit(model::DeclId id, model::JobView job) const;
   void omit_infrastructure();
   void add(model::DeclId id);
   void add_sockets(const Unit& unit);
@@ -61,6 +64,8 @@ class Selection {
   const backend::Input& input_;
   std::multimap<model::DeclId, const model::Edge*> edges_;  ///< By dependent.
   std::set<model::DeclId> infrastructure_, visited_;
+  std::deque<model::Declaration> job_services_;     ///< The views of the jobs on schedulers refer to them.
+  std::set<std::string, std::less<>> route_names_;  ///< The host names that the proxies serve in production.
   std::map<model::DeclId, std::size_t> positions_;
   std::map<std::string, model::HostId, std::less<>> hosts_;               ///< By name and by address.
   std::map<std::pair<model::HostId, std::string>, std::string> sockets_;  ///< "CONTAINER:PORT" by host port.

@@ -17,6 +17,11 @@ service {name} {{
 }}
 """
 
+SCHEDULERS = """
+service nomad { image = debian, on = ops, memory = 64MiB, cpus = 0.1, provides = "nomad", ports { http = 4646 } }
+kubernetes k8s { context = "prod", namespace = "shop", nodes = ["10.0.2.1"] }
+"""
+
 
 def service(name, more, on="ops.hosts[0]"):
     return SERVICE.format(name=name, on=on, more=more)
@@ -33,9 +38,9 @@ class Up(Case):
         shutil.copytree(ROOT / "examples" / name, self.directory, dirs_exist_ok=True,
                         ignore=shutil.ignore_patterns("generated"))
 
-    def without_docker(self, *words, **environment):
-        """Runs herdc with a `docker` that does nothing."""
-        self.write("bin/docker", "#!/bin/sh\n").chmod(0o755)
+    def without_docker(self, *words, status=0, **environment):
+        """Runs herdc with a `docker` that only exits with `status`."""
+        self.write("bin/docker", f"#!/bin/sh\nexit {status}\n").chmod(0o755)
         return self.herdc(*words, PATH=f"{self.directory}/bin:{os.environ['PATH']}",
                           XDG_STATE_HOME=str(self.directory / "state"), **environment)
 
@@ -59,6 +64,35 @@ class Up(Case):
         self.assertEqual(services["web.task2"]["environment"]["PORT0"], "8080")
         left_out = re.findall(r"[\w-]+", " ".join(re.findall(r"Left out.*: (.*)", self.result.err)))
         self.assertLessEqual({"cattle", "chronos", "hello", "marathon", "mesos-master", "zookeeper"}, set(left_out))
+
+    def test_an_app_on_two_schedulers_runs_once_and_after_their_jobs(self):
+        self.cluster(more=SCHEDULERS + """
+            job migrate { on = nomad, image = debian, entrypoint = ["sh", "-c"], args = ["echo $A"], env { A = 1 } }
+            job report { on = k8s, image = debian, schedule = "0 3 * * *" }
+            app shop { on = [nomad, k8s], image = debian, instances = 9, memory = 64MiB, cpus = 0.1, ports { http = 8000 } }
+            app next { on = k8s, image = debian, memory = 64MiB, cpus = 0.1, ports { http = 8000 } }
+            proxy edge {
+              on = ops
+              route "shop.example.com" { targets = [{ to = shop.ports.http, weight = 9 }, { to = next.ports.http }] }
+            }""")
+        services = self.printed()
+        self.assertEqual(list(services), ["edge", "migrate.job", "next.task1", "shop.task1", "shop.task2", "shop.task3"])
+        job = services["migrate.job"]
+        self.assertEqual((job["entrypoint"], job["command"], job.get("restart")), (["sh"], ["-c", "echo $$A"], None))
+        self.assertNotIn("MARATHON_APP_ID", services["shop.task1"]["environment"])
+        self.assertEqual(services["shop.task1"]["networks"], {"default": {"aliases": ["shop"]}})
+        self.assertIn("scheduled or manual job: report\n", self.result.err)
+        self.without_docker("up", status=1)
+        [script], [config] = (list(self.directory.glob(f"state/**/{name}")) for name in ("run.sh", "edge.cfg"))
+        self.assertRegex(script.read_text(), r"run_job migrate.job\n  start next.task1\n")
+        self.assertEqual(re.findall(r"server \S+ (\S+):8000 check weight (\d+)", config.read_text()),
+                         [("shop.task1", "3"), ("shop.task2", "3"), ("shop.task3", "3"), ("next.task1", "1")])
+
+    def test_a_production_route_is_named(self):
+        self.cluster(more=service("api", 'ports { http = 8000 }, env { URL = "https://www.example.com/" }')
+                     + 'proxy edge { on = ops, route "www.example.com" { to = api.ports.http } }')
+        self.printed()
+        self.assertIn("route of the production proxy: api (URL)\n", self.result.err)
 
     def test_strings_are_not_interpolated(self):
         self.cluster(more=service("api", r"""env { A = "${X:-y} it's", B = "\(host.number)$ 'é'\n\t\\\u{1b}" }""", "ops"))

@@ -56,6 +56,22 @@ Status write_files(const artifact::Tree& files, const fs::path& directory) try {
   return Failure{fmt::format("cannot write `{}`: {}", error.path1().string(), error.code().message())};
 }
 
+backend::Input input_of(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster) {
+  return {cluster.model, cluster.graph, cluster.images, compilation.sources};
+}
+
+/// Returns whether herd.lock lacks something that the compilation or a local container needs. A pin whose
+/// error is suppressed is not needed if only the schedulers and the hosts use it.
+bool needs_lock(CompiledProject& run, const Options& options) {
+  if (run.sink.has_errors())
+    return std::ranges::any_of(run.sink.sorted(), [](const auto& diagnostic) {
+      return diagnostic.code.number == catalog::missing_pin.code.number ||
+             diagnostic.code.number == catalog::unlocked_package.code.number;
+    });
+  const auto selected = select_cluster(run.compilation, options);
+  return selected && compose::lacks_pins(input_of(run.compilation, **selected));
+}
+
 int run_script(const fs::path& directory, std::vector<std::string> words, Environment& environment) {
   words.insert(words.begin(), {"bash", (directory / compose::run_script).string()});
   environment.out.flush();
@@ -70,23 +86,21 @@ int run_up(const Options& options, Environment& environment) {
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   auto run = compile_project(*project, options, environment);
-  if (!options.local.print && std::ranges::any_of(run->sink.sorted(), [](const auto& diagnostic) {
-        return diagnostic.code.number == catalog::missing_pin.code.number ||
-               diagnostic.code.number == catalog::unlocked_package.code.number;
-      })) {
+  if (!options.local.print && needs_lock(*run, options)) {
     const auto save = [&](const sema::Lock& lock, const sema::Lock& previous) {
       return save_lock(*project, lock, previous, options, environment);
     };
-    if (update_lock(*project, options, environment, save) != exit_success) return exit_fatal;
+    const bool is_complete = update_lock(*project, options, environment, save) == exit_success;
     run = compile_project(*project, options, environment);
+    if (!is_complete && (run->sink.has_errors() || needs_lock(*run, options))) return exit_fatal;
   }
   if (show_diagnostics(*run, options, environment) != exit_success) return exit_fatal;
   const auto selected = select_cluster(run->compilation, options);
   if (!selected) return report_fatal(selected.failure().message, environment);
   const auto& cluster = **selected;
-  const auto local = compose::generate(
-      {cluster.model, cluster.graph, cluster.images, run->compilation.sources}, cluster.tree,
-      fmt::format("herd-{}-{}", cluster.tree.name, checkout_id(*project)), options.local.port);
+  const auto local = compose::generate(input_of(run->compilation, cluster), cluster.tree,
+                                       fmt::format("herd-{}-{}", cluster.tree.name, checkout_id(*project)),
+                                       options.local.port);
   environment.err << "Differences from production:\n"
                      "  - All containers share one network, and ports are published only on 127.0.0.1.\n";
   for (const auto& difference : local.differences)

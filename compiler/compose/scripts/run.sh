@@ -157,6 +157,25 @@ run_job() { # SERVICE
   printf '%s: succeeded\n' "$1"
 }
 
+# Waits until each route has a task that passes the proxy's check, because most apps have no check that Docker runs.
+await_routes() { # PROXY BACKEND…
+  local container waiting deadline=$((SECONDS + 60))
+  container=$(container_of "$1")
+  while :; do
+    # The columns are the backend and the result of the server's last check. Source: HAProxy's management guide, 9.1.
+    waiting=$(docker exec --interactive "$container" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<'show stat -1 4 -1' |
+      awk -F , -v names="${*:2}" '$37 ~ /L[467]OK/ { ready[$1] = 1 }
+        END { for (i = split(names, name, " "); i > 0; --i) if (!(name[i] in ready)) printf " %s", name[i] }') ||
+      report_failure "$1"
+    [[ -n $waiting ]] || return 0
+    check_running
+    if ((SECONDS >= deadline)); then
+      printf 'herdc: warning: after 60 s, no task passes the health check of:%s\n' "$waiting" >&2
+      return 0
+    fi
+  done
+}
+
 # Compose counts a container without a health check as started even if it exits soon afterwards.
 check_running() {
   local -a crashing
