@@ -91,6 +91,7 @@ nav:
       - reference/dns.md
       - reference/dhcp.md
       - reference/mesos.md
+      - reference/nomad.md
       - reference/pxe.md
   - Diagnostics: diagnostics/README.md
   - Concepts:

@@ -34,6 +34,7 @@ herdc_backend(nomad)
 # Mesos agents and Nomad clients share the parts of provision.sh that do not depend on the program.
 set(agent ${CMAKE_CURRENT_SOURCE_DIR}/mesos/scripts)
 herdc_embed(herdc_backend_nomad agent_scripts ${agent} ${agent}/log.sh ${agent}/host.sh ${agent}/private.sh)
+herdc_embed(herdc_backend_nomad nomad_log ${shared} ${shared}/log.sh)
 herdc_backend(kubernetes)
 herdc_embed(herdc_backend_kubernetes launcher_log ${shared} ${shared}/log.sh)
 herdc_backend(haproxy)

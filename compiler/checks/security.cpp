@@ -7,6 +7,7 @@
 #include "compiler/dockerfile/arguments.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/domain/kubernetes.h"
+#include "compiler/domain/nomad.h"
 #include "compiler/domain/routes.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/build_options.h"
@@ -40,6 +41,9 @@ void check_docker_variables(const Declaration& owner, model::MapView<AnyView> en
     if (const auto name = map["name"].as_string()) check_docker_variable(owner, *name, name.span(), {}, sink);
   for (const auto& [name, value] : model::raw_variables(owner))
     check_docker_variable(owner, name, value.span, {}, sink);
+  for (const auto task : domain::raw_nomad_tasks(owner))
+    for (const auto& [name, value] : task["Env"].as_map())
+      check_docker_variable(owner, name, value.span(), {}, sink);
 }
 
 /// Checks the ENV instructions in the last stage of an image's own Dockerfile.

@@ -9,6 +9,7 @@
 #include "compiler/dockerfile/commands.h"
 #include "compiler/domain/apps.h"
 #include "compiler/domain/kubernetes.h"
+#include "compiler/domain/nomad.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/instances.h"
 
@@ -94,6 +95,14 @@ void check_raw_commands(AppView app, DiagnosticSink& sink) {
   });
 }
 
+/// Checks the commands of the tasks in `nomad { … }`.
+void check_nomad_commands(const Declaration& workload, DiagnosticSink& sink) {
+  for (const auto task : domain::raw_nomad_tasks(workload)) {
+    const auto config = task["Config"].as_map();
+    check_command_line({config["entrypoint"].raw(), config["command"].raw(), config["args"].raw()}, sink);
+  }
+}
+
 /// Runs `check` on each declaration of a kind, so that a suppression in one instance of a component applies
 /// only to that instance.
 template <class View, class Check>
@@ -149,6 +158,7 @@ void check_docker_commands(const Model& model, DiagnosticSink& sink) {
     for (const auto check : domain::health_checks_of(app)) check_command_line({check.command().raw()}, sink);
     check_kubernetes_commands(app, sink);
     check_raw_commands(app, sink);
+    check_nomad_commands(app, sink);
   });
   check_instances<ServiceView>(model, sink, [&](ServiceView service) {
     check_command_line({service.entrypoint().raw(), service.args().raw()}, sink);
@@ -157,6 +167,7 @@ void check_docker_commands(const Model& model, DiagnosticSink& sink) {
   check_instances<model::JobView>(model, sink, [&](model::JobView job) {
     check_kubernetes_commands(job, sink);
     check_command_line({job.entrypoint().raw(), job.args().raw()}, sink);
+    check_nomad_commands(job, sink);
   });
   check_instances<ImageView>(model, sink, [&](ImageView image) {
     check_command_line({image.entrypoint().raw(), image.command().raw()}, sink);

@@ -56,4 +56,13 @@ NomadServers nomad_servers(const model::Model& model, model::DeclId id) {
           .token = secret_output(model, id, "token")};
 }
 
+std::vector<model::MapView<model::AnyView>> raw_nomad_tasks(const model::Declaration& workload) {
+  const auto app = model::as<model::AppView>(workload);
+  const auto raw = app ? app.nomad() : model::as<model::JobView>(workload).nomad();
+  std::vector<model::MapView<model::AnyView>> tasks;
+  if (raw.task()) tasks.push_back(raw.task());
+  for (const auto sidecar : raw.group()["Tasks"].as_list()) tasks.push_back(sidecar.as_map());
+  return tasks;
+}
+
 }  // namespace herdc::domain

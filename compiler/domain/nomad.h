@@ -45,4 +45,7 @@ bool is_nomad(const model::Declaration& service);
 /// model may have errors.
 NomadServers nomad_servers(const model::Model& model, model::DeclId service);
 
+/// Returns the tasks that the `nomad` block of an app or a job describes: its own, and any sidecars.
+std::vector<model::MapView<model::AnyView>> raw_nomad_tasks(const model::Declaration& workload);
+
 }  // namespace herdc::domain

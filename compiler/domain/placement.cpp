@@ -47,7 +47,7 @@ class Condition {
 
 }  // namespace
 
-Placement::Placement(const model::Model& model) : agents_(agents_of(model)) {
+Placement::Placement(const model::Model& model, std::vector<Agent> agents) : agents_(std::move(agents)) {
   for (auto& agent : agents_) agent.attributes["hostname"] = model.hosts[agent.host].name;
 }
 

@@ -34,7 +34,9 @@ class Placement {
     Constraint last;  ///< if `agents` is empty, the constraint that excluded the last agent
   };
 
-  explicit Placement(const model::Model& model);
+  /// Indexes the Mesos agents.
+  explicit Placement(const model::Model& model) : Placement(model, agents_of(model)) {}
+  Placement(const model::Model& model, std::vector<Agent> agents);
 
   /// Returns all agents. Their attributes include `hostname`, which constraints use like an attribute.
   const std::vector<Agent>& agents() const { return agents_; }

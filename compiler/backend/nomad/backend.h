@@ -1,7 +1,10 @@
 #pragma once
 
+#include <array>
+
 #include "compiler/backend/engine.h"
 #include "compiler/backend/nomad/clients.h"
+#include "compiler/backend/nomad/jobs.h"
 #include "compiler/backend/registry.h"
 
 namespace herdc::nomad {
@@ -9,19 +12,32 @@ namespace herdc::nomad {
 /// Generates the files in nomad/.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
+/// Reports what `emit` would report for the valid declarations of a model that has errors.
+void check(const model::Model& model, DiagnosticSink& sink);
+
+/// Appends the resources of this backend, for `herdc plan`.
+void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);
+
 /// Returns whether `declaration` belongs to Nomad.
 bool claims(const model::Model& model, const model::Declaration& declaration);
 
 extern const backend::Engine engine;
+
+/// The kinds of the resources that `state` produces.
+extern const std::array<backend::ResourceKind, 2> resource_kinds;
+
+inline constexpr std::array model_rules = {domain::Rule{"nomad-capacity", check_capacity}};
 
 inline constexpr backend::Backend backend = {
     .name = "nomad",
     .summary = "Nomad jobs, a script that launches them, and the configuration of Nomad clients",
     .honours = client_fields,
     .emit = &emit,
-    .check = &check_clients,
-    .state = &client_state,
+    .check = &check,
+    .state = &state,
     .claims = &claims,
+    .resource_kinds = resource_kinds,
+    .rules = model_rules,
     .engine = &engine,
 };
 

@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# --- Secrets and volumes ---
+
+# The variable nomad/jobs/ID holds the secrets of a job in Base64, as the items REVISION/NAME. The job's metadata names
+# the revision, so the old tasks keep the old values during an update and after a rollback.
+
+new_revision='' # set if a secret differs from the live revision
+
+# Writes the values of the secrets to $work/values, as a JSON object.
+read_secrets() {
+  local use secret path
+  : >"$work/values"
+  for use in "${secrets[@]}"; do
+    secret=${use#*:}
+    path=${secret_files[$secret]-${HERD_SECRETS:+$HERD_SECRETS/$secret}}
+    [[ -f $path && -r $path ]] ||
+      die "$could_not_run" "cannot read the secret $secret of $scheduler/$name from ${path:-\$HERD_SECRETS/$secret}"
+    base64 -w 0 <"$path" >"$work/value"
+    # jq replaces invalid UTF-8, which changes the encoding.
+    [[ $use == file:* ]] || holds value -n --rawfile value "$work/value" \
+      '$value | @base64d | @base64 == $value and all(explode[]; . != 0)' ||
+      die "$could_not_run" "the secret $secret is used as a variable, so it must be UTF-8 without NUL bytes"
+    jq -n --arg name "$secret" --rawfile value "$work/value" '{($name): $value}' >>"$work/values"
+  done
+  edit values --slurp add
+}
+
+# Gives the desired job a new revision if a secret has changed. --status does not read the values.
+compare_secrets() {
+  new_revision=''
+  ((${#secrets[@]})) && [[ $mode == launch ]] || return 0
+  read_secrets
+  fetch variable "/v1/var/nomad/jobs/$job"
+  changes=$(query values --slurpfile variable "$work/variable" --arg live "$(query live '.Meta["org.herdc.secrets"]')" \
+    'to_entries[] | select(.value != $variable[0].Items["\($live)/\(.key)"]) | "secret \(.key): changed"')
+  [[ -n $changes ]] || return 0
+  changes+=$'\n' new_revision=$(timestamp)
+  set_meta secrets "$new_revision"
+}
+
+# Stores the new revision. Of the others, it keeps those of the live version and of the last stable one.
+store_secrets() {
+  [[ -n $new_revision ]] || return 0
+  fetch versions "/v1/job/$job/versions"
+  query variable --slurpfile values "$work/values" --slurpfile versions "$work/versions" --arg new "$new_revision" '
+    ($versions[0].Versions // [] | [.[0], first(.[] | select(.Stable))] | map(.Meta["org.herdc.secrets"])) as $kept
+    | {Items: ((.Items // {} | with_entries(select(.key | split("/")[0] | IN($kept[]))))
+      + ($values[0] | with_entries(.key = "\($new)/\(.key)")))}' >"$work/request"
+  api PUT "/v1/var/nomad/jobs/$job" "$work/request"
+}
+
+# Writes the persistent volumes of the current app, which are named ID.VOLUME, to $work/volumes.
+fetch_volumes() {
+  fetch volumes '/v1/volumes?type=host'
+  edit volumes --arg prefix "$job." '[.[]? | select(.Name | startswith($prefix))]'
+}
+
+# create_volume SOURCE NODE: creates a volume on a client, or lets Nomad choose one if NODE is empty.
+create_volume() {
+  query desired --arg source "$1" --arg node "$2" '.Job | (.Meta["org.herdc.owner." + ($source | sub("^[^.]*\\."; ""))]) as $owner
+    | {Volume: {Name: $source, PluginID: "mkdir", NodeID: $node, NodePool: (.NodePool // "default"),
+      Constraints: [.Constraints[]?, .TaskGroups[0].Constraints[]? | select(.Operand | startswith("distinct_") | not)],
+      RequestedCapabilities: [{AccessMode: "single-node-single-writer", AttachmentMode: "file-system"}],
+      Parameters: (if $owner then $owner | split(":") | {uid: .[0], gid: .[-1], mode: "0755"} else {mode: "0777"} end)}}' \
+    >"$work/request"
+  api PUT /v1/volume/host/create "$work/request"
+  print_details "volume $1: created on client $(query response '.Volume.NodeID[:8]')"
+  fetch_volumes
+}
+
+# Creates the missing volumes. A task needs all of its volumes on one client, and no other task can use them.
+create_volumes() {
+  local sources source node count
+  sources=$(query desired --arg prefix "$job." '.Job.TaskGroups[0].Volumes[]?.Source | select(startswith($prefix))')
+  [[ -n $sources ]] || return 0
+  count=$(query desired '.Job.TaskGroups[0].Count')
+  fetch_volumes
+  for source in $sources; do
+    for node in $(query volumes --arg name "$source" '(map(.NodeID) | unique) - map(select(.Name == $name).NodeID) | .[]'); do
+      create_volume "$source" "$node"
+    done
+    while holds volumes --arg name "$source" --argjson count "$count" 'map(select(.Name == $name)) | length < $count'; do
+      create_volume "$source" ''
+    done
+  done
+  while holds volumes 'any(.State == "pending")'; do
+    pause "the volumes of $scheduler/$name are not ready"
+    fetch_volumes
+  done
+}

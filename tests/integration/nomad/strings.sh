@@ -1,0 +1,60 @@
+# shellcheck shell=bash disable=SC2016,SC2154 # a part of ../nomad_launch.sh; each `$` in quotes is literal
+log "hostile strings and container options reach a running container"
+
+strings=('${X:-y}' '%{x}' '{{ x }}' '$(X)' '$$' '$${HOST}' '$$${HOST}' '%%{x}' '${HOST}' '${NOMAD_ALLOC_ID}' '${meta.disk}'
+  '{{{{ ${x} }}' $'\'a\' "b" \\n \\ #c é 😀 <&> ${x}' $'one\ntwo ${x}\r\n\tthree\n' $'plain\n"line" #x' ' ' '' '$' '${' '%')
+mapfile -t quoted < <(jq -n '$ARGS.positional[]' --args "${strings[@]}" | sed 's/\\r/\\u{d}/')
+printf '%s\n' "${strings[@]}" 'last' >"$HERD_SECRETS/word"
+printf '\0\377\376binary\n\n' >"$HERD_SECRETS/blob"
+mkdir -p /srv/shared
+echo shared >/srv/shared/file
+declare_only <<END
+volume shared { host_path = "/srv/shared" }
+app echo from quick {
+  name      = "echo.v1"
+  group     = "/lab"
+  args      = ["sh", "-c", "sleep 86400; :", "name"$(printf ', %s' "${quoted[@]}")]
+  user      = "1000:1000"
+  read_only = true
+  pids      = 100
+  shm_size  = 8MiB
+  secrets   = [word, blob]
+  env { WORD = word$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
+  ports { http = 8080, admin-api = {} }
+  mounts { "/shared" = { volume = shared, read_only = true } }
+  tmpfs { "/scratch" = 1MiB }
+  ulimits { nofile = { soft = 500, hard = 600 } }
+  sysctls { "net.core.somaxconn" = 777 }
+  capabilities { drop = ["ALL"] }
+  log { driver = "local" }
+  placement { one_per_host = true, spread = ["disk"], attributes { disk = "ssd" } }
+  constraints = [["hostname", "LIKE", "box[0-9]|other"], ["disk", "MAX_PER", 2]]
+}
+END
+launch 0
+id='lab_echo~v1'
+inside "$id" cat /proc/1/cmdline | cmp - <(printf '%s\0' /sbin/docker-init -- sh -c 'sleep 86400; :' name "${strings[@]}") ||
+  fail "the arguments differ: $(inside "$id" cat /proc/1/cmdline | tr '\0' '|')"
+for i in "${!strings[@]}"; do
+  same "$(inside "$id" sh -c "printf %s. \"\$V$i\"")" "${strings[i]}." "the variable V$i"
+done
+inside "$id" sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
+for secret in word blob; do
+  inside "$id" cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
+done
+! nomad job inspect "$id" | grep -F -e last -e "$(base64 <"$HERD_SECRETS/blob")" || fail "the job contains a secret"
+ports=$(api "/v1/allocation/$(tasks "$id")" '.AllocatedResources.Shared.Ports | map({(.Label): .Value}) | add | "\(.http) \(.admin_api)"')
+same "$(inside "$id" sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP')" "10.82.0.5 $ports ${ports% *} ${ports% *}" "the address"
+same "$(inside "$id" sh -c 'echo $(id -u) $(ulimit -Sn) $(ulimit -Hn) $(cat /proc/sys/net/core/somaxconn /shared/file)
+  touch /scratch/new && ! touch /new /shared/new 2>/dev/null')" '1000 500 600 777 shared' "the container options"
+
+log "a second launch changes nothing"
+before=$(api "/v1/job/$id" .JobModifyIndex)
+launch 0
+assert_output 'nomad/lab_echo.v1: keep'
+same "$(api "/v1/job/$id" .JobModifyIndex)" "$before" "the index of the job"
+
+log "a variable cannot hold a binary secret"
+cp "$HERD_SECRETS/blob" "$HERD_SECRETS/word"
+launch 2
+assert_output 'must be UTF-8 without NUL bytes'

@@ -1,0 +1,84 @@
+# shellcheck shell=bash disable=SC2154 # a part of ../nomad_launch.sh
+
+# web VERSION [FIELDS]: declares an app that serves VERSION and its secret, and exits if either of them is `bad`.
+web() {
+  declare_only <<END
+app web from quick {
+  instances = 2
+  cmd       = "echo started $1; echo $1 \$WORD >/index.html; ! grep bad /index.html && exec httpd -f -p \$PORT0 -h /"
+  env { WORD = word }
+  ports { http = {} }
+  health { interval = 1s, timeout = 10s }
+  ${2-}
+}
+END
+}
+
+log "an app is added and updated"
+echo red >"$HERD_SECRETS/word"
+web v1
+launch 1 --status
+assert_output 'nomad/web: absent'
+launch 0 --remove=nomad/lab_echo.v1
+launch 0
+assert_output 'nomad/web: healthy (2 of 2 running, 2 healthy)'
+same "$(pages)" 'v1 red,v1 red' "the first version"
+web v2
+HERD_SECRETS='' launch 1 --status
+assert_output 'nomad/web: 2 of 2 running, 2 healthy, out of date'
+launch 0 --plan
+assert_output 'nomad/web: replace'
+assert_output 'started v2'
+same "$(api /v1/job/web .Version)" 0 "the version after a dry run"
+launch 0
+wait_for 60 "the second version" serves 'v2 red,v2 red'
+HERD_SECRETS='' launch 0 --logs web --tail 1
+same "$(grep -c ' | started v2$' "$WORK/out")" 2 "the logs"
+start follow generated/demo/nomad/launch.sh --logs web --follow
+inside web sh -c 'echo later >/proc/1/fd/2'
+wait_for 60 "the followed log" grep ' | later$' "$WORK/follow.log"
+stop "$started"
+has_no_streams() { ! pgrep -x curl; }
+wait_for 60 "the end of the log streams" has_no_streams
+
+log "a failed update is rolled back, and the old tasks keep running"
+before=$(tasks web)
+web bad
+launch 1
+assert_output 'Exit Code: 1'
+assert_output 'nomad/web: roll back to version 1'
+same "$(tasks web)" "$before" "the tasks"
+
+log "a changed secret replaces the tasks, and a rollback restores the old value"
+web v2 'upgrade { minimum_health_capacity = 0.5 }'
+echo bad >"$HERD_SECRETS/word"
+launch 1
+assert_output 'secret word: changed'
+wait_for 60 "the restored secret" serves 'v2 red,v2 red'
+echo blue >"$HERD_SECRETS/word"
+launch 0
+wait_for 60 "the new secret" serves 'v2 blue,v2 blue'
+HERD_SECRETS='' launch 0 --rollback web
+wait_for 60 "the previous secret" serves 'v2 red,v2 red'
+echo red >"$HERD_SECRETS/word"
+
+log "manual scaling is kept, and --restart replaces the tasks"
+nomad job scale -detach web 1 >/dev/null
+launch 0
+assert_output 'instances: 1 live, 2 declared'
+before=$(tasks web)
+launch 0 --restart web
+[[ $(tasks web) != "$before" ]] || fail "--restart kept the task"
+launch 0 --instances=set
+assert_output 'nomad/web: update in place'
+HERD_SECRETS='' launch 0 --status
+
+log "a task that cannot be placed is explained, and its deployment locks the app"
+web v3 'placement { attributes { disk = "tape" } }'
+launch 3 --wait 10
+assert_output "excluded by \${meta.disk} = tape"
+web v3
+launch 3 --wait 2
+assert_output 'use --force'
+launch 0 --force
+wait_for 60 "the third version" serves 'v3 red,v3 red'
