@@ -179,14 +179,16 @@ void ExpressionResolver::find_literals(const ast::StringPart& part, std::string_
                                        std::string_view close, const Scope& scope) {
   const std::string_view text = part.literal;
   for (auto at = text.find(open); at != std::string_view::npos; at = text.find(open, at + 2)) {
-    const auto written = text.substr(at, text.find(close, at) - at + close.size());
+    const auto closed = text.find(close, at);
+    if (closed == std::string_view::npos) return;
+    const auto written = text.substr(at, closed - at + close.size());
     auto name = written.substr(open.size());
     name.remove_prefix(std::min(name.find_first_not_of(' '), name.size()));
     const auto end = name.find_first_of(".[} ");
     const auto declared = find_visible(name.substr(0, end), scope);
     const bool predefined =
         declared && !declared->known() && name.substr(std::min(end, name.size())).starts_with('.');
-    if (!written.ends_with(close) || !declared || !(declared->known() || predefined)) continue;
+    if (!declared || !(declared->known() || predefined)) continue;
     if (declared->known()) references_.add(*declared);
     references_.add_literal({part.span, written});
   }
