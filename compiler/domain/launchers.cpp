@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
@@ -95,6 +96,23 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
 
 bool is_deployable(const model::Model& model) {
   return model.hosts.size() > 0 || std::ranges::any_of(launchers_of(model), &Launcher::is_local);
+}
+
+std::vector<DeclId> ordered_jobs(const model::Model& model, std::string_view engine) {
+  const auto jobs = model::of_kind_on(model, schema::BlockType::job, engine);
+  std::multimap<DeclId, DeclId> earlier;
+  for (const auto& edge : model.edges)
+    if (edge.kind == model::EdgeKind::starts && model[edge.to].kind == schema::BlockType::job)
+      earlier.emplace(edge.from, edge.to);
+  std::vector<DeclId> order;
+  std::set<DeclId> pending(jobs.begin(), jobs.end());
+  const auto visit = [&](const auto& self, DeclId id) -> void {
+    if (pending.erase(id) == 0) return;
+    for (auto [entry, end] = earlier.equal_range(id); entry != end; ++entry) self(self, entry->second);
+    order.push_back(id);
+  };
+  for (const auto id : jobs) visit(visit, id);
+  return order;
 }
 
 }  // namespace herdc::domain

@@ -40,4 +40,7 @@ std::vector<Launcher> launchers_of(const model::Model& model);
 /// Returns whether the cluster has anything to deploy to: a host, or a launcher that needs none.
 bool is_deployable(const model::Model& model);
 
+/// Returns the jobs of `engine`, each after those that it waits for, and otherwise by name.
+std::vector<model::DeclId> ordered_jobs(const model::Model& model, std::string_view engine);
+
 }  // namespace herdc::domain

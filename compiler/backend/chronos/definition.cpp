@@ -9,6 +9,7 @@
 #include "compiler/backend/chronos/schedule.h"
 #include "compiler/diagnostics/catalog_chronos.h"
 #include "compiler/image/limits.h"
+#include "compiler/image/release.h"
 #include "compiler/image/run_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
@@ -99,7 +100,8 @@ class JobBuilder {
     put_env();
     auto& container = document_.put("container", Document::object(job_.image().span()));
     container.put("type", Document::string("DOCKER", container.span));
-    container.put("image", image_reference(images));
+    container.put("image",
+                  Document::string(image::deployed_reference(images, *job_.image()), job_.image().span()));
     container.put("network", network());
     container.put("parameters", parameters());
     container.put("volumes", volumes());
@@ -197,16 +199,6 @@ class JobBuilder {
                "use another name; Chronos sets this variable");
       else
         list.add(named_value("name", {name, word(value), value.span()}));
-  }
-
-  Document image_reference(const image::Contexts& images) const {
-    const auto id = *job_.image();
-    const auto built = images.contexts.find(id);
-    if (built != images.contexts.end() && !images.missing_pins.contains(id))
-      return Document::string(built->second.release(), job_.image().span());
-    // An image without a reference already has an error, so no files are written.
-    const auto found = images.references.find(id);
-    return Document::string(found == images.references.end() ? "" : found->second, job_.image().span());
   }
 
   Document network() {

@@ -12,6 +12,7 @@
 #include "compiler/base/parallel.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_kubernetes.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/model/schedulers.h"
 
 namespace herdc::kubernetes {
@@ -29,29 +30,11 @@ struct Manifest {
   DiagnosticSink sink;
 };
 
-/// Returns the jobs, each after those that it waits for, and otherwise by name.
-std::vector<DeclId> ordered_jobs(const model::Model& model) {
-  const auto jobs = model::of_kind_on(model, BlockType::job, engine_name);
-  std::multimap<DeclId, DeclId> earlier;
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && model[edge.to].kind == BlockType::job)
-      earlier.emplace(edge.from, edge.to);
-  std::vector<DeclId> order;
-  std::set<DeclId> pending(jobs.begin(), jobs.end());
-  const auto visit = [&](const auto& self, DeclId id) -> void {
-    if (pending.erase(id) == 0) return;
-    for (auto [entry, end] = earlier.equal_range(id); entry != end; ++entry) self(self, entry->second);
-    order.push_back(id);
-  };
-  for (const auto id : jobs) visit(visit, id);
-  return order;
-}
-
 std::vector<LaunchRow> launch_rows(const backend::Input& input) {
   std::vector<LaunchRow> rows;
   for (const auto id : model::only_on(input.model, input.graph.launch_order, engine_name))
     rows.push_back({id, {}});
-  for (const auto id : ordered_jobs(input.model)) rows.push_back({id, {}});
+  for (const auto id : domain::ordered_jobs(input.model, engine_name)) rows.push_back({id, {}});
   return rows;
 }
 

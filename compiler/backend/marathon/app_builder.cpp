@@ -13,6 +13,7 @@
 #include "compiler/domain/placement.h"
 #include "compiler/image/data_owner.h"
 #include "compiler/image/limits.h"
+#include "compiler/image/release.h"
 #include "compiler/image/run_options.h"
 #include "compiler/model/instances.h"
 
@@ -140,17 +141,9 @@ void put_container(AppBuilder& builder) {
                                containerizer ? containerizer.span() : span);
   type.is_default = !containerizer;
   container.put("type", type);
-  const auto& references = builder.cluster().images.references;
-  const auto found = references.find(*builder.app().image());
-  const auto& contexts = builder.cluster().images.contexts;
-  const auto built = contexts.find(*builder.app().image());
   auto& docker = container.put("docker", Document::object(span));
-  // An image without a reference already has an error, so no files are written. The placeholder cannot be
-  // pulled.
-  const auto reference = found == references.end() ? "(unresolved)" : found->second;
-  const bool is_buildable =
-      built != contexts.end() && !builder.cluster().images.missing_pins.contains(built->first);
-  docker.put("image", Document::string(is_buildable ? built->second.release() : reference, span));
+  docker.put("image", Document::string(
+                          image::deployed_reference(builder.cluster().images, *builder.app().image()), span));
   put_flag(docker, "forcePullImage", builder.app().force_pull());
 }
 

@@ -4,7 +4,9 @@
 
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/base/text.h"
+#include "compiler/base/utf8.h"
 #include "compiler/diagnostics/catalog_marathon.h"
+#include "compiler/image/config_entries.h"
 #include "compiler/image/data_owner.h"
 #include "compiler/image/release.h"
 #include "compiler/image/run_options.h"
@@ -141,6 +143,37 @@ void put_job_options(JobBuilder& builder) {
     append(config, "extra_hosts", literal(name + ":" + *address.uniform(), address.span()));
 }
 
+/// Writes each file of `config` with a template that has no actions, and mounts it.
+void put_config_files(JobBuilder& builder) {
+  const auto config = builder.job.config();
+  if (!config) return;
+  const auto files = image::config_entries(builder.model, config, builder.declaration, builder.sink);
+  if (!files) return;
+  for (const auto& entry : files->entries) {
+    const auto span = entry.span;
+    const auto* source = entry.source;
+    const auto content = source ? source->bytes : entry.content.uniform().value_or("");
+    const auto path = "local/config" + entry.target;
+    if (utf8::first_invalid(content) || path.find("${") != std::string::npos)
+      builder.sink
+          .report(catalog::config_file, span, entry.subject, "Nomad requires UTF-8, and a path without `${`")
+          .with_hint("add the file to the image");
+    auto file = Document::object(span);
+    file.extra_origins = {
+        span, config.to().span(),
+        source ? Span{source->source, 0, static_cast<std::uint32_t>(content.size())} : entry.content.span()};
+    // Nomad rejects an empty template.
+    put_members(file, "DestPath", text(path, span), "EmbeddedTmpl",
+                text(content.empty() ? "{{``}}" : replace_all(content, "{{", "{{`{{`}}"), span), "Perms",
+                text(source && source->executable ? "0555" : "0444", span));
+    append(builder.task, "Templates", std::move(file));
+    auto mount = record(span, "type", text("bind", span), "source", literal(path, span), "target",
+                        literal(entry.target, span), "readonly", Document::boolean(true, span));
+    mount.extra_origins = {config.to().span()};
+    append(builder.config, "mount", std::move(mount));
+  }
+}
+
 void put_host_directory(JobBuilder& builder, const std::string& target, model::MountView mount,
                         model::VolumeView volume) {
   const auto path = volume.host_path().uniform();
@@ -229,6 +262,7 @@ void build_driver(JobBuilder& builder) {
   put_logging(builder);
   put_job_options(builder);
   put_mounts(builder);
+  put_config_files(builder);
 }
 
 }  // namespace herdc::nomad

@@ -10,6 +10,7 @@
 #include "compiler/base/parallel.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_nomad.h"
+#include "compiler/domain/launchers.h"
 #include "compiler/domain/nomad.h"
 #include "compiler/model/schedulers.h"
 
@@ -28,18 +29,7 @@ std::string path_of(const model::Declaration& declaration) {
 std::vector<DeclId> launch_order(const backend::Input& input) {
   const auto& model = input.model;
   auto order = model::only_on(model, input.graph.launch_order, "nomad");
-  std::multimap<DeclId, DeclId> earlier;
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == BlockType::job &&
-        model[edge.to].kind == BlockType::job)
-      earlier.emplace(edge.from, edge.to);
-  std::set<DeclId> seen;
-  const auto add = [&](const auto& self, DeclId id) -> void {
-    if (!seen.insert(id).second) return;
-    for (auto [entry, end] = earlier.equal_range(id); entry != end; ++entry) self(self, entry->second);
-    if (model::runs_on(model, model[id], "nomad")) order.push_back(id);
-  };
-  for (const auto id : model::of_kind_on(model, BlockType::job, "nomad")) add(add, id);
+  std::ranges::copy(domain::ordered_jobs(model, "nomad"), std::back_inserter(order));
   return order;
 }
 

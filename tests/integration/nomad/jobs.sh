@@ -8,7 +8,13 @@ component job step { image = box, memory = 32MiB, cpus = 0.1, entrypoint = ["sh"
 job migrate from step { args = ["$1"], after = [prepare], ${2-} }
 job prepare from step { args = ["echo prepare >>/results/once"] }
 job report from step { schedule = "* * * * *", time_zone = "Europe/Berlin", args = ["echo \$WORD >/results/report"], env { WORD = word } }
-job restore from step { schedule = "manual", args = ["echo restored in \$PWD on \$(hostname)"], workdir = "/bin", hostname = "worker" }
+job restore from step {
+  schedule = "manual"
+  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file)"]
+  workdir  = "/bin"
+  hostname = "worker"
+  config { to = "/conf", content { file = "{{{ x }}} \${HOST}", empty = "" } }
+}
 END
 }
 
@@ -34,7 +40,7 @@ log "a manual job runs on request, and a scheduled job by itself"
 HERD_SECRETS='' launch 0 --status restore
 assert_output 'nomad/restore: manual, up to date'
 HERD_SECRETS='' launch 0 --run restore
-assert_output 'restored in /bin on worker'
+assert_output "restored in /bin on worker with {{{ x }}} \${HOST}"
 wait_for 180 "the scheduled run" grep -x red /srv/results/report
 HERD_SECRETS='' launch 0 --run report
 assert_output 'nomad/report: succeeded'
