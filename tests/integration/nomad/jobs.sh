@@ -44,3 +44,7 @@ assert_output "restored in /bin on worker with {{{ x }}} \${HOST}"
 wait_for 180 "the scheduled run" grep -x red /srv/results/report
 HERD_SECRETS='' launch 0 --run report
 assert_output 'nomad/report: succeeded'
+sed -i 's/"\* \*/"5 */' cluster.herd
+compile
+launch 0 --plan report
+assert_output 'nomad/report: update in place'

@@ -35,9 +35,8 @@ launch 0
 id='lab_echo~v1'
 inside "$id" cat /proc/1/cmdline | cmp - <(printf '%s\0' /sbin/docker-init -- sh -c 'sleep 86400; :' name "${strings[@]}") ||
   fail "the arguments differ: $(inside "$id" cat /proc/1/cmdline | tr '\0' '|')"
-for i in "${!strings[@]}"; do
-  same "$(inside "$id" sh -c "printf %s. \"\$V$i\"")" "${strings[i]}." "the variable V$i"
-done
+mapfile -d '' variables < <(inside "$id" sh -c "printf '%s\\0' $(printf '"$V%s" ' "${!strings[@]}")")
+for i in "${!strings[@]}"; do same "${variables[i]}" "${strings[i]}" "the variable V$i"; done
 inside "$id" sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 for secret in word blob; do
   inside "$id" cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"

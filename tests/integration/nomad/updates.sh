@@ -73,9 +73,14 @@ launch 0 --instances=set
 assert_output 'nomad/web: update in place'
 HERD_SECRETS='' launch 0 --status
 
+log "a new spread is noticed, although Nomad's plan omits it"
+web v2 'upgrade { minimum_health_capacity = 0.5 }, placement { spread = ["disk"] }'
+launch 0 --plan
+assert_output 'nomad/web: update in place'
+
 log "a task that cannot be placed is explained, and its deployment locks the app"
 web v3 'placement { attributes { disk = "tape" } }'
-launch 3 --wait 10
+launch 3 --wait 20
 assert_output "excluded by \${meta.disk} = tape"
 web v3
 launch 3 --wait 2

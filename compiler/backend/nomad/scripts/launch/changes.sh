@@ -49,6 +49,7 @@ compute_desired() {
 
 # Sets `action` and appends to `changes`. Nomad compares the jobs, so its defaults do not count as differences.
 compare() {
+  local omitted
   if ! exists; then
     action=add changes=''
     return
@@ -65,6 +66,15 @@ compare() {
         | "\($path)\(.Name): \(.Old | shown) -> \(.New | shown)"),
       (.Objects[]? | changes("\($path)\(.Name).")), ((.TaskGroups[]?, .Tasks[]?) | changes($path));
     .Diff | changes("")')
+  # Nomad's comparison omits these fields. Source: Nomad 1.11, nomad/structs/diff.go.
+  omitted=$(query desired --slurpfile live "$work/live" 'def omitted: {
+      Spreads: [.Spreads[]?, .TaskGroups[].Spreads[]? | {Attribute, Weight: (.Weight // 50), SpreadTarget}],
+      Lifecycle: [.TaskGroups[].Tasks[].Lifecycle // empty | {Hook, Sidecar: (.Sidecar // false)}]};
+    ($live[0] | omitted) as $old | .Job | omitted | to_entries[] | select(.value != $old[.key])
+    | "\(.key): \($old[.key] | tojson) -> \(.value | tojson)"')
+  [[ -n $omitted ]] || return 0
+  changes+=$'\n'$omitted
+  [[ $action != keep ]] || action='update in place'
 }
 
 decide() {

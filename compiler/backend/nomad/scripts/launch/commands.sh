@@ -98,10 +98,11 @@ remove() {
   local one runs
   deadline=$((SECONDS + wait_seconds))
   log remove
+  api DELETE "/v1/job/$job"
   fetch_runs
   runs=$(query runs '.[].ID')
+  for one in $runs; do api DELETE "/v1/job/$one"; done
   for one in "$job" $runs; do
-    api DELETE "/v1/job/$one"
     while fetch allocations "/v1/job/$one/allocations" && holds allocations 'any(.[]?; .ClientStatus | IN("pending", "running"))'; do
       pause "the tasks of $scheduler/$name are still stopping"
     done
