@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs `herdc up` and `herdc down` with the real Compose on a real dockerd, as an unprivileged user: for the project of
-# `herdc init`, for examples/web, and for a cluster with an app and hostile strings.
+# `herdc init`, for the examples web, nomad and kubernetes, and for a cluster with an app and hostile strings.
 set -euo pipefail
 compose=$(command -v docker-compose) || compose=''
 # shellcheck source=tests/integration/lib.sh
@@ -30,8 +30,8 @@ unset XDG_STATE_HOME
 cd "$WORK"
 
 herdc init shop --hosts laptop=10.66.0.9 >/dev/null
-cp -r "$root/examples/web" web
-rm -rf web/herd.lock web/generated
+cp -r "$root"/examples/{web,nomad,kubernetes} .
+rm -rf {web,nomad,kubernetes}/{herd.lock,generated}
 cp "$here/compose/source.herd" lab/cluster.herd
 cp "$here/compose/echo.pl" lab/
 # shellcheck disable=SC2016 # each `$` is literal
@@ -55,7 +55,9 @@ mirror_for_skopeo "$HOME"
 # shellcheck disable=SC2016 # the stub expands these
 printf '#!/bin/sh\n[ "$1" = version ] && echo 2 || { echo reached Compose; exit 1; }\n' >stub/docker-compose
 chmod +x stub/docker-compose
-for project in shop web lab; do
+for project in shop web nomad kubernetes lab; do
+  # With the base image pinned, only Nomad itself is missing, which must not be downloaded.
+  [[ $project != nomad ]] || cp web/herd.lock nomad/
   PATH=$WORK/stub:$PATH herdc up "$project" --build-network host >build.log 2>&1 || true
   grep -q 'reached Compose' build.log || fail "$project: $(tail -n 30 build.log)"
 done
@@ -63,7 +65,7 @@ done
 stop "$dockerd"
 stop "$registry_pid"
 
-chown -R nobody: home shop web lab
+chown -R nobody: home shop web nomad kubernetes lab
 "$here/machine.sh" --name laptop --address 10.66.0.9/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
   "$here/compose/machine.sh" "$WORK"
 log passed

@@ -49,10 +49,16 @@ done
 [[ ! -e /srv/shop ]] || fail "a production path was created"
 herdc down web --volumes
 
+for example in nomad kubernetes; do
+  log "examples/$example responds as soon as it is up"
+  herdc up "$example" --port 0
+  get "$(url 'edge www.example.com')" | grep -qi "hello from.* $example" || fail "unexpected response"
+  herdc down "$example" --volumes
+done
+
 log "hostile strings arrive unchanged in a service and in an app"
 herdc up lab
 shop=$(url 'edge shop.example.com') quorum=$(url 'edge quorum.example.com')
-wait_for 20 "the app" get "$shop"
 wait_for 20 "the service" get "$quorum"
 { cat lab/token && echo; } >hostile
 for site in "$shop" "$quorum"; do
@@ -62,6 +68,10 @@ done
 for name in printed sealed placed; do receives "${quorum}file/run/secrets/$name" lab/token; done
 receives "${quorum}file/etc/lab/text" hostile
 get "${quorum}file/proc/self/limits" | grep -Eq 'open files +512 +1024' || fail "the ulimit is not set"
+
+log "a job on Kubernetes has run, with its secret"
+grep -q 'greet.job: succeeded' output || fail "the job did not run"
+"$docker" logs "$("$docker" ps --all --quiet --filter name=greet.job)" | cmp - lab/token || fail "the job lacks its secret"
 
 log "the proxy reaches every task, and the hosts in variables lead to containers"
 expect "$(for _ in 1 2 3 4; do get "${shop}env/HOST" && echo; done | sort -u | xargs)" 'shop.task1 shop.task2'
