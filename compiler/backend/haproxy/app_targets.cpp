@@ -66,7 +66,8 @@ void add_agents(RouteBuilder& builder) {
 /// Returns the start of the names of the target's servers. It does not depend on the route, so that their
 /// state survives a reload that adds or removes other targets.
 std::string name_prefix(const model::Model& model, const Target& target) {
-  return domain::server_prefix(model, target.port) + model[target.scheduler].name;
+  return fmt::format("{}.{}.{}", model[target.port->owner].name, target.port->key,
+                     model[target.scheduler].name);
 }
 
 void add_nodes(const RouteBuilder& builder, const backend::Discovery& discovery,
