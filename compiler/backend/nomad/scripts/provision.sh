@@ -181,17 +181,18 @@ await_leader() {
 }
 
 restart_client() {
-  local since
   begin_change "restart: nomad" || return 0
-  since=$(date +%s)
   if systemctl restart nomad.service && await_leader; then
     accept_agent_files
     find "$binaries" -type f ! -path "$binary" -delete
     return 0
   fi
   log_error "the client stopped, or did not reach the servers' leader within $wait_seconds s; its log ends with:"
-  journalctl --unit nomad.service --since "@$since" --output cat --lines 15 --no-pager | sed 's/^/  | /' >&2 || true
-  if [[ -e $private/previous/start ]] && restore_agent_files; then systemctl restart nomad.service || true; fi
+  journalctl --unit nomad.service --output cat --lines 15 --no-pager | sed 's/^/  | /' >&2 || true
+  if [[ -e $private/previous/start ]] && restore_agent_files 2>/dev/null; then
+    log_error "rolled back to the previous configuration, secrets and binary"
+    systemctl restart nomad.service || true
+  fi
   finish "$failed"
 }
 
