@@ -82,6 +82,10 @@ change cluster.herd ', nomad { misspelt = true }' ''
 deploy
 expect 0 workstation herdc status
 
+on worker130 sh -c "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 's/^package_sha256=/&0/' /tmp/workers/provision.sh"
+expect 1 worker130 /tmp/workers/provision.sh
+assert_output "does not match its checksum"
+
 kill "$load"
 assert_equal "the tasks" "$running" "$(tasks)"
 assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
