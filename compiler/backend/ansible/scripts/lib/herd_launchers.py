@@ -19,11 +19,11 @@ Entry = namedtuple('Entry', 'id name text lines')
 
 
 def parse_entries(section):
-    """Parses the output of a launcher. Errors, which start with the name of the script, are left out."""
+    """Parses the output of a launcher. Errors and warnings may look like entries too."""
     entries = []
     for line in section.lines if section else []:
         found = re.fullmatch(r'(\S+): (.*)', line)
-        if found and found[1] != 'launch.sh':
+        if found:
             entries.append(Entry(found[1], found[1].rpartition('/')[2], found[2], [line]))
         elif entries and line.startswith(' '):
             entries[-1].lines.append(line)
@@ -50,7 +50,8 @@ def find_changes(cluster, launcher, host, report, options, findings):
             findings.changes.append(new_change('stop', launcher, host, ['all that are no longer declared'], ['--prune']))
         return
     entries = parse_entries(plan)
-    lines = [line for entry in entries if not entry.text.startswith(('keep', 'remove')) for line in entry.lines]
+    own = workloads_of(launcher)
+    lines = [line for entry in entries if entry.name in own and not entry.text.startswith(('keep', 'remove')) for line in entry.lines]
     if lines or _has_unhealthy_apps(launcher, status):
         findings.changes.append(new_change('launch', launcher, host, lines or ['wait until all apps are healthy']))
     _find_removals(cluster, launcher, host, entries, options, findings)

@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# Tests `herdc deploy`, `status`, `logs` and `run` with a real Kubernetes node, for a project that has no machines.
+set -euo pipefail
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/integration/kubernetes/lib.sh
+source "$here/kubernetes/lib.sh"
+
+require_herdc
+require ansible-playbook
+isolate_with_kubernetes "$@"
+start_kubernetes node 10.81.0.5/24
+mount -t tmpfs tmpfs /dev/shm # to see whether secrets are left there
+
+mkdir "$WORK/project"
+cd "$WORK/project"
+cp "$here/deploy_kubernetes.herd" cluster.herd
+cp "$root/examples/one-machine/herd.lock" .
+import_busybox "docker.io/library/debian@$(jq -r '.bases[]' herd.lock)"
+export HOME=$WORK
+
+herdc() { # STATUS WORD...
+  local status=0
+  on_node "$HERDC" "${@:2}" >"$WORK/out" 2>&1 </dev/null || status=$?
+  [[ $status == "$1" ]] || fail "herdc ${*:2}: exit status $status, expected $1: $(<"$WORK/out")"
+}
+shows() { grep -qE -e "$1" "$WORK/out" || fail "the output lacks $1: $(<"$WORK/out")"; }
+runs() { # OBJECTS
+  local found
+  found=$(on_node kubectl get deployments,cronjobs --all-namespaces --output json | jq -r '[.items[].metadata | "\(.namespace)/\(.name)"] | join(" ")')
+  [[ $found == "$1" ]] || fail "Kubernetes has \"$found\", expected \"$1\": $(<"$WORK/out")"
+}
+logs_token() { on_node "$HERDC" logs web | grep -qF "token: $(printf %s "$1" | base64)"; }
+token=$'{{ first }} $(id) "x"\n'
+
+log "a missing secret, an unreachable cluster and a dry run change nothing"
+herdc 1 deploy --yes
+shows 'TOKEN is not set'
+TOKEN=$token KUBECONFIG=/dev/null herdc 1 deploy --yes
+shows 'No host was changed'
+TOKEN=$token herdc 0 deploy --dry-run
+shows 'blue/web: add'
+runs ''
+
+log "the first deployment launches everything, and the second changes nothing"
+TOKEN=$token herdc 0 deploy --yes -- -vvv
+! grep -qF 'first }}' "$WORK/out" || fail "the secret was printed"
+[[ -z $(ls -A /dev/shm) ]] || fail "the secrets were not deleted"
+runs 'blue/web green/report'
+TOKEN=$token herdc 0 deploy --yes
+shows '^No changes'
+
+log "status, logs and run need no secret"
+herdc 0 status
+shows '^blue +blue/web +1 of 1 running +- +blue .* none'
+shows '^green +green/report +manual '
+! grep -q WARNING "$WORK/out" || fail "Ansible printed a warning: $(<"$WORK/out")"
+wait_for 120 "the log line" logs_token "$token"
+herdc 0 run report
+shows '^all is well'
+
+log "a new secret replaces the pods"
+export TOKEN=second
+herdc 0 deploy --yes --only web
+wait_for 120 "the new secret" logs_token second
+
+log "only a complete deployment stops an app that has moved"
+sed -i 's/= blue$/= green/' cluster.herd
+herdc 0 deploy --yes --limit blue
+shows 'blue/web on blue has moved to green; it keeps running'
+runs 'blue/web green/report'
+herdc 1 status
+shows '^green +green/web +absent '
+herdc 0 deploy --yes
+runs 'green/web green/report'
+
+log "an undeclared job is removed only with --prune"
+sed -i '/^job report/d' cluster.herd
+herdc 0 deploy --yes
+shows 'green/report on green is no longer declared'
+herdc 0 deploy --yes --prune
+runs green/web
+log passed
