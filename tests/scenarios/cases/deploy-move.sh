@@ -1,0 +1,80 @@
+# The app and the job of examples/nomad move to Kubernetes and back under load, with only `on` changed. Then a move to a
+# node that the proxies cannot reach leaves the app on Nomad.
+# shellcheck source=tests/scenarios/deploy/nomad.sh
+source "$scenarios/deploy/nomad.sh"
+# shellcheck source=tests/integration/kubernetes/lib.sh
+source "$here/kubernetes/lib.sh"
+
+kubernetes=$("$root/tests/conda.sh" kube-apiserver)
+etcd=$("$root/tests/conda.sh" etcd)
+isolate_with_kubernetes "$kubernetes" "$etcd"
+start_nomad_machines worker130
+
+node=$network.150
+start_kubernetes node "$node/24" --switch "$switch"
+# The node pulls the base image from a mirror of Docker Hub on its loopback interface.
+echo "{ version: 0.1, storage: { filesystem: { rootdirectory: '$base/registry/data' } }, http: { addr: '127.0.0.1:5000' } }" >"$WORK/registry.yml"
+start node-registry on_node docker-registry serve "$WORK/registry.yml"
+allow_registry 127.0.0.1:5000
+mv "$WORK/kubernetes/registries"/{127.0.0.1:5000,docker.io}
+mkdir "$home/.kube"
+kubectl config view --flatten >"$home/.kube/config"
+on workstation install /dev/stdin /usr/bin/kubectl <"$WORK/bin/kubectl"
+echo "kubernetes k8s { context = \"test\", namespace = \"shop\", nodes = [\"$node\"] }" >>"$source/cluster.herd"
+
+tasks() { on worker130 docker ps --quiet --filter name=web | wc -l; }
+pods() { on_node kubectl get pods --namespace shop --selector app.kubernetes.io/name=web --output name | wc -l; }
+runs_on() { [[ "$(tasks) $(pods)" == "$1 $2" ]]; } # TASKS PODS
+steps() { grep -oE '^(Launch|Deploy|Remove the former) .*' <<<"$output" | sed -E 's/^(Deploy edge).*/\1/; s/ .* \(/ (/' | uniq | paste -s -d ,; }
+
+deploy
+commit "On Nomad"
+for host in "${machines[@]}"; do wait_for 60 "the page on $host" greeting "$host"; done
+proxies=$(instances edge)
+requests=$WORK/monitor/requests
+mkdir "$WORK/monitor"
+start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
+load=$started
+wait_for 30 "a response" grep -q Hello "$requests"
+log "the app runs on Nomad"
+
+change cluster.herd 'on        = nomad' 'on        = k8s'
+change cluster.herd 'on       = nomad' 'on       = k8s'
+expect 0 workstation herdc plan
+assert_matches '^move +app web from nomad to k8s'
+deploy
+assert_equal "the order of the steps" "Launch (k8s),Deploy edge,Remove (nomad)" "$(steps)"
+wait_for 60 "the app to run only on Kubernetes" runs_on 0 2
+commit "On Kubernetes"
+deploy
+assert_matches '^No changes\.'
+expect 0 workstation herdc run report
+assert_output "report of "
+assert_equal "the page" "Hello from Nomad" "$(greeting ops110)"
+assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+log "the app has moved to Kubernetes"
+
+change cluster.herd 'on        = k8s' 'on        = [nomad, k8s]'
+deploy
+expect 0 workstation herdc status
+assert_matches '^ops100 +/web +2 of 2 running.* nomad '
+assert_matches '^k8s +k8s/web +2 of 2 running.* k8s '
+expect 0 workstation herdc logs web
+change cluster.herd '[nomad, k8s]' nomad
+deploy
+wait_for 60 "the app to run only on Nomad" runs_on 2 0
+log "the app has moved back"
+
+change cluster.herd 'on        = nomad' 'on        = k8s'
+change cluster.herd "$node" "$network.151"
+refused herdc deploy --yes --wait 15
+assert_output "so they keep running on nomad"
+runs_on 2 2 || fail "the app does not run on both schedulers"
+change cluster.herd "$network.151" "$node"
+deploy
+wait_for 60 "the app to run only on Kubernetes" runs_on 0 2
+
+kill "$load"
+assert_equal "the containers of the proxies" "$proxies" "$(instances edge)"
+assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+report "$(wc -l <"$requests") requests during three moves between Nomad and Kubernetes, one of which was interrupted; none failed"
