@@ -11,7 +11,7 @@ from plan_moves import CLUSTER
 SECRETS = """\
 secret token { from_env = "TOKEN" }
 secret key { from_env = "KEY" }
-app api { on = [marathon, k8s], allow HERD6223 because "no agents", image = std.debian.image, cpus = 1, memory = 64MiB, secrets = [key], env { TOKEN = token } }
+app api { on = [marathon, k8s], allow HERD6223 because "no agents", image = std.debian.base, cpus = 1, memory = 64MiB, secrets = [key], env { TOKEN = token } }
 """
 UNDECLARED = ": remove: no longer declared (--prune removes it)"
 

@@ -5,12 +5,12 @@ from plan import Plan
 CLUSTER = """\
 cluster demo { domain = "example.com" }
 machines ops { hosts = "ops1", address = "10.0.0.1", memory = 8GiB, cpus = 4 }
-service nomad { image = std.debian.image, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
-service marathon { image = std.debian.image, on = ops, memory = 1GiB, cpus = 1, provides = "marathon", ports { http = 8080 } }
+service nomad { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
+service marathon { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "marathon", ports { http = 8080 } }
 kubernetes k8s { context = "prod", namespace = "shop", nodes = ["10.0.2.1"] }
-app shop { on = nomad, image = std.debian.image, cpus = 1, memory = 64MiB, ports { http = 8080 } }
-app blog { on = marathon, image = std.debian.image, cpus = 1, memory = 64MiB }
-job report { on = nomad, image = std.debian.image, schedule = "0 3 * * *" }
+app shop { on = nomad, image = std.debian.base, cpus = 1, memory = 64MiB, ports { http = 8080 } }
+app blog { on = marathon, image = std.debian.base, cpus = 1, memory = 64MiB }
+job report { on = nomad, image = std.debian.base, schedule = "0 3 * * *" }
 proxy edge { on = ops, route "shop.example.com" { to = shop.ports.http } }
 """
 TO_KUBERNETES = "shop { on = nomad", "shop { on = k8s"

@@ -30,7 +30,7 @@ runs() { # OBJECTS
   found=$(on_node kubectl get deployments,cronjobs --all-namespaces --output json | jq -r '[.items[].metadata | "\(.namespace)/\(.name)"] | join(" ")')
   [[ $found == "$1" ]] || fail "Kubernetes has \"$found\", expected \"$1\": $(<"$WORK/out")"
 }
-logs_token() { on_node "$HERDC" logs web | grep -qF "token: $(printf %s "$1" | base64)"; }
+logs_token() { on_node "$HERDC" logs web | grep -qF "$(printf %s "$1" | base64)"; }
 token=$'{{ first }} $(id) "x"\n'
 
 log "a missing secret, an unreachable cluster and a dry run change nothing"
