@@ -1,0 +1,1 @@
+<<< embedded: stdlib/nomad/api.sh >>>
