@@ -187,11 +187,9 @@ class ClientPoolBuilder {
     const auto path = volume.host_path().uniform();
     if (!path) return;
     const auto owner = numeric_owner(volume.owner().value_or(user.value_or("0")));
-    const auto mount_point = volume.requires_mount().uniform();
     result_.directories.try_emplace(
-        *path, HostDirectory{owner.empty() ? "0:0" : owner,
-                             mount_point.value_or(""),
-                             {path.span(), use, user.span(), volume.owner().span(), mount_point.span()}});
+        *path,
+        HostDirectory{owner.empty() ? "0:0" : owner, {path.span(), use, user.span(), volume.owner().span()}});
   }
 
   /// Merges the keys of `raw` into `object`, whose dotted path is `prefix`.

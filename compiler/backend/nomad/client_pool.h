@@ -12,8 +12,7 @@ namespace herdc::nomad {
 
 /// A directory that tasks mount from the host.
 struct HostDirectory {
-  std::string owner;        ///< "UID:GID"
-  std::string mount_point;  ///< must be mounted before the directory is created; may be empty
+  std::string owner;  ///< "UID:GID"
   std::vector<Span> origins;
 };
 

@@ -93,13 +93,10 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
   for (const auto& server : clients.servers) lines.add("  " + shell_literal(server.address), server.origins);
   lines.add(")");
   add_client_package(lines, model, clients);
-  lines.add("").add(
-      "# Directories that tasks mount: path, owner, and a mount point that must be mounted first.");
+  lines.add("").add("# Directories that tasks mount, with their owners.");
   lines.add("directories=(");
   for (const auto& [path, own] : clients.directories)
-    lines.add(fmt::format("  {} {} {}", shell_literal(path), shell_literal(own.owner),
-                          shell_literal(own.mount_point)),
-              own.origins);
+    lines.add(fmt::format("  {} {}", shell_literal(path), shell_literal(own.owner)), own.origins);
   lines.add(")");
   backend::add_private_entries(lines, clients.private_entries);
   add_client_hosts(lines, model, pool);

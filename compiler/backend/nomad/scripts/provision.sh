@@ -93,11 +93,10 @@ install_binary() {
 # --- Configuration ---
 
 make_directories() {
-  local i path mount_point
-  for ((i = 0; i < ${#directories[@]}; i += 3)); do
-    path=${directories[i]} mount_point=${directories[i + 2]}
+  local i path
+  for ((i = 0; i < ${#directories[@]}; i += 2)); do
+    path=${directories[i]}
     [[ ! -e $path ]] || continue
-    [[ -z $mount_point ]] || mountpoint --quiet -- "$mount_point" || continue # its tasks cannot start on this host
     begin_change "add: the directory $path" || continue
     mkdir -p -- "$path.herd-new"
     chown -- "${directories[i + 1]}" "$path.herd-new"
