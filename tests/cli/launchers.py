@@ -44,6 +44,18 @@ class Launchers(Case):
     def calls(self, *arguments, **options):
         return [(change["kind"], *change["arguments"]) for change in self.find(*arguments, **options).changes]
 
+    def test_agents_are_pruned_after_the_apps_have_stopped(self):
+        self.load(CLUSTER)
+        section = self.herd_plan.Section
+        report = {"prepare": section(0, []), "containers": section(0, []), "drained": section(0, []),
+                  "release": section(0, ["current"]), "agent": section(0, ["cow1: restart: nomad"]),
+                  "agent prune": section(0, ["cow1: remove: a secret", "cow1: restart: nomad"])}
+        changes = self.herd_plan.find_changes(self.cluster, "cow1", "cattle", report, {"only": []}).changes
+        changes += self.find({"nomad": ["/old" + UNDECLARED]}, prune=True).changes
+        ordered = self.herd_plan.order_changes(self.cluster, changes, True).changes
+        self.assertEqual([change["kind"] for change in ordered], ["agent", "stop", "prune"])
+        self.assertEqual(ordered[-1]["details"], ["remove: a secret"])
+
     def test_each_scheduler_has_a_launcher(self):
         self.load(CLUSTER + SECRETS + 'kubernetes ops1 { context = "test", namespace = "shop" }\n')
         self.assertEqual([(name, one["hosts"], one.get("arguments")) for name, one in self.launchers.items()],

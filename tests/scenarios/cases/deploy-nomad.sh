@@ -82,6 +82,20 @@ change cluster.herd ', nomad { misspelt = true }' ''
 deploy
 expect 0 workstation herdc status
 
+# The clients keep a permission until its last app has been pruned.
+allows_mounts() { on worker130 jq --exit-status .plugin.docker.config.volumes.enabled /var/lib/herd/agent/config/client.json; }
+mount='mounts { "/reports" = reports }, '
+echo 'volume reports { host_path = "/srv/reports" }' >>"$source/cluster.herd"
+change cluster.herd 'schedule =' "${mount}schedule ="
+deploy
+expect 0 workstation herdc run report
+change cluster.herd "$mount" ''
+deploy
+allows_mounts || fail "a client lost a permission without --prune"
+deploy --prune
+assert_matches '^Prune workers'
+! allows_mounts || fail "a client kept a permission despite --prune"
+
 on worker130 sh -c "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 's/^package_sha256=/&0/' /tmp/workers/provision.sh"
 expect 1 worker130 /tmp/workers/provision.sh
 assert_output "does not match its checksum"

@@ -10,7 +10,7 @@ wait_seconds=60
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--wait SECONDS]
+Usage: ${0##*/} [--plan | --status] [--prune] [--wait SECONDS]
 
 Provision this host as a Nomad client of cluster $cluster. The script is idempotent.
 
@@ -20,6 +20,7 @@ directories that tasks mount. The client is restarted only if something changed,
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the client's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --prune         Remove the permissions that no app needs any more, such as capabilities and host mounts
   --wait SECONDS  Timeout for the client to reach the servers' leader (default: $wait_seconds)
   --help          Show this help and exit
 
@@ -37,7 +38,7 @@ read_options() {
     case $1 in
       --plan) mode=plan ;;
       --status) mode=status ;;
-      --prune) prune=yes ;; # removes the secrets of apps from a former Mesos agent
+      --prune) prune=yes ;;
       --wait)
         [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "--wait requires a number of seconds"
         wait_seconds=$((10#$2))
@@ -69,12 +70,14 @@ may_change() {
 
 # --- The binary ---
 
+install_tools() {
+  if { command -v curl && command -v jq; } >/dev/null || ! begin_change 'add: the packages curl and jq'; then return 0; fi
+  apt-get update 9>&-
+  DEBIAN_FRONTEND=noninteractive apt-get install --yes curl jq 9>&- # curl recommends ca-certificates
+}
+
 # Installs only the binary from the package, under the package's checksum, so that a rollback needs no download.
 install_binary() {
-  if ! curl --version &>/dev/null && begin_change 'add: the package curl'; then
-    apt-get update 9>&-
-    DEBIAN_FRONTEND=noninteractive apt-get install --yes curl 9>&- # it recommends ca-certificates
-  fi
   if [[ -x $binary ]] || ! begin_change "add: $package_name $package_version"; then return 0; fi
   mkdir -p "$binaries"
   curl --fail --silent --show-error --location --retry 3 --output "$binary.deb" --url "$package_url" ||
@@ -112,8 +115,38 @@ print_network() {
   printf '{"advertise": {"http": "%s", "rpc": "%s", "serf": "%s"}, "client": {"network_interface": "%s"}}' "$ip" "$ip" "$ip" "$interface"
 }
 
+# Prints client.json with the permissions of the installed one added, or nothing if those add none.
+print_widened() {
+  [[ -f $private/config/client.json ]] && command -v jq >/dev/null || return 0
+  jq --sort-keys --slurpfile installed "$private/config/client.json" '
+    def keep(setting; combine): path(setting) as $path | ($installed[0] | getpath($path)) as $old
+      | if $old == null then . else setpath($path; if getpath($path) == null then $old else [getpath($path), $old] | combine end) end;
+    def milliseconds: try (rtrimstr("ms") | tonumber) catch infinite;
+    . as $desired
+    | keep(.plugin.docker.config.volumes.enabled; .[0])
+    | keep(.plugin.docker.config.allow_privileged; .[0])
+    | keep(.plugin.raw_exec.config.enabled; .[0])
+    | keep(.plugin.docker.config.allow_caps; if .[1] - .[0] == [] then .[0] else add | unique end)
+    | keep(.client.max_kill_timeout; reverse | max_by(milliseconds))
+    | select(. != $desired)' "$tree/client.json"
+}
+
+# Without --prune, permissions stay: an app that has moved away or is no longer declared may still have to restart.
+choose_config() {
+  local widened
+  widened=$(print_widened)
+  if [[ -z $widened || -n $prune ]]; then
+    [[ -z $widened ]] || log "remove: the permissions that no app needs any more"
+    private_sources["config/client.json"]=$tree/client.json
+  elif [[ $widened == "$(jq --sort-keys . "$private/config/client.json")" ]]; then
+    private_sources["config/client.json"]=$private/config/client.json
+  else
+    private_environments["config/client.json"]=$widened$'\n'
+  fi
+}
+
 install_files() {
-  private_sources["config/client.json"]=$tree/client.json
+  choose_config
   private_environments["config/host.json"]=$host_config
   private_environments["config/network.json"]=$(print_network)
   private_environments["start"]="[ ! -f $private/environment ] || . $private/environment
@@ -223,6 +256,7 @@ provision_main() {
   fi
   read_private_entries
   if may_change; then
+    install_tools
     install_binary
     make_directories
     install_files

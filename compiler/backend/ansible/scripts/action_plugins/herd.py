@@ -98,6 +98,8 @@ class ActionModule(Apply):
         script = self.provision_command()
         if script:
             commands.update({'agent status': script + ['--status']} if for_status else {'agent': script + ['--plan']})
+            if boolean(self.var('herd_prune', False)) and not self.words('herd_only') and not for_status:
+                commands['agent prune'] = script + ['--plan', '--prune']
         return commands
 
     def launcher_commands(self, for_status):

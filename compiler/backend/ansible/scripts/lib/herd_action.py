@@ -144,7 +144,7 @@ class Action(ActionBase):
         group = self.var('herd_group')
         command = [f'slaves/{group}/provision.sh', *self.words('herd_provision_options')]
         if self.cluster.groups[group] == 'agents' and self.is_selected(group):
-            return command + (['--prune'] if boolean(self.var('herd_prune', False)) and not self.words('herd_only') else [])
+            return command
         apps = [word for entry in self.agent_secrets(self.host) for word in ('--app', entry['app'])]
         return command + apps if apps else None
 

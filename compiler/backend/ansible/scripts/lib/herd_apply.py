@@ -136,8 +136,9 @@ class Apply(Action):
             options = [f"--wait={self.var('herd_wait')}", '--gate-wait=2', *self.words('herd_service_options')]
             options += ['--require-peers'] if self.cluster.services[name].get('ensemble') else []
             return self.call('update', release, name, *options, files=self.secret_files([name]))
-        if kind == 'agent':
-            return self.call('run', release, *self.provision_command(), files=self.secret_files())
+        if kind in ('agent', 'prune'):
+            options = ['--prune'] if kind == 'prune' else []
+            return self.call('run', release, *self.provision_command(), *options, files=self.secret_files())
         if kind == 'resume':
             return 0, self.call('resume', 0)[1]  # a server that is still down is a change of its service
         return self.call(*{

@@ -16,7 +16,7 @@ import re
 from collections import namedtuple
 
 # In the order in which the changes of one stage are applied.
-KINDS = ('files', 'prepare', 'images', 'resume', 'service', 'members', 'remove', 'agent', 'launch', 'stop', 'cleanup')
+KINDS = ('files', 'prepare', 'images', 'resume', 'service', 'members', 'remove', 'agent', 'launch', 'stop', 'prune', 'cleanup')
 
 # The names of the containers that Mesos and Nomad start.
 SCHEDULED = re.compile(r'mesos-.*|.*-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}')
@@ -116,6 +116,11 @@ def find_changes(cluster, host, group, report, options):
         add('resume', '', 'restore', [f'{server} is still drained' for server in report['drained'].lines])
     if 'agent' in report:
         add_script('agent', group, 'provision')
+    if 'agent prune' in report:
+        removals = [line for line in messages(report['agent prune'])
+                    if line.startswith('remove: ') and line not in messages(report['agent'])]
+        if removals:
+            add('prune', group, 'prune', removals)
     installed = report['release'].lines
     if 'current' not in installed or any(f'linked {name}' not in installed for name in in_sync):
         add('files', '', 'update', in_sync=in_sync)
@@ -208,7 +213,9 @@ def _stage_of(cluster, change):
         if kind == 'launch':
             return (4, index), f"the launch on {change['launcher']}"
         return (7, -index), f"the removals on {change['launcher']}"  # once the proxies no longer use these apps
-    return ((3, 0), f'agents {name}') if kind == 'agent' else ((8, 0), 'the cleanup')
+    if kind == 'prune':
+        return (8, 0), f'the pruning of {name}'  # until the apps have stopped, they may need their secrets and permissions
+    return ((3, 0), f'agents {name}') if kind == 'agent' else ((9, 0), 'the cleanup')
 
 
 def next_round(pending, stalled):
@@ -227,7 +234,7 @@ def next_round(pending, stalled):
             steps += [[change] for change in sorted(changes, key=lambda c: not c['urgent']) if not change['parallel']]
         elif kind in ('members', 'remove'):
             steps += [[change] for change in changes if stalled or not updating]
-        elif kind == 'agent':
+        elif kind in ('agent', 'prune'):
             size = max(1, len(changes) // 10)  # one agent as a canary, then batches of 10 %
             steps += [changes[:1]] + [changes[i:i + size] for i in range(1, len(changes), size)]
         else:
@@ -252,7 +259,7 @@ def name_step(step):
     verb = {'files': 'Deliver the files', 'prepare': 'Set up the host', 'images': 'Deliver the images',
             'resume': 'Restore the drained servers', 'service': 'Deploy {}', 'members': 'Change the members of {}',
             'remove': 'Remove {}', 'agent': 'Provision {}', 'launch': 'Launch the {}', 'stop': 'Remove the former {}',
-            'cleanup': 'Remove old images'}
+            'prune': 'Prune {}', 'cleanup': 'Remove old images'}
     if change['action'] == 'run':
         verb['service'] = 'Run {}'
     return f"{verb[change['kind']].format(change['name'])} ({list_hosts(list(map(place, step)))})"
