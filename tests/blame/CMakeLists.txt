@@ -11,7 +11,7 @@ endforeach()
 # Golden cases that cover features which no example uses.
 foreach(case chronos/jobs dhcp/networks dns/zones
              haproxy/forms haproxy/options haproxy/routing haproxy/schedulers haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
-             marathon/several marathon/typed mesos/agents mesos/clusterd nomad/clients pxe/boot pxe/installation services/network services/options services/start-order
+             marathon/several marathon/typed mesos/agents mesos/clusterd nomad/clients nomad/jobs pxe/boot pxe/installation services/network services/options services/start-order
              kubernetes/objects services/config services/jobs stdlib/databases)
   add_test(NAME blame/${case} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})
   set_tests_properties(blame/${case} PROPERTIES LABELS blame)

@@ -48,6 +48,7 @@ set(subjects
     mutate
     networking
     nomad_clients
+    nomad_jobs
     old_spellings
     packages
     pins

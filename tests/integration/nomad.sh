@@ -19,7 +19,8 @@ base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-
 image box { base = debian, steps = [{ run = "true" }] }
 service nomad { image = box, on = ops, memory = 1GiB, cpus = 1, replication = "single", provides = "nomad", ports { http = 4646 } }
 
-job greet { image = box, args = ["echo", "hello, ${X:-y}"] }
+# Nomad can lose the last output of a task that exits at once.
+job greet { image = box, args = ["sh", "-c", "echo \"$0\"; sleep 5", "hello, ${X:-y}"] }
 END
 compile
 

@@ -8,6 +8,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_engines.h"
 #include "compiler/diagnostics/catalog_nomad.h"
+#include "compiler/domain/apps.h"
 #include "compiler/domain/placement.h"
 #include "compiler/image/limits.h"
 #include "compiler/model/instances.h"
@@ -113,6 +114,9 @@ void put_update(JobBuilder& builder) {
               "MinHealthyTime", by_default(nanoseconds({5000}, span)),
               // Without a deadline, the first unhealthy task fails the deployment.
               "ProgressDeadline", by_default(nanoseconds({0}, span)));
+  auto& deadline_origins = update.as_object()->at("HealthyDeadline").extra_origins;
+  for (const auto check : domain::health_checks_of(app))
+    deadline_origins.insert(deadline_origins.end(), {check.span(), check.start_period().span()});
 }
 
 std::string cron_field(const std::set<int>& values, std::size_t all) {

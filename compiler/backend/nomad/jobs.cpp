@@ -8,6 +8,7 @@
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/backend/nomad/launch_script.h"
 #include "compiler/base/parallel.h"
+#include "compiler/base/regex.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_nomad.h"
 #include "compiler/domain/launchers.h"
@@ -91,6 +92,17 @@ void complete_app_step(const backend::Transition&, const backend::Resource*, bac
         "instances does not change");
 }
 
+/// A run-once job runs again if a field of `definition_digest` in scripts/launch/batch.sh changes.
+void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
+  if (step.action != backend::Action::update_in_place) return;
+  static const Regex defining(
+      R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
+  const model::JobView job(*domain::find_by_name(transition.after.model, BlockType::job, step.name));
+  if (!job.schedule() &&
+      std::ranges::any_of(step.changes, [](const auto& change) { return defining.matches(change.name); }))
+    step.action = backend::Action::run;
+}
+
 }  // namespace
 
 backend::ResourceKind app_kind() {
@@ -112,7 +124,8 @@ backend::ResourceKind job_kind() {
           .summary_rank = 36,
           .declared_by = {BlockType::job},
           .directories = {"nomad/"},
-          .shared_file = "nomad/launch.sh"};
+          .shared_file = "nomad/launch.sh",
+          .complete_step = &complete_job_step};
 }
 
 void emit_jobs(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {

@@ -40,9 +40,9 @@ class LaunchScript {
     lines_.add(")").add("");
     lines_.add("# The paths of the secrets that are not read from $HERD_SECRETS.")
         .add("declare -A secret_files=(");
-    for (const auto& [name, secret] : files_)
-      lines_.add(fmt::format("  [{}]={}", image::posix_word(name), image::posix_word(*secret.file())),
-                 {secret->span, secret.file().span()});
+    for (const auto& [name, file] : files_)
+      lines_.add(fmt::format("  [{}]={}", image::posix_word(name), image::posix_word(file.first)),
+                 file.second);
     lines_.add(")");
     add_missing_pins();
     add_script(embedded::nomad_log.front().bytes);
@@ -68,8 +68,9 @@ class LaunchScript {
   }
 
   /// Returns the name of a secret, and records its path if it has one.
-  const std::string& use(model::SecretView secret) {
-    if (secret.file()) files_.emplace(secret->name, secret);
+  const std::string& use(model::SecretView secret, std::vector<Span> origins) {
+    origins.insert(origins.end(), {secret->span, secret.file().span()});
+    if (secret.file()) files_.try_emplace(secret->name, *secret.file(), std::move(origins));
     return secret->name;
   }
 
@@ -82,7 +83,7 @@ class LaunchScript {
     std::vector words = {service->name};
     std::vector origins = {service->span, service.name().span(), service.provides().span()};
     for (const auto& credential : {servers.ca, servers.server_certificate, servers.token}) {
-      words.push_back(credential ? use(credential.secret) : "-");
+      words.push_back(credential ? use(credential.secret, credential.origins) : "-");
       origins.insert(origins.end(), credential.origins.begin(), credential.origins.end());
     }
     for (const auto& server : servers.http) {
@@ -107,7 +108,7 @@ class LaunchScript {
     const auto add_secret = [&](const char* form, model::Typed<DeclId> reference) {
       const auto secret = model::as<model::SecretView>(model_, reference);
       if (!secret) return;
-      row += fmt::format(" {}:{}", form, use(secret));
+      row += fmt::format(" {}:{}", form, use(secret, {declaration.span, reference.span()}));
       origins.insert(origins.end(), {reference.span(), secret->span});
     };
     for (const auto reference : app ? app.secrets() : job.secrets()) add_secret("file", reference);
@@ -121,7 +122,8 @@ class LaunchScript {
   const model::Model& model_;
   DiagnosticSink& sink_;
   artifact::Lines lines_;
-  std::map<std::string, model::SecretView> files_;  ///< the secrets with a `file`, by name
+  /// The path and the origins of each secret with a `file`, by name.
+  std::map<std::string, std::pair<std::string, std::vector<Span>>> files_;
 };
 
 }  // namespace

@@ -91,7 +91,11 @@ void add_port(JobBuilder& builder, Document& network, const std::string& name, m
   if (fixed) entry.put("Value", Document::integer(*fixed, fixed.span()));
   if (is_bridged && listen) entry.put("To", Document::integer(*listen, listen.span()));
   append(network, fixed ? "ReservedPorts" : "DynamicPorts", std::move(entry));
-  if (is_bridged) append(builder.config, "ports", label).on_one_line = true;
+  if (is_bridged) {
+    auto& published = append(builder.config, "ports", label);
+    published.on_one_line = true;
+    published.extra_origins = {builder.workload.network().span()};
+  }
 
   auto service = Document::object(span);
   put_members(service, "Name", builder.with_id(service_name(builder.declaration, name)), "PortLabel", label,

@@ -10,7 +10,7 @@ job prepare from step { args = ["echo prepare >>/results/once"] }
 job report from step { schedule = "* * * * *", time_zone = "Europe/Berlin", args = ["echo \$WORD >/results/report"], env { WORD = word } }
 job restore from step {
   schedule = "manual"
-  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file)"]
+  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file); sleep 5"]
   workdir  = "/bin"
   hostname = "worker"
   config { to = "/conf", content { file = "{{{ x }}} \${HOST}", empty = "" } }
@@ -20,7 +20,7 @@ END
 
 log "run-once jobs run in order, and again only after a failure or with a new definition"
 mkdir -p /srv/results
-batch 'echo no database >&2; exit 7'
+batch 'echo no database >&2; sleep 5; exit 7' # Nomad can lose the last output of a task that exits at once
 launch 1
 assert_output 'no database'
 assert_output 'Exit Code: 7'

@@ -7,7 +7,7 @@
 # Prints a digest of the fields that make a run-once job run again if they change.
 definition_digest() {
   query desired -cS '.Job.TaskGroups[0].Tasks[0] | {Env, Templates, User,
-    Config: (.Config | {image, entrypoint, args, work_dir, mount: [.mount[]? | select(.type != "tmpfs")]})}' |
+    Config: (.Config | {image, entrypoint, args, work_dir, mount})}' |
     sha256sum | cut -c 1-32
 }
 
