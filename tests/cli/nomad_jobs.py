@@ -57,10 +57,23 @@ class Jobs(Plan):
         for name in names:
             self.assertRegex(name, r"^[a-z0-9-]{1,63}$")
 
+    def test_a_raw_service_uses_the_provider_of_the_others(self):
+        [group] = self.apps('ports { http = 80 }, nomad { group { Services = [{ Name = "alias", PortLabel = "http" }] } }')
+        self.assertEqual([service["Provider"] for service in group["Services"]], ["nomad", "nomad"])
+
+    def test_environments_are_different_owners(self):
+        self.write("cluster.herd", self.source() + "environment staging {}\nenvironment production {}\n")
+        for environment in "staging", "production":
+            self.assert_code(self.herdc("build", "--quiet", "--env", environment), 0)
+            [path] = self.directory.glob(f"generated/*{environment}*/nomad/search.json")
+            owner = json.loads(path.read_text())["Job"]["Meta"]["org.herdc.cluster"]
+            self.assertIn(environment, owner)
+            self.assertRegex((path.parent / "launch.sh").read_text(), f"\ncluster='?{owner}'?\n")
+
     def test_plan(self):
         shown = self.plan(('"hello"', '"hi"'), ("instances   = 4", "instances   = 2"), ("30 4", "31 4"), ('["migrate"]', '["up"]'))
         for pattern in (r"replace +Nomad app retail_shop\n +Env.GREETING: hello -> hi", r"update in place +Nomad app search\n",
-                        r"nomad/launch.sh --instances=set", r"update in place +Nomad job export", r"run +Nomad job migrate"):
+                        r"update in place +Nomad job export", r"run +Nomad job migrate"):
             self.assertRegex(shown, pattern)
 
 

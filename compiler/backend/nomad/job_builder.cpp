@@ -20,7 +20,7 @@ namespace {
 
 using model::Duration;
 
-/// launch.sh manages only the jobs whose `org.herdc.cluster` names this cluster.
+/// launch.sh manages only the jobs whose `org.herdc.cluster` names this cluster and environment.
 void put_identity(JobBuilder& builder) {
   const auto span = builder.declaration.span;
   const auto& cluster = builder.model[builder.model.cluster];
@@ -31,7 +31,7 @@ void put_identity(JobBuilder& builder) {
   auto& meta = builder.root.object_at("Meta", span);
   for (const auto& [name, value] : builder.workload.labels())
     meta.put(name, text(builder.word(value), value.span()));
-  meta.put("org.herdc.cluster", text(cluster.name, cluster.span));
+  meta.put("org.herdc.cluster", text(builder.cluster.owner, cluster.span));
   builder.group.put("Name", builder.with_id(builder.id));
   // A task cannot have the name of the directory that the tasks of a group share.
   builder.task.put("Name", builder.with_id(builder.id == "alloc" ? "main" : builder.declaration.name));
@@ -180,8 +180,8 @@ bool excludes_neighbors(model::AppView app) {
 
 }  // namespace
 
-ClusterContext::ClusterContext(const model::Model& of_cluster, const image::Contexts& built)
-    : model(of_cluster), images(built) {
+ClusterContext::ClusterContext(const model::Model& of_cluster, const image::Contexts& built, std::string tree)
+    : model(of_cluster), images(built), owner(std::move(tree)) {
   for (const auto pool : model::all_on<model::SlavesView>(model, "nomad")) {
     auto& values = attributes[*pool.masters()];
     for (const auto host : model.hosts_of(model.id_of(*pool))) {

@@ -22,10 +22,11 @@ inline constexpr std::int64_t mebibyte = 1 << 20;
 
 /// The inputs that all jobs of a cluster share.
 struct ClusterContext {
-  ClusterContext(const model::Model& of_cluster, const image::Contexts& built);
+  ClusterContext(const model::Model& of_cluster, const image::Contexts& built, std::string tree);
 
   const model::Model& model;
   const image::Contexts& images;
+  std::string owner;  ///< the name of the generated directory, which includes the environment
   /// The values of each attribute, including `hostname`, among the clients of each Nomad service.
   std::map<model::DeclId, std::map<std::string, std::map<std::string, std::vector<Span>>>> attributes;
 };

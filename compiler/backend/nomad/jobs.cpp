@@ -83,15 +83,6 @@ void flatten(const Document& value, const std::string& path, bool is_app, std::v
   }
 }
 
-/// launch.sh cannot distinguish a new `instances` from manual scaling, and keeps the running count by
-/// default.
-void complete_app_step(const backend::Transition&, const backend::Resource*, backend::Step& step) {
-  if (std::ranges::count(step.changes, "Count", &backend::Change::name) > 0)
-    step.manual_steps.emplace_back(
-        "nomad/launch.sh --instances=set APP…, listing only these apps: otherwise the number of running "
-        "instances does not change");
-}
-
 /// A run-once job runs again if a field of `definition_digest` in scripts/launch/batch.sh changes.
 void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
   if (step.action != backend::Action::update_in_place) return;
@@ -113,8 +104,7 @@ backend::ResourceKind app_kind() {
           .declared_by = {BlockType::app},
           .directories = {"nomad/"},
           .shared_file = "nomad/launch.sh",
-          .always_counted = true,
-          .complete_step = &complete_app_step};
+          .always_counted = true};
 }
 
 backend::ResourceKind job_kind() {
@@ -134,7 +124,7 @@ void emit_jobs(const backend::Input& input, artifact::Tree& tree, DiagnosticSink
   std::erase_if(schedulers, [&](DeclId id) { return !domain::is_nomad(model[id]); });
   if (schedulers.empty()) return;
   check_names(model, sink);
-  const ClusterContext cluster(model, input.images);
+  const ClusterContext cluster(model, input.images, input.tree);
   const auto order = launch_order(input);
   std::vector<artifact::Artifact> files(order.size());
   std::vector<DiagnosticSink> sinks(order.size());
@@ -158,7 +148,7 @@ void check_jobs(const model::Model& model, DiagnosticSink& sink) {
   const auto pools = model::of_kind_on(model, BlockType::slaves, "nomad");
   if (!std::ranges::all_of(pools, [&](DeclId id) { return model[id].valid; })) return;
   const image::Contexts not_built;
-  const ClusterContext cluster(model, not_built);
+  const ClusterContext cluster(model, not_built, "");
   for (const auto kind : {BlockType::app, BlockType::job})
     for (const auto id : model::only_on(model, model::valid_of_kind(model, kind), "nomad"))
       build_job(cluster, id, sink);
@@ -166,7 +156,7 @@ void check_jobs(const model::Model& model, DiagnosticSink& sink) {
 
 void job_state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto& model = input.model;
-  const ClusterContext cluster(model, input.images);
+  const ClusterContext cluster(model, input.images, input.tree);
   DiagnosticSink ignored;  // `emit_jobs` has already reported these
   for (const auto kind : {BlockType::app, BlockType::job})
     for (const auto id : model::of_kind_on(model, kind, "nomad")) {

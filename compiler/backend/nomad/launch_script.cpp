@@ -27,7 +27,7 @@ class LaunchScript {
     lines_.add(fmt::format("# Launches the apps and jobs of cluster {} on Nomad. See --help.", cluster.name));
     lines_.add("# shellcheck disable=SC2016 # the `$` in single quotes starts a variable of jq");
     lines_.add("set -euo pipefail").add("");
-    lines_.add("cluster=" + image::posix_word(cluster.name), cluster.span).add("");
+    lines_.add("cluster=" + image::posix_word(input_.tree), cluster.span).add("");
     lines_.add(
         "# Nomad services: name, the secrets with the CA, the certificate and the token, and addresses.");
     lines_.add("schedulers=(");

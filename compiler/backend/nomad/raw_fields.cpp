@@ -10,6 +10,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/diagnostics/catalog_nomad.h"
+#include "compiler/image/release.h"
 
 namespace herdc::nomad {
 namespace {
@@ -74,6 +75,8 @@ class RawFieldConverter {
     if (const auto size = value.as<model::Bytes>();
         size && name.ends_with("MB") && size->count % mebibyte == 0)
       return Document::integer(size->count / mebibyte, span);
+    if (const auto id = value.as<model::DeclId>(); id && name == "image")
+      return text(image::deployed_reference(builder_.cluster.images, *id), span);
     if (value.text() && accepts("string")) return text(builder_.word(value), span);
     return report_type(value, name,
                        type == "bool"       ? "a bool"
@@ -102,6 +105,8 @@ class RawFieldConverter {
       if (inner.empty()) continue;
       if (auto converted = convert(member, inner, key)) result.put(key, std::move(*converted));
     }
+    // The default is Consul, and a group cannot mix providers.
+    if (type == "Service") result.as_object()->try_emplace("Provider", text("nomad", value.span()));
     return result;
   }
 
@@ -129,10 +134,9 @@ class RawFieldConverter {
                   fmt::format("the driver `{}`", printable(driver)))
           .with_hint("set `Driver = \"docker\"`");
     for (const auto& [name, value] : task["Config"].as_map())
-      if (name == "load" || (name == "image" && is_sidecar))
+      if (name == "load" || (name == "image" && is_sidecar && value.as_string()))
         sink_.report(catalog::image_in_setting, value.span(), name)
-            .with_hint(
-                "herdc neither pins nor checks this image; declare it, and run it in an app of its own");
+            .with_hint("herdc neither pins nor checks this image; declare it, and refer to it by name");
       else if (std::ranges::count(exposing_options, name) > 0 && !(value.as<bool>() == false))
         sink_.report(catalog::exposes_agent, value.key_span(), fmt::format("the Docker option `{}`", name))
             .with_hint("use the fields `mounts`, `tmpfs`, `capabilities` and `network` where they suffice");

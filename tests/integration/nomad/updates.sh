@@ -73,8 +73,17 @@ launch 0 --instances=set
 assert_output 'nomad/web: update in place'
 HERD_SECRETS='' launch 0 --status
 
+log "a changed \`instances\` scales the app without replacing its tasks"
+before=$(tasks web)
+sed -i 's/instances = 2/instances = 1/' cluster.herd
+compile
+launch 0
+assert_output 'nomad/web: healthy (1 of 1 running, 1 healthy)'
+[[ $before == *"$(tasks web)"* ]] || fail "scaling replaced the task"
+
 log "a new spread is noticed, although Nomad's plan omits it"
-web v2 'upgrade { minimum_health_capacity = 0.5 }, placement { spread = ["disk"] }'
+sed -i 's/instances = 1/&, placement { spread = ["disk"] }/' cluster.herd
+compile
 launch 0 --plan
 assert_output 'nomad/web: update in place'
 

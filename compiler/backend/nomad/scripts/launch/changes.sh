@@ -31,10 +31,16 @@ require_managed() {
     die "$could_not_run" "$scheduler/$name is not managed by this script; use --adopt to take it over"
 }
 
-# Copies the instance count to $work/desired from the live job, unless --instances=set was given.
-keep_count() {
-  [[ $kind == app && $instances == keep ]] || return 0
-  edit desired --slurpfile live "$work/live" '.Job.TaskGroups[0].Count |= ($live[0].TaskGroups[0].Count // .)'
+keep_count() { edit desired --slurpfile live "$work/live" '.Job.TaskGroups[0].Count |= ($live[0].TaskGroups[0].Count // .)'; }
+
+# Keeps the live count of a manually scaled app until its declared count changes. That count is recorded in the job's
+# description, because a change of its metadata would replace the tasks.
+choose_count() {
+  local declared recorded
+  declared=$(query desired '.Job.TaskGroups[0].Count')
+  recorded=$(query live '.UI.Description // "" | capture("Declared instances: (?<count>[0-9]+)$").count')
+  edit desired --arg line "Declared instances: $declared" '.Job.UI.Description |= ([(. // empty), $line] | join("\n\n"))'
+  if [[ $instances == keep && ${recorded:-$declared} == "$declared" ]]; then keep_count; fi
 }
 
 # Writes the generated job to $work/desired, with the metadata that this script maintains.
@@ -43,7 +49,7 @@ compute_desired() {
   jq --slurpfile live "$work/live" --argjson secrets "${#secrets[@]}" '.Job.Meta += ($live[0].Meta // {} | with_entries(
     select(.key == "org.herdc.restarted" or (.key == "org.herdc.secrets" and $secrets > 0))))' \
     "$directory/$name.json" >"$work/desired"
-  keep_count
+  [[ $kind != app ]] || choose_count
   [[ $kind != once ]] || set_meta definition "$(definition_digest)"
 }
 

@@ -33,7 +33,7 @@ rollback() {
     die "$could_not_run" "the secrets of the previous version of $scheduler/$name are no longer stored"
   log "roll back to version $(query desired .Job.Version)"
   edit desired 'del(.Job.SubmitTime, .Job.VersionTag)'
-  keep_count
+  [[ $instances != keep ]] || keep_count
   changes=$(query desired --slurpfile live "$work/live" \
     '.Job.Meta["org.herdc.secrets"] | select(. != $live[0].Meta["org.herdc.secrets"]) | "secrets: revision \(. // "(none)")"')$'\n'
   compare

@@ -28,7 +28,7 @@ Options:
   --remove=NAME      Launch nothing, and prune only NAME
   --destroy=NAME     Let --prune remove the app NAME, which deletes the data in its persistent volumes
   --restart=APP      Replace the tasks of APP even if it has not changed
-  --instances=keep   Keep the instance count of manually scaled apps (default)
+  --instances=keep   Keep the count of a manually scaled app until its declared count changes (default)
   --instances=set    Reset the instance count to the declared value
   --wait SECONDS     Timeout for each app to become healthy, and for each job to end (default: $wait_seconds)
   --force            Override a deployment that is in progress
