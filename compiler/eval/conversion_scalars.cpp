@@ -350,6 +350,12 @@ bool Conversion::check_plain_data(const Value& value) {
     return std::all_of(map->begin(), map->end(), [&](const auto& item) {
       return for_element(item.first, here).check_plain_data(item.second);
     });
+  // The raw block of an app or a job can name the image of a sidecar.
+  if (const auto* id = value.get<DeclId>(); id != nullptr && name_ == "image" && frame_.instance.valid()) {
+    using enum schema::BlockType;
+    const auto named = ev_.instance(*id).kind(), owner = ev_.instance(frame_.instance).kind();
+    if ((named == image || named == base) && (owner == app || owner == job)) return true;
+  }
   const bool is_reference = value.get<DeclId>() != nullptr || value.get<model::Record>() != nullptr ||
                             value.get<model::Files>() != nullptr;
   if (is_reference)

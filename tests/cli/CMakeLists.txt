@@ -40,6 +40,7 @@ set(subjects
     launchers
     layers
     limits
+    kubernetes
     lineage
     lock
     logs

@@ -65,10 +65,8 @@ Document convert(const Builder& builder, AnyView value, Position at) {
   }
   if (at.is_user_data() && value.text()) return text(*value.text(), span);
   check_host_access(builder, value, at);
-  const auto reference = value.as<model::DeclId>();
-  if (model::as<model::ImageView>(builder.model, reference) ||
-      model::as<model::BaseView>(builder.model, reference))
-    return text(image::deployed_reference(builder.cluster.images, *reference), span);
+  if (const auto id = value.as<model::DeclId>())  // evaluation allows no other reference
+    return text(image::deployed_reference(builder.cluster.images, *id), span);
   if (const auto word = value.as_string()) {
     if (at.key == "image" || at.parent == "image")
       builder.sink.report(catalog::image_in_setting, span, at.key)
@@ -80,9 +78,7 @@ Document convert(const Builder& builder, AnyView value, Position at) {
   if (const auto number = value.as<Decimal>()) return Document::number(*number, span);
   if (const auto size = value.as<model::Bytes>()) return quantity(*size, span);
   if (const auto duration = value.as<model::Duration>()) return builder.seconds(duration, 0);
-  report(builder, span, at.key, "it is not plain data or an image")
-      .with_hint("write a string, a number, a list or a map; pass secrets through `env` and `secrets`");
-  return Document::null(span);
+  return text(model::word(builder.model, *value), span);  // a host
 }
 
 /// Returns whether launch.sh or other objects depend on the value that herdc generates for `key`.

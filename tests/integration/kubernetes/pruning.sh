@@ -10,7 +10,7 @@ END
 declare_only <<'END'
 volume data { size = 1GiB }
 app db from small {
-  cmd = "echo one >>/data/starts; exec nc -lk -p 5432 -e true"
+  cmd = "echo one >>/data/starts; exec httpd -f -p 5432"
   ports { "5432" = 5432 }
   mounts { "/data" = data }
 }

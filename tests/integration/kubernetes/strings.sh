@@ -10,7 +10,7 @@ declare_only <<END
 app echo from small {
   name      = "echo.v1"
   group     = "/lab"
-  args      = ["sh", "-c", "nc -lk -p 80 -e true; :", "name"$(printf ', %s' "${quoted[@]}")]
+  args      = ["sh", "-c", "httpd -f -p 80; :", "name"$(printf ', %s' "${quoted[@]}")]
   read_only = true
   shm_size  = 8MiB
   secrets   = [word, blob]
@@ -29,7 +29,7 @@ assert_output 'k8s/lab_echo.v1: healthy (1 of 1 running)'
 same "$(kube label namespace lab pod-security.kubernetes.io/enforce=restricted 2>&1)" 'namespace/lab labeled' "Pod Security"
 
 app=lab-echo-v1
-inside $app cat /proc/1/cmdline | cmp - <(printf '%s\0' sh -c 'nc -lk -p 80 -e true; :' name "${strings[@]}") ||
+inside $app cat /proc/1/cmdline | cmp - <(printf '%s\0' sh -c 'httpd -f -p 80; :' name "${strings[@]}") ||
   fail "the arguments differ: $(inside $app cat /proc/1/cmdline | tr '\0' '|')"
 inside $app sh -c "printf '%s\\0'$(printf ' "$V%s"' "${!strings[@]}")" | cmp - <(printf '%s\0' "${strings[@]}") || fail "the variables differ"
 inside $app sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"

@@ -35,12 +35,15 @@ report_timeout() {
 }
 
 await_app() {
-  local logged='' now object
+  local logged='' now failures object
   object=$(query desired 'workload | reference')
   until fetch live get "$object" && is_healthy; do
-    now=$(progress)
-    [[ $now == "$logged" ]] || log "$now"
-    logged=$now
+    now=$(progress) failures=$(describe_failures)
+    if [[ $now$failures != "$logged" ]]; then
+      log "$now"
+      [[ -z $failures ]] || print_details <<<"$failures"
+    fi
+    logged=$now$failures
     ((SECONDS < deadline)) || report_timeout "is not healthy ($now)"
     sleep 1
   done
