@@ -27,7 +27,10 @@ std::map<std::string, RoutedPort, NaturalLess> routed_ports(const model::Model& 
   const auto add = [&](model::RouteView route, model::PortView port, model::Typed<DeclId> on) {
     const auto app = port ? model::as<model::AppView>(model[port->owner]) : model::AppView();
     const auto scheduler = app ? model::scheduler_on(model, *app, "kubernetes") : DeclId{};
-    if (!scheduler.valid() || !model[scheduler].valid || on.value_or(scheduler) != scheduler) return;
+    if (!scheduler.valid() || !model[scheduler].valid) return;
+    // The port stays open while all traffic goes to another scheduler: apps are deployed before proxies, so
+    // closing it with the same change would fail requests.
+    if (on.value_or(scheduler) != scheduler && model::KubernetesView(model[scheduler]).nodes().empty()) return;
     for (const auto used : {port, app.ports()[route.check_port().as_string().value_or("")]})
       if (used) ports.try_emplace(fmt::format("{}/{}", app->name, used->key), RoutedPort{used, scheduler});
   };
