@@ -30,7 +30,8 @@ std::map<std::string, RoutedPort, NaturalLess> routed_ports(const model::Model& 
     if (!scheduler.valid() || !model[scheduler].valid) return;
     // The port stays open while all traffic goes to another scheduler: apps are deployed before proxies, so
     // closing it with the same change would fail requests.
-    if (on.value_or(scheduler) != scheduler && model::KubernetesView(model[scheduler]).nodes().empty()) return;
+    if (on.value_or(scheduler) != scheduler && model::KubernetesView(model[scheduler]).nodes().empty())
+      return;
     for (const auto used : {port, app.ports()[route.check_port().as_string().value_or("")]})
       if (used) ports.try_emplace(fmt::format("{}/{}", app->name, used->key), RoutedPort{used, scheduler});
   };

@@ -1,7 +1,11 @@
 #include "compiler/backend/runbook/jobs.h"
 
+#include <fmt/format.h>
+
 #include "compiler/backend/runbook/markdown.h"
+#include "compiler/base/text.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
 
 namespace herdc::runbook {
@@ -14,24 +18,27 @@ std::string describe_trigger(model::JobView job) {
   return mode == model::JobMode::once ? "Once, during a deployment" : "On demand";
 }
 
-void add_chronos_jobs(artifact::Lines& lines, const model::Model& model) {
-  const auto jobs = model.of_kind(schema::BlockType::job);
+void add_scheduler_jobs(artifact::Lines& lines, const model::Model& model, const std::string& title) {
+  const auto engine = to_lower(title);
+  const auto jobs = model::all_on<model::JobView>(model, engine);
   if (jobs.empty()) return;
-  artifact::Lines section(model[jobs.front()].span);
-  section.add("").add("## Jobs on Chronos").add("").add(row({"Job", "Runs"})).add(rule(2));
-  for (const auto job : model::all<model::JobView>(model))
-    section.add(row({job->name, job.schedule() ? describe_trigger(job) : "After its parents"}),
-                {job->span, job.name().span(), job.schedule().span(), job.time_zone().span()});
-  section.add("").add(
-      "Once Chronos is running, `chronos/launch.sh` deploys these jobs. With `--status` it shows their last\n"
-      "results, and with `--run JOB` it starts one now.");
+  artifact::Lines section(jobs.front()->span);
+  section.add("").add("## Jobs on " + title).add("").add(row({"Job", "Runs"})).add(rule(2));
+  for (const auto job : jobs)
+    section.add(
+        row({job->name, job.schedule() || engine != "chronos" ? describe_trigger(job) : "After its parents"}),
+        {job->span, job.name().span(), job.schedule().span(), job.time_zone().span()});
+  section.add("").add(fmt::format(
+      "Once {} is running, `{}/launch.sh` deploys these jobs. With `--status` it shows their last\n"
+      "results, and with `--run JOB` it starts one now.",
+      title, engine));
   lines.append(section);
 }
 
 }  // namespace
 
 void add_jobs(artifact::Lines& lines, const model::Model& model) {
-  add_chronos_jobs(lines, model);
+  for (const auto* title : {"Chronos", "Nomad", "Kubernetes"}) add_scheduler_jobs(lines, model, title);
   std::vector<model::JobView> jobs;
   for (const auto service : model::all<model::ServiceView>(model))
     if (const auto job = model::job_of(model, service)) jobs.push_back(job);
