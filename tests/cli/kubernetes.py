@@ -86,7 +86,7 @@ class Changes(Kubernetes):
 
     def test_resized_volume(self):
         self.edit(("20GiB", "40GiB"))
-        self.assert_one(self.herdc("plan"), "HERD6806")
+        self.assert_one(self.herdc("plan"), "HERD7056")
 
     def test_first_volume(self):
         self.assertRegex(self.plan(("  env {", '  mounts { "/data" = data }\n  env {')), r"replace +Kubernetes app web\n")

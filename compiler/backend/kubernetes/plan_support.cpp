@@ -6,7 +6,7 @@
 
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/diagnostics/catalog_kubernetes.h"
+#include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/domain/model_diff.h"
 #include "compiler/model/schedulers.h"
 
