@@ -132,7 +132,9 @@ class ClusterData {
     if (launcher.is_local) entry.put("local", Document::boolean(true, span));
     for (const auto& word : launcher.arguments) append(entry, "arguments", Document::string(word, span));
     const auto add = [&](const std::string& list, auto workload) {
-      auto& own = entry.object_at(list, workload->span).object_at(workload->name, workload->span);
+      auto& members = entry.object_at(list, workload->span);
+      if (members.as_object()->empty()) members.extra_origins = {workload.on().span()};
+      auto& own = members.object_at(workload->name, workload->span);
       own.on_one_line = true;
       own.extra_origins = {workload.name().span(), workload.on().span()};
       if (!domain::uses_mesos(launcher.engine)) add_secrets(workload, own);

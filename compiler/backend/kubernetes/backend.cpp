@@ -58,7 +58,8 @@ void build_manifest(const Cluster& cluster, LaunchRow& row, Manifest& manifest) 
   manifest.names = {builder.name};
   for (const auto& object : builder.objects) manifest.names.push_back(object.string_at("metadata.name"));
   const auto& workload = cluster.model[row.workload];
-  manifest.file = yaml_file(manifest_path(cluster.model, workload), workload, builder.objects, {});
+  manifest.file = yaml_file(manifest_path(cluster.model, workload), workload, builder.objects,
+                            path_origins(cluster.model, workload));
 }
 
 void check_targets(const model::Model& model, DiagnosticSink& sink) {
@@ -132,7 +133,7 @@ void add_directory_files(const model::Model& model, KubernetesView target, artif
           model::scheduler_on(model, workload, engine_name) == model.id_of(*target))
         append(index, "resources",
                text(manifest_path(model, workload).substr(directory.size()), workload.span))
-            .extra_origins = identity_origins(workload);
+            .extra_origins = path_origins(model, workload);
   tree.add(yaml_file(directory + "kustomization.yaml", *target, {&index, 1}, {span}));
   tree.add(yaml_file(directory + "namespace.yaml", *target, {&name_space, 1}, {span}));
 }
@@ -143,6 +144,14 @@ std::string manifest_path(const model::Model& model, const model::Declaration& w
   return fmt::format("kubernetes/{}/{}s/{}.yaml",
                      model[model::scheduler_on(model, workload, engine_name)].name,
                      schema::info(workload.kind).name, workload.name);
+}
+
+std::vector<Span> path_origins(const model::Model& model, const model::Declaration& workload) {
+  auto origins = identity_origins(workload);
+  const auto app = model::as<model::AppView>(workload);
+  origins.push_back(app ? app.on().span() : model::JobView(workload).on().span());
+  origins.push_back(model[model::scheduler_on(model, workload, engine_name)].span);
+  return origins;
 }
 
 bool claims(const model::Model& model, const model::Declaration& declaration) {

@@ -97,6 +97,8 @@ std::vector<Span> identity_origins(const model::Declaration& workload);
 
 /// Returns the path of the manifest of an app or a job in the generated directory.
 std::string manifest_path(const model::Model& model, const model::Declaration& workload);
+/// Returns the spans that determine `manifest_path`.
+std::vector<Span> path_origins(const model::Model& model, const model::Declaration& workload);
 
 /// Fills `builder.objects` in the order in which they are applied. The one with the pod template is last.
 void build_objects(Builder& builder);

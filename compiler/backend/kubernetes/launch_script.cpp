@@ -37,10 +37,9 @@ void add_workloads(Lines& lines, const backend::Input& input, const std::vector<
     const auto& workload = model[row.workload];
     const auto& target = model[model::scheduler_on(model, workload, engine_name)];
     auto words = fmt::format("{} {}s {}", target.name, schema::info(workload.kind).name, workload.name);
-    auto origins = identity_origins(workload);
+    auto origins = path_origins(model, workload);
     const auto& order = input.graph.order_origins_for(row.workload);
     origins.insert(origins.end(), order.begin(), order.end());
-    origins.push_back(target.span);
     for (const auto& [key, entry] : row.secrets) {
       words += " " + key;
       origins.insert(origins.end(), entry.origins.begin(), entry.origins.end());

@@ -80,12 +80,17 @@ void check_distinct(const Builder& builder) {
   }
 }
 
+Document service_number(const Port& port) {
+  const auto service = port.source.service();
+  return service ? with_origins(Document::integer(*service, service.span()), {port.source.span()})
+                 : number_of(port);
+}
+
 Document service_port(const Port& port) {
   const auto span = port.source.span();
-  const auto service = port.source.service();
   auto entry = port_entry(port);
   entry.put("name", text(port.name, span));
-  entry.put("port", service ? Document::integer(*service, service.span()) : number_of(port));
+  entry.put("port", service_number(port));
   // A name stays valid while old and new pods listen on different numbers.
   entry.put("targetPort", is_container_port_name(port.name) ? text(port.name, span) : number_of(port));
   if (const auto speaks = port.source.speaks(); speaks && speaks != "tcp")
@@ -132,7 +137,7 @@ void add_ingress_rule(const Builder& builder, Document& ingress, model::IngressV
   path.put("path", text(pattern.path.empty() ? "/" : pattern.path, span));
   path.put("pathType", text("Prefix", span));
   object_at(path, "backend.service", span).put("name", builder.name_with());
-  put(path, "backend.service.port.name", with_origins(text(port->name, source.port().span()), port->origins));
+  put(path, "backend.service.port.number", with_origins(service_number(*port), {source.port().span()}));
   if (const auto secret = source.tls_secret()) {
     auto& tls = append(ingress, "spec.tls", with_origins(Document::object(secret.span()), {secret.span()}));
     tls.put("secretName", text(*secret, secret.span()));
