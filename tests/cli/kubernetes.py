@@ -70,6 +70,15 @@ class NodePorts(Kubernetes):
         self.assert_one(self.herdc("build"), "HERD7002")
 
 
+class Environments(Kubernetes):
+    def test_each_owns_only_its_objects(self):
+        self.write("cluster.herd", SOURCE + "environment staging {}\n")
+        self.assert_code(self.herdc("build", "--env", "staging"), 0)
+        directory = self.directory / "generated/demo-staging/kubernetes"
+        self.assertIn("app.kubernetes.io/part-of: demo-staging\n", (directory / "k8s/apps/web.yaml").read_text())
+        self.assertIn("\ncluster=demo-staging\n", (directory / "launch.sh").read_text())
+
+
 class Changes(Kubernetes):
     def test_variable(self):
         out = self.plan(('TZ = "UTC"', 'LANG = "C", TZ = "UTC"'))

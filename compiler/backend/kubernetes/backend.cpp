@@ -167,7 +167,7 @@ void check(const model::Model& model, DiagnosticSink& sink) {
       if (model[model::scheduler_on(model, model[id], engine_name)].valid) rows.push_back({id, {}});
   const image::Contexts not_built;
   std::size_t discarded = 0;
-  build_manifests({model, not_built}, rows, 0, discarded, sink);
+  build_manifests({model, not_built, ""}, rows, 0, discarded, sink);
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
@@ -176,7 +176,8 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   if (targets.empty()) return;
   check_targets(model, sink);
   auto rows = launch_rows(input);
-  for (auto& manifest : build_manifests({model, input.images}, rows, input.max_size, tree.size, sink))
+  for (auto& manifest :
+       build_manifests({model, input.images, input.tree}, rows, input.max_size, tree.size, sink))
     tree.add(std::move(manifest.file));
   for (const auto target : targets) add_directory_files(model, target, tree);
   if (!sink.has_errors()) tree.add(launch_script(input, rows));

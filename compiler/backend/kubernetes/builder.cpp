@@ -31,8 +31,9 @@ std::vector<Span> identity_origins(const model::Declaration& workload) {
   return origins;
 }
 
-Cluster::Cluster(const model::Model& cluster_model, const image::Contexts& cluster_images)
-    : model(cluster_model), images(cluster_images) {
+Cluster::Cluster(const model::Model& cluster_model, const image::Contexts& cluster_images,
+                 std::string tree_name)
+    : model(cluster_model), images(cluster_images), tree(std::move(tree_name)) {
   for (const auto& edge : model.edges)
     if (edge.kind == model::EdgeKind::routes) routes[edge.to].push_back(edge.span);
 }
@@ -74,11 +75,10 @@ Document Builder::selector() const {
 }
 
 Document Builder::labels() const {
-  const auto& owner = model[model.cluster];
   auto result = selector();
   // launch.sh finds the name of an app that is no longer declared here.
   result.put("app.kubernetes.io/name", with_origins(text(workload->name, workload->span), name_origins));
-  result.put("app.kubernetes.io/part-of", text(owner.name, owner.span));
+  result.put("app.kubernetes.io/part-of", text(cluster.tree, model[model.cluster].span));
   return result;
 }
 

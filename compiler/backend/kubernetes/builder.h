@@ -20,10 +20,11 @@ inline constexpr std::string_view engine_name = "kubernetes";
 
 /// What the apps and jobs of a cluster share.
 struct Cluster {
-  Cluster(const model::Model& cluster_model, const image::Contexts& cluster_images);
+  Cluster(const model::Model& cluster_model, const image::Contexts& cluster_images, std::string tree_name);
 
   const model::Model& model;
   const image::Contexts& images;
+  const std::string tree;  ///< the owner of the objects: the name of the cluster and its environment
   std::map<model::DeclId, std::vector<Span>> routes;  ///< the references of proxies to each app
 };
 

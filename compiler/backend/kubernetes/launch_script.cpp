@@ -69,7 +69,7 @@ artifact::Artifact launch_script(const backend::Input& input, const std::vector<
   lines.add(
       fmt::format("# Launches the apps and jobs of cluster {} on Kubernetes. See --help.", cluster.name));
   lines.add("# shellcheck disable=SC2016,SC2317 # jq has its own variables, and commands are called by name");
-  lines.add("set -euo pipefail").add("").add("cluster=" + quoted(cluster.name));
+  lines.add("set -euo pipefail").add("").add("cluster=" + quoted(input.tree));
   add_schedulers(lines, model);
   add_workloads(lines, input, rows);
   auto blocked = image::blocked(model, input.images.missing_pins, schema::BlockType::app);

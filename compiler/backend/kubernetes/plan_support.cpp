@@ -146,7 +146,7 @@ void check_claim_changes(const backend::PlanContext& context) {
 
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto& model = input.model;
-  const Cluster cluster(model, input.images);
+  const Cluster cluster(model, input.images, compared.tree.name);
   DiagnosticSink ignored;  // `emit` has already reported these
   for (const auto& kind : resource_kinds)
     for (const auto id : model::of_kind_on(model, kind.declared_by.front(), engine_name)) {

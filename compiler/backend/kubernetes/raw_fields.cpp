@@ -87,6 +87,17 @@ bool is_fixed(std::string_view key) {
          key.starts_with("app.kubernetes.io/");
 }
 
+/// Removes the generated members that the API does not accept together with those of `added`.
+void remove_alternatives(Document::Object& existing, const Document& added) {
+  static const std::vector<std::vector<std::string>> groups = {
+      {"exec", "grpc", "httpGet", "sleep", "tcpSocket"}, {"value", "valueFrom"}};
+  const auto is_added = [&](const std::string& name) { return added.as_object()->contains(name); };
+  for (const auto& group : groups)
+    for (const auto& name : group)
+      if (!is_added(name) && std::ranges::any_of(group, is_added)) existing.erase(name);
+  if (added.string_at("type") == "Recreate") existing.erase("rollingUpdate");
+}
+
 void merge(const Builder& builder, Document& existing, Document added, std::string_view key);
 
 /// Merges items with the same `name`, and appends the others. Mounts of one volume all have its name.
@@ -106,6 +117,7 @@ void merge_items(const Builder& builder, Document::Array& existing, Document::Ar
 
 void merge(const Builder& builder, Document& existing, Document added, std::string_view key) {
   if (auto* members = existing.as_object(); members != nullptr && added.as_object() != nullptr) {
+    remove_alternatives(*members, added);
     for (auto& [name, member] : *added.as_object())
       if (const auto found = members->find(name); found != members->end())
         merge(builder, found->second, std::move(member), name);
