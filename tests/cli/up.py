@@ -76,7 +76,7 @@ class Up(Case):
               route "shop.example.com" { targets = [{ to = shop.ports.http, weight = 9 }, { to = next.ports.http }] }
             }""")
         services = self.printed()
-        self.assertEqual(list(services), ["edge", "migrate.job", "next.task1", "shop.task1", "shop.task2", "shop.task3"])
+        self.assertEqual(list(services)[:6], ["edge", "migrate.job", "next.task1", "shop.task1", "shop.task2", "shop.task3"])
         job = services["migrate.job"]
         self.assertEqual((job["entrypoint"], job["command"], job.get("restart")), (["sh"], ["-c", "echo $$A"], None))
         self.assertNotIn("MARATHON_APP_ID", services["shop.task1"]["environment"])

@@ -93,6 +93,7 @@ struct Polling {
 
 Polling polling_of(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
   Polling polling;
+  if (!model.cluster.valid()) return polling;
   std::set<DeclId> seen;
   for (const auto& [label, route] : proxy.route())
     for (const auto& target : domain::targets_of(route)) {

@@ -117,6 +117,7 @@ void add_targets(RouteBuilder& builder, const RouteTarget& source) {
   const auto weight = std::clamp<std::int64_t>(source.weight.value_or(1), 0, max_target_weight);
   const auto tls = builder.source.backend_tls();
   for (auto& target : targets) {
+    target.span = source.span;
     target.share = weight * 1'000'000 / std::ssize(targets);
     target.tls = tls || (builder.route.http && source.port.speaks() == "https");
     if (tls) target.spans.push_back(tls.span());
@@ -138,7 +139,7 @@ void check_duplicates(const RouteBuilder& builder) {
   for (const auto& target : builder.route.targets)
     if (const auto port = target.port)
       add(fmt::format("{}.ports.{}", builder.model[port->owner].path, port->key), target.scheduler,
-          port.span());
+          target.span);
 }
 
 bool has_valid_weights(const RouteBuilder& builder, const std::vector<RouteTarget>& sources) {

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/bind/hook.sh >>>

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/pull/pull.sh >>>
