@@ -5,7 +5,7 @@
 #   haproxy-start                   Run until stopped
 #   haproxy-start check             Validate the configuration files
 #   haproxy-start check --running   Wait until the running process has loaded the current files
-#   haproxy-start handover SECONDS  Wait until no route depends on the servers that it had before the last reload
+#   haproxy-start handover SECONDS  Wait until each route that the last reload moved has a new server that is healthy
 #   haproxy-start health            Exit with status 0 if a worker responds
 #
 #   /etc/haproxy/herd/NAME.cfg      The configuration; there must be exactly one
@@ -124,7 +124,8 @@ save_state() {
   dump=$(admin_command 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
-  awk -v fresh="$1" -v handover="$run/handover" -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
+  awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" \
+    -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
   mv "$run/servers.state.new" "$run/servers.state"
   rm -f "$run/dump" "$run/settled"
 }
@@ -152,7 +153,7 @@ check_running() {
     case $result in
       "$expected running")
         # The caller may stop the previous servers next. A scheduler that is down must not undo the reload, though.
-        handover 10 || true
+        await_none 10 unsettled_groups || true
         return 0
         ;;
       "$expected refused") break ;;
@@ -164,12 +165,24 @@ check_running() {
   return 1
 }
 
-# Waits until the refresher has settled every group of slots that took over previous servers. See state.awk.
-handover() { # SECONDS
+# Prints the groups of slots that still have the previous servers of their route. See state.awk.
+unsettled_groups() { grep -vxFf <(cat "$run/settled" 2>/dev/null) "$run/handover" || true; }
+
+# Prints the backends that lost a server in the last reload, and in which no server in use has passed a check. The
+# columns are the status, the weight and the result of the last check. Source: HAProxy's management guide, section 9.1.
+unproven_backends() {
+  grep -vxFf <(admin_command 'show stat -1 4 -1' | awk -F , '$18 ~ /^UP/ && $19 > 0 && $37 ~ /L[467]OK/ { print $1 }') \
+    "$run/unproven" || true
+}
+
+unfinished_moves() { unsettled_groups && unproven_backends; }
+
+# await_none SECONDS FUNCTION: waits until the function prints no route.
+await_none() {
   local deadline=$((SECONDS + $1)) pending
-  while pending=$(grep -vxFf <(cat "$run/settled" 2>/dev/null) "$run/handover"); do
+  while pending=$("$2") && [[ -n $pending ]]; do
     if ((SECONDS >= deadline)); then
-      log "the previous servers are still in use, because no healthy task was found for ${pending//$'\n'/, }"
+      log "no new server has passed the health check of ${pending//$'\n'/, }; do not stop the previous ones"
       return 1
     fi
     sleep 0.2
@@ -339,7 +352,7 @@ case "${1-}" in
   check) if [[ ${2-} == --running ]]; then check_running; else check; fi ;;
   handover)
     [[ ${2-} =~ ^(0|[1-9][0-9]*)$ ]] || die 'usage: haproxy-start handover SECONDS'
-    handover "$2"
+    await_none "$2" unfinished_moves
     ;;
   health) health ;;
   *) die "unknown command $(printf %q "$1"); expected check, check --running, handover or health" ;;

@@ -6,6 +6,8 @@
 # - If a backend would have only empty slots, because its route has moved to another app, port or scheduler, they take
 #   over its previous servers, which serve until the refresher replaces them. Such groups of slots are written to the
 #   file `handover`.
+# - A static server is up before its first check. A backend that has some, and loses a server that was in use, is written
+#   to the file `unproven`.
 # - An unseen server of a leader-only backend starts as down, so that it receives no requests before its first check.
 #
 # fresh is "yes" on a cold start. Only the slots are kept then.
@@ -23,7 +25,7 @@ file == 1 && $1 ~ /^server(-template)?$/ {
     if ($i == "weight" && $(i + 1) == 0) unused[section, $2] = 1
   }
   if ((section, $2) in unused) next
-  if ($1 == "server") serves[section] = 1
+  if ($1 == "server") serves[section] = has_static[section] = 1
   else if (!(section in heir)) heir[section] = $2
 }
 file == 1 && $1 == "http-check" && $NF == "elected_time" { leader[section] = 1 }
@@ -71,10 +73,20 @@ function adopt(prefix) {
   if (!adopted[$2]++) print $2 "/" prefix >handover
 }
 
+# Tests whether the server of the current line can still receive requests in the new configuration.
+function remains(    prefix) {
+  if (($2, $4) in seen) return !(($2, $4) in unused)
+  prefix = $4
+  sub(/[0-9]+$/, "", prefix)
+  return (($2, $4) in taken) && !(($2, prefix) in unused)
+}
+
 END {
   printf "" >handover
+  printf "" >unproven
   for (i = 1; i <= previous_count; ++i) {
     $0 = previous[i]
+    if (fresh == "" && ($2 in has_static) && !remains() && !reported[$2]++) print $2 >unproven
     if (($2 in heir) && !($2 in serves)) adopt(heir[$2])
   }
   print 1

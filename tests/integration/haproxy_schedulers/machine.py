@@ -145,6 +145,16 @@ def the_nodes_serve_while_nomad_is_unreachable():
         until(PATIENCE, "only the tasks", lambda: serves(one, two))
 
 
+def a_move_to_failing_nodes_does_not_finish():
+    for node in nodes:
+        node.close()
+    reload("kubernetes")
+    code, output = edge.command("handover", "0")
+    check(code == 1 and SHOP in output, f"handover: {code} {output}")
+    nodes[:] = [Task(node.name, *node.server_address) for node in nodes]
+    check(edge.command("handover", str(PATIENCE))[0] == 0, "the handover did not finish")
+
+
 def weights_apply_to_schedulers_and_not_to_servers():
     for tree, share in ("both", 60), ("weighted", 90):
         reload(tree)
@@ -172,8 +182,8 @@ try:
     edge.start()
     for test in (a_task_gets_requests_only_after_its_check, old_tasks_serve_until_a_new_one_is_ready,
                  errors_of_nomad_change_nothing, a_route_moves_between_the_schedulers,
-                 the_nodes_serve_while_nomad_is_unreachable, weights_apply_to_schedulers_and_not_to_servers,
-                 connections_to_nodes_are_not_reused):
+                 the_nodes_serve_while_nomad_is_unreachable, a_move_to_failing_nodes_does_not_finish,
+                 weights_apply_to_schedulers_and_not_to_servers, connections_to_nodes_are_not_reused):
         test()
         print("ok  ", test.__name__, flush=True)
 except BaseException:
