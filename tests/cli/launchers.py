@@ -33,12 +33,13 @@ class Launchers(Case):
     def find(self, plans, status=None, prune=False, limited=False):
         """Returns the findings for the output of --plan by scheduler. `status` is that of a failed --status."""
         findings = self.herd_plan.Findings([], [], [])
+        self.moves = []
         for name, lines in plans.items():
             report = {f"launcher {name} plan": self.herd_plan.Section(0, lines)}
             if status:
                 report[f"launcher {name} status"] = self.herd_plan.Section(1, status)
-            self.herd_launchers.find_changes(self.cluster, self.launchers[name], "ops1", report,
-                                             {"prune": prune, "limited": limited}, findings)
+            self.moves += self.herd_launchers.find_changes(self.cluster, self.launchers[name], "ops1", report,
+                                                           {"prune": prune, "limited": limited}, findings)
         return findings
 
     def calls(self, *arguments, **options):
@@ -80,6 +81,25 @@ class Launchers(Case):
         self.assertEqual(self.calls(plans, prune=True, limited=True), [("stop", "--remove=/old")])
         self.assertEqual(self.calls(plans, limited=True), [])
 
+    def guarded(self, plans, accepted=()):
+        changes = self.find(plans).changes
+        self.herd_launchers.guard_moves(self.cluster, changes, self.moves, lambda _: "ops1", accepted)
+        return sorted((change["kind"], change["launcher"]) for change in changes)
+
+    def test_a_repeated_move_waits_for_the_new_tasks(self):
+        self.load(CLUSTER)
+        self.assertEqual(self.guarded({"marathon": ["/shop" + UNDECLARED], "nomad": ["/shop: keep"]}),
+                         [("launch", "nomad"), ("stop", "marathon")])
+
+    def test_a_move_with_data_needs_a_confirmation(self):
+        self.load(CLUSTER.replace("app shop {", 'volume files { host_path = "/srv/files" }\napp shop { mounts { "/files" = files },'))
+        kept = "/shop: keep: no longer declared, but has persistent volumes"
+        for old, new in ("/shop" + UNDECLARED, "/shop: keep"), (kept, "/shop: add"):
+            with self.assertRaisesRegex(self.herd_project.DeployError, "herd_move_without_data=shop"):
+                self.guarded({"marathon": [old], "nomad": [new]})
+            self.assertIn(("launch", "nomad"), self.guarded({"marathon": [old], "nomad": [new]}, ["shop"]))
+        self.assertEqual(self.guarded({"marathon": [kept], "nomad": ["/shop: keep"]}), [])
+
     def test_persistent_volumes_are_kept(self):
         self.load(CLUSTER)
         findings = self.find({"k8s": ["k8s/shop: keep: no longer declared, but has persistent volumes"]}, prune=True)
@@ -90,6 +110,7 @@ class Launchers(Case):
         self.load(CLUSTER)
         plans = {"nomad": ["/shop: keep", "/report: keep"]}
         self.assertEqual(self.calls(plans, ["/shop: 0 of 1 running, up to date", "/report: scheduled, up to date"]), [("launch",)])
+        self.assertEqual(self.calls(plans, ["/shop: 0 of 1 running, up to date", "/report: failed, up to date"]), [("launch",)])
         self.assertEqual(self.calls(plans, ["/shop: 1 of 1 running, up to date", "/report: failed, up to date"]), [])
 
 

@@ -137,6 +137,8 @@ class ClusterData {
       auto& own = members.object_at(workload->name, workload->span);
       own.on_one_line = true;
       own.extra_origins = {workload.name().span(), workload.on().span()};
+      for (const auto& [path, mount] : workload.mounts())
+        if (!mount.read_only().is_true()) own.put("keeps_data", Document::boolean(true, mount.span()));
       if (!domain::uses_mesos(launcher.engine)) add_secrets(workload, own);
     };
     for (const auto id : launcher.workloads)

@@ -10,6 +10,7 @@ control them:
     herd_wait               seconds that a service may take to become healthy
     herd_project            directory of the herd sources, for secrets; by default the parent of generated/
     herd_apps_host          host that runs the launchers of Marathon and Chronos; by default the first host of Marathon
+    herd_move_without_data  names of the apps and jobs that may move to another scheduler although they write to volumes
     herd_job                the job that run.yml runs
     herd_service_options, herd_provision_options, herd_launch_options
                             lists of further options for core/SERVICE.sh, provision.sh and marathon/launch.sh
@@ -137,11 +138,13 @@ class ActionModule(Apply):
         findings = herd_plan.Findings([], [], [])
         if not self.cluster.is_local(self.host):
             findings = herd_plan.find_changes(self.cluster, self.host, self.var('herd_group'), report, options)
+        moves = []
         for launcher in launchers:
-            herd_launchers.find_changes(self.cluster, launcher, self.host, report,
-                                        {**options, 'prune': options['prune'] and self.selects_all(launcher)}, findings)
+            moves += herd_launchers.find_changes(self.cluster, launcher, self.host, report,
+                                                 {**options, 'prune': options['prune'] and self.selects_all(launcher)}, findings)
         if findings.errors:
             raise DeployError('\n'.join(findings.errors))
+        self.state.set(f'moves@{self.host}', moves)
         self.state.set(f'findings@{self.host}', findings)
         changes = herd_plan.order_changes(self.cluster, findings.changes, options['prune']).changes
         if not changes or not self._task.check_mode:
@@ -165,6 +168,8 @@ class ActionModule(Apply):
                 raise DeployError(f'cannot deploy {name}: {herd_plan.missing_pins(self.cluster, name)}; run `herdc lock`')
         if any(launcher.get('apps') and not launcher['hosts'] for launcher in self.cluster.launchers):
             notes.append('the apps are not deployed: the cluster has no Marathon; set herd_apps_host and herd_launch_options')
+        moves = [herd_launchers.Move(*move) for host in self.play_hosts for move in self.state.get(f'moves@{host}')]
+        herd_launchers.guard_moves(self.cluster, changes, moves, self.host_of, self.words('herd_move_without_data'))
         herd_launchers.add_restarts(self.cluster, changes, notes, self.host_of, self.is_selected)
         plan = herd_plan.order_changes(self.cluster, changes, boolean(self.var('herd_prune')))
         self.state.set('changes', plan.changes)

@@ -1,10 +1,11 @@
 """Turns the output of the launchers, ENGINE/launch.sh, into changes and status rows. Nothing here does I/O.
 
 Every launcher prints a line "ID: TEXT" for each app or job, followed by indented details. The ID ends with the name of
-the app or job. Its changes are those of herd_plan.py, with two more keys:
+the app or job. Its changes are those of herd_plan.py, with more keys:
 
     launcher   the name of the scheduler
     arguments  the options for launch.sh
+    compared   whether the scheduler was reachable, so that `details` lists the differences
 
 A 'launch' starts and updates, and waits until the apps are healthy. A 'stop' removes. The proxies are reloaded between
 the two, so an app that moves to another scheduler receives requests at all times.
@@ -13,9 +14,11 @@ the two, so an app that moves to another scheduler receives requests at all time
 import re
 from collections import namedtuple
 
-from herd_project import variable_of, workloads_of
+from herd_project import DeployError, variable_of, workloads_of
 
 Entry = namedtuple('Entry', 'id name text lines')
+# An app or a job that is still on the scheduler `source`. `stops` tells whether this deployment removes it there.
+Move = namedtuple('Move', 'name source stops')
 
 
 def parse_entries(section):
@@ -30,37 +33,41 @@ def parse_entries(section):
     return entries
 
 
-def new_change(kind, launcher, host, details, arguments=()):
+def new_change(kind, launcher, host, details, arguments=(), compared=True):
     name = ' and '.join(key for key in ('apps', 'jobs') if key in launcher) or 'apps and jobs'
     return {'id': f"{kind}.{launcher['name']}@{host}", 'kind': kind, 'host': host, 'name': name,
             'action': 'launch' if kind == 'launch' else 'remove', 'details': list(details),
-            'launcher': launcher['name'], 'arguments': list(arguments)}
+            'launcher': launcher['name'], 'arguments': list(arguments), 'compared': compared}
 
 
 def find_changes(cluster, launcher, host, report, options, findings):
-    """Adds the changes of one launcher to `findings`. `options` has the keys `prune` and `limited` (by --limit)."""
+    """Adds the changes of one launcher to `findings`, and returns the Moves away from it.
+
+    `options` has the keys `prune` and `limited` (by --limit).
+    """
     plan, status = (report.get(f"launcher {launcher['name']} {mode}") for mode in ('plan', 'status'))
     if plan is None or plan.status != 0:
         if launcher.get('local'):
             findings.errors.extend(plan.lines)
-            return
-        # This deployment may start or repair the scheduler first.
-        findings.changes.append(new_change('launch', launcher, host, plan.lines[-1:] if plan else []))
-        if options['prune'] and not options['limited']:
-            findings.changes.append(new_change('stop', launcher, host, ['all that are no longer declared'], ['--prune']))
-        return
+        else:  # this deployment may start or repair the scheduler first
+            findings.changes.append(new_change('launch', launcher, host, plan.lines[-1:] if plan else [], compared=False))
+            if options['prune']:
+                findings.notes.append(f"the apps and jobs on {launcher['name']} could not be listed; deploy again to prune them")
+        return []
     entries = parse_entries(plan)
     own = workloads_of(launcher)
     lines = [line for entry in entries if entry.name in own and not entry.text.startswith(('keep', 'remove')) for line in entry.lines]
     if lines or _has_unhealthy_apps(launcher, status):
         findings.changes.append(new_change('launch', launcher, host, lines or ['wait until all apps are healthy']))
-    _find_removals(cluster, launcher, host, entries, options, findings)
+    return _find_removals(cluster, launcher, host, entries, options, findings)
 
 
 def _has_unhealthy_apps(launcher, status):
     """A job whose last run failed also fails --status, but is not a reason to deploy."""
-    return status is not None and status.status != 0 and not any(
-        entry.name in launcher.get('jobs', ()) and entry.text.startswith('failed') for entry in parse_entries(status))
+    entries = parse_entries(status)
+    return status is not None and status.status != 0 and (
+        not any(entry.name in launcher.get('jobs', ()) and entry.text.startswith('failed') for entry in entries)
+        or any(entry.name in launcher.get('apps', ()) and not re.match(r'(\d+) of \1 running', entry.text) for entry in entries))
 
 
 def _find_removals(cluster, launcher, host, entries, options, findings):
@@ -87,6 +94,28 @@ def _find_removals(cluster, launcher, host, entries, options, findings):
         removes_all = options['prune'] and len(removals) == len(candidates)
         arguments = ['--prune'] if removes_all else [f'--remove={name}' for name in removals]
         findings.changes.append(new_change('stop', launcher, host, removals.values(), arguments))
+    return [Move(entry.name, launcher['name'], entry.id in removals) for entry in candidates if entry.name in homes]
+
+
+def guard_moves(cluster, changes, moves, host_of, accepted):
+    """Extends `changes` so that nothing stops before its successor is healthy, even if the successor is up to date.
+
+    Raises DeployError if a move would leave data behind, unless its app or job is in `accepted`.
+    """
+    for move in moves:
+        for launcher in (one for one in cluster.launchers if move.name in workloads_of(one)):
+            launch = next((c for c in changes if c['kind'] == 'launch' and c['launcher'] == launcher['name']), None)
+            # An app with persistent volumes stays on its source, so only its first launch needs the confirmation.
+            if workloads_of(launcher)[move.name].get('keeps_data') and move.name not in accepted and (
+                    move.stops or launch and _may_add(launch, move.name)):
+                raise DeployError(f"{move.name} would run on {launcher['name']} without the data in its volumes on {move.source}; "
+                                  f'copy the data if it is needed, and pass `-e herd_move_without_data={move.name}` to Ansible')
+            if move.stops and launch is None:
+                changes.append(new_change('launch', launcher, host_of(launcher), ['wait until all apps are healthy']))
+
+
+def _may_add(launch, name):
+    return not launch['compared'] or any(re.match(rf'(\S*/)?{re.escape(name)}: add', line) for line in launch['details'])
 
 
 def add_restarts(cluster, changes, notes, host_of, is_selected):
