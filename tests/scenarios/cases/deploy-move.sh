@@ -12,6 +12,7 @@ start_nomad_machines worker130
 
 node=$network.150
 start_kubernetes node "$node/24" --switch "$switch"
+on_node kubectl label node kube1 disk=ssd # for the `placement` of the app
 # The node pulls the base image from a mirror of Docker Hub on its loopback interface.
 echo "{ version: 0.1, storage: { filesystem: { rootdirectory: '$base/registry/data' } }, http: { addr: '127.0.0.1:5000' } }" >"$WORK/registry.yml"
 start node-registry on_node docker-registry serve "$WORK/registry.yml"
