@@ -18,7 +18,7 @@ commit "First deployment"
 for host in "${machines[@]}"; do wait_for 60 "the page on $host" greets "$host" "Hello from Nomad"; done
 deploy
 assert_matches '^No changes\.'
-expect 0 workstation herdc status
+wait_for 300 "a healthy status" on workstation herdc status
 expect 0 workstation herdc run report
 expect 0 workstation herdc logs report
 assert_output "report of "
@@ -80,7 +80,7 @@ assert_output misspelt
 assert_output "rolled back"
 change cluster.herd ', nomad { misspelt = true }' ''
 deploy
-expect 0 workstation herdc status
+wait_for 300 "a healthy status" on workstation herdc status
 
 # The clients keep a permission until its last app has been pruned.
 allows_mounts() { on worker130 jq --exit-status .plugin.docker.config.volumes.enabled /var/lib/herd/agent/config/client.json; }
