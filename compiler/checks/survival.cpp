@@ -13,6 +13,7 @@
 #include "compiler/domain/placement.h"
 #include "compiler/domain/servers.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::checks {
 namespace {
@@ -135,11 +136,19 @@ class FailureSearch {
       groups[{std::move(hosts), domain::ensemble_of(model_, *service).has_value()}].push_back(
           model_.id_of(*service));
     }
-    domain::Placement placement(model_);
+    domain::Placement agents(model_);
+    domain::Placement clients(
+        model_, domain::nomad_clients_of(model_, model::all_on<model::SlavesView>(model_, "nomad")));
     for (const auto id : model_.of_kind(schema::BlockType::app)) {
+      const auto& app = model_[id];
+      if (model::runs_on(model_, app, "kubernetes")) continue;  // its nodes are not declared
+      const auto constraints = domain::constraints_of(app);
       std::vector<HostId> hosts;
-      for (const auto* agent : placement.match(domain::constraints_of(model_[id])).agents)
-        hosts.push_back(agent->host);
+      if (model::runs_on(model_, app, "marathon"))
+        for (const auto* agent : agents.match(constraints).agents) hosts.push_back(agent->host);
+      if (const auto nomad = model::scheduler_on(model_, app, "nomad"); nomad.valid())
+        for (const auto* client : clients.match(constraints).agents)
+          if (model::SlavesView(model_[client->pool]).masters() == nomad) hosts.push_back(client->host);
       if (!hosts.empty()) groups[{std::move(hosts), false}].push_back(id);
     }
     for (const auto& [key, workloads] : groups) {

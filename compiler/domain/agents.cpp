@@ -123,6 +123,17 @@ std::string_view resource_name(std::string_view key) {
   return key.substr(0, key.find('('));
 }
 
+std::vector<Agent> nomad_clients_of(const model::Model& model, const std::vector<model::SlavesView>& pools) {
+  std::vector<Agent> clients;
+  for (const auto pool : pools)
+    for (const auto host : pool.hosts()) {
+      auto& client = clients.emplace_back(Agent{*host, model.id_of(*pool), {}, {}});
+      for (const auto& [name, value] : model::host_attributes(model, pool, *host))
+        client.attributes.emplace(name, model::word(model, value));
+    }
+  return clients;
+}
+
 std::vector<Agent> agents_of(const model::Model& model) {
   std::vector<Agent> agents;
   for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/model/model.h"
+#include "compiler/model/views.h"
 
 /// Mesos agents, and the syntax of their `attributes` and `resources` flags.
 namespace herdc::domain {
@@ -50,6 +50,9 @@ struct Agent {
 
 /// Returns all agents, ordered by the name of the pool and then as in the pool's `hosts`.
 std::vector<Agent> agents_of(const model::Model& model);
+
+/// Returns the hosts of pools of Nomad clients as agents. Their `ports` are unknown.
+std::vector<Agent> nomad_clients_of(const model::Model& model, const std::vector<model::SlavesView>& pools);
 
 /// Returns the value of the flag `name` on one host of a pool, or null if it is not set.
 const model::Value* agent_flag(const model::Declaration& pool, std::string_view name, model::HostId host);

@@ -16,17 +16,6 @@ namespace {
 
 using model::SlavesView;
 
-std::vector<domain::Agent> clients_of(const model::Model& model, const std::vector<SlavesView>& pools) {
-  std::vector<domain::Agent> clients;
-  for (const auto pool : pools)
-    for (const auto host : pool.hosts()) {
-      auto& client = clients.emplace_back(domain::Agent{*host, model.id_of(*pool), {}, {}});
-      for (const auto& [name, value] : model::host_attributes(model, pool, *host))
-        client.attributes.emplace(name, model::word(model, value));
-    }
-  return clients;
-}
-
 template <class View>
 void check_task_size(View workload, const std::vector<SlavesView>& pools, DiagnosticSink& sink) {
   const auto cpus = workload.cpus();
@@ -61,7 +50,7 @@ void check_capacity(const model::Model& model, DiagnosticSink& sink) {
       return rollout_of(of, app, instances).canaries;
     };
     capacity.one_volume_per_agent = true;
-    domain::check_task_placement(model, capacity, clients_of(model, capacity.pools), sink);
+    domain::check_task_placement(model, capacity, domain::nomad_clients_of(model, capacity.pools), sink);
     domain::check_total_capacity(capacity, sink);
   }
 }
