@@ -154,6 +154,18 @@ service site  { image = debian, on = bare, memory = 64MiB, cpus = 0.1, args = ["
         losses = json.loads(self.herdc("check", "--survive", "1", "--format", "json").out)["clusters"][0]["losses"]
         self.assertIn((["ops1"], ["site"]), [(loss["machines"], loss["cut_off"]) for loss in losses])
 
+    def test_an_app_stops_with_its_nomad_clients(self):
+        self.cluster(more="""
+service nomad { image = debian, on = ops, memory = 64MiB, cpus = 0.1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
+slaves workers { hosts = "worker[1..3]", masters = nomad, attributes { ssd = host.number == 2 } }
+kubernetes k8s { context = "test", namespace = "test" }
+app shop { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, placement { attributes { ssd = true } } }
+app blog { on = [nomad, k8s], image = debian, memory = 64MiB, cpus = 0.1, placement { attributes { ssd = true } } }
+""")
+        result = self.herdc("check", "--survive", "1")
+        self.assert_code(result, 0)
+        self.assertRegex(result.out, r"worker2 +stops +shop\n")
+
     def test_not_a_number(self):
         for word in ("0", "-1", "x", "99"):
             result = self.herdc("check", "--survive", word)
