@@ -38,6 +38,7 @@ herdc_embed(herdc_backend_nomad nomad_log ${shared} ${shared}/log.sh)
 herdc_backend(kubernetes)
 herdc_embed(herdc_backend_kubernetes launcher_log ${shared} ${shared}/log.sh)
 herdc_backend(haproxy)
+target_link_libraries(herdc_backend_haproxy PRIVATE herdc_backend) # it looks up the engines in the registry
 herdc_backend(dns)
 herdc_backend(dhcp)
 herdc_backend(pxe)

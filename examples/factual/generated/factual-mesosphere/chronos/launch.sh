@@ -359,6 +359,7 @@ remove_undeclared() {
   local listed
   listed=$(find_undeclared)
   for name in $listed; do
+    [[ ${#removed[@]} == 0 || " ${removed[*]} " == *" ${name#!} "* ]] || continue
     if $planning || ! $prune; then
       name=${name#!}
       log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
@@ -389,6 +390,8 @@ planning=false
 prune=false
 adopt=false
 wait_seconds=60
+given_name=''
+removed=() # the only undeclared jobs to remove
 given_chronos=${HERD_CHRONOS-}
 given_marathon=${HERD_MARATHON-}
 chronos_credentials=''
@@ -407,8 +410,10 @@ Options:
   --status                     Print the last result and the next run of each job
   --run                        Queue a run of the given jobs now
   --prune                      Remove this cluster's jobs that are no longer declared, and kill their tasks
+  --remove=JOB                 Launch nothing, and remove only this job, which is no longer declared
   --adopt                      Take over a job that was created manually
   --wait SECONDS               Timeout for Chronos to apply each change (default: $wait_seconds)
+  --scheduler NAME             Act only on this Chronos app
   --chronos URL                Use this Chronos address (default: \$HERD_CHRONOS, or the tasks that Marathon lists)
   --marathon URL               Use this Marathon address (default: \$HERD_MARATHON, or the declared addresses)
   --credentials FILE           Read user:password for Chronos from FILE, which must be accessible only to its owner
@@ -429,11 +434,13 @@ parse_options() {
         mode=${1#--}
         ;;
       --prune | --adopt) printf -v "${1#--}" true ;;
-      --wait | --chronos | --marathon | --credentials | --marathon-credentials)
+      --wait | --remove | --scheduler | --chronos | --marathon | --credentials | --marathon-credentials)
         (($# > 1)) || die "$could_not_run" "$1 requires a value"
         set -- "" "$1=$2" "${@:3}"
         ;;
       --wait=*) wait_seconds=${1#*=} ;;
+      --remove=*) removed+=("${1#*=}") prune=true ;;
+      --scheduler=*) given_name=${1#*=} ;;
       --chronos=*) given_chronos=${1#*=} ;;
       --marathon=*) given_marathon=${1#*=} ;;
       --credentials=*) chronos_credentials=${1#*=} ;;
@@ -459,6 +466,10 @@ check_options() {
   if [[ $mode == run ]] && { $planning || ((${#selected[@]} == 0)); }; then
     die "$could_not_run" "--run requires the names of jobs, and has no dry run; see --help"
   fi
+  if ((${#removed[@]})) && [[ $mode != launch || ${#selected[@]} != 0 ]]; then
+    die "$could_not_run" "--remove cannot be combined with --status, --run or the names of jobs"
+  fi
+  [[ -z $given_name || " ${schedulers[*]%% *} " == *" $given_name "* ]] || die "$could_not_run" "unknown scheduler $given_name"
   for credentials in "$marathon_credentials" "$chronos_credentials"; do check_credentials; done
 }
 
@@ -507,13 +518,19 @@ launch_main() {
   # Without a selection, a Chronos that has no declared jobs is searched for undeclared ones.
   for row in "${schedulers[@]}"; do
     scheduler=${row%% *}
-    if [[ -n $(selected_jobs) ]] || [[ $mode == launch && ${#selected[@]} == 0 && -z $given_chronos ]]; then used+=("$row"); fi
+    [[ -z $given_name || $scheduler == "$given_name" ]] || continue
+    if [[ -n $(selected_jobs) ]]; then
+      used+=("$row")
+    elif [[ $mode == launch && ${#selected[@]} == 0 && (-z $given_chronos || -n $given_name || ${#schedulers[@]} == 1) ]]; then
+      used+=("$row")
+    fi
   done
   [[ -z $given_chronos || ${#used[@]} == 1 ]] ||
     die "$could_not_run" "--chronos applies to one Chronos, but the jobs run on several; select jobs by name"
   for row in "${used[@]}"; do
     read -ra words <<<"$row"
     scheduler=${words[0]} names=$(selected_jobs)
+    ((${#removed[@]} == 0)) || names=''
     find_chronos "${words[@]:1}"
     fetch_jobs
     for name in $names; do

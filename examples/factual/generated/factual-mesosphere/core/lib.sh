@@ -1118,34 +1118,36 @@ repair_previous() {
 
 # --- Health checks ---
 
-# Sets `now` to the uptime in seconds. SECONDS follows the wall clock, which may jump shortly after boot.
+# Sets `now` to the uptime in hundredths of a second. SECONDS follows the wall clock, which may jump shortly after boot,
+# and counting whole seconds would shorten a wait by up to one second.
 now=0
 read_uptime() {
   read -r now _ </proc/uptime
-  now=${now%.*}
+  now=$((10#${now/./}))
 }
 
 # Waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
 await() {
-  local deadline up_since restarts start_period
+  local up_since restarts start_period waited=0
   read_uptime
-  deadline=$((now + wait_seconds)) up_since=$now
+  up_since=$now
   list_containers
   inspect "$service"
   restarts=$live_restarts start_period=$(starting_seconds)
   while :; do
-    read_uptime
     if [[ $live_state != running || $live_restarts != "$restarts" ]]; then
       return "$failed"
     elif [[ $live_health == healthy ]]; then
       return "$converged"
-    elif [[ $live_health == none ]] && { was_healthy || ((now - up_since >= settle_seconds)); }; then
+    elif [[ $live_health == none ]] && { was_healthy || ((waited >= settle_seconds)); }; then
       return "$converged"
-    elif ((now >= deadline)) &&
-      { [[ $live_health != starting ]] || ((now - up_since >= start_period)) || some_host_is_missing; }; then
+    elif ((waited >= wait_seconds)) &&
+      { [[ $live_health != starting ]] || ((waited >= start_period)) || some_host_is_missing; }; then
       break
     fi
     sleep 1
+    read_uptime # first, so that the inspection is at least this recent
+    waited=$(((now - up_since) / 100))
     inspect "$service"
   done
   some_host_is_missing || return "$failed"
@@ -1311,8 +1313,8 @@ update_container_hosts() {
     log_error "cannot add the new members to /etc/hosts in container $service: the file is read-only"
 }
 
-# run_gate OPERATION [ARG...]: runs the gate in a temporary container with the service's network and host entries. This
-# works even if the service's own container is broken or predates the gate command.
+# run_gate OPERATION SERVICE [ARG...]: runs the gate in a temporary container with the service's network, host entries
+# and installed secrets. This works even if the service's own container is broken or predates the gate command.
 run_gate() {
   local flag
   local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
@@ -1323,6 +1325,7 @@ run_gate() {
       data:--mount=*) words+=("$flag,readonly") ;;
     esac
   done
+  [[ ! -d $state_root/secrets/$2 ]] || words+=("--mount=type=bind,source=$state_root/secrets/$2,target=/run/secrets,readonly")
   [[ -z $cluster_network ]] || words+=("--network=$cluster_network")
   get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # the image may belong to a service that does not run on this host
   docker "${words[@]}" --entrypoint="${gate[0]}" "$found_id" "${gate[@]:1}" "$@" "$(members)" 2>&1 </dev/null | cat -v

@@ -22,7 +22,7 @@ images=(
   'bind registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7'
   'chronos registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803'
   'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy registry.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83'
+  'haproxy registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
   'kea registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f'
   'marathon registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde'
   'mesos registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18'

@@ -16,7 +16,7 @@ images=(
   registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7
   registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
   registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f
   registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde
   registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18

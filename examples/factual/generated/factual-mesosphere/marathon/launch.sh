@@ -300,6 +300,7 @@ prune=false
 given_marathon=${HERD_MARATHON-}
 selected=()
 restarted=()
+removed=()   # IDs of the only undeclared apps to remove
 destroyed=() # IDs of the undeclared apps that may be removed with their persistent volumes
 directory=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 
@@ -587,6 +588,7 @@ remove_undeclared() {
   listed=$(find_undeclared)
   resident=$(query_response '[.apps[] | select(any(.container.volumes[]?; .persistent)) | .id] | join(" ")')
   for id in $listed; do
+    [[ ${#removed[@]} == 0 || " ${removed[*]} " == *" $id "* ]] || continue
     if [[ " $resident " == *" $id "* && " ${destroyed[*]} " != *" $id "* ]]; then
       log "keep: no longer declared, but has persistent volumes (--prune --destroy=$id deletes it and its data)"
     elif $planning || ! $prune; then
@@ -625,6 +627,7 @@ Options:
   --status             Print the status of each app
   --rollback           Restore the previous configuration of the given apps
   --prune              Remove this cluster's apps that are no longer declared, unless they have persistent volumes
+  --remove=ID          Launch nothing, and remove only this app, which is no longer declared
   --destroy=ID         Let --prune remove the app ID, which deletes the data in its persistent volumes
   --restart=APP        Replace the tasks of APP even if it has not changed, so that they read a new secret
   --instances=keep     Keep the instance count of manually scaled apps (default)
@@ -632,6 +635,7 @@ Options:
   --wait SECONDS       Timeout for each app to become healthy (default: $wait_seconds)
   --force              Override a deployment that is in progress
   --adopt              Take over an app that was deployed manually
+  --scheduler NAME     Act only on this Marathon service
   --marathon URL       Use this Marathon address (default: \$HERD_MARATHON, or the declared addresses)
   --credentials FILE   Read user:password from FILE, which must be accessible only to its owner
   --help               Show this help and exit
@@ -647,6 +651,7 @@ set_mode() {
 }
 
 planning=false
+given_name='' # the Marathon that --scheduler selects, or that --marathon overrides
 
 parse_options() {
   while (($# > 0)); do
@@ -655,11 +660,13 @@ parse_options() {
       --status | --rollback) set_mode "${1#--}" ;;
       --prune | --force | --adopt) printf -v "${1#--}" true ;;
       --instances=keep | --instances=set) instances=${1#*=} ;;
-      --wait | --restart | --destroy | --marathon | --credentials | --instances)
+      --wait | --restart | --remove | --scheduler | --destroy | --marathon | --credentials | --instances)
         (($# > 1)) || die "$could_not_run" "$1 requires a value"
         set -- "" "$1=$2" "${@:3}"
         ;;
       --restart=*) restarted+=("${1#*=}") ;;
+      --remove=*) removed+=("${1#*=}") prune=true ;;
+      --scheduler=*) given_name=${1#*=} ;;
       --destroy=*) destroyed+=("${1#*=}") ;;
       --wait=*) wait_seconds=${1#*=} ;;
       --marathon=*) given_marathon=${1#*=} ;;
@@ -681,6 +688,10 @@ check_options() {
   if [[ $mode == rollback && ${#selected[@]} == 0 ]]; then
     die "$could_not_run" "--rollback requires the names of the apps to roll back; see --help"
   fi
+  if ((${#removed[@]})) && [[ $mode != launch || ${#selected[@]} != 0 ]]; then
+    die "$could_not_run" "--remove cannot be combined with --status, --rollback or the names of apps"
+  fi
+  [[ -z $given_name || " ${marathons[*]%% *} " == *" $given_name "* ]] || die "$could_not_run" "unknown scheduler $given_name"
   check_selected
 }
 
@@ -723,10 +734,9 @@ find_addresses() {
 }
 
 # With --marathon, all selected apps must belong to the same Marathon.
-given_name='' # the Marathon that --marathon overrides
 check_marathon_option() {
   local row
-  [[ -n $given_marathon ]] || return 0
+  [[ -n $given_marathon && -z $given_name ]] || return 0
   for row in "${apps[@]}"; do
     read -r name id marathon <<<"$row"
     is_selected "$name" "$id" || continue
@@ -758,6 +768,7 @@ launch_main() {
   for row in "${apps[@]}"; do
     read -r name id marathon <<<"$row"
     is_selected "$name" "$id" || continue
+    [[ ${#removed[@]} == 0 && (-z $given_name || $marathon == "$given_name") ]] || continue
     if [[ $mode == launch ]] && ! require_pins "$name"; then
       worst=$failed
       continue

@@ -90,7 +90,7 @@ list_containers() {
 # probe OWNER BREAK RELEASE TITLE=COMMAND...: takes the lock unless OWNER is empty, and runs each COMMAND, which is a
 # generated script with quoted arguments. /run may be mounted with noexec, so the scripts are passed to bash.
 probe() {
-  local entry
+  local entry kind scheduler
   [[ -z $1 ]] || lock "$1" "$2"
   export HERD_RELEASE=$releases/$3
   cd "$work/tree"
@@ -103,16 +103,14 @@ probe() {
     section "certificates $entry" certificates "$entry" 0
   done
   for entry in "${@:4}"; do
-    if [[ $entry == apps* ]] && ! can_reach_marathon; then continue; fi
-    if [[ $entry == jobs=* ]] && ! can_reach_marathon && [[ ! -e $releases/launched-jobs ]]; then continue; fi
+    read -r kind scheduler _ <<<"$entry"
+    if [[ $kind == launcher ]] && ! has_launched "$scheduler"; then continue; fi
     section "${entry%%=*}" eval "bash ${entry#*=}"
   done
 }
 
-# launch.sh would wait a minute for a Marathon that this deployment has yet to start.
-can_reach_marathon() {
-  has_launch_tools && [[ -e $current/marathon/launch.sh ]] && [[ -e $releases/launched ]]
-}
+# A launcher would wait a minute for a scheduler that this deployment has yet to start.
+has_launched() { has_launch_tools && [[ -e $releases/launched-$1 ]]; } # SCHEDULER
 
 has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
 
@@ -193,27 +191,24 @@ run_job() { # JOB
   capture "$release/core/$1.sh" --run
 }
 
+# Runs a script of the files that were sent, without installing them. This needs no deployment lock.
+run_script() { capture bash "$work/tree/$1" "${@:2}"; } # SCRIPT [ARG...]
+
 load() { capture docker load --quiet --input "$1"; } # FILE
 
 install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq; }
 
-launch() { # [ARG...]
+launch() { # SCHEDULER SCRIPT [ARG...]
   has_launch_tools || capture install_launch_tools
-  run marathon/launch.sh "$@"
-  touch "$releases/launched"
-}
-
-launch_jobs() { # [ARG...]
-  has_launch_tools || capture install_launch_tools
-  run chronos/launch.sh "$@"
-  touch "$releases/launched-jobs"
+  run "${@:2}"
+  touch "$releases/launched-$1"
 }
 
 trap '' PIPE HUP
 case $operation in
-  lock | unlock | probe | drain | recheck | resume | certificates | run_job) "$operation" "$@" ;;
+  lock | unlock | probe | drain | recheck | resume | hand_over | certificates | run_job | run_script) "$operation" "$@" ;;
   deliver) require_lock && deliver "$@" ;;
-  run | update | remove | pull | load | launch | launch_jobs)
+  run | update | remove | pull | load | launch)
     require_lock
     export HERD_RELEASE=$releases/$1
     "$operation" "${@:2}"

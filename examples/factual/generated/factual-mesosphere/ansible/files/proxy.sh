@@ -14,6 +14,8 @@ readonly drain_seconds=30
 # Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
 haproxy_command() { timeout 10 docker exec --interactive "$1" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<"$2"; } # PROXY COMMAND
 
+is_running() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; } # PROXY
+
 set_server() { haproxy_command "${1%%/*}" "set server ${1#*/} $2" >/dev/null; } # SERVER SETTING
 
 # Prints "SERVER SESSIONS STATUS" for each server in the backend of SERVER.
@@ -65,7 +67,7 @@ drain() {
   local peers=$1 server table peer prefix
   resume 0 || true
   for server in "${@:2}"; do
-    [[ $(docker container inspect --format '{{.State.Status}}' "${server%%/*}" 2>/dev/null) == running ]] || continue
+    is_running "${server%%/*}" || continue
     table=$(list_servers "$server") || die 1 "cannot reach the runtime API of proxy ${server%%/*}"
     mkdir -p "${drained_file%/*}"
     route_is_current "$server" || echo "$server" >>"$outdated_file"
@@ -109,6 +111,16 @@ resume() {
   done
   rm -f "$drained_file" "$outdated_file"
   return "$status"
+}
+
+# hand_over SECONDS PROXY...: waits until no route needs the servers that it had before the last reload. A proxy that is
+# not running needs none, and neither does one whose image lacks the command (status 126 or 127).
+hand_over() {
+  local proxy
+  for proxy in "${@:2}"; do
+    is_running "$proxy" || continue
+    timeout "$(($1 + 60))" docker exec "$proxy" /usr/local/bin/haproxy-start handover "$1" || (($? == 126 || $? == 127)) || return 1
+  done
 }
 
 # certificates PROXY SECONDS: prints one line for each problem with the certificates of a running proxy, after waiting

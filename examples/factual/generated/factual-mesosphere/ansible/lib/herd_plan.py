@@ -9,13 +9,18 @@ A report maps the title of each section of `host.sh probe` to a Section. A chang
     name     the service or agent pool, or ''
     action   what the script will do: 'add', 'replace', 'reload' and so on
     details  lines that explain the action
+
+herd_launchers.py adds the changes of apps and jobs on schedulers.
 """
 
 import re
 from collections import namedtuple
 
 # In the order in which the changes of one stage are applied.
-KINDS = ('files', 'prepare', 'images', 'resume', 'service', 'members', 'remove', 'agent', 'apps', 'jobs', 'cleanup')
+KINDS = ('files', 'prepare', 'images', 'resume', 'service', 'members', 'remove', 'agent', 'launch', 'stop', 'prune', 'cleanup')
+
+# The names of the containers that Mesos and Nomad start.
+SCHEDULED = re.compile(r'mesos-.*|.*-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}')
 
 Section = namedtuple('Section', 'status lines')
 Container = namedtuple('Container', 'name state image cluster service')
@@ -83,7 +88,7 @@ def lacks_docker(report):
 
 
 def find_changes(cluster, host, group, report, options):
-    """Returns the Findings for one host. `options` has the keys `only`, `prune`, `launches_apps` and `launches_jobs`."""
+    """Returns the Findings for one host. `options['only']` lists the selected names, or is empty."""
     findings = Findings([], [], [])
 
     def add(kind, name, action, details=(), **more):
@@ -112,10 +117,11 @@ def find_changes(cluster, host, group, report, options):
         add('resume', '', 'restore', [f'{server} is still drained' for server in report['drained'].lines])
     if 'agent' in report:
         add_script('agent', group, 'provision')
-    if options['launches_apps']:
-        _find_app_changes(report, options['prune'], add, findings.notes)
-    if options['launches_jobs']:
-        _find_job_changes(report, options['prune'], add, findings.notes)
+    if 'agent prune' in report:
+        removals = [line for line in messages(report['agent prune'])
+                    if line.startswith('remove: ') and line not in messages(report['agent'])]
+        if removals:
+            add('prune', group, 'prune', removals)
     installed = report['release'].lines
     if 'current' not in installed or any(f'linked {name}' not in installed for name in in_sync):
         add('files', '', 'update', in_sync=in_sync)
@@ -165,53 +171,6 @@ def _find_service_changes(cluster, host, report, add, errors):
     return in_sync
 
 
-def _find_app_changes(report, prune, add, notes):
-    plan = report.get('apps')
-    if plan is None or plan.status != 0:  # this deployment may start or repair Marathon first
-        add('apps', '', 'launch', plan.lines[-1:] if plan else [])
-        return
-    removals = [line for line in plan.lines if ': remove' in line and not line.startswith(' ')]
-    kept = [line.split(':')[0] for line in plan.lines if ': keep: ' in line and not line.startswith(' ')]
-    lines = [line for line in plan.lines if line not in removals and not re.match(r'\S+: keep', line)]
-    notes.extend(f'app {app} is no longer declared, but has persistent volumes; to delete it and its data, use --prune '
-                 f'and pass `-e herd_launch_options=--destroy={app}` to Ansible' for app in kept)
-    if not prune:
-        notes.extend(f"app {line.split(':')[0]} is no longer declared; --prune removes it" for line in removals)
-    if report['apps status'].status != 0 or (prune and removals):
-        add('apps', '', 'launch', (lines + (removals if prune else [])) or ['wait until all apps are healthy'])
-
-
-def _find_job_changes(report, prune, add, notes):
-    plan = report.get('jobs')
-    if plan is None or plan.status != 0:  # this deployment may start or repair Chronos first
-        add('jobs', '', 'launch', plan.lines[-1:] if plan else [])
-        return
-    removals = [line for line in plan.lines if ': remove' in line and not line.startswith(' ')]
-    lines = [line for line in plan.lines if (prune or line not in removals) and not line.endswith(': keep')]
-    if not prune:
-        notes.extend(f"job {line.split(':')[0]} is no longer declared; --prune removes it" for line in removals)
-    if lines:
-        add('jobs', '', 'launch', lines)
-
-
-def add_app_restarts(changes, notes, launcher, is_selected):
-    """Extends `changes` to restart the apps whose secrets change on an agent. `launcher` runs launch.sh, or is None."""
-    updates = (re.match(r'update: /var/lib/herd/agent/apps/([^/]+)/', line)
-               for change in changes if change['kind'] == 'agent' for line in change['details'])
-    apps = sorted({update[1] for update in updates if update})
-    restarts = [app for app in apps if launcher and is_selected(app)]
-    notes.extend(f'app {app} has a new secret; restart it with `marathon/launch.sh --restart={app} {app}`'
-                 for app in apps if app not in restarts)
-    if not restarts:
-        return
-    launch = next((change for change in changes if change['kind'] == 'apps'), None)
-    if launch is None:
-        launch = {'id': f'apps.@{launcher}', 'kind': 'apps', 'host': launcher, 'name': '', 'action': 'launch', 'details': []}
-        changes.append(launch)
-    launch['restarts'] = restarts
-    launch['details'] += [f'{app}: restart with its new secrets' for app in restarts]
-
-
 def order_changes(cluster, changes, prune):
     """Sorts the changes of all hosts into stages. Returns Findings in which each change has a `stage`."""
     findings = Findings([], [], [])
@@ -245,13 +204,19 @@ def _stage_of(cluster, change):
     if kind == 'remove' and name not in cluster.services:
         return (1, 0), f'the removal of {name}'  # first, because a successor may need its ports or its volumes
     if kind == 'service' and cluster.is_proxy(name) and not change['urgent']:
-        return (3, list(cluster.services).index(name)), f'proxy {name}'  # its new routes may need the new services
+        return (5, list(cluster.services).index(name)), f'proxy {name}'  # its new routes may need the new services and apps
     if kind == 'remove' and cluster.routes_to(name) and not cluster.services[name].get('gated'):
-        return (4, list(cluster.services).index(name)), f'the former hosts of {name}'  # once the new ones have traffic
+        return (6, list(cluster.services).index(name)), f'the former hosts of {name}'  # once the new ones have traffic
     if kind in ('service', 'members', 'remove'):
         return (2, list(cluster.services).index(name)), f"{'job' if cluster.is_job(name) else 'service'} {name}"
-    return (KINDS.index(kind), 0), {'agent': f'agents {name}', 'apps': 'the apps', 'jobs': 'the jobs on Chronos',
-                                    'cleanup': 'the cleanup'}[kind]
+    if kind in ('launch', 'stop'):
+        index = [launcher['name'] for launcher in cluster.launchers].index(change['launcher'])
+        if kind == 'launch':
+            return (4, index), f"the launch on {change['launcher']}"
+        return (7, -index), f"the removals on {change['launcher']}"  # once the proxies no longer use these apps
+    if kind == 'prune':
+        return (8, 0), f'the pruning of {name}'  # until the apps have stopped, they may need their secrets and permissions
+    return ((3, 0), f'agents {name}') if kind == 'agent' else ((9, 0), 'the cleanup')
 
 
 def next_round(pending, stalled):
@@ -270,7 +235,7 @@ def next_round(pending, stalled):
             steps += [[change] for change in sorted(changes, key=lambda c: not c['urgent']) if not change['parallel']]
         elif kind in ('members', 'remove'):
             steps += [[change] for change in changes if stalled or not updating]
-        elif kind == 'agent':
+        elif kind in ('agent', 'prune'):
             size = max(1, len(changes) // 10)  # one agent as a canary, then batches of 10 %
             steps += [changes[:1]] + [changes[i:i + size] for i in range(1, len(changes), size)]
         else:
@@ -286,15 +251,19 @@ def subject(change):
     return change['name'] or {'prepare': 'host setup', 'resume': 'proxies'}.get(change['kind'], change['kind'])
 
 
+def place(change):
+    return change.get('launcher', change['host'])
+
+
 def name_step(step):
     change = step[0]
     verb = {'files': 'Deliver the files', 'prepare': 'Set up the host', 'images': 'Deliver the images',
             'resume': 'Restore the drained servers', 'service': 'Deploy {}', 'members': 'Change the members of {}',
-            'remove': 'Remove {}', 'agent': 'Provision {}', 'apps': 'Launch the apps',
-            'jobs': 'Deploy the jobs to Chronos', 'cleanup': 'Remove old images'}
+            'remove': 'Remove {}', 'agent': 'Provision {}', 'launch': 'Launch the {}', 'stop': 'Remove the former {}',
+            'prune': 'Prune {}', 'cleanup': 'Remove old images'}
     if change['action'] == 'run':
         verb['service'] = 'Run {}'
-    return f"{verb[change['kind']].format(change['name'])} ({list_hosts([c['host'] for c in step])})"
+    return f"{verb[change['kind']].format(change['name'])} ({list_hosts(list(map(place, step)))})"
 
 
 def _simplify(detail):
@@ -313,7 +282,7 @@ def describe(changes):
     for change in changes:
         if change['kind'] != 'cleanup':
             details = map(_simplify, change['details'])
-            hosts.setdefault((subject(change), change['action'], tuple(details)), []).append(change['host'])
+            hosts.setdefault((subject(change), change['action'], tuple(details)), []).append(place(change))
     lines = []
     for (name, action, details), names in hosts.items():
         symbol = {'add': '+', 'run': '+', 'remove': '-'}.get(action, '~')
@@ -321,7 +290,7 @@ def describe(changes):
     return lines
 
 
-def status_rows(cluster, host, group, report, launches_apps):
+def status_rows(cluster, host, group, report):
     """Returns the rows of `herdc status` for one host. `drift` is a list that is empty if the row is up to date."""
     rows = []
 
@@ -349,8 +318,8 @@ def status_rows(cluster, host, group, report, launches_apps):
     for container in containers(report):
         if container.cluster == cluster.name and container.service in undeclared:
             add(container.name, container.state, drift=['no longer declared'])
-        elif not container.cluster and container.state == 'running' and not container.name.startswith('mesos-'):
-            add(container.name, container.state, container.image, ['not from herd.lock'])  # Mesos names its own
+        elif not container.cluster and container.state == 'running' and not SCHEDULED.fullmatch(container.name):
+            add(container.name, container.state, container.image, ['not from herd.lock'])
     for name in cluster.services_on(host):
         for problem in certificate_problems(report, name):
             add(f'{name} (certificate)', 'unhealthy', drift=[problem])
@@ -359,31 +328,10 @@ def status_rows(cluster, host, group, report, launches_apps):
     if 'agent status' in report:
         status = report['agent status'].status
         add(group, 'running' if status in (0, 3) else 'down', drift=messages(report['agent status']) if status else [])
-    if launches_apps and 'apps status' not in report:
-        for app in cluster.apps():
-            add(f'/{app}', 'unknown', drift=['not launched from this host yet'])
-    for line in report.get('apps status', Section(0, [])).lines:
-        app, _, text = line.partition(': ')
-        add(app, text.split(', up to date')[0].split(', out of date')[0], drift=[] if 'up to date' in text else ['out of date'])
     setup = [line for line in messages(report['prepare']) if not manual_steps([line])]
     setup += [f'{server} is still drained' for server in report['drained'].lines]
     if 'current' not in report['release'].lines:
         setup.append('the generated files differ')
     if setup:
         add('(host)', '', drift=setup)
-    return rows
-
-
-def chronos_rows(host, names, report):
-    """Returns the rows of `herdc status` for the jobs on Chronos."""
-    lines = report['jobs'].lines if 'jobs' in report else ['not launched from this host yet']
-    rows = []
-    for name in names:
-        row = {'host': host, 'service': name, 'health': 'unknown', 'version': '', 'drift': lines[-1:]}
-        for line in lines:
-            found = re.fullmatch(r'(\S+): (\w+)(?:, ([^;]*))?(?:; last run ([^;]*))?(?:; next run (.*))?', line)
-            if found and found[1] == name:
-                drift = [] if found[3] == 'up to date' else [found[3] or 'not deployed']
-                row.update(health=found[2], drift=drift, last_run=found[4], next_run=found[5])
-        rows.append(row)
     return rows

@@ -1,21 +1,25 @@
 #!/bin/bash
-# Keeps HAProxy's server slots in sync with Marathon's tasks, through HAProxy's admin socket.
+# Keeps HAProxy's server slots in sync with the tasks of Marathon and Nomad, through HAProxy's admin socket.
 #
 #   haproxy-refresh TABLE SOCKET STATE          Poll forever, and save the server state to the file STATE
 #   haproxy-refresh --once TABLE SOCKET STATE   Poll once
 #   haproxy-refresh --check TABLE               Exit with status 0 if TABLE is valid
 #
-# Servers are left unchanged while Marathon is unreachable or its responses are invalid. A task that disappears is
+# Servers are left unchanged while a scheduler is unreachable or its responses are invalid. A task that disappears is
 # drained: it receives no new requests, and its slot is freed when its last connection closes.
 #
 #   HAPROXY_REFRESH_SECONDS        Polling interval (default: 2)
 #   HAPROXY_MARATHON_CREDENTIALS   File that contains `user:password` for Marathon
+#   HAPROXY_API_SECRETS            Prefix of the paths of the secrets that the table names
+#   HAPROXY_SETTLED                File to which each group of slots is appended once it has only its own tasks
 set -euo pipefail
 export LC_ALL=C
 
 readonly library=${HAPROXY_LIBRARY:-/usr/local/lib}
 readonly interval=${HAPROXY_REFRESH_SECONDS:-2}
 readonly credentials=${HAPROXY_MARATHON_CREDENTIALS:-}
+readonly secrets=${HAPROXY_API_SECRETS:-/run/secrets/}
+readonly settled_file=${HAPROXY_SETTLED:-/dev/null}
 readonly max_response_bytes=$((64 << 20))
 
 log() { printf 'haproxy-refresh: %s\n' "$*" >&2; }
@@ -29,18 +33,23 @@ log_once() { # TOPIC SENTENCE
 
 # --- The app table ---
 
-declare -A marathons=() # addresses by name, the most recently responsive one first
+declare -A schedulers=() # addresses by name, the most recently responsive one first
+declare -A engine_of=() # "marathon" or "nomad", by name
+declare -A tls_of=() # "SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", by name
 declare -A address_of=() # by host name, for the hosts that are not in the table
 
 read_table() {
   local kind first second rest number=0
-  marathons=()
   while read -r kind first second rest; do
     number=$((number + 1))
     case $kind in
       '' | '#'* | host | credentials) ;;
-      marathon) marathons[$first]="${marathons[$first]-}${marathons[$first]+ }$second" ;;
-      app) [[ $rest =~ ^/[a-z0-9./-]+\ [^\ ]+\ [0-9]+(\ [^\ ]+)?$ ]] || bad_table "$number" ;;
+      marathon | nomad)
+        schedulers[$first]="${schedulers[$first]-}${schedulers[$first]+ }$second"
+        engine_of[$first]=$kind
+        ;;
+      tls) tls_of[$first]="$second $rest" ;;
+      app) [[ $rest =~ ^[A-Za-z0-9./-]+\ [^\ ]+\ [0-9]+(\ [^\ ]+)?$ ]] || bad_table "$number" ;;
       *) bad_table "$number" ;;
     esac
   done <"$table"
@@ -104,29 +113,61 @@ fetch_versions() { # NAME ADDRESS
   [[ -z $fetched ]] || select_tasks "$1"
 }
 
-# Sets `answer` to the output of tasks.jq for the first address that returns a valid response.
-poll_marathon() { # NAME
+query_marathon() { # NAME ADDRESS
+  rm -f "$scratch/apps" "$scratch/tasks"
+  fetch "$2" /v2/apps "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" && select_tasks "$1" &&
+    fetch_versions "$1" "$2"
+}
+
+# --- Nomad ---
+
+# Fetches all services over one connection. The reads are not `stale`, so that a server without a leader fails instead
+# of returning an old list.
+query_nomad() { # NAME ADDRESS
+  local url=http://$2 name ca certificate count
+  local -a options=()
+  if [[ -n ${tls_of[$1]-} ]]; then
+    read -r name ca certificate <<<"${tls_of[$1]}"
+    url=https://$name
+    options=(--connect-to "::$2" --cacert "$secrets$ca" ${certificate:+--cert "$secrets$certificate"})
+  fi
+  awk -v nomad="$1" -v url="$url" '
+    function add(service) { if (service != "" && !seen[service]++) print "url = " url "/v1/service/" service }
+    $1 == "app" && $3 == nomad { add($4); add($7) }' "$table" >"$scratch/urls" || return 1
+  count=$(wc -l <"$scratch/urls")
+  if ! curl --config "$scratch/urls" --silent --show-error --fail --fail-early --connect-timeout 2 --max-time 10 \
+    --max-filesize "$max_response_bytes" "${options[@]}" >"$scratch/services" 2>"$scratch/error"; then
+    log_once "$1 at $2" "$(sed 's/ after [0-9]* m[a-z]*//; q' "$scratch/error")"
+    return 1
+  fi
+  unset 'last_message[$1 at $2]'
+  answer=$(jq -rn --arg nomad "$1" --argjson count "$count" --rawfile table "$table" -f "$library/haproxy-nomad.jq" \
+    "$scratch/services" 2>/dev/null)
+}
+
+# --- Schedulers ---
+
+# Sets `answer` to the tasks that the first address with a valid response lists, in the format of tasks.jq.
+poll_scheduler() { # NAME
   local address
-  for address in ${marathons[$1]}; do
-    rm -f "$scratch/apps" "$scratch/tasks"
-    if fetch "$address" /v2/apps "$scratch/apps" && fetch "$address" /v2/tasks "$scratch/tasks" &&
-      select_tasks "$1" && fetch_versions "$1" "$address"; then
+  for address in ${schedulers[$1]}; do
+    if "query_${engine_of[$1]}" "$1" "$address"; then
       prefer_address "$1" "$address"
       log_once "$1" "connected to $address"
       return 0
     fi
   done
-  log_once "$1" "no valid response from ${marathons[$1]// /, }; servers are unchanged"
+  log_once "$1" "no valid response from ${schedulers[$1]// /, }; servers are unchanged"
   return 1
 }
 
 # Moves a responsive address to the front of the list.
 prefer_address() { # NAME ADDRESS
   local address order=$2
-  for address in ${marathons[$1]}; do
+  for address in ${schedulers[$1]}; do
     [[ $address == "$2" ]] || order+=" $address"
   done
-  marathons[$1]=$order
+  schedulers[$1]=$order
 }
 
 # --- HAProxy -----------------------------------------------------------------------------------------------
@@ -162,11 +203,13 @@ session_counts() {
   awk 'int($7 / 8) % 2 { exit 1 }' "$scratch/state" || admin_command 'show stat -1 4 -1'
 }
 
+declare -A settled=() # the groups in $settled_file
+
 # Reads all slots with two commands and changes them in batches, because each connection to HAProxy costs a process.
 poll() {
   local name kind rest changed=''
-  for name in "${!marathons[@]}"; do
-    if poll_marathon "$name"; then printf '%s\n' "$answer"; fi
+  for name in "${!schedulers[@]}"; do
+    if poll_scheduler "$name"; then printf '%s\n' "$answer"; fi
   done >"$scratch/answers"
   [[ -s $scratch/answers ]] || return 0
   { cat "$table" && resolve_hosts; } >"$scratch/table"
@@ -179,13 +222,14 @@ poll() {
     case $kind in
       run) change_servers "$rest" && changed=yes ;;
       log) log "$rest" ;;
+      settled) [[ -n ${settled[$rest]-} ]] || { printf '%s\n' "$rest" >>"$settled_file" && settled[$rest]=yes; } ;;
       once) log_once "${rest%% *}" "${rest#* }" ;;
     esac
   done <"$scratch/plan"
   [[ -z $changed ]] || save_state
 }
 
-# Saves the server state, so that HAProxy can start while Marathon is down.
+# Saves the server state, so that HAProxy can start while a scheduler is down.
 save_state() {
   if ! { admin_command 'show servers state' >"$state_file.new" && mv "$state_file.new" "$state_file"; }; then log "cannot write $state_file"; fi
 }

@@ -1,7 +1,7 @@
-# Prints the commands that bring HAProxy's server slots in line with Marathon's tasks. The input files are:
+# Prints the commands that bring HAProxy's server slots in line with the tasks of the apps. The input files are:
 #
 #   1. The app table, followed by `host NAME ADDRESS` lines for further hosts
-#   2. The output of tasks.jq
+#   2. The output of tasks.jq and nomad.jq
 #   3. The output of `show servers state`
 #   4. The output of `show stat`
 #
@@ -10,6 +10,7 @@
 #   run COMMAND;...       Commands for the admin socket, to be sent in order
 #   log SENTENCE          A change
 #   once TOPIC SENTENCE   A condition that is likely to last
+#   settled GROUP         After these commands, only the listed tasks of this group receive new requests
 
 FILENAME == ARGV[1] && $1 == "app" { groups[++group_count] = $2; size[$2] = $6 }
 FILENAME == ARGV[1] && $1 == "host" { address_of[$2] = $3 }
@@ -37,6 +38,8 @@ FILENAME == ARGV[3] && NF >= 24 {
   state[slot] = $7 % 2 ? "maint" : int($7 / 8) % 2 ? "drain" : "ready"
   occupant[slot] = $5 ":" $19
   check_port[slot] = $22
+  is_up[slot] = $6 == 2
+  unchanged_seconds[slot] = $10 + 0
 }
 
 FILENAME == ARGV[4] && split($0, column, ",") > 5 { sessions[column[1] "/" column[2]] = column[5] }
@@ -66,6 +69,7 @@ function change(slot, new_state, sentence) {
 
 function assign(group, slot, address,    port) {
   placed[group, address] = slot
+  if (health[group, address] == "unchecked") has_unchecked[group] = 1
   port = wanted_check_port[group, address]
   if (port != "" && port != check_port[slot]) set(slot, "check-port " port)
 }
@@ -76,24 +80,35 @@ function keep_placed(group,    i, slot, address) {
     slot = group i
     address = occupant[slot]
     if (state[slot] == "maint" || !((group, address) in health) || (group, address) in placed) continue
-    if (state[slot] == "drain" && health[group, address] != "ready") continue
+    if (state[slot] == "drain" && health[group, address] == "unknown") continue
     assign(group, slot, address)
+    if (is_up[slot]) serves[group] = 1
     if (state[slot] == "drain") change(slot, "ready", "is enabled again")
   }
 }
 
-# Places healthy tasks in the slots that are in `free_state`, and returns how many did not fit.
-function place_new(group, free_state,    i, number, slot, address, part, left) {
+# Returns the slot that has been in the same state as `first` for the longest time. HAProxy does not reschedule the check
+# of a slot that gets another address, so a slot that was recently up could stay unchecked for a whole `interval`.
+function oldest_like(group, first,    i, best) {
+  best = group first
+  for (i = first + 1; i <= size[group]; ++i)
+    if (state[group i] == state[best] && unchanged_seconds[group i] > unchanged_seconds[best]) best = group i
+  return best
+}
+
+# Places new tasks in the slots that are in `free_state`, and returns how many did not fit.
+function place_new(group, free_state,    i, number, slot, address, part, left, unchecked) {
   number = 1
   for (i = 1; i <= task_count[group]; ++i) {
     address = tasks[group, i]
-    if (health[group, address] != "ready" || (group, address) in placed) continue
+    if (health[group, address] == "unknown" || (group, address) in placed) continue
     while (number <= size[group] && state[group number] != free_state) ++number
     if (number > size[group]) {
       ++left
       continue
     }
-    slot = group number
+    unchecked = health[group, address] == "unchecked"
+    slot = unchecked ? oldest_like(group, number) : group number
     # Reusing a draining slot is safe: its open connections stay with the old task. Going through maintenance closes
     # the idle ones, which would otherwise be reused.
     if (free_state == "drain") set(slot, "state maint")
@@ -101,15 +116,22 @@ function place_new(group, free_state,    i, number, slot, address, part, left) {
     set(slot, "addr " part[1] " port " part[2])
     occupant[slot] = address
     assign(group, slot, address)
-    change(slot, "ready", "is enabled")
+    if (unchecked) {
+      # A server is up when it leaves maintenance. Draining keeps requests away until it is marked as down.
+      set(slot, "state drain")
+      set(slot, "health down")
+    }
+    change(slot, "ready", unchecked ? "is enabled once it passes the health check" : "is enabled")
   }
   return left
 }
 
+# Drains the slots of the other tasks. Those that are up stay until one of the listed tasks has passed a check.
 function retire_others(group,    i, slot) {
   for (i = 1; i <= size[group]; ++i) {
     slot = group i
     if ((group, occupant[slot]) in placed && placed[group, occupant[slot]] == slot) continue
+    if (state[slot] == "ready" && is_up[slot] && (group in has_unchecked) && !(group in serves)) continue
     if (state[slot] == "ready") change(slot, "drain", "is draining")
     else if (state[slot] == "drain" && sessions[slot] + 0 == 0) change(slot, "maint", "is removed")
   }
@@ -123,6 +145,7 @@ function reconcile(group,    left) {
   place_new(group, "maint")
   left = place_new(group, "drain")
   if (left) print "once", group, "no free slot for " left " of the tasks; increase `slots` of the route"
+  if (!(group in has_unchecked) || (group in serves)) settled = settled "settled " group "\n"
 }
 
 END {
@@ -134,4 +157,5 @@ END {
     else print "once", group, "the running HAProxy does not have these slots"
   }
   flush()
+  printf "%s", settled
 }

@@ -5,6 +5,7 @@
 #   haproxy-start                   Run until stopped
 #   haproxy-start check             Validate the configuration files
 #   haproxy-start check --running   Wait until the running process has loaded the current files
+#   haproxy-start handover SECONDS  Wait until each route that the last reload moved has a new server that is healthy
 #   haproxy-start health            Exit with status 0 if a worker responds
 #
 #   /etc/haproxy/herd/NAME.cfg      The configuration; there must be exactly one
@@ -16,7 +17,7 @@
 # SIGUSR2 reloads the files without dropping connections. If they are invalid, the previous configuration stays active.
 # SIGTERM stops gracefully, after the last request or after HAPROXY_STOP_SECONDS (default: 50).
 #
-# HAPROXY_REFRESH_SECONDS is the interval for polling Marathon (default: 2).
+# HAPROXY_REFRESH_SECONDS is the interval for polling the schedulers (default: 2).
 set -euo pipefail
 export LC_ALL=C
 
@@ -123,9 +124,10 @@ save_state() {
   dump=$(admin_command 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
-  awk -v fresh="$1" -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
+  awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" \
+    -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
   mv "$run/servers.state.new" "$run/servers.state"
-  rm -f "$run/dump"
+  rm -f "$run/dump" "$run/settled"
 }
 
 # --- Commands ---
@@ -149,7 +151,11 @@ check_running() {
   for ((tries = 0; tries < 300; ++tries)); do
     read -r result <"$run/loaded" || true
     case $result in
-      "$expected running") return 0 ;;
+      "$expected running")
+        # The caller may stop the previous servers next. A scheduler that is down must not undo the reload, though.
+        await_none 10 unsettled_groups || true
+        return 0
+        ;;
       "$expected refused") break ;;
     esac
     sleep 0.1
@@ -157,6 +163,30 @@ check_running() {
   log "HAProxy has not loaded the files in $config_directory: ${result:-it has not started}"
   grep -F '[ALERT]' "$run/complaints" >&2 || true
   return 1
+}
+
+# Prints the groups of slots that still have the previous servers of their route. See state.awk.
+unsettled_groups() { grep -vxFf <(cat "$run/settled" 2>/dev/null) "$run/handover" || true; }
+
+# Prints the backends that lost a server in the last reload, and in which no server in use has passed a check. The
+# columns are the status, the weight and the result of the last check. Source: HAProxy's management guide, section 9.1.
+unproven_backends() {
+  grep -vxFf <(admin_command 'show stat -1 4 -1' | awk -F , '$18 ~ /^UP/ && $19 > 0 && $37 ~ /L[467]OK/ { print $1 }') \
+    "$run/unproven" || true
+}
+
+unfinished_moves() { unsettled_groups && unproven_backends; }
+
+# await_none SECONDS FUNCTION: waits until the function prints no route.
+await_none() {
+  local deadline=$((SECONDS + $1)) pending
+  while pending=$("$2") && [[ -n $pending ]]; do
+    if ((SECONDS >= deadline)); then
+      log "no new server has passed the health check of ${pending//$'\n'/, }; do not stop the previous ones"
+      return 1
+    fi
+    sleep 0.2
+  done
 }
 
 health() { [[ -n $(worker) ]] || die "no worker is responding"; }
@@ -174,22 +204,31 @@ start_master() {
   master=$!
 }
 
-# Starts haproxy-refresh as the unprivileged user, because Marathon's responses are untrusted.
+# share_secret FILE: copies standard input to a new file for the unprivileged user, who cannot read a delivered secret.
+share_secret() {
+  (umask 077 && set -o noclobber && cat >"$1") || return
+  ((EUID != 0)) || chown --no-dereference "$account" "$1"
+}
+
+# Starts haproxy-refresh as the unprivileged user, because the responses of schedulers are untrusted.
 start_refresher() {
   [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
   refresher_pid=''
+  rm -f "$run/marathon" "$run"/secret.*
   local table=${config%.cfg}.apps
   [[ -f $table && -z $stopping ]] || return 0
   local -a as_account=(setpriv "--reuid=$account" "--regid=$account" --clear-groups --no-new-privs --)
   ((EUID == 0)) || as_account=()
-  local login credentials=''
-  rm -f "$run/marathon"
+  local name login credentials=''
   if login=$(marathon_login) && [[ -n $login ]]; then
-    credentials=$run/marathon # a copy, because only root can read a delivered secret
-    (umask 077 && set -o noclobber && printf '%s\n' "$login" >"$credentials")
-    ((EUID != 0)) || chown --no-dereference "$account" "$credentials"
+    credentials=$run/marathon
+    printf '%s\n' "$login" | share_secret "$credentials"
   fi
-  HAPROXY_MARATHON_CREDENTIALS=$credentials "${as_account[@]}" "$refresher" "$table" "$run/admin.sock" "$data/servers" &
+  while read -r name; do
+    share_secret "$run/secret.$name" <"$secrets/$name" || log "cannot read the secret $name"
+  done < <(awk '$1 == "tls" { for (i = 4; i <= NF; ++i) if (!seen[$i]++) print $i }' "$table")
+  HAPROXY_MARATHON_CREDENTIALS=$credentials HAPROXY_API_SECRETS=$run/secret. HAPROXY_SETTLED=$run/settled \
+    "${as_account[@]}" "$refresher" "$table" "$run/admin.sock" "$data/servers" &
   refresher_pid=$!
 }
 
@@ -311,6 +350,10 @@ main() {
 case "${1-}" in
   '') main ;;
   check) if [[ ${2-} == --running ]]; then check_running; else check; fi ;;
+  handover)
+    [[ ${2-} =~ ^(0|[1-9][0-9]*)$ ]] || die 'usage: haproxy-start handover SECONDS'
+    await_none "$2" unfinished_moves
+    ;;
   health) health ;;
-  *) die "unknown command $(printf %q "$1"); expected check, check --running or health" ;;
+  *) die "unknown command $(printf %q "$1"); expected check, check --running, handover or health" ;;
 esac

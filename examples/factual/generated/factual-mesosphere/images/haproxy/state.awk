@@ -2,8 +2,12 @@
 #
 # - A static server is kept only if its address is unchanged, because the state file would override the configured port.
 #   For the same reason, the check port and the use of TLS are taken from the configuration.
-# - A slot (`server-template`) is kept if it has an address. If a route has moved to another app or port, the new slots
-#   take over the tasks of the old ones, which serve until the refresher replaces them.
+# - A slot (`server-template`) is kept if it has an address.
+# - If a backend would have only empty slots, because its route has moved to another app, port or scheduler, they take
+#   over its previous servers, which serve until the refresher replaces them. Such groups of slots are written to the
+#   file `handover`.
+# - A static server is up before its first check. A backend that has some, and loses a server that was in use, is written
+#   to the file `unproven`.
 # - An unseen server of a leader-only backend starts as down, so that it receives no requests before its first check.
 #
 # fresh is "yes" on a cold start. Only the slots are kept then.
@@ -13,15 +17,16 @@ FNR == 1 { ++file }
 file == 1 && /^[a-z]/ { section = $1 == "backend" ? $2 : "" }
 file == 1 && section == "" { next }
 file == 1 && $1 == "server" { address[section, $2] = $3; order[++count] = section SUBSEP $2 }
-file == 1 && $1 == "server-template" {
-  slots[section, $2] = substr($3, 3) + 0
-  sole_prefix[section] = templates[section]++ ? "" : $2
-}
+file == 1 && $1 == "server-template" { slots[section, $2] = substr($3, 3) + 0 }
 file == 1 && $1 ~ /^server(-template)?$/ {
   for (i = 4; i <= NF; ++i) {
     if ($i == "ssl") tls[section, $2] = 1
     if ($i == "port") check_port[section, $2] = $(i + 1)
+    if ($i == "weight" && $(i + 1) == 0) unused[section, $2] = 1
   }
+  if ((section, $2) in unused) next
+  if ($1 == "server") serves[section] = has_static[section] = 1
+  else if (!(section in heir)) heir[section] = $2
 }
 file == 1 && $1 == "http-check" && $NF == "elected_time" { leader[section] = 1 }
 file == 1 { next }
@@ -33,16 +38,20 @@ function keep(name) {
   lines[++total] = $0
 }
 
+# Tests whether the server of the current line receives requests. In srv_admin_state, bit 1 is forced maintenance, bit 4
+# is `disabled` in the configuration, and bit 8 is forced drain.
+function is_serving() { return $6 == 2 && ($7 == 0 || $7 == 4) }
+
+/^[0-9]+ / && NF >= 24 && $8 > 0 && is_serving() { previous[++previous_count] = $0 }
+
 /^[0-9]+ / && NF >= 24 && $4 ~ /(^|\.)task[0-9]+$/ && !(($2, $4) in address) {
-  # In srv_admin_state, bit 1 is forced maintenance, and bit 8 is forced drain.
   if ($5 == "-" || $7 % 2) next
   $18 = "-"
   prefix = $4
   sub(/[0-9]+$/, "", prefix)
-  if (!(($2, prefix) in slots)) {
-    if (int($7 / 8) % 2 == 0) orphans[++orphan_count] = $0
-  } else if (substr($4, length(prefix) + 1) + 0 <= slots[$2, prefix]) {
-    filled[$2] = 1
+  if ((($2, prefix) in slots) && substr($4, length(prefix) + 1) + 0 <= slots[$2, prefix]) {
+    taken[$2, $4] = 1
+    if (is_serving() && !(($2, prefix) in unused)) serves[$2] = 1
     keep(prefix)
   }
   next
@@ -53,13 +62,32 @@ function keep(name) {
   keep($4)
 }
 
+# Moves the server of the current line to a free slot. Half of the slots stay free for the new tasks.
+function adopt(prefix) {
+  do $4 = prefix (++last_slot[$2]); while (($2, $4) in taken)
+  if (2 * last_slot[$2] > slots[$2, prefix] + 1) return
+  $7 = 4
+  $18 = "-"
+  if ($22 == 0) $22 = $19
+  keep(prefix)
+  if (!adopted[$2]++) print $2 "/" prefix >handover
+}
+
+# Tests whether the server of the current line can still receive requests in the new configuration.
+function remains(    prefix) {
+  if (($2, $4) in seen) return !(($2, $4) in unused)
+  prefix = $4
+  sub(/[0-9]+$/, "", prefix)
+  return (($2, $4) in taken) && !(($2, prefix) in unused)
+}
+
 END {
-  for (i = 1; i <= orphan_count; ++i) {
-    $0 = orphans[i]
-    prefix = sole_prefix[$2]
-    if (prefix == "" || $2 in filled || adopted[$2] >= slots[$2, prefix]) continue
-    $4 = prefix (++adopted[$2])
-    keep(prefix)
+  printf "" >handover
+  printf "" >unproven
+  for (i = 1; i <= previous_count; ++i) {
+    $0 = previous[i]
+    if (fresh == "" && ($2 in has_static) && !remains() && !reported[$2]++) print $2 >unproven
+    if (($2 in heir) && !($2 in serves)) adopt(heir[$2])
   }
   print 1
   print "# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight" \

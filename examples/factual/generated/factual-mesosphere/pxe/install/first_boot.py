@@ -71,7 +71,7 @@ def download(url, host, group, work):
     cluster = project.Cluster()
     if group not in cluster.groups:
         raise Failure(f'cluster {cluster.name} has no group {group}')
-    paths = cluster.paths_for(host, group, host in cluster.marathon_hosts())
+    paths = cluster.paths_for(host, group)
     for path in paths:
         source.download(path, work / 'tree' / path)
     checksums = cluster.checksums(paths)

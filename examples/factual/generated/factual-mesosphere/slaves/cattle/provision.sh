@@ -977,7 +977,7 @@ remove_path() {
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 
 readonly private=/var/lib/herd/agent
-readonly -a own_files=(secrets env-secrets environment)
+own_files=(secrets env-secrets environment)
 declare -A private_sources=()      # the file to copy, by path below $private
 declare -A private_environments=() # the contents of each `environment`, by path below $private
 only_apps=()

@@ -128,6 +128,7 @@ class CallbackModule(CallbackBase):
             self.show(json.dumps({'version': 1, 'services': rows}, indent=2))
             return
         keys = ['host', 'service', 'health', 'version']
+        keys += ['scheduler'] if len({row['scheduler'] for row in rows if 'scheduler' in row}) > 1 else []
         keys += ['last_run', 'next_run'] if any('last_run' in row for row in rows) else []
         table = [[key.upper().replace('_', ' ') for key in keys] + ['DRIFT']]
         table += [[row.get(key) or '-' for key in keys] + [summarize(row['drift'])] for row in rows]

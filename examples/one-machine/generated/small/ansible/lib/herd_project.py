@@ -25,12 +25,13 @@ class Cluster:
     def __init__(self):
         data = json.loads((ANSIBLE_DIRECTORY / 'cluster.json').read_bytes())
         self.name = data['name']
-        self.groups = data['groups']
+        self.groups = data.get('groups', {})
         self.secrets = data.get('secrets', {})
         self.agent_secrets = data.get('agent_secrets', [])
         self.unpinned = data.get('unpinned', {})  # the missing pins of each service, pool and app that is skipped
         self.routes = data.get('routes', [])
         self.services = {service['name']: service for service in data.get('services', [])}  # in start order
+        self.launchers = data.get('launchers', [])  # one for each scheduler, in launch order
         self.owners = json.loads((TREE / 'herd.manifest.json').read_bytes())['files']
         self.manifest = {path: record for files in self.owners.values() for path, record in files.items()}
 
@@ -60,18 +61,9 @@ class Cluster:
     def is_proxy(self, name):
         return f'proxy {name}' in self.owners
 
-    def apps(self):
-        return self._definitions_in('marathon/')
-
-    def chronos_jobs(self):
-        return self._definitions_in('chronos/')
-
-    def _definitions_in(self, directory):
-        return [path[len(directory):-len('.json')] for path in self.manifest
-                if path.startswith(directory) and path.endswith('.json')]
-
-    def marathon_hosts(self):
-        return [host for service in self.services.values() if service.get('marathon') for host in service['hosts']]
+    def is_local(self, host):
+        """Returns whether an inventory host is not a machine, but a scheduler whose launcher runs on the deploying machine."""
+        return any(launcher.get('local') and host in launcher['hosts'] for launcher in self.launchers)
 
     def read(self, path):
         """Returns the bytes of a generated file. Raises DeployError unless they match the manifest."""
@@ -83,10 +75,11 @@ class Cluster:
             raise DeployError(f'{TREE / path} differs from the manifest; restore it, or delete it and run `herdc build`')
         return content
 
-    def paths_for(self, host, group, launches_apps):
+    def paths_for(self, host, group):
         """Returns the sorted paths of the files that a host needs."""
         paths = {'core/lib.sh', f'core/{group}-up.sh'}
-        prefixes = [f'machines/{group}/', f'slaves/{group}/'] + (['marathon/', 'chronos/'] if launches_apps else [])
+        prefixes = [f'machines/{group}/', f'slaves/{group}/']
+        prefixes += [launcher['engine'] + '/' for launcher in self.launchers if host in launcher['hosts']]
         for name in self.services_on(host):
             paths.update(self.files_of(name), ['images/lib.sh', 'images/gc.sh', 'RUNBOOK.md'])
         return sorted(path for path in self.manifest if path in paths or path.startswith(tuple(prefixes)))
@@ -94,6 +87,18 @@ class Cluster:
     def checksums(self, paths):
         """Returns the manifest's entries for `paths` in the format of sha256sum."""
         return ''.join(f"{self.manifest[path]['sha256']}  {path}\n" for path in paths).encode()
+
+
+def workloads_of(launcher):
+    """Returns the apps and jobs of a launcher by name. Each may list the `secrets` that the launcher needs for it."""
+    return {**launcher.get('apps', {}), **launcher.get('jobs', {})}
+
+
+def variable_of(launcher, setting):
+    """Returns the name of the variable that sets the 'options' or the 'host' of a launcher."""
+    name = f"herd_{launcher['engine']}_{setting}"
+    return {'herd_marathon_options': 'herd_launch_options', 'herd_marathon_host': 'herd_apps_host',
+            'herd_chronos_host': 'herd_apps_host'}.get(name, name)
 
 
 def resolve_secret(name, source, project, loader):

@@ -9,6 +9,12 @@
       delegate_to: "{{ item }}"
       loop: "{{ herd_step.proxies }}"
 
+    - name: Wait until the proxies no longer use the tasks that will stop
+      ansible.legacy.herd:
+        do: hand_over
+      delegate_to: "{{ item }}"
+      loop: "{{ herd_step.handovers }}"
+
     - name: "{{ herd_step.name }}"
       ansible.legacy.herd:
         do: apply

@@ -12,7 +12,7 @@ cluster=demo
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  demo/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
   demo/zookeeper:94b81a470d116a12267af65adf390610
 )
 

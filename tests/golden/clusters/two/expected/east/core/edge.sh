@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=east
 service=edge
-image=registry.east.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+image=registry.east.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=80
 

@@ -12,7 +12,7 @@ cluster=east
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  registry.east.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  registry.east.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
   registry.east.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d
   registry.east.example.com:5000/mesos:cf460e54395c4e80a1573491efef0bbb
   registry.east.example.com:5000/mirror-image:e2aaf2716a98cd4dfa081ecf1c7ed538

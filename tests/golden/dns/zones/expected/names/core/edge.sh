@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=names
 service=edge
-image=names/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+image=names/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(gate1 gate2)
 
 # Configuration files. Changing them does not replace the container.

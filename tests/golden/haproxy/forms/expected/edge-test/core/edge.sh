@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=edge-test
 service=edge
-image=edge-test/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+image=edge-test/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(edge1)
 ready_port=18000
 

@@ -12,7 +12,7 @@ cluster=edge-test
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  edge-test/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  edge-test/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=inside
-image=demo/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+image=demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(edge1 edge2)
 ready_port=8000
 

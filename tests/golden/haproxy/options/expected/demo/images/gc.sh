@@ -12,7 +12,7 @@ cluster=demo
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  demo/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
   demo/keepalived:828ae31bd041d04f4cfae26e25998728
 )
 

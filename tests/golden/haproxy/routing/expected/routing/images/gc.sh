@@ -12,7 +12,7 @@ cluster=routing
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  registry.example.com/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  registry.example.com/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=schedulers
 service=edge
-image=registry.example.org/haproxy:6d3fd75cfcc32a9c6f9ba8ec7083fbd5
+image=registry.example.org/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(ops1 ops2)
 ready_port=80
 

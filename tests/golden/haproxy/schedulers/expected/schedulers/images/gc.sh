@@ -14,7 +14,7 @@ cluster=schedulers
 images=(
   registry.example.org/pull:813cbeb5177a7816a5575ea434546622
   registry.example.org/bind:b3273130c20b4b080a3087c028b54ebf
-  registry.example.org/haproxy:6d3fd75cfcc32a9c6f9ba8ec7083fbd5
+  registry.example.org/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )
 
 gc_main "$@"

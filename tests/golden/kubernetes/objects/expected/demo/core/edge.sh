@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=demo
 service=edge
-image=registry.example.com/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+image=registry.example.com/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(ops1)
 ready_port=80
 
 # Configuration files. Changing them does not replace the container.
-config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.apps)
+config_files=(haproxy/edge.cfg haproxy/edge.map)
 config_directory=/etc/haproxy/herd
 config_validate=(/usr/local/bin/haproxy-start check)
 config_verify=(/usr/local/bin/haproxy-start check --running)

@@ -13,7 +13,7 @@ cluster=demo
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
   registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
-  registry.example.com/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  registry.example.com/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=edge
-image=registry.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+image=registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 hosts=(ops1 ops2)
 ready_port=80
 

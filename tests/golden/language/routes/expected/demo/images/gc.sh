@@ -13,7 +13,7 @@ cluster=demo
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:7d91d7e54cfbd36b49f53fbe53024e83
+  registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )
 
 gc_main "$@"

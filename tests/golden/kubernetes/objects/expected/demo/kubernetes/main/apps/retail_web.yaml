@@ -76,7 +76,7 @@ spec:
               service:
                 name: retail-web
                 port:
-                  name: http
+                  number: 80
             path: /api
             pathType: Prefix
     - host: admin.example.com
@@ -86,7 +86,7 @@ spec:
               service:
                 name: retail-web
                 port:
-                  name: administration-api
+                  number: 9000
             path: /
             pathType: Prefix
   tls:

@@ -60,10 +60,7 @@ spec:
       app.kubernetes.io/instance: relay
       app.kubernetes.io/managed-by: herdc
   strategy:
-    rollingUpdate:
-      maxSurge: 0
-      maxUnavailable: 1
-    type: RollingUpdate
+    type: Recreate
   template:
     metadata:
       labels:
@@ -103,8 +100,9 @@ spec:
           imagePullPolicy: Always
           lifecycle:
             preStop:
-              sleep:
-                seconds: 5
+              exec:
+                command:
+                  - flush
           name: relay
           ports:
             - containerPort: 25
@@ -114,10 +112,8 @@ spec:
               name: http
               protocol: TCP
           readinessProbe:
-            httpGet:
-              path: /ready
+            grpc:
               port: 8025
-              scheme: HTTP
             periodSeconds: 30
             timeoutSeconds: 10
           resources:

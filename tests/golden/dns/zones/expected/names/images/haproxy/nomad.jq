@@ -1,0 +1,1 @@
+<<< embedded: stdlib/haproxy/nomad.jq >>>
