@@ -11,7 +11,7 @@ program=${1:?usage: tests/conda.sh PROGRAM}
 case $program in
   nomad) name=nomad packages=(nomad=1.11.3) ;;
   kubectl | kube-apiserver | kubelet)
-    name=kubernetes packages=(kubernetes-{client,server,node}=1.34.3)
+    name=kubernetes packages=(kubernetes-{client,server,node}"=1.34.3")
     ;;
   etcd | actionlint) name=$program packages=("$program") ;;
   *) printf 'tests/conda.sh: unknown program %s\n' "$program" >&2 && exit 2 ;;

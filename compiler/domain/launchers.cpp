@@ -88,6 +88,7 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
     if (std::ranges::count(schedulers, launcher.engine, engine_of) > 1)
       launcher.arguments = {"--scheduler=" + launcher.name};
     launcher.workloads = workloads[id];
+    if (launcher.workloads.size() == 1) launcher.origins.push_back(model[launcher.workloads.front()].span);
     launchers.push_back(std::move(launcher));
   }
   std::ranges::stable_partition(launchers, [](const Launcher& one) { return one.engine == "marathon"; });

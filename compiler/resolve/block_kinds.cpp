@@ -97,7 +97,8 @@ bool has_required_fields(schema::BlockType kind, const std::vector<ast::Name>& n
   const auto& fields = schema::info(kind).fields;
   return std::all_of(fields.begin(), fields.end(), [&](schema::FieldId id) {
     const auto& field = schema::info(id);
-    return !field.is(schema::required) ||
+    // Most jobs have an `on`.
+    return (!field.is(schema::required) && id != schema::field::job::on) ||
            std::any_of(names.begin(), names.end(), [&](const auto& name) { return name.text == field.name; });
   });
 }

@@ -9,10 +9,11 @@
 # Exit status: 0 allowed, 2 usage error, 3 not allowed within SECONDS. The reason is printed.
 # shellcheck disable=SC2016 # jq expands the variables in its programs
 set -uo pipefail
-# shellcheck source=stdlib/nomad/api.sh
+# shellcheck source=/dev/null # api.sh
 source /usr/local/lib/nomad-api.sh
 
 (($# >= 9)) || { echo "usage: see $0" && exit 2; }
+# shellcheck disable=SC2034 # api.sh reads the files
 readonly CA_FILE=$1 CERTIFICATE_FILE=$2 TOKEN_FILE=$3 action=$5 host=$7 definition=$8 seconds=$9
 IFS=, read -r -a servers <<<"$4"
 server='' health='' state=''

@@ -11,7 +11,7 @@
 #   TOKEN_FILE                                     Management token, a UUID
 #   SETTING_block.key                              Any other key; a value that is valid JSON is not a string
 set -euo pipefail
-# shellcheck source=stdlib/nomad/api.sh
+# shellcheck source=/dev/null # api.sh
 source /usr/local/lib/nomad-api.sh
 
 readonly config=/run/nomad/server.json keyring=/data/server/serf.keyring

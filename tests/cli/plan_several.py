@@ -80,8 +80,8 @@ class Several(Plan):
         plan = self.plan(("service marathon from std.marathon.server {", 'service aa from std.marathon.server { name = "marathon",'),
                          ("service second from std.marathon.server {", 'service bb from std.marathon.server { name = "second",'),
                          ("on = marathon", "on = bb"), ("on = marathon", "on = aa"))
-        self.assertIn("1 app will be removed; 1 app will be added", plan)
-        self.assertIn("on: marathon -> second", plan)
+        self.assertIn("1 app will be moved to second", plan)
+        self.assertIn("app cron from marathon to second", plan)
 
     def test_a_dockerfile_means_a_path_before_a_name(self):
         self.write("own/Dockerfile", "FROM late\n")

@@ -156,7 +156,9 @@ service site  { image = debian, on = bare, memory = 64MiB, cpus = 0.1, args = ["
 
     def test_an_app_stops_with_its_nomad_clients(self):
         self.cluster(more="""
-service nomad { image = debian, on = ops, memory = 64MiB, cpus = 0.1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
+allow HERD7001 because "Nomad is not downloaded"
+volume raft { host_path = "/srv/nomad" }
+service nomad from std.nomad.server { on = ops, memory = 1GiB, cpus = 0.1, mounts { "/data" = raft } }
 slaves workers { hosts = "worker[1..3]", masters = nomad, attributes { ssd = host.number == 2 } }
 kubernetes k8s { context = "test", namespace = "test" }
 app shop { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, placement { attributes { ssd = true } } }

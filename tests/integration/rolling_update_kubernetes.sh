@@ -15,7 +15,7 @@ start_kubernetes node 10.82.0.5/24
 mkdir "$WORK/project"
 cd "$WORK/project"
 cp "$here/haproxy/herd.lock" .
-cat "$here/rolling_update/cluster.herd" - >cluster.herd <<'END'
+cat "$here/rolling_update/source.herd" - >cluster.herd <<'END'
 kubernetes k8s { context = "test", namespace = "shop", nodes = ["10.82.0.5"] }
 END
 

@@ -13,7 +13,7 @@ enter_nomad_host "$@"
 start_nomad -dev
 NOMAD_ADDR=http://10.82.0.5:4646 wait_for 120 "the Nomad client" has_docker_client
 
-cat "$here/rolling_update/cluster.herd" - >cluster.herd <<'END'
+cat "$here/rolling_update/source.herd" - >cluster.herd <<'END'
 service nomad { image = box, on = ops, memory = 1GiB, cpus = 1, replication = "single", provides = "nomad", ports { http = 4646 } }
 END
 

@@ -31,20 +31,20 @@ std::vector<std::string> warnings(std::vector<Backend> backends, const model::Mo
   return messages;
 }
 
-constexpr std::array all_fields = {field::app::memory, field::app::constraints, field::volume::size};
-constexpr std::array few_fields = {field::app::memory};
+constexpr std::array all_fields = {field::service::memory, field::service::restart, field::volume::size};
+constexpr std::array few_fields = {field::service::memory};
 
-Backend fake(std::string_view name, std::span<const schema::FieldId> honours, bool claims_apps) {
+Backend fake(std::string_view name, std::span<const schema::FieldId> honours, bool claims_services) {
   return {.name = name,
           .summary = "",
           .honours = honours,
           .emit = nullptr,
-          .claims = claims_apps ? &claims_all<BlockType::app> : nullptr};
+          .claims = claims_services ? &claims_all<BlockType::service> : nullptr};
 }
 
 TEST_CASE("a field must be honoured by each backend that claims the declaration") {
-  const auto model = model_with(BlockType::app, {field::app::memory, field::app::constraints});
-  const std::vector<std::string> expected{"the second backend ignores `constraints` of `shop`"};
+  const auto model = model_with(BlockType::service, {field::service::memory, field::service::restart});
+  const std::vector<std::string> expected{"the second backend ignores `restart` of `shop`"};
   CHECK(warnings({fake("first", all_fields, true), fake("second", few_fields, true)}, model) == expected);
   CHECK(warnings({fake("first", all_fields, false), fake("second", few_fields, true)}, model) == expected);
   CHECK(warnings({fake("first", all_fields, true), fake("second", few_fields, false)}, model).empty());

@@ -41,6 +41,7 @@ Secret describe(ContainerBuilder& builder, SecretView secret, Span use) {
     return delivered("vault " + vault.file()->path + (vault.key() ? ", key " + *vault.key() : ""),
                      {vault.span(), vault.file().span(), vault.key().span()});
   const auto file = secret.file();
+  if (!file) return delivered("", {});  // A proxy can inherit an invalid secret from its scheduler.
   return {secret->name, builder.word(file, "secret", "the path", 16), "", {use, file.span()}};
 }
 

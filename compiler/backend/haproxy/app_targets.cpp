@@ -164,6 +164,9 @@ void use_health_of_apps(RouteBuilder& builder) {
   const auto needs_check = [](const Target& target) { return target.slots && target.slots->lists_unhealthy; };
   if (route.check.path || builder.source.check_port() || std::ranges::none_of(route.targets, needs_check))
     return;
+  for (auto& target : route.targets)
+    if (needs_check(target))
+      target.spans.push_back(AppView(builder.model[target.port->owner]).health().protocol().span());
   // HAProxy has one check for all servers of a backend.
   HealthCheck check{.path = {}, .expected = "", .span = route.span, .status = "200-399", .is_of_app = true};
   auto targets = route.targets;

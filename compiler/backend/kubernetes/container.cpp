@@ -213,7 +213,9 @@ void build_security(Builder& builder) {
   const auto low = std::ranges::find_if(builder.ports, [](const Port& port) { return port.number < 1024; });
   if (low == builder.ports.end() || workload.network() == "host" || workload.sysctls().contains(first_port))
     return;
-  add_sysctl(builder, first_port, "0", low->source.span(), low->origins);
+  auto origins = low->origins;
+  origins.push_back(workload.network().span());
+  add_sysctl(builder, first_port, "0", low->source.span(), origins);
 }
 
 void build_name_resolution(Builder& builder) {
@@ -249,6 +251,13 @@ void build_container(Builder& builder) {
   build_shutdown(builder);
   build_security(builder);
   build_name_resolution(builder);
+  // The first member of the container carries the `-` of the list item, so its line depends on the others.
+  std::vector<Span> earlier;
+  for (auto& [name, member] : *builder.container.as_object()) {
+    member.extra_origins.insert(member.extra_origins.end(), earlier.begin(), earlier.end());
+    earlier.clear();
+    if (name == "args" || name == "command") earlier = {member.span};
+  }
 }
 
 }  // namespace herdc::kubernetes

@@ -117,7 +117,8 @@ void add_node_service(Builder& builder) {
     auto number = with_origins(Document::integer(found->second, port.source.span()), builder.name_origins);
     const auto range = builder.target.node_ports();
     append(service, "spec.ports", service_port(port))
-        .put("nodePort", with_origins(std::move(number), {range.first().span(), range.last().span()}));
+        .put("nodePort", with_origins(std::move(number), {range.first().span(), range.last().span(),
+                                                          builder.model[builder.model.cluster].span}));
   }
   if (service.find("spec.ports") != nullptr) builder.objects.push_back(std::move(service));
 }

@@ -137,10 +137,11 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   if (number == model.node_ports.end()) return discovery;
   const auto range = target.node_ports();
   for (const auto node : target.nodes())
-    discovery.endpoints.push_back({*node,
-                                   number->second,
-                                   {node.span(), port.span(), app->span, app.name().span(),
-                                    app.group().span(), range.first().span(), range.last().span()}});
+    discovery.endpoints.push_back(
+        {*node,
+         number->second,
+         {node.span(), port.span(), app->span, app.name().span(), app.group().span(), range.first().span(),
+          range.last().span(), model[model.cluster].span}});
   return discovery;
 }
 

@@ -58,8 +58,8 @@ log "the app has moved to Kubernetes"
 change cluster.herd 'on        = k8s' 'on        = [nomad, k8s]'
 deploy
 expect 0 workstation herdc status
-assert_matches '^ops100 +/web +2 of 2 running.* nomad '
-assert_matches '^k8s +k8s/web +2 of 2 running.* k8s '
+assert_matches '^ops100 +nomad/web +2 of 2 running'
+assert_matches '^k8s +k8s/web +2 of 2 running'
 expect 0 workstation herdc logs web
 change cluster.herd '[nomad, k8s]' nomad
 deploy

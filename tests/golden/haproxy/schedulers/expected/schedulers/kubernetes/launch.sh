@@ -10,7 +10,7 @@ cluster=schedulers
 # The `kubernetes` declarations.
 declare -A contexts namespaces
 schedulers=()
-schedulers+=(k8s) contexts[k8s]=prod namespaces[k8s]=shop
+schedulers+=(k8s) contexts[k8s]=prod namespaces[k8s]=privileged
 
 # Apps and jobs in launch order: scheduler, folder, name, and the keys of the Secret.
 workloads=(

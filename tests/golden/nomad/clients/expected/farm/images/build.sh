@@ -18,7 +18,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'nomad-agent farm/nomad-agent:cd2502ce161d68f699a9529cdf0f5aad'
+  'nomad-agent farm/nomad-agent:0a88f4c182b3c503de038fa6cc4d7a49'
 )
 
 # Build options of each image. lib.sh describes the variables.

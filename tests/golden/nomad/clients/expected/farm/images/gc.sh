@@ -12,7 +12,7 @@ cluster=farm
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
-  farm/nomad-agent:cd2502ce161d68f699a9529cdf0f5aad
+  farm/nomad-agent:0a88f4c182b3c503de038fa6cc4d7a49
 )
 
 gc_main "$@"

@@ -6,4 +6,4 @@ metadata:
   annotations:
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
     kustomize.toolkit.fluxcd.io/prune: disabled
-  name: shop
+  name: privileged

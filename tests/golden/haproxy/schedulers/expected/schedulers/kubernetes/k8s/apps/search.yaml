@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: schedulers
   name: search
-  namespace: shop
+  namespace: privileged
 spec:
   ports:
     - name: http
@@ -33,7 +33,7 @@ metadata:
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: schedulers
   name: search-nodes
-  namespace: shop
+  namespace: privileged
 spec:
   ports:
     - name: http
@@ -60,7 +60,7 @@ metadata:
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: schedulers
   name: search
-  namespace: shop
+  namespace: privileged
 spec:
   minReadySeconds: 2
   replicas: 1

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/name: shop
     app.kubernetes.io/part-of: schedulers
   name: shop
-  namespace: shop
+  namespace: privileged
 spec:
   ports:
     - name: http
@@ -33,7 +33,7 @@ metadata:
     app.kubernetes.io/name: shop
     app.kubernetes.io/part-of: schedulers
   name: shop-nodes
-  namespace: shop
+  namespace: privileged
 spec:
   ports:
     - name: http
@@ -55,7 +55,7 @@ metadata:
     app.kubernetes.io/name: shop
     app.kubernetes.io/part-of: schedulers
   name: shop
-  namespace: shop
+  namespace: privileged
 spec:
   maxUnavailable: 1
   selector:
@@ -73,7 +73,7 @@ metadata:
     app.kubernetes.io/name: shop
     app.kubernetes.io/part-of: schedulers
   name: shop
-  namespace: shop
+  namespace: privileged
 spec:
   minReadySeconds: 2
   replicas: 4
