@@ -9,7 +9,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/engine/lib.sh"
 
 require_herdc
-require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl ansible-vault setpriv
+require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl ansible-vault setpriv jq
 if [[ -n ${WORK-} ]]; then
   compose=$1
 elif [[ -z $compose || $("$compose" version --short) == 1.* ]]; then # Debian 12 has only version 1
@@ -61,6 +61,8 @@ for project in shop web nomad kubernetes lab; do
   PATH=$WORK/stub:$PATH herdc up "$project" --build-network host >build.log 2>&1 || true
   grep -q 'reached Compose' build.log || fail "$project: $(tail -n 30 build.log)"
 done
+# Compose would pull the image that examples/nomad runs directly.
+"$docker" pull --quiet "debian@$(jq --raw-output 'first(.bases[])' nomad/herd.lock)" >/dev/null
 "$docker" volume prune --force >/dev/null
 stop "$dockerd"
 stop "$registry_pid"
