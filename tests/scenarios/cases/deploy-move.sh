@@ -64,11 +64,8 @@ expect 0 workstation herdc logs web
 change cluster.herd '[nomad, k8s]' nomad
 deploy
 wait_for 60 "the app to run only on Nomad" runs_on 2 0
-kill "$load"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
-report "$(wc -l <"$requests") requests during a move from Nomad to Kubernetes and back; none failed"
+log "the app has moved back"
 
-# The route is down until the address is corrected; see docs/limitations.md.
 change cluster.herd 'on        = nomad' 'on        = k8s'
 change cluster.herd "$node" "$network.151"
 refused herdc deploy --yes --wait 15
@@ -77,4 +74,8 @@ runs_on 2 2 || fail "the app does not run on both schedulers"
 change cluster.herd "$network.151" "$node"
 deploy
 wait_for 60 "the app to run only on Kubernetes" runs_on 0 2
+
+kill "$load"
 assert_equal "the containers of the proxies" "$proxies" "$(instances edge)"
+assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+report "$(wc -l <"$requests") requests during three moves between Nomad and Kubernetes, one of which was interrupted; none failed"
