@@ -145,9 +145,30 @@ def the_nodes_serve_while_nomad_is_unreachable():
         until(PATIENCE, "only the tasks", lambda: serves(one, two))
 
 
-def a_move_to_failing_nodes_does_not_finish():
-    for node in nodes:
+def before_reload(tree):
+    """Runs the check with which `herdc deploy` precedes a reload, and returns its exit status and output."""
+    result = subprocess.run(["bash", "-euo", "pipefail", "-c", f"""cluster=schedulers
+        source {WORK}/tree/ansible/files/proxy.sh
+        die() {{ echo "$2" && exit "$1"; }}
+        docker() {{ echo running; }}
+        haproxy_command() {{ socat -t 5 - UNIX-CONNECT:{edge.run}/admin.sock <<<"$2"; }}
+        require_new_servers edge {WORK}/{tree}/haproxy/edge.cfg"""], check=False, capture_output=True, text=True)
+    return result.returncode, result.stdout + result.stderr
+
+
+def a_deployment_refuses_only_to_depend_on_unreachable_nodes():
+    for node in nodes[1:]:
         node.close()
+    check(before_reload("kubernetes") == (0, ""), "one node is not enough")
+    nodes[0].close()
+    for tree in "tree", "both", "weighted", "only-nomad":
+        check(before_reload(tree) == (0, ""), f"{tree} keeps the tasks, but was refused")
+    for tree in "kubernetes", "only-kubernetes":
+        code, output = before_reload(tree)
+        check(code == 3 and SHOP in output and "127.0.4.3:30080" in output, f"{tree}: {code} {output}")
+
+
+def a_move_to_failing_nodes_does_not_finish():
     reload("kubernetes")
     code, output = edge.command("handover", "0")
     check(code == 1 and SHOP in output, f"handover: {code} {output}")
@@ -182,8 +203,9 @@ try:
     edge.start()
     for test in (a_task_gets_requests_only_after_its_check, old_tasks_serve_until_a_new_one_is_ready,
                  errors_of_nomad_change_nothing, a_route_moves_between_the_schedulers,
-                 the_nodes_serve_while_nomad_is_unreachable, a_move_to_failing_nodes_does_not_finish,
-                 weights_apply_to_schedulers_and_not_to_servers, connections_to_nodes_are_not_reused):
+                 the_nodes_serve_while_nomad_is_unreachable, a_deployment_refuses_only_to_depend_on_unreachable_nodes,
+                 a_move_to_failing_nodes_does_not_finish, weights_apply_to_schedulers_and_not_to_servers,
+                 connections_to_nodes_are_not_reused):
         test()
         print("ok  ", test.__name__, flush=True)
 except BaseException:
