@@ -34,12 +34,14 @@ std::string_view common_literal(const Document& value) {
 /// timestamp starts with another character, which leaves only the words for booleans and null.
 /// Source: https://yaml.org/type/ for YAML 1.1, and section 10.3 of YAML 1.2.
 bool is_plain_yaml(std::string_view text) {
-  constexpr std::array reserved = {"y", "n", "yes", "no", "on", "off", "true", "false", "null"};
+  constexpr std::array<std::string_view, 9> reserved = {"y",   "n",    "yes",   "no",  "on",
+                                                        "off", "true", "false", "null"};
   const auto is_safe = [](char c) {
     return is_letter(c) || is_digit(c) || std::string_view("_-./:@").find(c) != std::string_view::npos;
   };
   return !text.empty() && (is_letter(text.front()) || text.front() == '/') && text.back() != ':' &&
-         std::ranges::all_of(text, is_safe) && std::ranges::find(reserved, to_lower(text)) == reserved.end();
+         std::ranges::all_of(text, is_safe) &&
+         (text.size() > 5 || std::ranges::count(reserved, to_lower(text)) == 0);
 }
 
 /// Returns whether yaml-cpp 0.7 preserves a character in a double-quoted scalar. It replaces noncharacters

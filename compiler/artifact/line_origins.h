@@ -27,6 +27,7 @@ class LineOrigins {
   }
 
   void clear() { spans_.clear(), ends_.clear(); }
+  void shrink_to_fit() { spans_.shrink_to_fit(), ends_.shrink_to_fit(); }
 
   std::size_t size() const { return ends_.size(); }
   std::span<const Span> operator[](std::size_t line) const {

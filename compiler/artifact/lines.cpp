@@ -40,6 +40,7 @@ Artifact Lines::finish(std::string path, std::string owner, bool executable) con
 
 Artifact Lines::finish(std::string path, std::string owner, bool executable) && {
   bytes_.shrink_to_fit();  // The spare capacity adds up over thousands of files.
+  origins_.shrink_to_fit();
   return {std::move(path), std::move(owner), executable, std::move(bytes_), std::move(origins_)};
 }
 
