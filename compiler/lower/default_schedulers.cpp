@@ -71,6 +71,14 @@ bool validate_schedulers(Evaluator& ev, const model::Model& model, model::AppVie
   return true;
 }
 
+/// Makes `on` depend on the `provides` of its schedulers, because that selects the engine.
+void add_engine_origins(Evaluator& ev, const model::Model& model, model::Declaration& declaration,
+                        schema::FieldId field) {
+  auto& span = std::ranges::find(declaration.fields, field, &model::FieldValue::field)->value.span;
+  for (const auto id : model::schedulers_of(declaration))
+    span = ev.provenance().derive(span, {model::as<model::Workload>(model[id]).provides().span()});
+}
+
 }  // namespace
 
 void select_schedulers(Evaluator& ev, model::Model& model) {
@@ -82,6 +90,7 @@ void select_schedulers(Evaluator& ev, model::Model& model) {
     const auto field = is_app ? schema::field::app::on : schema::field::job::on;
     if (declaration.find(field) != nullptr) {
       if (is_app) declaration.valid &= validate_schedulers(ev, model, model::AppView(declaration));
+      if (declaration.valid) add_engine_origins(ev, model, declaration, field);
       continue;
     }
     const auto& candidates = schedulers[{ev.instances().cluster_of(id), declaration.kind}];

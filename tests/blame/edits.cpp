@@ -33,9 +33,7 @@ std::string next_number(std::string_view text) {
 std::vector<std::string> other_words(std::string_view word) {
   for (const auto& field : schema::all_fields()) {
     auto words = field.type.words;
-    if (std::erase(words, word) == 0) continue;
-    std::erase(words, "nomad");  // Another engine replaces whole files; see docs/limitations.md.
-    return words;
+    if (std::erase(words, word) > 0) return words;
   }
   return {};
 }
