@@ -106,7 +106,7 @@ void add_task_variables(const model::Model& model, const Unit& unit, std::size_t
   if (model::runs_on(model, *unit.view, "marathon")) set("MARATHON_APP_ID", model::app_id(unit.view));
   std::vector<std::string> numbers;
   for (const auto& [name, port] : unit.view.ports().in_written_order()) {
-    const auto text = std::to_string(unit.port(name));
+    const auto text = std::to_string(unit.ports.at(name));
     set(fmt::format("PORT{}", numbers.size()), text);
     set("PORT_" + to_upper(name), text);
     if (port.listen()) set("PORT_" + text, text);
@@ -133,6 +133,8 @@ void add_app_flags(model::AppView app, std::vector<Flag>& flags) {
 /// Adds the flags for the fields that only jobs have.
 void add_job_flags(const model::Model& model, model::JobView job, std::vector<Flag>& flags) {
   if (job.workdir()) flags.push_back({"workdir", *job.workdir()});
+  if (const auto hostname = job.hostname().uniform()) flags.push_back({"hostname", *hostname});
+  if (job.network()) flags.push_back({"network", *job.network()});
   const char* name = "entrypoint";
   for (const auto word : job.entrypoint())
     flags.push_back({std::exchange(name, ""), model::word(model, *word)});

@@ -9,7 +9,10 @@
 #include "compiler/base/text.h"
 #include "compiler/compose/flags.h"
 #include "compiler/compose/proxy.h"
+#include "compiler/domain/apps.h"
 #include "compiler/domain/ports.h"
+#include "compiler/domain/routes.h"
+#include "compiler/image/config_entries.h"
 #include "compiler/image/data_owner.h"
 #include "compiler/image/health.h"
 #include "compiler/image/quoting.h"
@@ -61,6 +64,12 @@ class Generator {
     int rank = -1;  ///< The user with the highest rank owns it: a writing service, a writing job, a reader.
   };
 
+  struct ConfigFile {
+    std::string bytes;
+    bool executable;
+  };
+  using ConfigFiles = std::map<std::string, ConfigFile>;  ///< By relative path.
+
   void put(std::string path, std::string bytes, bool executable = false) {
     result_.files.add({std::move(path), "", executable, std::move(bytes), {}});
   }
@@ -84,6 +93,10 @@ class Generator {
     for (const auto& [key, port] : unit.view.ports()) {
       ignore(port.allow_from().exists(), "allow_from");
       ignore(port.labels().exists(), "ports.labels");
+      if (port.service() && *port.service() != unit.ports.at(key) &&
+          model::runs_on(model_, *unit.view, "kubernetes"))
+        selection_.note("Its name leads to the port of the container, and not to the `service` port",
+                        fmt::format("{} ({})", name, key));
     }
     for (const auto& [target, mount] : unit.view.mounts())
       ignore(model::VolumeView(model_[*mount.volume()]).requires_mount().exists(), "requires_mount");
@@ -116,6 +129,7 @@ class Generator {
       add_dependencies(unit, service);
       add_volumes(unit, i, service);
       if (container.configuration) add_config(unit, i, *container.configuration, proxy, service);
+      if (unit.hosts.empty() && unit.job.config()) add_job_config(unit, service);
       add_secrets(unit, i, proxy, service);
       if (i == 0) publish(unit, unit.proxy ? proxy.urls : urls_of(unit), service);
       if (service.find("healthcheck") != nullptr ||
@@ -164,9 +178,16 @@ class Generator {
     }
     auto& network = service.object_at("networks", {}).object_at("default", {});
     append(network, "aliases", literal(unit.view->name));
-    if (const auto domain = model::ClusterView(model_[model_.cluster]).domain();
-        domain && !model_.of_kind(schema::BlockType::dns).empty())
-      append(network, "aliases", literal(unit.view->name + "." + *domain));
+    const auto zone = model::ClusterView(model_[model_.cluster]).domain();
+    if (!zone || model_.of_kind(schema::BlockType::dns).empty()) return;
+    // In the zone, an app that has a port on a proxy is a name of that proxy.
+    std::set<std::string> names{unit.view->name};
+    for (const auto& [label, route] : unit.proxy.route())
+      for (const auto& pattern : domain::patterns_of(label, route))
+        for (const auto port : domain::ports_of(route))
+          if (pattern.port != 0 && model_[port->owner].kind == schema::BlockType::app)
+            names.insert(domain::dns_labels(model_[port->owner]));
+    for (const auto& name : names) append(network, "aliases", literal(name + "." + *zone));
   }
 
   void add_dependencies(const Unit& unit, Document& service) const {
@@ -218,31 +239,53 @@ class Generator {
     }
   }
 
-  /// Mounts the files from a directory that is named after their contents, so that a change replaces the
-  /// container.
+  /// Adds the files to a directory that is named after their contents, so that a change replaces the
+  /// container. Returns the directory.
+  std::string put_config(const Unit& unit, const ConfigFiles& files) {
+    Sha256 hash;
+    for (const auto& [name, file] : files)
+      hash.update(fmt::format("{} {} {}\n", name, file.executable, sha256(file.bytes)));
+    const auto directory = fmt::format("config/{}-{}", unit.view->name, hash.finish().substr(0, 12));
+    for (const auto& [name, file] : files) put(directory + "/" + name, file.bytes, file.executable);
+    return "./" + directory;
+  }
+
+  std::string localize_file(const Unit& unit, const std::string& name, const std::string& bytes,
+                            model::HostId own = {}) {
+    const bool is_binary = bytes.find('\0') != std::string::npos;
+    return is_binary ? bytes : selection_.localize(unit, name, bytes, own);
+  }
+
   void add_config(const Unit& unit, std::size_t index, const docker::ReloadedFiles& config,
                   const LocalProxy& proxy, Document& service) {
-    std::map<std::string, std::pair<std::string, bool>> files;
+    ConfigFiles files;
     for (const auto& [name, bytes] : proxy.files) files[name] = {bytes, false};
     for (const auto& path : unit.proxy ? std::vector<std::string>{} : config.files) {
       const auto host = unit.host(index);
       const auto& file = generated_.artifacts.at(docker::path_on_host(path, model_.hosts[host].name));
       const auto name = docker::path_without_host(path).substr(("core/" + unit.view->name + "/").size());
-      const bool is_binary = file.bytes.find('\0') != std::string::npos;
-      files[name] = {
-          is_binary ? file.bytes
-                    : selection_.localize(unit, name, file.bytes, file.path == path ? model::HostId{} : host),
-          file.executable};
+      files[name] = {localize_file(unit, name, file.bytes, file.path == path ? model::HostId{} : host),
+                     file.executable};
     }
-    Sha256 hash;
-    for (const auto& [name, file] : files)
-      hash.update(fmt::format("{} {} {}\n", name, file.second, sha256(file.first)));
-    const auto directory = fmt::format("config/{}-{}", unit.view->name, hash.finish().substr(0, 12));
-    for (const auto& [name, file] : files) put(directory + "/" + name, file.first, file.second);
-    if (config.mounts.empty())
-      append(service, "volumes", mount("bind", "./" + directory, config.directory, true));
+    const auto directory = put_config(unit, files);
+    if (config.mounts.empty()) append(service, "volumes", mount("bind", directory, config.directory, true));
     for (const auto& target : config.mounts)
-      append(service, "volumes", mount("bind", "./" + directory + target, target, true));
+      append(service, "volumes", mount("bind", directory + target, target, true));
+  }
+
+  /// Mounts each file of a job separately, as Nomad and Kubernetes do.
+  void add_job_config(const Unit& unit, Document& service) {
+    DiagnosticSink reported_earlier;
+    const auto config = image::config_entries(model_, unit.job.config(), *unit.job, reported_earlier);
+    ConfigFiles files;
+    for (const auto& entry : config.value().entries) {
+      const auto name = entry.target.substr(1);
+      const auto bytes = entry.source ? entry.source->bytes : entry.content.uniform().value_or("");
+      files[name] = {localize_file(unit, name, bytes), entry.source && entry.source->executable};
+    }
+    const auto directory = put_config(unit, files);
+    for (const auto& [name, file] : files)
+      append(service, "volumes", mount("bind", directory + "/" + name, "/" + name, true));
   }
 
   /// Makes run.sh read a secret, and returns the number in the names of its variables.
@@ -294,7 +337,7 @@ class Generator {
         continue;
       }
       const auto scheme = port.speaks().value_or(name);
-      urls.push_back({name, unit.port(name),
+      urls.push_back({name, unit.ports.at(name),
                       (scheme == "http" || scheme == "https" ? scheme + "://" : "") + "127.0.0.1:",
                       port.protocol() == "udp" ? "/udp" : "", *port.protocol()});
     }

@@ -32,12 +32,12 @@ bool use_containers(Selection& selection, const Unit& proxy, const haproxy::Rout
   target.servers.clear();
   for (const auto& name : unit->containers)
     target.servers.push_back(
-        {prefix + name, fmt::format("{}:{}", name, unit->port(target.port->key)), {route.span}, true});
+        {prefix + name, fmt::format("{}:{}", name, unit->ports.at(target.port->key)), {route.span}, true});
   target.instances = std::ssize(target.servers);
-  if (target.checked) target.check_port = unit->port(target.checked->key);
+  if (target.checked) target.check_port = unit->ports.at(target.checked->key);
   for (const auto& [name, port] : unit->view.ports())
     if (port.host_port() && route.source.check_port().as<std::int64_t>() == *port.host_port())
-      target.check_port = unit->port(name);
+      target.check_port = unit->ports.at(name);
   return true;
 }
 

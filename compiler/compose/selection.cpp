@@ -6,6 +6,7 @@
 
 #include "compiler/base/text.h"
 #include "compiler/domain/ensemble.h"
+#include "compiler/domain/kubernetes.h"
 #include "compiler/domain/mentions.h"
 #include "compiler/domain/ports.h"
 #include "compiler/domain/routes.h"
@@ -50,16 +51,20 @@ std::string_view word_at(std::string_view text, std::size_t at) {
   return {rest.begin(), end};
 }
 
-}  // namespace
-
-std::int64_t Unit::port(const std::string& name) const {
-  auto assigned = first_assigned_port;
-  for (const auto& [key, port] : view.ports().in_written_order()) {
-    if (key == name) return port.listen().value_or(port.host_port().value_or(assigned));
-    ++assigned;
+/// Returns the ports on which the containers listen. Other pods may rely on the numbers of Kubernetes.
+std::map<std::string, std::int64_t> port_numbers(const model::Model& model, model::Workload workload) {
+  const auto of_pod = workload.is_app() && model::runs_on(model, *workload, "kubernetes")
+                          ? domain::pod_ports(model::AppView(*workload))
+                          : std::vector<std::int64_t>{};
+  std::map<std::string, std::int64_t> numbers;
+  for (const auto& [name, port] : workload.ports().in_written_order()) {
+    const auto assigned = of_pod.empty() ? first_assigned_port + std::ssize(numbers) : of_pod[numbers.size()];
+    numbers.emplace(name, port.listen().value_or(port.host_port().value_or(assigned)));
   }
-  return 0;
+  return numbers;
 }
+
+}  // namespace
 
 Selection::Selection(const backend::Input& input) : model(input.model), input_(input) {
   for (const auto& edge : model.edges) edges_.emplace(edge.from, &edge);
@@ -73,12 +78,12 @@ Selection::Selection(const backend::Input& input) : model(input.model), input_(i
   for (const auto proxy : model::all<model::ProxyView>(model))
     for (const auto& [name, span] : domain::host_names(proxy)) route_names_.insert(name);
   omit_infrastructure();
-  // The launchers also run the jobs before the apps.
-  const auto jobs = model.of_kind(BlockType::job);
   for (const bool proxies : {false, true})
-    for (const auto* order : {&input.graph.start_order, &jobs, &input.graph.launch_order})
+    for (const auto* order : {&input.graph.start_order, &input.graph.launch_order})
       for (const auto id : *order)
         if (bool(proxy_of(model, id)) == proxies) add(id);
+  // As in the launchers, the jobs of schedulers run after the apps.
+  for (const auto id : model.of_kind(BlockType::job)) add(id);
 }
 
 const Unit* Selection::find(DeclId id) const {
@@ -159,6 +164,7 @@ void Selection::add(DeclId id) {
                               : scheduled_job ? declaration.name + ".job"
                               : count == 1    ? declaration.name
                                               : declaration.name + "." + model.hosts[unit.hosts[i]].name);
+  unit.ports = port_numbers(model, view);
   add_sockets(unit);
   positions_[id] = units.size();
   units.push_back(std::move(unit));

@@ -22,11 +22,10 @@ struct Unit {
   bool has_peers = false;               ///< Its instances replicate their state, so all of them run.
   model::ProxyView proxy = {};
   model::JobView job = {};
+  std::map<std::string, std::int64_t> ports = {};  ///< The numbers on which its containers listen, by name.
 
   /// Returns the host that the container `index` represents; invalid if a scheduler runs it.
   model::HostId host(std::size_t index) const { return hosts.empty() ? model::HostId{} : hosts[index]; }
-  /// Returns the port on which its containers listen for the port `name`.
-  std::int64_t port(const std::string& name) const;
 };
 
 /// The part of a cluster that runs locally.

@@ -39,6 +39,12 @@ std::optional<Span> gpu_request(model::AppView app) {
   return count.value_or(0) > 0 ? std::optional(count.span()) : std::nullopt;
 }
 
+std::string dns_labels(const model::Declaration& app) {
+  auto labels = split(model::app_id(app).substr(1), "/");
+  std::ranges::reverse(labels);
+  return join(labels, ".");
+}
+
 std::vector<model::AppHealthView> health_checks_of(model::AppView app) {
   std::vector<model::AppHealthView> checks;
   if (app.health()) checks.push_back(app.health());

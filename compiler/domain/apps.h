@@ -22,6 +22,9 @@ Span containerizer_span(model::AppView app);
 /// Returns the span of the app's `gpus`, or std::nullopt if its tasks have no GPU.
 std::optional<Span> gpu_request(model::AppView app);
 
+/// Returns the name of an app in the cluster's DNS zone, such as "shop.retail" for the app "/retail/shop".
+std::string dns_labels(const model::Declaration& app);
+
 /// Returns the app's `health`, followed by its `health_checks`.
 std::vector<model::AppHealthView> health_checks_of(model::AppView app);
 

@@ -65,7 +65,7 @@ class Up(Case):
         left_out = re.findall(r"[\w-]+", " ".join(re.findall(r"Left out.*: (.*)", self.result.err)))
         self.assertLessEqual({"cattle", "chronos", "hello", "marathon", "mesos-master", "zookeeper"}, set(left_out))
 
-    def test_an_app_on_two_schedulers_runs_once_and_after_their_jobs(self):
+    def test_an_app_on_two_schedulers_runs_once_and_before_their_jobs(self):
         self.cluster(more=SCHEDULERS + """
             job migrate { on = nomad, image = debian, entrypoint = ["sh", "-c"], args = ["echo $A"], env { A = 1 } }
             job report { on = k8s, image = debian, schedule = "0 3 * * *" }
@@ -84,9 +84,39 @@ class Up(Case):
         self.assertIn("scheduled or manual job: report\n", self.result.err)
         self.without_docker("up", status=1)
         [script], [config] = (list(self.directory.glob(f"state/**/{name}")) for name in ("run.sh", "edge.cfg"))
-        self.assertRegex(script.read_text(), r"run_job migrate.job\n  start next.task1\n")
+        self.assertRegex(script.read_text(), r"(?s)start next.task1\n.*await_routes edge .*run_job migrate.job\n")
         self.assertEqual(re.findall(r"server \S+ (\S+):8000 check weight (\d+)", config.read_text()),
                          [("shop.task1", "3"), ("shop.task2", "3"), ("shop.task3", "3"), ("next.task1", "1")])
+
+    def test_a_job_on_a_scheduler_keeps_its_files_and_its_isolation(self):
+        self.cluster(more=SCHEDULERS + """
+            job seed {
+              on = nomad, image = debian, args = ["seed"], network = "none", hostname = "seeder"
+              config { to = "/etc/seed", content { "seed.conf" = "rows=3" } }
+            }""")
+        job = self.printed()["seed.job"]
+        self.assertEqual((job["network_mode"], job["hostname"]), ("none", "seeder"))
+        [mount] = job["volumes"]
+        self.assertEqual((mount["target"], mount["read_only"]), ("/etc/seed/seed.conf", True))
+        self.without_docker("up", status=1)
+        [file] = self.directory.glob("state/**/" + mount["source"][2:])
+        self.assertEqual(file.read_text(), "rows=3")
+
+    def test_pods_keep_their_port_numbers(self):
+        self.cluster(more=SCHEDULERS + """
+            app web {
+              on = k8s, image = debian, memory = 64MiB, cpus = 0.1
+              ports { http = {}, admin = 8080, sql = { listen = 5432, service = 6000 } }
+            }""")
+        self.assertEqual(self.printed()["web.task1"]["environment"]["PORTS"], "8081,8080,5432")
+        self.assertIn("not to the `service` port: web (sql)\n", self.result.err)
+
+    def test_the_dns_name_of_an_app_leads_to_the_local_proxy(self):
+        self.cluster(more=SCHEDULERS + """
+            dns names { on = ops }
+            app cache { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, ports { redis = { listen = 6379, service = 10001 } } }
+            proxy edge { on = ops, service_ports {} }""")
+        self.assertIn("cache.example.com", self.printed()["edge"]["networks"]["default"]["aliases"])
 
     def test_a_production_route_is_named(self):
         self.cluster(more=service("api", 'ports { http = 8000 }, env { URL = "https://www.example.com/" }')

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "compiler/base/assert.h"
+#include "compiler/domain/apps.h"
 #include "compiler/domain/networks.h"
 #include "compiler/domain/routes.h"
-#include "compiler/model/apps.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/workloads.h"
 
@@ -34,13 +34,6 @@ Record srv_record(std::int64_t port, const std::string& target, std::vector<Span
 
 void add_origins(std::vector<Record>& records, const std::vector<Span>& origins) {
   for (auto& record : records) record.origins.insert(record.origins.end(), origins.begin(), origins.end());
-}
-
-/// Returns "shop.retail" for the app "/retail/shop".
-std::string app_labels(const model::Declaration& app) {
-  auto labels = split(model::app_id(app).substr(1), "/");
-  std::ranges::reverse(labels);
-  return join(labels, ".");
 }
 
 class ForwardZoneBuilder {
@@ -134,7 +127,7 @@ class ForwardZoneBuilder {
 
   void add_app(ProxyView proxy, model::AppView app, model::PortView port,
                const domain::RoutePattern& pattern) {
-    const auto name = in_zone(app_labels(app));
+    const auto name = in_zone(domain::dns_labels(app));
     auto addresses = addresses_of(proxy);
     auto location = srv_record(pattern.port, in_zone(proxy->name), {proxy.name().span(), proxy->span});
     const std::vector origins{pattern.span, port.span(), app.name().span(), app.group().span()};

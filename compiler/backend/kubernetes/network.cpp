@@ -9,38 +9,29 @@
 #include "compiler/base/spelling.h"
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog_marathon.h"
+#include "compiler/domain/kubernetes.h"
 #include "compiler/domain/routes.h"
 
 namespace herdc::kubernetes {
 namespace {
 
-/// Each pod has its own address, so all apps can use the same numbers for ports that have none.
-constexpr std::int64_t first_assigned_port = 8080;
+using domain::fixed_pod_port;
 
 /// Returns whether `name` can be the name of a container's port, which is an IANA service name.
 bool is_container_port_name(const std::string& name) {
   return name.size() <= 15 && std::ranges::any_of(name, is_lower) && name.find("--") == std::string::npos;
 }
 
-model::Typed<std::int64_t> fixed_number(model::PortView port) {
-  return port.listen() ? port.listen() : port.host_port();
-}
-
 std::vector<Port> numbered_ports(model::AppView app) {
-  std::set<std::int64_t> taken;
   std::vector<Span> all_origins{app.ports().span()};
-  for (const auto& [name, port] : app.ports()) {
-    taken.insert(fixed_number(port).value_or(0));
-    all_origins.insert(all_origins.end(), {port.span(), fixed_number(port).span()});
-  }
+  for (const auto& [name, port] : app.ports())
+    all_origins.insert(all_origins.end(), {port.span(), fixed_pod_port(port).span()});
+  const auto numbers = domain::pod_ports(app);
   std::vector<Port> ports;
-  auto next = first_assigned_port;
   for (const auto& [name, port] : app.ports().in_written_order()) {
-    while (taken.contains(next)) ++next;
-    if (const auto fixed = fixed_number(port))
-      ports.push_back({port, dns_label(name), *fixed, {port.span(), fixed.span()}});
-    else
-      ports.push_back({port, dns_label(name), next++, all_origins});
+    const auto fixed = fixed_pod_port(port);
+    ports.push_back({port, dns_label(name), numbers[ports.size()],
+                     fixed ? std::vector{port.span(), fixed.span()} : all_origins});
   }
   return ports;
 }
@@ -56,7 +47,7 @@ Document port_entry(const Port& port) {
 }
 
 void check_host_network_port(const Builder& builder, model::PortView port) {
-  if (!fixed_number(port))
+  if (!fixed_pod_port(port))
     builder
         .reject(port.span(),
                 fmt::format("port `{}` has no number, and none is assigned on the host network", port->key))

@@ -69,9 +69,10 @@ for name in printed sealed placed; do receives "${quorum}file/run/secrets/$name"
 receives "${quorum}file/etc/lab/text" hostile
 get "${quorum}file/proc/self/limits" | grep -Eq 'open files +512 +1024' || fail "the ulimit is not set"
 
-log "a job on Kubernetes has run, with its secret"
+log "a job on Kubernetes has run, with its secret and its file"
 grep -q 'greet.job: succeeded' output || fail "the job did not run"
-"$docker" logs "$("$docker" ps --all --quiet --filter name=greet.job)" | cmp - lab/token || fail "the job lacks its secret"
+"$docker" logs "$("$docker" ps --all --quiet --filter name=greet.job)" | cmp - <(cat lab/token hostile) ||
+  fail "the job lacks its secret or its file"
 
 log "the proxy reaches every task, and the hosts in variables lead to containers"
 expect "$(for _ in 1 2 3 4; do get "${shop}env/HOST" && echo; done | sort -u | xargs)" 'shop.task1 shop.task2'
