@@ -75,7 +75,7 @@ herdc 0 deploy --yes
 runs 'green/web green/report'
 
 log "an undeclared job is removed only with --prune"
-sed -i '/^job report/d' cluster.herd
+sed -i '/^job report/,/^}/d' cluster.herd
 herdc 0 deploy --yes
 shows 'green/report on green is no longer declared'
 herdc 0 deploy --yes --prune

@@ -140,7 +140,8 @@ require_new_servers() {
   is_running "$1" || return 0
   while read -ra route; do
     any_accepts "${route[@]:1}" ||
-      die 3 "update postponed: route ${route[0]} keeps its servers, because no new one accepts connections: ${route[*]:1}"
+      die 3 "update postponed: route ${route[0]} keeps its servers, because no new one accepts connections: ${route[*]:1}" \
+        "(to reload anyway, pass \`-e herd_service_options=--force\` to Ansible)"
   done < <(moved_routes "$1" "$2")
 }
 

@@ -167,6 +167,8 @@ capture() {
 run() { capture "$HERD_RELEASE/$1" "${@:2}"; } # SCRIPT [ARG...]
 
 update() { # SERVICE [OPTION...]
+  local routes=$HERD_RELEASE/haproxy/$1.cfg
+  [[ ! -f $routes || " $* " == *' --force '* ]] || require_new_servers "$1" "$routes"
   run "core/$1.sh" "${@:2}"
   link "$HERD_RELEASE" "$releases/services/$1"
   sync "$releases/services"

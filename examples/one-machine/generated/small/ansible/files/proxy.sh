@@ -113,6 +113,39 @@ resume() {
   return "$status"
 }
 
+# moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each working route that keeps none of its healthy
+# servers in CONFIG, and gets static servers instead. In `show servers state`, field 6 is 2 for a server that is up.
+moved_routes() {
+  awk '$1 ~ /^[0-9]+$/ {
+      if ($6 == 2) { works[$2]; healthy[$2, $4, $5 ":" $19]; sub(/[0-9]+$/, "", $4); healthy[$2, $4] }
+      next
+    }
+    /^[a-z]/ { backend = $1 == "backend" ? $2 : "" }
+    !(backend in works) || / weight 0( |$)/ { next }
+    $1 == "server-template" && (backend, $2) in healthy { kept[backend] }
+    $1 == "server" && ((backend, $2, $3) in healthy || $3 !~ /^[0-9.]+:[0-9]+$/) { kept[backend] }
+    $1 == "server" { servers[backend] = servers[backend] " " $3 }
+    END { for (backend in servers) if (!(backend in kept)) print backend servers[backend] }
+  ' <(haproxy_command "$1" 'show servers state') "$2" | sort
+}
+
+# shellcheck disable=SC2016 # the inner shell expands these
+any_accepts() { # ADDRESS:PORT...
+  [[ -n $(printf '%s\n' "$@" | xargs -n 1 -P 32 timeout 3 bash -c ': <>"/dev/tcp/${0/://}" && echo "$0"' 2>/dev/null) ]]
+}
+
+# require_new_servers PROXY CONFIG: exits with status 3 if CONFIG would move a working route to servers of which none
+# accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
+require_new_servers() {
+  local -a route
+  is_running "$1" || return 0
+  while read -ra route; do
+    any_accepts "${route[@]:1}" ||
+      die 3 "update postponed: route ${route[0]} keeps its servers, because no new one accepts connections: ${route[*]:1}" \
+        "(to reload anyway, pass \`-e herd_service_options=--force\` to Ansible)"
+  done < <(moved_routes "$1" "$2")
+}
+
 # hand_over SECONDS PROXY...: waits until no route needs the servers that it had before the last reload. A proxy that is
 # not running needs none, and neither does one whose image lacks the command (status 126 or 127).
 hand_over() {
