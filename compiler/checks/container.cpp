@@ -113,10 +113,10 @@ void check_secret_paths(const Model& model, DiagnosticSink& sink) {
       const auto at = text.find(secrets_directory);
       if (at == std::string::npos || mounts_over_secrets(service)) continue;
       const auto rest = text.substr(at + secrets_directory.size());
-      const auto name = rest.substr(0, rest.find_first_of(" ,;:/\"'"));
+      const auto name = rest.substr(0, rest.find_first_of(" \t\n,;:/\"'`)|&<>"));
       std::vector<std::string> listed;
       for (const auto secret : service.secrets()) listed.push_back(model[*secret].name);
-      if (name.empty() || contains(listed, name)) continue;
+      if (name.empty() || name.find_first_of("$*") != name.npos || contains(listed, name)) continue;
       const bool is_declared = std::ranges::any_of(all<model::SecretView>(model),
                                                    [&](auto secret) { return secret->name == name; });
       auto hint = is_declared ? Suggestion("") : did_you_mean(name, listed);

@@ -24,6 +24,7 @@ std::span<const domain::Rule> rules() {
        .superseded_by = catalog::wrong_localhost_port.code,
        .once_per_span = true},
       {.name = "port-setting", .run = check_port_settings, .once_per_span = true},
+      {"port-variable", check_port_variables},
       {.name = "health-port", .run = check_health_ports, .superseded_by = catalog::wrong_localhost_port.code},
       {"host-name", check_host_names},
       {"link", check_links},

@@ -36,6 +36,7 @@ RuleFunction check_closed_ports;
 RuleFunction check_localhost_ports;
 RuleFunction check_advertised_addresses;
 RuleFunction check_port_settings;
+RuleFunction check_port_variables;
 RuleFunction check_health_ports;
 RuleFunction check_docker_bridge;
 

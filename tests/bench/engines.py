@@ -30,7 +30,7 @@ app app{number} {{
   instances = 2
   cpus      = 0.1
   memory    = 128MiB
-  ports {{ http = 8080 }}
+  ports {{ http = {{}} }}
   env {{ SHARD = {number} }}
   health {{ path = "/health" }}
   placement {{ attributes {{ disk = "ssd" }} }}

@@ -1,4 +1,4 @@
-// Translates the network and the ports of an app, and checks its uses of Marathon's port variables.
+// Translates the network and the ports of an app.
 
 #include <fmt/format.h>
 
@@ -7,157 +7,23 @@
 
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/base/text.h"
-#include "compiler/domain/apps.h"
+#include "compiler/domain/port_variables.h"
 
 namespace herdc::marathon {
 namespace {
-
-/// A use of a variable that starts with PORT.
-struct PortReference {
-  std::string variable;  ///< "PORT0"
-  Span span;
-  bool has_default = false;  ///< "${PORT0:-80}"
-};
-
-bool is_name_character(char c) {
-  return is_letter(c) || is_digit(c) || c == '_';
-}
-
-/// Appends the variables in `text` that follow `$` or `${` and start with PORT.
-void add_references(const std::string& text, Span span, std::vector<PortReference>& references) {
-  for (auto at = text.find("PORT"); at != std::string::npos; at = text.find("PORT", at + 1)) {
-    const bool is_reference = at > 0 && (text[at - 1] == '$' || (at > 1 && text.substr(at - 2, 2) == "${"));
-    if (!is_reference) continue;
-    auto end = at;
-    while (end < text.size() && is_name_character(text[end])) ++end;
-    const bool has_default = text[at - 1] == '{' && end < text.size() && text[end] != '}';
-    references.push_back({text.substr(at, end - at), span, has_default});
-  }
-}
-
-bool is_positional_variable(const std::string& variable, std::size_t number) {
-  return variable == "PORT" + std::to_string(number) || (variable == "PORT" && number == 0);
-}
-
-/// Marathon only converts the name to uppercase, so a shell cannot read the variable of a port with a dash.
-/// Source: Marathon 1.11, `EnvironmentHelper.portsEnv`.
-bool is_variable_for(const std::string& variable, std::size_t number, const std::string& name) {
-  return is_positional_variable(variable, number) || variable == "PORT_" + to_upper(name);
-}
 
 /// Returns the variables that the app's image declares in `reads`.
 std::vector<std::string> image_reads(const AppBuilder& builder) {
   return model::as<model::ImageView>(builder.model(), builder.app().image()).reads().to_vector();
 }
 
-/// Returns whether the app's environment, its command or its image defines the variable.
-bool is_set_elsewhere(const AppBuilder& builder, const std::string& variable) {
-  const auto app = builder.app();
-  return app.env().contains(variable) || model::raw_variables(app).contains(variable) ||
-         (app.cmd() && app.cmd()->find(variable + "=") != std::string::npos) ||
-         model::as<model::ImageView>(builder.model(), app.image()).env().contains(variable);
-}
-
-bool is_defined_by_marathon(const AppBuilder& builder, const std::string& variable) {
-  if (variable == "PORTS") return !builder.ports.empty();
-  for (std::size_t i = 0; i < builder.ports.size(); ++i)
-    if (is_variable_for(variable, i, builder.ports[i].name)) return true;
-  return false;
-}
-
-/// Returns "admin" for "PORT_ADMIN", or "" if the variable does not correspond to a valid port name.
-std::string port_name_in(const std::string& variable) {
-  if (!variable.starts_with("PORT_")) return "";
-  const auto name = to_lower(replace_all(variable.substr(5), "_", "-"));
-  return !name.empty() && is_lower(name.front()) && (is_lower(name.back()) || is_digit(name.back())) ? name
-                                                                                                     : "";
-}
-
-/// Returns whether the name has the form of one of Marathon's port variables.
-bool is_port_variable(const std::string& variable) {
-  const auto number = variable.substr(4);
-  return variable == "PORTS" || number.empty() || !port_name_in(variable).empty() ||
-         (number.size() < 6 && std::all_of(number.begin(), number.end(), is_digit));
-}
-
-std::string describe_ports(const AppBuilder& builder) {
-  std::vector<std::string> words;
-  for (std::size_t i = 0; i < builder.ports.size(); ++i)
-    words.push_back(fmt::format("`{}` ($PORT{})", builder.ports[i].name, i));
-  return enumerate(words, "and");
-}
-
-std::string hint_for_missing_port(const AppBuilder& builder, const std::string& name) {
-  const auto port = std::ranges::find(builder.ports, name, &Port::name);
-  if (port != builder.ports.end())
-    return fmt::format("Marathon names the variable `PORT_{}`, which a shell cannot read: use `$PORT{}`",
-                       to_upper(name), port - builder.ports.begin());
-  if (name.find('-') != std::string::npos)
-    return fmt::format("add `ports {{ {} = {{}} }}` as the last port, and read it as `$PORT{}`", name,
-                       builder.ports.size());
-  const bool first = builder.ports.empty();
-  return fmt::format("declare {}: `ports {{ {} = {{}} }}`", first ? "a port" : "another port",
-                     !name.empty() ? name
-                     : first       ? "http"
-                                   : "…");
-}
-
-void report_undefined_variable(const AppBuilder& builder, const PortReference& reference) {
-  const auto name = port_name_in(reference.variable);
-  const auto count = builder.ports.size();
-  builder.sink()
-      .report(catalog::undefined_port_variable, reference.span, "$" + reference.variable, builder.app()->name,
-              count == 0 ? "no port"
-                         : fmt::format("the port{} {}", count == 1 ? "" : "s", describe_ports(builder)))
-      .with_hint(hint_for_missing_port(builder, name))
-      .with_fix(count == 0 && name.empty()
-                    ? diagnostics::insertion_fix(builder.app()->span, "ports { http = {} }")
-                    : diagnostics::Fix{});
-}
-
-/// Returns the port variables in the app's command, arguments and environment.
-std::vector<PortReference> port_references(const AppBuilder& builder) {
-  std::vector<PortReference> references;
-  const auto app = builder.app();
-  const auto add = [&](const model::Value& value) {
-    add_references(model::word(builder.model(), value), value.span, references);
-  };
-  if (app.cmd()) add_references(*app.cmd(), app.cmd().span(), references);
-  for (const auto argument : app.args()) add(*argument);
-  for (const auto& [name, value] : app.env()) add(*value);
-  for (const auto& [name, value] : model::raw_variables(app))
-    if (model::AnyView(value).as_string()) add(value);
-  return references;
-}
-
-/// Returns `port_references` and the port variables in the commands of health checks.
-std::vector<PortReference> all_port_references(const AppBuilder& builder) {
-  auto references = port_references(builder);
-  for (const auto check : domain::health_checks_of(builder.app()))
-    if (const auto command = check.command()) add_references(*command, command.span(), references);
-  return references;
-}
-
-/// Reports port variables that Marathon will not define because the app has no such port.
-void check_port_references(const AppBuilder& builder) {
-  if (model::raw_field(builder.app(), {"container", "port_mappings"}) != nullptr ||
-      model::raw_field(builder.app(), {"container", "docker", "port_mappings"}) != nullptr)
-    return;  // raw mappings are not in `builder.ports`
-  std::set<std::string> seen;
-  for (const auto& reference : all_port_references(builder))
-    if (!reference.has_default && is_port_variable(reference.variable) &&
-        !is_defined_by_marathon(builder, reference.variable) &&
-        !is_set_elsewhere(builder, reference.variable) && seen.insert(reference.variable).second)
-      report_undefined_variable(builder, reference);
-}
-
 /// Returns the variable through which the app or its image reads port `number`, or "" if there is none.
 std::string variable_of_port(const AppBuilder& builder, std::size_t number) {
   const auto& name = builder.ports[number].name;
-  for (const auto& reference : port_references(builder))
-    if (is_variable_for(reference.variable, number, name)) return "$" + reference.variable;
+  for (const auto& reference : domain::port_references(builder.model(), builder.app()))
+    if (domain::is_variable_for(reference.variable, number, name)) return "$" + reference.variable;
   for (const auto& variable : image_reads(builder))
-    if (is_variable_for(variable, number, name)) return "$" + variable;
+    if (domain::is_variable_for(variable, number, name)) return "$" + variable;
   return "";
 }
 
@@ -382,12 +248,14 @@ void check_service_only_fields(const AppBuilder& builder) {
 
 std::set<std::string> positional_variables(const AppBuilder& builder, std::size_t number) {
   std::set<std::string> variables;
-  for (const auto& reference : all_port_references(builder)) variables.insert(reference.variable);
+  for (const auto& reference : domain::all_port_references(builder.model(), builder.app()))
+    variables.insert(reference.variable);
   if (std::ranges::any_of(builder.ports,
                           [](const Port& port) { return !port.listen; }))  // a port is assigned dynamically
     for (const auto& variable : image_reads(builder)) variables.insert(variable);
   std::erase_if(variables, [&](const auto& variable) {
-    return !is_positional_variable(variable, number) || is_set_elsewhere(builder, variable);
+    return !domain::is_positional_variable(variable, number) ||
+           domain::defines_variable(builder.model(), builder.app(), variable);
   });
   return variables;
 }
@@ -395,7 +263,6 @@ std::set<std::string> positional_variables(const AppBuilder& builder, std::size_
 void build_ports(AppBuilder& builder) {
   check_no_addresses(builder);
   check_service_only_fields(builder);
-  check_port_references(builder);
   put_network(builder);
   if (builder.network == Network::host) {
     check_definitions(builder);
