@@ -104,18 +104,21 @@ class Up(Case):
 
     def test_pods_keep_their_port_numbers(self):
         self.cluster(more=SCHEDULERS + """
-            app web {
+            app shop {
               on = k8s, image = debian, memory = 64MiB, cpus = 0.1
               ports { http = {}, admin = 8080, sql = { listen = 5432, service = 6000 } }
             }""")
-        self.assertEqual(self.printed()["web.task1"]["environment"]["PORTS"], "8081,8080,5432")
-        self.assertIn("not to the `service` port: web (sql)\n", self.result.err)
+        self.assertEqual(self.printed()["shop.task1"]["environment"]["PORTS"], "8081,8080,5432")
+        self.assertIn("not to the `service` port: shop (sql)\n", self.result.err)
 
     def test_the_dns_name_of_an_app_leads_to_the_local_proxy(self):
         self.cluster(more=SCHEDULERS + """
+            network lan { subnet = "10.0.0.0/24", upstream_dns = ["192.0.2.53"] }
             dns names { on = ops }
             app cache { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, ports { redis = { listen = 6379, service = 10001 } } }
             proxy edge { on = ops, service_ports {} }""")
+        source = self.directory / "cluster.herd"
+        source.write_text(source.read_text().replace("registry.example.com", "10.0.0.9"))
         self.assertIn("cache.example.com", self.printed()["edge"]["networks"]["default"]["aliases"])
 
     def test_a_production_route_is_named(self):

@@ -99,7 +99,8 @@ void add_slots(RouteBuilder& builder, const backend::Discovery& discovery, std::
                        .spans = std::move(origins),
                        .lists_unhealthy = discovery.lists_unhealthy};
   if (builder.proxy.apis.contains(scheduler->name)) return;
-  builder.proxy.apis[scheduler->name] = {engine, discovery.endpoints, discovery.tls, scheduler.name().span()};
+  builder.proxy.apis[scheduler->name] = {engine, discovery.endpoints, discovery.tls, scheduler.name().span(),
+                                         scheduler.provides().span()};
   if (engine == "marathon" && builder.proxy.hosts.empty()) add_agents(builder);
 }
 
@@ -128,14 +129,11 @@ std::vector<Target> build_app_targets(RouteBuilder& builder, const domain::Route
     target.port = source.port;
     target.scheduler = scheduler;
     const auto discovery = discover(builder.model, scheduler, source.port);
-    const auto name = model::as<model::Workload>(declaration).name();
-    std::vector origins{source.port.span(),
-                        app->span,
-                        app.name().span(),
-                        app.group().span(),
-                        app.ports().span(),
-                        app.on().span(),
-                        name ? name.span() : declaration.span};
+    const auto service = model::as<model::Workload>(declaration);
+    std::vector origins{source.port.span(),        app->span,
+                        app.name().span(),         app.group().span(),
+                        app.ports().span(),        app.on().span(),
+                        service.provides().span(), service.name() ? service.name().span() : declaration.span};
     origins.insert(origins.end(), discovery.origins.begin(), discovery.origins.end());
     if (source.on) origins.push_back(source.on.span());
     if (discovery.is_static)

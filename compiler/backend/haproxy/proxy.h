@@ -70,6 +70,7 @@ struct SchedulerApi {
   std::vector<backend::Endpoint> endpoints;
   std::optional<backend::ApiTls> tls;
   Span name_span;
+  Span engine_span;  ///< its `provides`
 };
 
 /// The settings of one proxy, which are the same on each of its hosts.

@@ -207,7 +207,9 @@ artifact::Lines render_app_table(const Proxy& proxy) {
     lines.add("").add("# host NAME ADDRESS (agents; unlisted hosts are resolved by name)");
   for (const auto& [name, address] : proxy.hosts)
     lines.add(fmt::format("host {} {}", name, address.text), {address.span, proxy.routes_span});
-  return lines;
+  std::vector<Span> engines;
+  for (const auto& [name, api] : proxy.apis) engines.push_back(api.engine_span);
+  return artifact::Lines(proxy.routes_span).append(lines, engines);
 }
 
 }  // namespace herdc::haproxy

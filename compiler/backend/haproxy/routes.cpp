@@ -138,7 +138,11 @@ constexpr std::array default_checks = {
 
 HealthCheck default_check(model::Workload target, Span span) {
   for (const auto& row : default_checks)
-    if (target.provides() == row.role) return {std::string(row.path), std::string(row.expected), span};
+    if (target.provides() == row.role)
+      return {.path = std::string(row.path),
+              .expected = std::string(row.expected),
+              .span = span,
+              .origins = {target.provides().span()}};
   return {std::nullopt, "", span};
 }
 

@@ -10,6 +10,7 @@
 #include "compiler/base/text.h"
 #include "compiler/diagnostics/catalog.h"
 #include "compiler/domain/apps.h"
+#include "compiler/domain/marathons.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
@@ -218,8 +219,12 @@ class PoolBuilder {
   /// Apps with an image need the Docker containerizer, which is disabled by default.
   void enable_docker() {
     for (const auto app : model::all_on<model::AppView>(model_, "marathon"))
-      if (domain::runs_in_docker(app))
-        return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span()}});
+      if (domain::runs_in_docker(app)) {
+        const auto marathon = domain::marathon_of(model_, domain::marathons_of(model_), model_.id_of(*app));
+        const auto engine =
+            marathon.valid() ? model::ServiceView(model_[marathon]).provides().span() : Span{};
+        return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span(), engine}});
+      }
   }
 
   void add_flags_for_apps() {

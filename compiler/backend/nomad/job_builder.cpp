@@ -274,6 +274,7 @@ Document build_job(const ClusterContext& cluster, model::DeclId id, DiagnosticSi
   std::rotate(tasks.begin(), tasks.end() - 1, tasks.end());
   append(builder.root, "TaskGroups", std::move(builder.group));
   auto request = Document::object(builder.declaration.span);
+  request.extra_origins = {builder.app ? builder.app.on().span() : builder.job.on().span()};
   request.put("Job", std::move(builder.root));
   return request;
 }
