@@ -6,6 +6,7 @@
 #include "compiler/base/text.h"
 #include "compiler/dockerfile/secrets.h"
 #include "compiler/image/steps.h"
+#include "compiler/model/schedulers.h"
 
 namespace herdc::image {
 namespace {
@@ -17,7 +18,7 @@ class EntryCollector {
       : model_(model), config_(config), owner_(owner), sink_(sink) {}
 
   std::optional<ConfigEntries> collect() && {
-    if (!check_fields()) return std::nullopt;
+    if (!check_fields() || !check_job_paths()) return std::nullopt;
     collect_entries();
     if (!check_directory_is_used()) return std::nullopt;
     for (const auto& entry : result_.entries)
@@ -40,6 +41,20 @@ class EntryCollector {
         .with_hint(
             "add `to = …`: the directory in the container for `files` and for relative paths in `content`");
     return false;
+  }
+
+  /// Checks that no file of a job on a scheduler escapes from its directory. The paths of other containers
+  /// become paths in the generated directory, which have stricter rules.
+  bool check_job_paths() const {
+    if (!model::scheduler_of(owner_).valid()) return true;
+    bool is_valid = true;
+    for (const auto& [key, content] : config_.content())
+      if (("/" + key + "/").find("/../") != std::string::npos) {
+        sink_.report(catalog::config_file, content.key_span(), key, "its path contains `..`")
+            .with_hint("write the absolute path of the file in the container");
+        is_valid = false;
+      }
+    return is_valid;
   }
 
   void collect_entries() {
