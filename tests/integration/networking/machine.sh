@@ -125,7 +125,16 @@ log "a failed replacement leaves the previous container's port restricted"
 # On a busy machine, the process may need more than the usual second to get as far as crashing.
 edit 'args = [8080, 7000' 'ready = 50s, args = [8080, "crash", 7000'
 edit 'host_port = 80,' 'host_port = 81,'
-run 1 "the previous container is running again" api
+# Docker rejects an update if the container crashes during it, and this wrapper makes that certain.
+mkdir "$WORK/racing"
+cat >"$WORK/racing/docker" <<END
+#!/bin/bash
+[[ \$* != "update --restart=no api" || \$($docker inspect --format '{{.State.Running}} {{.Args}}' api) != true*crash* ]] || exit 1
+exec $docker "\$@"
+END
+chmod +x "$WORK/racing/docker"
+PATH=$WORK/racing:$PATH run 1 "the previous container is running again" api
+[[ $("$docker" inspect --format '{{.HostConfig.RestartPolicy.Name}}' api.failed) == no ]] || fail "the failed container would restart"
 wait_for 10 "the previous container" "$docker" exec api bash -c ': </dev/tcp/127.0.0.1/8080'
 reaches box2 10.80.0.1 80 api
 blocked stranger 10.80.0.1 80

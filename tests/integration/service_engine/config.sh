@@ -39,5 +39,17 @@ site_has 'ls /srv/www' $'host\nuploads'
 
 log "a single file is rolled back"
 echo port=crash >"$files/etc/site.conf"
-run 1 "restoring the previous files"
+# On a busy machine, the container has crashed and restarted by the time the signal's `docker exec` returns.
+mkdir "$WORK/slow"
+cat >"$WORK/slow/docker" <<END
+#!/bin/bash
+[[ \$* == "exec site "*kill* ]] && grep -q crash /var/lib/herd/config/site/etc/site.conf || exec $docker "\$@"
+state() { $docker inspect --format '{{.State.StartedAt}}' site; }
+before=\$(state)
+$docker "\$@"
+for _ in {1..300}; do [[ \$(state) == "\$before" ]] || break; sleep 0.2; done
+exit 0
+END
+chmod +x "$WORK/slow/docker"
+PATH=$WORK/slow:$PATH run 1 "restoring the previous files"
 wait_for 20 "the previous file" "$docker" exec site grep -qx port=8081 /etc/site.conf

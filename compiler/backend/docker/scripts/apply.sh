@@ -109,7 +109,8 @@ keep_failed() {
   docker_quiet update --restart=no "$service"
   docker_quiet stop "$service"
   if exists "$service.failed"; then docker_quiet rm --force "$service.failed"; fi
-  if [[ $1 != interrupted ]] && docker_quiet rename "$service" "$service.failed"; then
+  # The first update fails if the container crashes during it. It would then start again with dockerd, and take the ports.
+  if [[ $1 != interrupted ]] && docker_quiet update --restart=no "$service" && docker_quiet rename "$service" "$service.failed"; then
     log_error "the new container is kept as $service.failed"
   else
     docker_quiet rm --force "$service"

@@ -360,12 +360,17 @@ roll_back_inputs() {
   fi
 }
 
+process_state() { docker container inspect --format '{{.State.StartedAt}} {{.State.Running}}' "$service"; }
+state_before_signal=''
+
 # Sends the reload signal. `docker kill` is avoided because it disables the restart policy until the next start. The
 # container's own user is tried first, because root cannot signal the process if capabilities were dropped.
 signal_process() {
   # shellcheck disable=SC2016 # the shell in the container expands it
   local -a words=("$service" /bin/sh -c 'kill -s "$1" 1' sh "${config_reload#SIG}")
   signalled=yes
+  # Read before the signal, because Docker can restart a crashed process before `docker exec` returns.
+  ((${#config_verify[@]} > 0)) || state_before_signal=$(process_state) || return
   docker exec "${words[@]}" >/dev/null 2>&1 </dev/null || docker_quiet exec --user=0 "${words[@]}"
 }
 
@@ -390,11 +395,8 @@ show_manual_steps() {
 }
 
 stays_running() {
-  local before after format='{{.State.StartedAt}} {{.State.Running}}'
-  before=$(docker container inspect --format "$format" "$service")
   sleep "$settle_seconds"
-  after=$(docker container inspect --format "$format" "$service")
-  [[ $after == "$before" && $after == *true ]]
+  [[ $(process_state) == "$state_before_signal" && $state_before_signal == *true ]]
 }
 
 reload() {
