@@ -269,7 +269,7 @@ test_left_while_stopped() {
 
 test_removed_manually() {
   description="a member's container is removed manually before --leave: it rejoins as new"
-  edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) former_hosts=(ops1)/'
+  edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) former_hosts=(ops1)/; /^ *ops1) /d'
   run old keeper
   [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: the host was never recorded as a member"
   "$docker" rm --force keeper >/dev/null
