@@ -37,7 +37,7 @@ test_set=(
   strace ca-certificates curl
   graphviz                              # `herdc graph --format dot`
   fish zsh mandoc                       # consumers of `herdc completion` and `herdc man`
-  dpkg-dev                              # dpkg-shlibdeps, for the package
+  dpkg-dev file                         # CPack needs them for the dependencies of the package
   python3-jsonschema                    # validates Marathon apps and SARIF
   python3-yaml python3-ruamel.yaml      # YAML 1.1 and 1.2 parsers for the test of the YAML printer
   pre-commit                            # the hooks of .pre-commit-hooks.yaml

@@ -5,7 +5,7 @@ set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-require cpack dpkg-deb dpkg-shlibdeps mandoc
+require cpack dpkg-deb dpkg-shlibdeps file mandoc
 require_herdc
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
