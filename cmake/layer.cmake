@@ -59,10 +59,12 @@ function(herdc_precompile target)
   endif()
 endfunction()
 
-function(herdc_layer name)
-  cmake_parse_arguments(LAYER "" "" "INCLUDES;FENCE" ${ARGN})
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/syntax/antlr/[^/]*$") # built as a separate library
+# herdc_layer(PATH [FOLDERS SUBFOLDER…] [INCLUDES LAYER…] [FENCE LIBRARY…]): the layer is named after the last part of PATH.
+function(herdc_layer path)
+  cmake_parse_arguments(LAYER "" "" "FOLDERS;INCLUDES;FENCE" ${ARGN})
+  cmake_path(GET path FILENAME name)
+  list(TRANSFORM LAYER_FOLDERS REPLACE ".+" "${path}/\\0/*.cpp")
+  file(GLOB sources CONFIGURE_DEPENDS ${path}/*.cpp ${LAYER_FOLDERS})
   add_library(herdc_${name} STATIC)
   herdc_sources(herdc_${name} ${sources})
   target_include_directories(herdc_${name} PUBLIC ${CMAKE_SOURCE_DIR})

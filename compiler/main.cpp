@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/parallel.h"
 #include "compiler/cli/commands.h"
+#include "compiler/support/base/parallel.h"
 
 namespace {
 

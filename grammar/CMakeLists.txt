@@ -22,7 +22,7 @@ if(NOT generator_series STREQUAL runtime_series AND
 endif()
 
 # Generate ANTLR's token vocabulary from tokens.def.
-set(token_list ${CMAKE_SOURCE_DIR}/compiler/syntax/tokens.def)
+set(token_list ${CMAKE_SOURCE_DIR}/compiler/frontend/syntax/tokens.def)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${token_list})
 file(READ ${token_list} tokens)
 string(REPLACE "[" "<bracket>" tokens "${tokens}") # CMake does not split lists inside brackets

@@ -1,4 +1,4 @@
-// The grammar of the herd language, over the tokens of compiler/syntax/tokens.def.
+// The grammar of the herd language, over the tokens of compiler/frontend/syntax/tokens.def.
 //
 // A hand-written scanner produces the tokens and guarantees the following:
 // - A single NEWLINE separates two items of a body or two entries of a map. There is none inside ( ), [ ], an

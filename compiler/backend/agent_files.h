@@ -4,14 +4,14 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
-#include "compiler/artifact/shell_words.h"
 #include "compiler/backend/state.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
-#include "compiler/diagnostics/catalog_mesos.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/domain/agent_secrets.h"
+#include "compiler/formats/artifact/lines.h"
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
+#include "compiler/support/diagnostics/catalog_mesos.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// The secrets and variables that provision.sh installs on Mesos agents and on Nomad clients.
 namespace herdc::backend {
@@ -26,7 +26,7 @@ struct PrivateEntry {
   std::vector<Span> origins;
 };
 
-/// Returns the entries for the pool's `env` and for its `domain::secret_deliveries`. Reports secrets that
+/// Returns the entries for the pool's `env` and for its `topology::secret_deliveries`. Reports secrets that
 /// only Marathon has, and values with a NUL byte.
 inline std::vector<PrivateEntry> private_entries(const model::Model& model, model::DeclId id,
                                                  DiagnosticSink& sink) {
@@ -48,7 +48,7 @@ inline std::vector<PrivateEntry> private_entries(const model::Model& model, mode
     else if (value)
       entries.push_back({"", name, "", text, {}, {value.span(), value.key_span()}});
   }
-  for (const auto& delivery : domain::secret_deliveries(model)) {
+  for (const auto& delivery : topology::secret_deliveries(model)) {
     if (delivery.pool != id) continue;
     std::vector<std::string> hosts;
     for (const auto host : delivery.hosts) hosts.push_back(model.hosts[host].name);

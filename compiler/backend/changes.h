@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
+#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/state.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/domain/model_diff.h"
-#include "compiler/graph/dependency_graph.h"
-#include "compiler/image/contexts.h"
+#include "compiler/model/graph/dependency_graph.h"
+#include "compiler/model/topology/model_diff.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// The interface between `herdc plan` and the backends. The plan compares the resources of state.h and
 /// produces steps; a backend declares its kinds of resources, adds manual steps and checks the result.
@@ -29,8 +29,8 @@ struct Revision {
 struct Transition {
   const Revision& before;
   const Revision& after;
-  domain::HostRenames host_renames = domain::renamed_hosts(before.model, after.model);
-  domain::ServiceRenames service_renames{before.model, after.model};
+  topology::HostRenames host_renames = topology::renamed_hosts(before.model, after.model);
+  topology::ServiceRenames service_renames{before.model, after.model};
 };
 
 /// The effect of a deployment on a resource, most disruptive first. `refuse`: the platform rejects the

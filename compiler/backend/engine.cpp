@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "compiler/backend/registry.h"
-#include "compiler/diagnostics/catalog_engines.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/diagnostics/catalog_engines.h"
 
 namespace herdc::backend {
 namespace {

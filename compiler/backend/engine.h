@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/diagnostics/sink.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// The interface of backends that run apps or jobs on a scheduler.
 ///

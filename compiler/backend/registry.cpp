@@ -18,7 +18,7 @@
 #include "compiler/backend/nomad/backend.h"
 #include "compiler/backend/pxe/backend.h"
 #include "compiler/backend/runbook/backend.h"
-#include "compiler/base/assert.h"
+#include "compiler/support/base/assert.h"
 
 namespace herdc::backend {
 namespace {

@@ -5,15 +5,15 @@
 #include <string>
 #include <string_view>
 
-#include "compiler/artifact/tree.h"
 #include "compiler/backend/changes.h"
+#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/state.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/domain/rule.h"
-#include "compiler/graph/dependency_graph.h"
-#include "compiler/image/contexts.h"
+#include "compiler/formats/artifact/tree.h"
+#include "compiler/model/graph/dependency_graph.h"
 #include "compiler/model/model.h"
-#include "compiler/source/provenance.h"
+#include "compiler/model/topology/rule.h"
+#include "compiler/support/diagnostics/sink.h"
+#include "compiler/support/source/provenance.h"
 
 namespace herdc::backend {
 
@@ -50,7 +50,7 @@ struct Backend {
   /// The prefix of a generated line that holds a checksum of its file. Plans omit such lines from diffs.
   std::string_view checksum_line = {};
   /// The rules that apply only to this platform. They run after the general rules.
-  std::span<const domain::Rule> rules = {};
+  std::span<const topology::Rule> rules = {};
   /// Adds the declarations that the backend needs other backends to deploy. The model may have errors, and
   /// `provenance` is null unless it is recorded.
   void (*expand)(model::Model& model, ProvenanceGraph* provenance) = nullptr;

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/tree.h"
-#include "compiler/source/span.h"
+#include "compiler/formats/artifact/tree.h"
+#include "compiler/support/source/span.h"
 
 namespace herdc::backend {
 

@@ -1,6 +1,6 @@
 // Rules about the commands that a container runs: its entrypoint, its arguments and its health check.
 
-#include "compiler/dockerfile/commands.h"
+#include "compiler/formats/dockerfile/commands.h"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,9 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/dockerfile/steps.h"
-#include "compiler/domain/apps.h"
+#include "compiler/formats/dockerfile/steps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 
 namespace herdc::checks {
 namespace {
@@ -301,7 +301,7 @@ void check_health_programs(const Model& model, DiagnosticSink& sink) {
     if (!is_command_line(service.health().command().front()))  // `check_program_names` reports that
       check_tools(model, *service, service.image(), service.health(), sink);
   for (const auto app : all<AppView>(model))
-    for (const auto check : domain::health_checks_of(app))
+    for (const auto check : topology::health_checks_of(app))
       if (const auto command = check.command(); command && app.image())
         check_tools(model, *app, app.image(), *command, command.span(), sink);
 }

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "compiler/base/spelling.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/settings.h"
+#include "compiler/support/base/spelling.h"
 
 namespace herdc::checks {
 namespace {

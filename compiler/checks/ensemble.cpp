@@ -1,6 +1,6 @@
 // Rules about services and apps with several instances, above all those that declare an `ensemble`.
 
-#include "compiler/domain/ensemble.h"
+#include "compiler/model/topology/ensemble.h"
 
 #include <fmt/format.h>
 
@@ -20,7 +20,7 @@ namespace {
 /// A service together with its `ensemble`.
 struct EnsembleService {
   ServiceView service;
-  domain::Ensemble ensemble;
+  topology::Ensemble ensemble;
   std::vector<HostId> hosts;
 
   /// Returns the variable that a field of `ensemble` names. It is absent if undeclared or not set.
@@ -33,7 +33,7 @@ struct EnsembleService {
 std::vector<EnsembleService> all_ensembles(const Model& model) {
   std::vector<EnsembleService> ensembles;
   for (const auto service : all<ServiceView>(model))
-    if (auto ensemble = domain::ensemble_of(model, *service))
+    if (auto ensemble = topology::ensemble_of(model, *service))
       ensembles.push_back({service, std::move(*ensemble), service.on().to_vector()});
   return ensembles;
 }
@@ -249,8 +249,8 @@ class MemberListCheck {
 
 /// Returns the number on which the members listen for the peer port `name`.
 std::int64_t peer_port_number(const EnsembleService& found, const std::string& name, std::int64_t fallback) {
-  if (const auto variable = found.variable(domain::port_variable(name)))
-    return domain::integer_on(*variable, found.hosts.front()).value_or(fallback);
+  if (const auto variable = found.variable(topology::port_variable(name)))
+    return topology::integer_on(*variable, found.hosts.front()).value_or(fallback);
   return found.service.ports()[name].listen().value_or(fallback);
 }
 
@@ -315,7 +315,7 @@ void check_single_rack(const Model& model, DiagnosticSink& sink) {
 void check_even_ensembles(const Model& model, DiagnosticSink& sink) {
   for (const auto& [hosts, services] : ensembles_by_hosts(model)) {
     if (hosts.size() % 2 != 0) continue;
-    const auto tolerated = hosts.size() - domain::quorum_of(hosts.size());
+    const auto tolerated = hosts.size() - topology::quorum_of(hosts.size());
     auto& finding = sink.report(
         catalog::even_ensemble, services.front().on().span(), hosts.size(), quoted_paths(services),
         tolerated == 0 ? "no failure" : "only " + count_noun(tolerated, "failure"), hosts.size() - 1);
@@ -331,7 +331,7 @@ void check_quorum_racks(const Model& model, DiagnosticSink& sink) {
   if (racks < 3) return;
   for (const auto& [hosts, services] : ensembles_by_hosts(model))
     for (const auto& [rack, count] : hosts_per_rack(model, hosts)) {
-      if (count < domain::quorum_of(hosts.size()) || count == hosts.size())
+      if (count < topology::quorum_of(hosts.size()) || count == hosts.size())
         continue;  // see check_single_rack
       auto& finding = sink.report(catalog::majority_in_rack, services.front().on().span(), rack, count,
                                   hosts.size(), quoted_paths(services));
@@ -346,7 +346,7 @@ void check_quorum_size(const Model& model, DiagnosticSink& sink) {
   for (const auto& found : all_ensembles(model))
     for (const auto value : found.variable(found.ensemble.quorum_env).variants()) {
       const auto members = std::ssize(found.hosts);
-      const auto majority = static_cast<std::int64_t>(domain::quorum_of(found.hosts.size()));
+      const auto majority = static_cast<std::int64_t>(topology::quorum_of(found.hosts.size()));
       const auto quorum = parse_integer(value.text().value_or("")).value_or(majority);
       if (quorum == majority) continue;
       const auto& path = found.service->path;
@@ -388,7 +388,7 @@ void check_stable_ids(const Model& model, DiagnosticSink& sink) {
     for (const auto& reading : service->host_readings) {
       if (reading.field != schema::field::service::env || !reading.number.known()) continue;
       const auto& name = reading.key;
-      const auto ensemble = domain::ensemble_of(model, *service);
+      const auto ensemble = topology::ensemble_of(model, *service);
       if (!name.ends_with("_ID") && name != "ID" && name != "MYID" && !(ensemble && name == ensemble->id_env))
         continue;
       sink.report(catalog::id_from_name, reading.number, name)

@@ -6,19 +6,19 @@
 #include <set>
 #include <unordered_map>
 
-#include "compiler/base/numbered_name.h"
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/domain/links.h"
-#include "compiler/domain/mentions.h"
-#include "compiler/domain/ports.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/base/numbered_name.h"
 
 namespace herdc::checks {
 namespace {
 
-using domain::Setting;
+using topology::Setting;
 
 /// Returns the name of the port whose number occurs in `text`, or else that of the first port.
 std::string port_mentioned_in(std::string_view text, Workload target) {
@@ -58,8 +58,8 @@ class HostNameCheck {
     const auto service = model::as<ServiceView>(*workload);
     std::set<std::string_view> linked;
     if (service) {
-      settings = domain::settings_of(model_, service);
-      for (const auto& link : domain::links_of(model_, service)) {
+      settings = topology::settings_of(model_, service);
+      for (const auto& link : topology::links_of(model_, service)) {
         linked.insert(link.target->name);
         if (!link.required) check_partial_link(service, link.target, link.span, settings);
       }
@@ -71,7 +71,7 @@ class HostNameCheck {
       for (const auto& [name, address] : service.extra_hosts()) linked.insert(name);
     }
     for (const auto& setting : settings)
-      for (const auto word : domain::words_in(setting.text))
+      for (const auto word : topology::words_in(setting.text))
         if (const auto targets = workloads_.find(word); targets != workloads_.end() && !linked.contains(word))
           for (const auto target : targets->second) check_workload_name(workload, setting, word, target);
   }
@@ -79,14 +79,14 @@ class HostNameCheck {
  private:
   static bool mentions(const std::vector<Setting>& settings, std::string_view name) {
     return std::ranges::any_of(
-        settings, [&](const auto& setting) { return contains(domain::words_in(setting.text), name); });
+        settings, [&](const auto& setting) { return contains(topology::words_in(setting.text), name); });
   }
 
   /// `after` alone provides a name only on common hosts. The client probably uses the name if it occurs in a
   /// setting, or if the target has a private port, which cannot be reached in any other way.
   void check_partial_link(ServiceView client, ServiceView target, Span span,
                           const std::vector<Setting>& settings) {
-    if (!domain::has_private_port(target) && !mentions(settings, target->name)) return;
+    if (!topology::has_private_port(target) && !mentions(settings, target->name)) return;
     const auto hosts = model_.hosts_of(model_.id_of(*target));
     for (const auto host : client.on()) {
       if (contains(hosts, *host)) continue;
@@ -115,11 +115,11 @@ class HostNameCheck {
 
   void check_workload_name(Workload workload, const Setting& setting, std::string_view word,
                            Workload target) {
-    if (!domain::is_used_as_host(setting, word, target)) return;
+    if (!topology::is_used_as_host(setting, word, target)) return;
     const auto client = model::as<ServiceView>(*workload);
     const bool is_own = &*workload == &*target;
     if (is_own &&
-        (word == setting.text || (client && !domain::cluster_network_origins(model_, client).empty())))
+        (word == setting.text || (client && !topology::cluster_network_origins(model_, client).empty())))
       return;
     const bool can_link = client && !target.is_app() && !is_own && client.network() != "none";
     const auto reason = can_link ? fmt::format("`{}` does not reference that service", workload->path)
@@ -129,7 +129,7 @@ class HostNameCheck {
                         .with_note(target->span, fmt::format("`{}` is declared here", target->name));
     // Containers have no search domain that herdc controls, so only the qualified name is reliable.
     const auto zone = model::ClusterView(model_[model_.cluster]).domain();
-    if (zone && !target.is_app() && domain::server_block<model::DnsView>(model_))
+    if (zone && !target.is_app() && topology::server_block<model::DnsView>(model_))
       finding.with_hint(fmt::format("the cluster's DNS servers resolve `{}.{}`", target->name, *zone));
     if (!can_link) {
       finding.with_hint(address_hint(target, setting.text));

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "compiler/base/cron.h"
-#include "compiler/diagnostics/catalog_chronos.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
+#include "compiler/support/base/cron.h"
+#include "compiler/support/diagnostics/catalog_chronos.h"
 
 namespace herdc::checks {
 namespace {

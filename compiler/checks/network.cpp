@@ -6,13 +6,13 @@
 #include <map>
 #include <set>
 
-#include "compiler/base/spelling.h"
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/diagnostics/replacing.h"
-#include "compiler/domain/routes.h"
+#include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/diagnostics/replacing.h"
 
 namespace herdc::checks {
 namespace {
@@ -88,7 +88,7 @@ diagnostics::Diagnostic& report_closed_port(const Endpoint& endpoint, const std:
 
 void check_route_servers(const OpenPorts& ports, const std::string& name, model::RouteView route,
                          DiagnosticSink& sink) {
-  for (const auto server : domain::servers_of(route))
+  for (const auto server : topology::servers_of(route))
     for (const auto& endpoint : find_endpoints(*server))
       if (const auto open = ports.alternatives_to(endpoint); !open.empty())
         report_closed_port(endpoint, open, name, server.span(), sink)
@@ -374,7 +374,7 @@ void check_closed_ports(const Model& model, DiagnosticSink& sink) {
   for (const auto proxy : all<ProxyView>(model))
     for (const auto& [name, route] : proxy.route()) {
       if (proxy.network() != "host")
-        for (const auto port : domain::ports_of(route)) check_loopback_route(name, port, sink);
+        for (const auto port : topology::ports_of(route)) check_loopback_route(name, port, sink);
       check_route_servers(ports, name, route, sink);
     }
   if (ports.empty()) return;
@@ -440,7 +440,7 @@ void check_docker_bridge(const Model& model, DiagnosticSink& sink) {
     if (is_in_docker_bridge(host.address)) return report(host.address, host.span);
   for (const auto proxy : all<ProxyView>(model))
     for (const auto& [name, route] : proxy.route())
-      for (const auto server : domain::servers_of(route))
+      for (const auto server : topology::servers_of(route))
         if (is_in_docker_bridge(*server)) return report(*server, server.span());
 }
 

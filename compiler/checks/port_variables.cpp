@@ -1,30 +1,30 @@
 // Rules about the variables in which an app receives its ports.
 
-#include "compiler/domain/port_variables.h"
+#include "compiler/model/topology/port_variables.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
-#include "compiler/base/text.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/diagnostics/catalog_engines.h"
-#include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_engines.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::checks {
 namespace {
 
-using domain::PortReference;
+using topology::PortReference;
 using Ports = std::vector<std::pair<std::string, PortView>>;
 
 /// Returns the port that `variable` refers to, or an absent view.
 PortView port_of(const Ports& ports, const std::string& variable) {
   for (std::size_t i = 0; i < ports.size(); ++i)
-    if (domain::is_variable_for(variable, i, ports[i].first)) return ports[i].second;
+    if (topology::is_variable_for(variable, i, ports[i].first)) return ports[i].second;
   return {};
 }
 
@@ -96,7 +96,7 @@ bool mentions(AppView app, std::int64_t number) {
 /// A port variable exists only for a declared port, and in a bridge network it holds the port on the host.
 void check_port_variables(const Model& model, DiagnosticSink& sink) {
   for (const auto app : all<AppView>(model)) {
-    const auto references = domain::all_port_references(model, app);
+    const auto references = topology::all_port_references(model, app);
     if (references.empty() || model::raw_field(app, {"container", "port_mappings"}) != nullptr ||
         model::raw_field(app, {"container", "docker", "port_mappings"}) != nullptr)
       continue;  // raw mappings are not in `ports`
@@ -104,7 +104,7 @@ void check_port_variables(const Model& model, DiagnosticSink& sink) {
     std::set<std::string> seen;
     for (const auto& reference : references) {
       const auto& variable = reference.variable;
-      if (!is_port_variable(variable) || domain::defines_variable(model, app, variable)) continue;
+      if (!is_port_variable(variable) || topology::defines_variable(model, app, variable)) continue;
       const auto port = port_of(ports, variable);
       if (!port && !reference.has_default && (variable != "PORTS" || ports.empty())) {
         if (seen.insert(variable).second) report_undefined_variable(app, ports, reference, sink);

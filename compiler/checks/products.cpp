@@ -10,8 +10,8 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/domain/agents.h"
-#include "compiler/domain/ensemble.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/ensemble.h"
 #include "compiler/model/units.h"
 
 namespace herdc::checks {
@@ -105,7 +105,7 @@ class ZooKeeperPathCheck {
  public:
   ZooKeeperPathCheck(const Model& model, DiagnosticSink& sink) : model_(model), sink_(sink) {
     for (const auto service : all<ServiceView>(model)) {
-      if (!domain::is_mesos_master(*service)) continue;
+      if (!topology::is_mesos_master(*service)) continue;
       const auto value = env_var(service, "MESOS_ZK").as_string();
       if (auto url = parse_zookeeper_url(value.value_or("")); url && url->suffix.size() > 1)
         masters_.push_back({service, value.span(), *std::move(url)});
@@ -140,7 +140,7 @@ class ZooKeeperPathCheck {
           .with_note(reader->span, "this container cannot start without the path")
           .with_hint("add a path, as in zk://ops100:2181,ops110:2181,ops120:2181/marathon");
     } else if (string.name == "zk" ||
-               (contains(master_variables, string.name) && !domain::is_mesos_master(*reader))) {
+               (contains(master_variables, string.name) && !topology::is_mesos_master(*reader))) {
       if (const auto* masters = masters_at_other_path(*url)) report(*masters, reader, string, url->suffix);
     }
   }
@@ -200,7 +200,7 @@ void check_jvm_heap(const Model& model, DiagnosticSink& sink) {
 /// Checks the ensembles that declare the variables of the standard library's ZooKeeper image.
 void check_zookeeper_ids(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
-    const auto ensemble = domain::ensemble_of(model, *service);
+    const auto ensemble = topology::ensemble_of(model, *service);
     if (!ensemble || ensemble->id_env != "ZK_SERVER_ID" || ensemble->peers_env != "HOSTS") continue;
     for (const auto host : service.on()) {
       const auto error = server_id_error(model, service, *host);

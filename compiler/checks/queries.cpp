@@ -1,11 +1,11 @@
 #include "compiler/checks/queries.h"
 
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 #include <fmt/format.h>
 
-#include "compiler/domain/environment.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/topology/environment.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -53,7 +53,7 @@ std::vector<ProcessString> process_strings(Workload workload, HostId host) {
 }
 
 AnyView env_var(Workload workload, std::string_view name) {
-  return AnyView(domain::env_value(*workload, name));
+  return AnyView(topology::env_value(*workload, name));
 }
 
 Declaration with_image_defaults(const Model& model, Workload workload) {

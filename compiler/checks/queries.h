@@ -37,7 +37,7 @@ struct ProcessString {
 /// A string that differs per host is listed for every host, or only for `host` if that is valid.
 std::vector<ProcessString> process_strings(Workload workload, HostId host = {});
 
-/// Returns the environment variable `name` of `workload`. See `domain::env_value`.
+/// Returns the environment variable `name` of `workload`. See `topology::env_value`.
 AnyView env_var(Workload workload, std::string_view name);
 
 /// Returns a copy of `workload` whose `env` and `args` include the defaults of its images. Library images are

@@ -4,16 +4,16 @@
 
 #include <set>
 
-#include "compiler/base/text.h"
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/diagnostics/replacing.h"
-#include "compiler/domain/links.h"
-#include "compiler/domain/mentions.h"
-#include "compiler/domain/ports.h"
-#include "compiler/domain/routes.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/replacing.h"
 
 namespace herdc::checks {
 namespace {
@@ -38,7 +38,7 @@ void report_private_port(PortView port, ServiceView target, Span span, const std
 void check_admitted(const Model& model, PortView port, const std::vector<HostId>& hosts,
                     const Declaration& client, Span span, DiagnosticSink& sink) {
   for (const auto host : hosts_outside(hosts, model.hosts_of(port->owner))) {
-    if (domain::admits(port, model.hosts[host])) continue;
+    if (topology::admits(port, model.hosts[host])) continue;
     sink.report(
             catalog::unreachable_service, span, client.path, model[port->owner].path,
             fmt::format("port `{}` does not allow connections from `{}`", port->key, model.hosts[host].name))
@@ -51,8 +51,8 @@ void check_admitted(const Model& model, PortView port, const std::vector<HostId>
 /// Checks that one client can reach one service by its name.
 class LinkCheck {
  public:
-  LinkCheck(const Model& model, ServiceView client, const std::vector<domain::Setting>& settings,
-            const domain::Link& link, DiagnosticSink& sink)
+  LinkCheck(const Model& model, ServiceView client, const std::vector<topology::Setting>& settings,
+            const topology::Link& link, DiagnosticSink& sink)
       : model_(model),
         client_(client),
         target_(link.target),
@@ -60,7 +60,7 @@ class LinkCheck {
         span_(link.span),
         remote_(model.hosts_of(model.id_of(client))),
         sink_(sink) {
-    if (domain::shares_network(model, client, target_))
+    if (topology::shares_network(model, client, target_))
       remote_ = hosts_outside(remote_, model.hosts_of(model.id_of(target_)));
   }
 
@@ -123,7 +123,7 @@ class LinkCheck {
   std::vector<PortView> ports_in_settings(model::Typed<std::int64_t> (PortView::*field)() const) const {
     std::set<std::string_view> words;
     for (const auto& setting : settings_)
-      for (const auto word : domain::words_in(setting.text)) words.insert(word);
+      for (const auto word : topology::words_in(setting.text)) words.insert(word);
     std::vector<PortView> ports;
     for (const auto& [name, port] : target_.ports())
       if ((port.*field)() && words.contains(std::to_string(*(port.*field)()))) ports.push_back(port);
@@ -141,7 +141,7 @@ class LinkCheck {
     const auto elsewhere = hosts_outside(remote_, model_.hosts_of(model_.id_of(target_)));
     return published_number(port) == port.listen().optional() && is_on_host_addresses(port) &&
            std::ranges::all_of(elsewhere,
-                               [&](HostId host) { return domain::admits(port, model_.hosts[host]); });
+                               [&](HostId host) { return topology::admits(port, model_.hosts[host]); });
   }
 
   /// Describes the containers of the client in which the name leads to host addresses.
@@ -159,7 +159,7 @@ class LinkCheck {
   }
 
   void report_port(PortView port, Span span) {
-    if (domain::is_private(port))
+    if (topology::is_private(port))
       return report_private_port(
           port, target_, span, fmt::format("`{}` cannot reach it {}", client_->path, where()),
           client_.network() == "host" ? "use the `bridge` network" : "run both on the same hosts", sink_);
@@ -182,7 +182,7 @@ class LinkCheck {
 
   const Model& model_;
   const ServiceView client_, target_;
-  const std::vector<domain::Setting>& settings_;
+  const std::vector<topology::Setting>& settings_;
   const Span span_;
   std::vector<HostId> remote_;  ///< The hosts of the client on which the name leads to host addresses.
   DiagnosticSink& sink_;
@@ -194,7 +194,7 @@ void check_route(const Model& model, ProxyView proxy, model::PortView port, Diag
   const auto target = port ? model::as<ServiceView>(model[port->owner]) : ServiceView();
   if (!target) return;
   const auto own = model.hosts_of(model.id_of(*proxy)), others = model.hosts_of(port->owner);
-  if (!domain::is_private(port)) return check_admitted(model, port, own, *proxy, port.span(), sink);
+  if (!topology::is_private(port)) return check_admitted(model, port, own, *proxy, port.span(), sink);
   const auto report = [&](const std::string& where, std::string_view alternative) {
     report_private_port(port, target, port.span(), fmt::format("`{}` cannot reach it {}", proxy->path, where),
                         alternative, sink);
@@ -212,13 +212,13 @@ void check_route(const Model& model, ProxyView proxy, model::PortView port, Diag
 /// There is no overlay network, so a client on another host can reach only what the host publishes.
 void check_links(const Model& model, DiagnosticSink& sink) {
   for (const auto client : all<ServiceView>(model)) {
-    const auto settings = domain::settings_of(model, client);
-    for (const auto& link : domain::links_of(model, client))
+    const auto settings = topology::settings_of(model, client);
+    for (const auto& link : topology::links_of(model, client))
       if (link.required) LinkCheck(model, client, settings, link, sink).run();
   }
   for (const auto proxy : all<ProxyView>(model))
     for (const auto& [name, route] : proxy.route())
-      for (const auto port : domain::ports_of(route)) check_route(model, proxy, port, sink);
+      for (const auto port : topology::ports_of(route)) check_route(model, proxy, port, sink);
 }
 
 /// Docker forwards published ports past the INPUT chain, so a firewall such as ufw does not protect them.
@@ -226,11 +226,11 @@ void check_public_ports(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
     if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
     for (const auto& [name, port] : service.ports()) {
-      if (domain::is_private(port) || port.allow_from()) continue;
+      if (topology::is_private(port) || port.allow_from()) continue;
       for (const auto host : service.on()) {
         auto address = port.address().at(*host).value_or(std::string(model::everywhere));
         if (address == model::everywhere) address = model.hosts[*host].address;
-        if (!domain::is_public_address(address)) continue;
+        if (!topology::is_public_address(address)) continue;
         sink.report(catalog::public_port, port.span(), name, service->path, address)
             .about(service->span)
             .with_hint("set `publish = false` if only containers on the same host connect to it")

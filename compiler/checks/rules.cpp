@@ -2,8 +2,8 @@
 
 namespace herdc::checks {
 
-std::span<const domain::Rule> rules() {
-  static constexpr domain::Rule table[] = {
+std::span<const topology::Rule> rules() {
+  static constexpr topology::Rule table[] = {
       // Container
       {"restart-policy", check_restart_policy},
       {"unread-env", check_unread_env},

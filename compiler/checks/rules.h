@@ -2,14 +2,14 @@
 
 #include <span>
 
-#include "compiler/domain/rule.h"
+#include "compiler/model/topology/rule.h"
 
 /// The rules that apply to every platform. They find configurations that compile but are likely to fail in
 /// production. docs/diagnostics/ explains each code.
 namespace herdc::checks {
 
-/// Returns the table of general rules. Run it with `domain::run_rules`.
-std::span<const domain::Rule> rules();
+/// Returns the table of general rules. Run it with `topology::run_rules`.
+std::span<const topology::Rule> rules();
 
 /// The signature of the functions below, each of which implements one entry of the table.
 using RuleFunction = void(const model::Model& model, DiagnosticSink& sink);

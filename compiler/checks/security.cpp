@@ -4,16 +4,16 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/dockerfile/arguments.h"
-#include "compiler/dockerfile/secrets.h"
-#include "compiler/domain/kubernetes.h"
-#include "compiler/domain/nomad.h"
-#include "compiler/domain/routes.h"
+#include "compiler/formats/dockerfile/arguments.h"
+#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/build_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/kubernetes.h"
+#include "compiler/model/topology/nomad.h"
+#include "compiler/model/topology/routes.h"
 
 namespace herdc::checks {
 namespace {
@@ -37,11 +37,11 @@ void check_docker_variables(const Declaration& owner, model::MapView<AnyView> en
   for (const auto& [name, value] : env)
     if (name.starts_with("DOCKER_"))
       check_docker_variable(owner, name, value.span(), diagnostics::removal_fix(value.span()), sink);
-  for (const auto map : domain::raw_kubernetes_maps(owner))
+  for (const auto map : topology::raw_kubernetes_maps(owner))
     if (const auto name = map["name"].as_string()) check_docker_variable(owner, *name, name.span(), {}, sink);
   for (const auto& [name, value] : model::raw_variables(owner))
     check_docker_variable(owner, name, value.span, {}, sink);
-  for (const auto task : domain::raw_nomad_tasks(owner))
+  for (const auto task : topology::raw_nomad_tasks(owner))
     for (const auto& [name, value] : task["Env"].as_map())
       check_docker_variable(owner, name, value.span(), {}, sink);
 }
@@ -82,10 +82,10 @@ struct RouteTarget {
 /// Returns the control-plane server behind `route`, if any. That is a workload with `provides`, or an
 /// external server if the route selects a leader. None of them requires authentication by default.
 std::optional<RouteTarget> control_plane_behind(const Model& model, model::RouteView route) {
-  for (const auto port : domain::ports_of(route))
+  for (const auto port : topology::ports_of(route))
     if (const auto target = model::as<Workload>(model[port->owner]); target.provides())
       return {{target->path, target->span}};
-  for (const auto server : domain::servers_of(route)) {
+  for (const auto server : topology::servers_of(route)) {
     for (const auto service : all<ServiceView>(model))
       if (service.provides() && is_published_at(model, service, *server))
         return {{service->path, service->span}};

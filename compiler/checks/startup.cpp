@@ -9,11 +9,11 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/domain/links.h"
-#include "compiler/domain/marathons.h"
-#include "compiler/domain/routes.h"
-#include "compiler/domain/servers.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -59,8 +59,9 @@ class CycleFinder {
   explicit CycleFinder(const Model& model) : model_(model), cluster_(model[model.cluster]) {
     for (const auto proxy : all<ProxyView>(model))
       for (const auto& [name, route] : proxy.route())
-        if (const auto ports = domain::ports_of(route); ports.size() == 1)  // else another target can answer
-          for (const auto& pattern : domain::patterns_of(name, route))
+        if (const auto ports = topology::ports_of(route);
+            ports.size() == 1)  // else another target can answer
+          for (const auto& pattern : topology::patterns_of(name, route))
             if (pattern.is_exact()) route_targets_[pattern.text] = ports.front()->owner;
     for (const auto workload : all<Workload>(model))
       if (is_dns_server(workload)) dns_server_ = model.id_of(*workload);
@@ -106,9 +107,9 @@ class CycleFinder {
   void build_graph() {
     for (const auto& edge : model_.edges)
       if ((edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads) &&
-          !domain::is_server(model_, edge.from))
+          !topology::is_server(model_, edge.from))
         add_edge(edge.from, edge.to, true);
-    const auto marathons = domain::marathons_of(model_);
+    const auto marathons = topology::marathons_of(model_);
     for (const auto& dependency : dependencies_) {
       add_edge(dependency.from, dependency.to, dependency.certain);
       if (model_[dependency.to].kind != schema::BlockType::app) continue;
@@ -275,8 +276,8 @@ void check_ineffective_after(const Model& model, DiagnosticSink& sink) {
   for (const auto& entry : entries) {
     const ServiceView later(model[entry.later]), earlier(model[entry.earlier]);
     if (!later->in_use || effective.contains(entry.source())) continue;
-    const auto provides_name = [&](const domain::Link& link) { return &*link.target == &*earlier; };
-    if (std::ranges::any_of(domain::links_of(model, later), provides_name)) continue;
+    const auto provides_name = [&](const topology::Link& link) { return &*link.target == &*earlier; };
+    if (std::ranges::any_of(topology::links_of(model, later), provides_name)) continue;
     sink.report(catalog::ineffective_after, entry.span, later->path, earlier->path)
         .about(later->span)
         .with_note(later.on().span(), fmt::format("`{}` runs here", later->path))

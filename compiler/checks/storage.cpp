@@ -7,10 +7,10 @@
 
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/dockerfile/parse.h"
-#include "compiler/domain/routes.h"
+#include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/build_options.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -252,7 +252,7 @@ void check_requires_mount(const Model& model, DiagnosticSink& sink) {
 void check_balanced_state(const Model& model, DiagnosticSink& sink) {
   for (const auto proxy : all<ProxyView>(model))
     for (const auto& [name, route] : proxy.route())
-      for (const auto port : domain::ports_of(route)) {
+      for (const auto port : topology::ports_of(route)) {
         const auto target = model::as<Workload>(model[port->owner]);
         if (!target || route.only() || instance_count(target) <= 1 ||
             model::replication_of(model, *target).mode != model::Replication::Mode::unknown ||

@@ -5,19 +5,19 @@
 #include <set>
 #include <unordered_map>
 
-#include "compiler/base/text.h"
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
-#include "compiler/diagnostics/catalog_network.h"
-#include "compiler/domain/networks.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/networks.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_network.h"
 
 namespace herdc::checks {
 namespace {
 
-using domain::address_number;
-using domain::Network;
 using schema::BlockType;
+using topology::address_number;
+using topology::Network;
 
 constexpr BlockType server_kinds[] = {BlockType::dns, BlockType::dhcp, BlockType::pxe};
 
@@ -41,7 +41,7 @@ std::string name_in_zone(std::string_view text, const std::string& zone) {
 class NetworkValidator {
  public:
   NetworkValidator(const Model& model, DiagnosticSink& sink)
-      : model_(model), sink_(sink), networks_(domain::networks(model)) {}
+      : model_(model), sink_(sink), networks_(topology::networks(model)) {}
 
   std::vector<DeclId> run() && {
     check_macs();
@@ -49,7 +49,7 @@ class NetworkValidator {
     // An error in a network would be reported again for the addresses in it.
     if (invalid_.empty() && networks_.size() == model_.of_kind(BlockType::network).size()) check_addresses();
     for (const auto kind : server_kinds) check_servers(kind);
-    if (const auto dns = domain::server_block<model::DnsView>(model_)) check_dns_cycles(dns);
+    if (const auto dns = topology::server_block<model::DnsView>(model_)) check_dns_cycles(dns);
     // Their backends rely on valid networks and unique addresses.
     if (!invalid_.empty())
       for (const auto kind : server_kinds)
@@ -139,14 +139,14 @@ class NetworkValidator {
     if (networks_.empty()) return;
     for (const auto& host : model_.hosts)
       if (!host.address.empty() && model_[host.machines].in_use && !invalid_.contains(host.machines) &&
-          !check_static(domain::network_of(networks_, host.address),
+          !check_static(topology::network_of(networks_, host.address),
                         fmt::format("the address of `{}`", host.name), host.address,
                         span_of(host, "address")))
         invalid_.insert(host.machines);
     for (const auto proxy : all<ProxyView>(model_))
       if (const auto address = proxy.vip().address();
           address &&
-          !check_static(domain::network_of(networks_, *address),
+          !check_static(topology::network_of(networks_, *address),
                         fmt::format("the virtual IP of `{}`", proxy->path), *address, address.span()))
         invalid_.insert(model_.id_of(*proxy));
   }

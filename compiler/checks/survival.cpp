@@ -6,14 +6,14 @@
 #include <map>
 #include <set>
 
-#include "compiler/base/numbered_name.h"
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
-#include "compiler/domain/ensemble.h"
-#include "compiler/domain/placement.h"
-#include "compiler/domain/servers.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/placement.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/base/numbered_name.h"
 
 namespace herdc::checks {
 namespace {
@@ -54,7 +54,7 @@ std::vector<model::Edge> runtime_dependencies(const Model& model) {
                        [&](const auto& edge) { return is_dependency(edge) && model[edge.from].in_use; });
   std::ranges::copy_if(model.outside_edges, std::back_inserter(edges), is_dependency);
   std::erase_if(edges, [&](const auto& edge) {
-    return domain::is_server(model, edge.from) || model::keyword_of(model, model[edge.from]) == "job" ||
+    return topology::is_server(model, edge.from) || model::keyword_of(model, model[edge.from]) == "job" ||
            model::keyword_of(model, model[edge.to]) == "job";
   });
   return edges;
@@ -133,16 +133,16 @@ class FailureSearch {
       if (model::job_of(model_, service)) continue;
       auto hosts = service.on().to_vector();
       std::sort(hosts.begin(), hosts.end());
-      groups[{std::move(hosts), domain::ensemble_of(model_, *service).has_value()}].push_back(
+      groups[{std::move(hosts), topology::ensemble_of(model_, *service).has_value()}].push_back(
           model_.id_of(*service));
     }
-    domain::Placement agents(model_);
-    domain::Placement clients(
-        model_, domain::nomad_clients_of(model_, model::all_on<model::SlavesView>(model_, "nomad")));
+    topology::Placement agents(model_);
+    topology::Placement clients(
+        model_, topology::nomad_clients_of(model_, model::all_on<model::SlavesView>(model_, "nomad")));
     for (const auto id : model_.of_kind(schema::BlockType::app)) {
       const auto& app = model_[id];
       if (model::runs_on(model_, app, "kubernetes")) continue;  // its nodes are not declared
-      const auto constraints = domain::constraints_of(app);
+      const auto constraints = topology::constraints_of(app);
       std::vector<HostId> hosts;
       if (model::runs_on(model_, app, "marathon"))
         for (const auto* agent : agents.match(constraints).agents) hosts.push_back(agent->host);
@@ -155,7 +155,8 @@ class FailureSearch {
       const auto& [hosts, is_ensemble] = key;
       add_outage({workloads, hosts.size(), Effect::stopped}, hosts);
       if (is_ensemble && hosts.size() > 1)
-        add_outage({workloads, hosts.size() - domain::quorum_of(hosts.size()) + 1, Effect::no_quorum}, hosts);
+        add_outage({workloads, hosts.size() - topology::quorum_of(hosts.size()) + 1, Effect::no_quorum},
+                   hosts);
     }
   }
 

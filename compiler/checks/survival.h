@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/result.h"
 #include "compiler/model/model.h"
+#include "compiler/support/base/result.h"
 
 /// The failure analysis behind `herdc check --survive`.
 namespace herdc::checks {

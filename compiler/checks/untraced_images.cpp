@@ -3,15 +3,15 @@
 #include <array>
 #include <functional>
 
-#include "compiler/base/text.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/dockerfile/commands.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/kubernetes.h"
-#include "compiler/domain/nomad.h"
+#include "compiler/formats/dockerfile/commands.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/kubernetes.h"
+#include "compiler/model/topology/nomad.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::checks {
 namespace {
@@ -84,7 +84,7 @@ void check_command_line(std::initializer_list<const model::Value*> parts, Diagno
 
 /// Checks the commands of containers, probes and hooks in `kubernetes { … }`.
 void check_kubernetes_commands(const Declaration& workload, DiagnosticSink& sink) {
-  for (const auto map : domain::raw_kubernetes_maps(workload))
+  for (const auto map : topology::raw_kubernetes_maps(workload))
     check_command_line({map["command"].raw(), map["args"].raw()}, sink);
 }
 
@@ -97,7 +97,7 @@ void check_raw_commands(AppView app, DiagnosticSink& sink) {
 
 /// Checks the commands of the tasks in `nomad { … }`.
 void check_nomad_commands(const Declaration& workload, DiagnosticSink& sink) {
-  for (const auto task : domain::raw_nomad_tasks(workload)) {
+  for (const auto task : topology::raw_nomad_tasks(workload)) {
     const auto config = task["Config"].as_map();
     check_command_line({config["entrypoint"].raw(), config["command"].raw(), config["args"].raw()}, sink);
   }
@@ -155,7 +155,8 @@ void check_containerized_agent(Workload workload, DiagnosticSink& sink) {
 void check_docker_commands(const Model& model, DiagnosticSink& sink) {
   check_instances<AppView>(model, sink, [&](AppView app) {
     check_command_line({app.cmd().raw(), app.args().raw()}, sink);
-    for (const auto check : domain::health_checks_of(app)) check_command_line({check.command().raw()}, sink);
+    for (const auto check : topology::health_checks_of(app))
+      check_command_line({check.command().raw()}, sink);
     check_kubernetes_commands(app, sink);
     check_raw_commands(app, sink);
     check_nomad_commands(app, sink);

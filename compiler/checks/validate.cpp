@@ -5,7 +5,6 @@
 #include <map>
 #include <set>
 
-#include "compiler/base/text.h"
 #include "compiler/checks/jobs.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/subnets.h"
@@ -13,7 +12,8 @@
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/units.h"
-#include "compiler/types/string_types.h"
+#include "compiler/model/validation/string_types.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::checks {
 namespace {

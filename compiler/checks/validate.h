@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "compiler/diagnostics/sink.h"
 #include "compiler/model/model.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::checks {
 

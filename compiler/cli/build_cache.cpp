@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
-#include "compiler/platform/disk.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {

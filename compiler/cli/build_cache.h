@@ -3,9 +3,9 @@
 #include <map>
 #include <memory>
 
-#include "compiler/base/file_system.h"
+#include "compiler/backend/output/verify.h"
 #include "compiler/cli/options.h"
-#include "compiler/output/verify.h"
+#include "compiler/support/base/file_system.h"
 
 namespace herdc::cli {
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <tuple>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_rules.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::cli {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <cerrno>
 
+#include "compiler/backend/output/paths.h"
 #include "compiler/cli/options.h"
-#include "compiler/load/packages.h"
-#include "compiler/output/paths.h"
+#include "compiler/frontend/load/packages.h"
 
 namespace herdc::cli {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/result.h"
 #include "compiler/cli/options.h"
+#include "compiler/support/base/result.h"
 
 namespace herdc::cli {
 

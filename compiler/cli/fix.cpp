@@ -6,10 +6,10 @@
 #include <map>
 #include <set>
 
-#include "compiler/base/line_diff.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/overlay_file_system.h"
-#include "compiler/platform/disk.h"
+#include "compiler/support/base/line_diff.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {

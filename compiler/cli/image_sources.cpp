@@ -6,8 +6,8 @@
 #include <ostream>
 #include <tuple>
 
-#include "compiler/base/text.h"
-#include "compiler/platform/streams.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/streams.h"
 
 namespace herdc::cli {
 namespace {

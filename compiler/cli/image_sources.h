@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "compiler/cli/options.h"
-#include "compiler/oci/archive.h"
+#include "compiler/formats/oci/archive.h"
 #include "compiler/tools/audit/render.h"
 
 /// The places from which `herdc audit` and `herdc lock --built` read images. A failure with an `error_number`

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
-#include "compiler/types/host_pattern.h"
-#include "compiler/types/string_types.h"
+#include "compiler/model/validation/host_pattern.h"
+#include "compiler/model/validation/string_types.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/result.h"
-#include "compiler/platform/environment.h"
+#include "compiler/support/base/result.h"
+#include "compiler/support/platform/environment.h"
 
 namespace herdc::cli {
 

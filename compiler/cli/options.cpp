@@ -7,13 +7,13 @@
 #include <array>
 #include <memory>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/picture_output.h"
+#include "compiler/model/validation/string_types.h"
 #include "compiler/pipeline/compile.h"
-#include "compiler/types/string_types.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "compiler/pipeline/compile.h"
-#include "compiler/platform/environment.h"
+#include "compiler/support/platform/environment.h"
 #include "compiler/tools/report/selection.h"
 
 namespace herdc::cli {

@@ -3,7 +3,7 @@
 #include <map>
 #include <memory>
 
-#include "compiler/base/file_system.h"
+#include "compiler/support/base/file_system.h"
 
 namespace herdc::cli {
 

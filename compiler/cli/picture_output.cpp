@@ -6,17 +6,17 @@
 #include <ostream>
 
 #include "compiler/cli/project.h"
-#include "compiler/platform/disk.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {
 
 constexpr auto all_picture_formats =
-    std::to_array<PictureFormat>({{"text", ".txt", picture::write_text},
-                                  {"dot", ".dot", picture::write_dot},
-                                  {"mermaid", ".mmd", picture::write_mermaid},
-                                  {"json", ".json", picture::write_json},
-                                  {"svg", ".svg", picture::write_svg}});
+    std::to_array<PictureFormat>({{"text", ".txt", diagram::write_text},
+                                  {"dot", ".dot", diagram::write_dot},
+                                  {"mermaid", ".mmd", diagram::write_mermaid},
+                                  {"json", ".json", diagram::write_json},
+                                  {"svg", ".svg", diagram::write_svg}});
 
 }  // namespace
 

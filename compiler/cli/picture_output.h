@@ -1,7 +1,7 @@
 #pragma once
 
 #include "compiler/cli/options.h"
-#include "compiler/picture/writers.h"
+#include "compiler/tools/diagram/writers.h"
 
 /// The options `--format` and `--output` of `herdc graph` and `herdc lineage`.
 namespace herdc::cli {
@@ -9,7 +9,7 @@ namespace herdc::cli {
 struct PictureFormat {
   std::string_view name;
   std::string_view extension;
-  std::string (*write)(const picture::Pictures& pictures);
+  std::string (*write)(const diagram::Pictures& pictures);
 };
 
 /// Returns the values of `--format`.

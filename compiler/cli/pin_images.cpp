@@ -8,12 +8,12 @@
 #include <ostream>
 #include <set>
 
-#include "compiler/base/hash.h"
-#include "compiler/base/json.h"
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
 #include "compiler/cli/project.h"
-#include "compiler/oci/history.h"
+#include "compiler/formats/oci/history.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::cli {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <vector>
 
+#include "compiler/backend/image/third_party.h"
 #include "compiler/cli/options.h"
-#include "compiler/image/third_party.h"
-#include "compiler/lock/lock.h"
+#include "compiler/model/lock/lock.h"
 
 /// The part of `herdc lock` that queries registries, through skopeo.
 namespace herdc::cli {

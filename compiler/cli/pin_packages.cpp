@@ -8,9 +8,9 @@
 #include <ostream>
 #include <set>
 
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "compiler/backend/image/installers.h"
+#include "compiler/backend/image/packages.h"
 #include "compiler/cli/options.h"
-#include "compiler/image/installers.h"
-#include "compiler/image/packages.h"
-#include "compiler/lock/lock.h"
+#include "compiler/model/lock/lock.h"
 
 /// The part of `herdc lock` that reads the checksums of packages and installers from indexes, through curl.
 namespace herdc::cli {

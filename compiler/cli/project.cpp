@@ -4,13 +4,13 @@
 
 #include <ostream>
 
-#include "compiler/base/text.h"
+#include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
-#include "compiler/lower/session.h"
+#include "compiler/frontend/lower/session.h"
 #include "compiler/model/jobs.h"
-#include "compiler/output/paths.h"
 #include "compiler/pipeline/compile.h"
-#include "compiler/platform/disk.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {

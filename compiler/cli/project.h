@@ -2,9 +2,9 @@
 
 #include <memory>
 
+#include "compiler/backend/output/manifest.h"
 #include "compiler/cli/options.h"
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/output/manifest.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "compiler/tools/fix/fix_resolver.h"
 #include "compiler/tools/report/report.h"
 

@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <ostream>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
+#include "compiler/backend/image/source_context.h"
+#include "compiler/backend/output/write.h"
 #include "compiler/cli/lock_steps.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/image/source_context.h"
-#include "compiler/output/write.h"
-#include "compiler/platform/process.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/process.h"
 
 namespace herdc::cli {
 namespace {
@@ -110,14 +110,14 @@ Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
 Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options) {
   if (options.remote.hosts.empty()) return std::vector<std::string>{};
   const auto all = all_hosts(model);
-  const auto launchers = domain::launchers_of(model);
+  const auto launchers = topology::launchers_of(model);
   std::vector<std::string> patterns;
   for (const auto& name : options.remote.hosts) {
     if (name.find_first_of("*?[!&:~@") != std::string::npos) {
       patterns.push_back(name);
       continue;
     }
-    if (const auto launcher = std::ranges::find(launchers, name, &domain::Launcher::name);
+    if (const auto launcher = std::ranges::find(launchers, name, &topology::Launcher::name);
         launcher != launchers.end() && launcher->is_local) {
       patterns.push_back(launcher->hosts.front());
       continue;
@@ -158,7 +158,7 @@ json::Value untemplated(std::string text) {
 
 int run_playbook(Playbook playbook, const Project& project, const pipeline::Cluster& cluster,
                  const Options& options, Environment& environment) {
-  if (!domain::is_deployable(cluster.model))
+  if (!topology::is_deployable(cluster.model))
     return report_fatal("the cluster has no hosts; declare them in a `machines` block", environment);
   GeneratedTree generated;
   const auto tree = generated.open(project, cluster, options);

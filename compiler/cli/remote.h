@@ -2,8 +2,8 @@
 
 #include <functional>
 
-#include "compiler/base/json.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/json.h"
 
 /// What `herdc deploy`, `herdc status`, `herdc run` and `herdc logs` share. These are the only commands that
 /// contact hosts.

@@ -1,7 +1,7 @@
 #include "compiler/model/apps.h"
 
-#include "compiler/base/text.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::model {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/dockerfile/parse.h"
+#include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/views.h"
 
 namespace herdc::model {

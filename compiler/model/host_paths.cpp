@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::model {
 namespace {

@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::model {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/diagnostics/sink.h"
 #include "compiler/model/model.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::model {
 

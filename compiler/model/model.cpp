@@ -4,8 +4,8 @@
 #include <set>
 #include <tuple>
 
-#include "compiler/base/assert.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/assert.h"
 
 namespace herdc::model {
 

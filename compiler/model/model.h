@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/file_system.h"
 #include "compiler/model/value.h"
+#include "compiler/support/base/file_system.h"
 
 namespace herdc::model {
 

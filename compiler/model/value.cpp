@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/base/assert.h"
+#include "compiler/support/base/assert.h"
 
 namespace herdc::model {
 namespace {

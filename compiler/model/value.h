@@ -10,11 +10,11 @@
 #include <variant>
 #include <vector>
 
-#include "compiler/base/decimal.h"
-#include "compiler/base/ids.h"
-#include "compiler/base/text.h"
-#include "compiler/schema/schema.h"
-#include "compiler/source/span.h"
+#include "compiler/model/schema/schema.h"
+#include "compiler/support/base/decimal.h"
+#include "compiler/support/base/ids.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/source/span.h"
 
 namespace herdc::model {
 

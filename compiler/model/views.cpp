@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "compiler/base/assert.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/base/assert.h"
 
 namespace herdc::model {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/base/decimal.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/decimal.h"
 
 namespace herdc::model {
 

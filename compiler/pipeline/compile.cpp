@@ -6,18 +6,18 @@
 #include <array>
 #include <utility>
 
+#include "compiler/backend/image/installers.h"
+#include "compiler/backend/image/packages.h"
 #include "compiler/backend/registry.h"
-#include "compiler/base/memory_file_system.h"
-#include "compiler/base/text.h"
 #include "compiler/checks/rules.h"
 #include "compiler/checks/validate.h"
-#include "compiler/image/installers.h"
-#include "compiler/image/packages.h"
-#include "compiler/lower/session.h"
+#include "compiler/frontend/lower/session.h"
+#include "compiler/frontend/syntax/dump.h"
 #include "compiler/model/instances.h"
 #include "compiler/pipeline/node_ports.h"
 #include "compiler/pipeline/suppressions.h"
-#include "compiler/syntax/dump.h"
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/text.h"
 #include "herdc/embedded_standard_library.h"
 
 namespace herdc::pipeline {
@@ -74,8 +74,8 @@ void check(model::Model& model, const Inputs& inputs, DiagnosticSink& sink) {
   });
   if (sink.has_errors()) return;
   with_instance_notes(model, sink, [&] {
-    domain::run_rules(checks::rules(), model, inputs.selected, sink);
-    for (const auto& target : backend::all()) domain::run_rules(target.rules, model, inputs.selected, sink);
+    topology::run_rules(checks::rules(), model, inputs.selected, sink);
+    for (const auto& target : backend::all()) topology::run_rules(target.rules, model, inputs.selected, sink);
   });
   // Never emit a model that has a gap for which no error was reported.
   if (const auto span = sink.unexplained())

@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/artifact/tree.h"
-#include "compiler/graph/dependency_graph.h"
-#include "compiler/image/contexts.h"
-#include "compiler/lower/lower.h"
-#include "compiler/source/provenance.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/formats/artifact/tree.h"
+#include "compiler/frontend/lower/lower.h"
+#include "compiler/model/graph/dependency_graph.h"
+#include "compiler/support/source/provenance.h"
 
 namespace herdc::sema {
 class Session;

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "compiler/diagnostics/catalog_kubernetes.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::pipeline {
 namespace {

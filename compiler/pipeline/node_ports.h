@@ -2,9 +2,9 @@
 
 #include <string>
 
-#include "compiler/diagnostics/sink.h"
-#include "compiler/lock/lock.h"
+#include "compiler/model/lock/lock.h"
 #include "compiler/model/model.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::pipeline {
 

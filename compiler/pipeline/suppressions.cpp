@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "compiler/diagnostics/catalog_rules.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::pipeline {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/diagnostics/sink.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// Checks `allow` statements against the reported diagnostics.
 namespace herdc::pipeline {

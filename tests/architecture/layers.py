@@ -16,19 +16,19 @@ PAGE = "docs/architecture.md"
 
 # Maps third-party header prefixes to the only files or directories (with a trailing /) that may include them.
 FENCES = {
-    "antlr4-runtime.h": ["compiler/syntax/antlr/"],
-    "Herd.h": ["compiler/syntax/antlr/"],
-    "nlohmann/": ["compiler/base/json.cpp", "compiler/base/data_json.cpp"],
-    "openssl/": ["compiler/base/hash.cpp"],
-    "boost/": ["compiler/graph/dependency_graph.cpp"],
+    "antlr4-runtime.h": ["compiler/frontend/syntax/antlr/"],
+    "Herd.h": ["compiler/frontend/syntax/antlr/"],
+    "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp"],
+    "openssl/": ["compiler/support/base/hash.cpp"],
+    "boost/": ["compiler/model/graph/dependency_graph.cpp"],
     "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp"],
     "toml++/": ["compiler/tools/report/selection.cpp", "compiler/static_libraries.cpp"],
-    "yaml-cpp/": ["compiler/base/data_yaml.cpp", "compiler/artifact/document.cpp"],
-    "re2/": ["compiler/base/regex.cpp"],
-    "utf8proc.h": ["compiler/base/utf8.cpp"],
-    "archive": ["compiler/oci/tar.cpp", "compiler/dockerfile/root_files.cpp"],
-    "zlib.h": ["compiler/oci/decompress.cpp"],
-    "zstd.h": ["compiler/oci/decompress.cpp"],
+    "yaml-cpp/": ["compiler/support/base/data_yaml.cpp", "compiler/formats/artifact/document.cpp"],
+    "re2/": ["compiler/support/base/regex.cpp"],
+    "utf8proc.h": ["compiler/support/base/utf8.cpp"],
+    "archive": ["compiler/formats/oci/tar.cpp", "compiler/formats/dockerfile/root_files.cpp"],
+    "zlib.h": ["compiler/formats/oci/decompress.cpp"],
+    "zstd.h": ["compiler/formats/oci/decompress.cpp"],
     "mimalloc": ["compiler/memory.cpp"],
     "catch2/": ["tests/unit/"],
 }
@@ -51,7 +51,18 @@ def documented(root):
     for line in block.group(1).splitlines():
         layer, _, included = line.partition(":")
         table[layer.strip()] = set(included.split())
-    return table
+    return by_folder(table)
+
+
+def by_folder(table):
+    """Replaces the names of included layers, such as `base`, with their folders, such as `support/base`."""
+    folders = {Path(folder).name: folder for folder in table}
+    return {layer: {folders.get(name, name) for name in included} for layer, included in table.items()}
+
+
+def layer_of(table, path):
+    """Returns the innermost layer that contains a path from the repository's root, or None."""
+    return max((layer for layer in table if path.startswith(f"compiler/{layer}/")), key=len, default=None)
 
 
 def built(root):
@@ -67,7 +78,7 @@ def built(root):
         linked = re.search(rf"^\s*target_link_libraries\({target} PUBLIC ([a-z_ ]+) PRIVATE", text, re.MULTILINE)
         table.setdefault("backend", set()).update(
             word.removeprefix("herdc_") for word in (linked.group(1).split() if linked else []))
-    return table
+    return by_folder(table)
 
 
 def closure(table, layer, path=()):
@@ -88,23 +99,25 @@ def table_problems(root, table):
         if table.get(layer) != included:
             yield (f"compiler/CMakeLists.txt: {layer} includes {sorted(included)}, and {PAGE} says "
                    f"{sorted(table.get(layer, []))}")
-    folders = {path.name for path in (root / "compiler").iterdir() if path.is_dir()}
-    for layer in sorted(folders ^ set(table)):
-        yield f"{PAGE}: the layer {layer} is " + ("not in the table" if layer in folders else "no folder of compiler/")
+    for folder in sorted({path.parent.relative_to(root).as_posix() for path in sources(root, "compiler")} - {"compiler"}):
+        if layer_of(table, folder + "/") is None:
+            yield f"{PAGE}: {folder} is not in the table"
     for layer in sorted(table):
+        if not (root / "compiler" / layer).is_dir():
+            yield f"{PAGE}: the layer {layer} is not a folder of compiler/"
         if closure(table, layer, (layer,)) is None:
-            yield f"{PAGE}: {layer} includes itself in a circle"
+            yield f"{PAGE}: {layer} includes itself in a cycle"
 
 
-def backend_of(path):
+def backend_of(table, path):
     parts = path.split("/")
-    return parts[2] if len(parts) > 3 and parts[:2] == ["compiler", "backend"] else None
+    return parts[2] if len(parts) > 3 and layer_of(table, path) == "backend" else None
 
 
 def include_problems(root, table):
     for path in sources(root, "compiler"):
         name = path.relative_to(root).as_posix()
-        layer = name.split("/")[1]
+        layer = layer_of(table, name)
         if layer not in table:
             continue  # main.cpp, which may include everything
         allowed = (closure(table, layer, (layer,)) or set()) | {layer}
@@ -114,12 +127,12 @@ def include_problems(root, table):
                 yield f"{name}: the compiler includes {header}"
             if parts[0] != "compiler":
                 continue
-            if parts[1] not in allowed:
+            if layer_of(table, header) not in allowed:
                 yield f"{name}: {layer} may not include {header}"
-            if backend_of(name) and backend_of(header) not in (None, backend_of(name)):
+            if backend_of(table, name) and backend_of(table, header) not in (None, backend_of(table, name)):
                 yield f"{name}: a backend includes another one, {header}"
-            if header.startswith("compiler/syntax/antlr/") and not header.endswith("tree.h") \
-                    and not name.startswith("compiler/syntax/antlr/"):
+            if header.startswith("compiler/frontend/syntax/antlr/") and not header.endswith("tree.h") \
+                    and not name.startswith("compiler/frontend/syntax/antlr/"):
                 yield f"{name}: {header} is behind the fence; tree.h is what others may see"
 
 
@@ -153,22 +166,22 @@ def replace(path, before, after):
 
 # Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
-    (lambda root: append(root / "compiler/base/text.h", '#include "compiler/source/span.h"\n'), "base may not include"),
-    (lambda root: append(root / "compiler/graph/dependency_graph.h", '#include "compiler/syntax/ast.h"\n'),
+    (lambda root: append(root / "compiler/support/base/text.h", '#include "compiler/support/source/span.h"\n'), "base may not include"),
+    (lambda root: append(root / "compiler/model/graph/dependency_graph.h", '#include "compiler/frontend/syntax/ast.h"\n'),
      "graph may not include"),
-    (lambda root: append(root / "compiler/backend/docker/backend.h", '#include "compiler/syntax/ast.h"\n'),
+    (lambda root: append(root / "compiler/backend/docker/backend.h", '#include "compiler/frontend/syntax/ast.h"\n'),
      "backend may not include"),
     (lambda root: append(root / "compiler/backend/docker/backend.h", '#include "compiler/backend/other/x.h"\n'),
      "a backend includes another one"),
-    (lambda root: append(root / "compiler/model/value.h", "#include <nlohmann/json.hpp>\n"), "only compiler/base/json"),
-    (lambda root: append(root / "compiler/syntax/parse.cpp", "#  include <antlr4-runtime.h>\n"),
-     "only compiler/syntax/antlr/"),
-    (lambda root: append(root / "compiler/source/span.h", '#include "tests/support/files.h"\n'),
+    (lambda root: append(root / "compiler/model/value.h", "#include <nlohmann/json.hpp>\n"), "only compiler/support/base/json"),
+    (lambda root: append(root / "compiler/frontend/syntax/parse.cpp", "#  include <antlr4-runtime.h>\n"),
+     "only compiler/frontend/syntax/antlr/"),
+    (lambda root: append(root / "compiler/support/source/span.h", '#include "tests/support/files.h"\n'),
      "the compiler includes tests"),
-    (lambda root: replace(root / "compiler/CMakeLists.txt", "herdc_layer(source INCLUDES base)",
-                          "herdc_layer(source INCLUDES base model)"), "source includes ['base', 'model']"),
-    (lambda root: replace(root / PAGE, "\nsource: base\n", "\nsource: base cli\n"), "in a circle"),
-    (lambda root: (root / "compiler/extra").mkdir(), "extra is not in the table"),
+    (lambda root: replace(root / "compiler/CMakeLists.txt", "herdc_layer(support/source INCLUDES base)",
+                          "herdc_layer(support/source INCLUDES base model)"), "source includes ['model', 'support/base']"),
+    (lambda root: replace(root / PAGE, "\nsupport/source: base\n", "\nsupport/source: base cli\n"), "in a cycle"),
+    (lambda root: shutil.copytree(root / "compiler/support/source", root / "compiler/support/extra"), "extra is not in the table"),
 ]
 
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "compiler/base/line_diff.h"
+#include "compiler/support/base/line_diff.h"
 
 namespace herdc::testing {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "compiler/base/decimal.h"
-#include "compiler/schema/schema.h"
+#include "compiler/model/schema/schema.h"
+#include "compiler/support/base/decimal.h"
 
 namespace herdc::testing {
 namespace {

@@ -7,8 +7,8 @@
 #include <iostream>
 #include <set>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/render_text.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "compiler/tools/blame/blame_index.h"
 #include "tests/blame/changed_lines.h"
 #include "tests/blame/edits.h"

@@ -1,6 +1,6 @@
 """Checks the expected outcome of each row of tests/integration/evil.tsv in every field that accepts such a string.
 
-Fields come from compiler/schema/blocks.def, so a new field is tested automatically."""
+Fields come from compiler/model/schema/blocks.def, so a new field is tested automatically."""
 import json
 import os
 import re

@@ -98,7 +98,7 @@ service web for name in ["a", "b"] {
 
     def test_the_manual_has_them_all(self):
         page = (ROOT / "docs/reference/limits.md").read_text()
-        rows = re.findall(r"^LIMIT\((\w+), ([\d']+)(?:u << 20)?,", (ROOT / "compiler/base/limits.def").read_text(), re.M)
+        rows = re.findall(r"^LIMIT\((\w+), ([\d']+)(?:u << 20)?,", (ROOT / "compiler/support/base/limits.def").read_text(), re.M)
         self.assertGreater(len(rows), 9)
         for name, value in rows:
             row = next((line for line in page.splitlines() if f" | `{name}`" in line), None)

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <regex>
 
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 #include "tests/support/files.h"
 
 namespace herdc::testing {

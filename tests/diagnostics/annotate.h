@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "compiler/diagnostics/sink.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// Renders diagnostics as comments below the lines that they refer to:
 ///

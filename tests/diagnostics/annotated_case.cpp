@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <iostream>
 
-#include "compiler/base/line_diff.h"
-#include "compiler/diagnostics/render_text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/line_diff.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "tests/diagnostics/annotate.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"

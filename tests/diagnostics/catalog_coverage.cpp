@@ -7,8 +7,8 @@
 #include <iostream>
 #include <set>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog.h"
 #include "tests/support/files.h"
 
 namespace herdc::testing {

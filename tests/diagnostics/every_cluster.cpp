@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <iostream>
 
-#include "compiler/diagnostics/render_text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"
 

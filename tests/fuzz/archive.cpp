@@ -1,9 +1,9 @@
-#include "compiler/oci/archive.h"
+#include "compiler/formats/oci/archive.h"
 
 #include <fmt/format.h>
 
-#include "compiler/base/assert.h"
-#include "compiler/oci/history.h"
+#include "compiler/formats/oci/history.h"
+#include "compiler/support/base/assert.h"
 #include "tests/fuzz/targets.h"
 
 namespace herdc::fuzz {

@@ -1,11 +1,11 @@
 #include <fstream>
 #include <iterator>
 
-#include "compiler/base/assert.h"
-#include "compiler/base/memory_file_system.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/render_text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "tests/fuzz/targets.h"
 
 namespace herdc::fuzz {

@@ -1,8 +1,8 @@
-#include "compiler/base/assert.h"
-#include "compiler/dockerfile/arguments.h"
-#include "compiler/dockerfile/image_name.h"
-#include "compiler/dockerfile/parse.h"
-#include "compiler/dockerfile/steps.h"
+#include "compiler/formats/dockerfile/arguments.h"
+#include "compiler/formats/dockerfile/image_name.h"
+#include "compiler/formats/dockerfile/parse.h"
+#include "compiler/formats/dockerfile/steps.h"
+#include "compiler/support/base/assert.h"
 #include "tests/fuzz/targets.h"
 
 namespace herdc::fuzz {

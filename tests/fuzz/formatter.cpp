@@ -1,6 +1,6 @@
-#include "compiler/base/assert.h"
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/format/format.h"
+#include "compiler/frontend/format/format.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "tests/fuzz/targets.h"
 
 namespace herdc::fuzz {

@@ -1,9 +1,9 @@
-#include "compiler/dockerfile/ignore_file.h"
+#include "compiler/formats/dockerfile/ignore_file.h"
 
 #include <algorithm>
 
-#include "compiler/base/assert.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/text.h"
 #include "tests/fuzz/targets.h"
 
 namespace herdc::fuzz {

@@ -75,8 +75,9 @@ def main(directory):
         "ignore_file": literals("tests/unit/*ignore_file_test.cpp"),
         "archive": list(image_archives()),
     }
-    words = {"formatter": ["syntax/tokens.def"], "dockerfile": ["dockerfile/*.cpp"], "archive": ["oci/*.cpp"],
-             "compilation": ["syntax/tokens.def", "schema/blocks.def", "eval/builtins/*.cpp"]}
+    words = {"formatter": ["frontend/syntax/tokens.def"], "dockerfile": ["formats/dockerfile/*.cpp"],
+             "archive": ["formats/oci/*.cpp"],
+             "compilation": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "frontend/eval/builtins/*.cpp"]}
     shutil.rmtree(directory, ignore_errors=True)
     for target, inputs in seeds.items():
         (directory / target).mkdir(parents=True)

@@ -13,10 +13,10 @@
 #include <filesystem>
 #include <iostream>
 
-#include "compiler/base/line_diff.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/render_text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/line_diff.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "tests/support/choices.h"
 #include "tests/support/files.h"
 

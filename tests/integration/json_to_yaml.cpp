@@ -3,8 +3,8 @@
 #include <iostream>
 #include <iterator>
 
-#include "compiler/artifact/document.h"
-#include "compiler/base/json.h"
+#include "compiler/formats/artifact/document.h"
+#include "compiler/support/base/json.h"
 
 namespace {
 

@@ -11,8 +11,8 @@
 #include <set>
 #include <string_view>
 
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/output/write.h"
+#include "compiler/backend/output/write.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 namespace {
 

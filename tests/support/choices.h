@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/resolve/symbol_table.h"
+#include "compiler/frontend/resolve/symbol_table.h"
 
 namespace herdc::testing {
 

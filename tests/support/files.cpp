@@ -9,8 +9,8 @@
 #include <iostream>
 #include <sstream>
 
-#include "compiler/base/json.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::testing {
 

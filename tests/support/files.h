@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/base/memory_file_system.h"
+#include "compiler/support/base/memory_file_system.h"
 
 /// Helpers for the test runners. I/O errors abort with exit status 2, so that they are not mistaken for test
 /// results.

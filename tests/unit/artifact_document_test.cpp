@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/artifact/document.h"
+#include "compiler/formats/artifact/document.h"
 
 namespace herdc::artifact {
 namespace {

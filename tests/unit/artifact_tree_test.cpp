@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/artifact/lines.h"
+#include "compiler/formats/artifact/lines.h"
 
 namespace herdc::artifact {
 namespace {

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/line_diff.h"
+#include "compiler/support/base/line_diff.h"
 
 namespace herdc {
 namespace {

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/decimal.h"
+#include "compiler/support/base/decimal.h"
 
 namespace herdc {
 namespace {

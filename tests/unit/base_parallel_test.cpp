@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "compiler/base/parallel.h"
+#include "compiler/support/base/parallel.h"
 
 namespace herdc {
 namespace {

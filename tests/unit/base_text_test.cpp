@@ -1,10 +1,10 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/json.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc {
 namespace {

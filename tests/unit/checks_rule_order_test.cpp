@@ -4,27 +4,27 @@
 #include <sstream>
 
 #include "compiler/backend/registry.h"
-#include "compiler/base/memory_file_system.h"
 #include "compiler/checks/rules.h"
-#include "compiler/diagnostics/render_text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 namespace herdc::pipeline {
 namespace {
 
-std::vector<domain::Rule> every_rule() {
-  std::vector<domain::Rule> rules(checks::rules().begin(), checks::rules().end());
+std::vector<topology::Rule> every_rule() {
+  std::vector<topology::Rule> rules(checks::rules().begin(), checks::rules().end());
   for (const auto& target : backend::all())
     rules.insert(rules.end(), target.rules.begin(), target.rules.end());
   return rules;
 }
 
 /// Runs `rules`, including the optional ones, on every cluster and renders their findings.
-std::string findings_of(const std::vector<domain::Rule>& rules, const Compilation& compilation) {
+std::string findings_of(const std::vector<topology::Rule>& rules, const Compilation& compilation) {
   std::set<int> selected;
   for (const auto& code : diagnostics::all_codes()) selected.insert(code.number);
   DiagnosticSink sink;
-  for (const auto& cluster : compilation.clusters) domain::run_rules(rules, cluster.model, selected, sink);
+  for (const auto& cluster : compilation.clusters) topology::run_rules(rules, cluster.model, selected, sink);
   return diagnostics::render_text(sink.sorted(), compilation.sources, {});
 }
 

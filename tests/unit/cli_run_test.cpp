@@ -2,10 +2,10 @@
 
 #include <sstream>
 
-#include "compiler/base/memory_file_system.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -1,8 +1,8 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
-#include "compiler/diagnostics/render_text.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 namespace herdc::diagnostics {
 namespace {

@@ -5,7 +5,7 @@
 #include <random>
 
 #include "compiler/backend/docker/container.h"
-#include "compiler/image/limits.h"
+#include "compiler/backend/image/limits.h"
 
 namespace herdc::docker {
 namespace {

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/dockerfile/expand.h"
-#include "compiler/dockerfile/stages.h"
+#include "compiler/formats/dockerfile/expand.h"
+#include "compiler/formats/dockerfile/stages.h"
 
 namespace herdc::dockerfile {
 namespace {

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/format/format.h"
+#include "compiler/frontend/format/format.h"
 
 /// The layout rules are tested in tests/format. These are the cases that need more than a pair of files.
 namespace herdc::format {

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/graph/dependency_graph.h"
+#include "compiler/model/graph/dependency_graph.h"
 
 namespace herdc::graph {
 namespace {

@@ -2,11 +2,11 @@
 #include <filesystem>
 #include <fstream>
 
-#include "compiler/dockerfile/arguments.h"
-#include "compiler/dockerfile/commands.h"
-#include "compiler/dockerfile/parse.h"
-#include "compiler/dockerfile/secrets.h"
-#include "compiler/dockerfile/steps.h"
+#include "compiler/formats/dockerfile/arguments.h"
+#include "compiler/formats/dockerfile/commands.h"
+#include "compiler/formats/dockerfile/parse.h"
+#include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/formats/dockerfile/steps.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::dockerfile {

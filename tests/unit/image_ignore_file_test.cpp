@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/text.h"
-#include "compiler/dockerfile/ignore_file.h"
+#include "compiler/formats/dockerfile/ignore_file.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::dockerfile {
 namespace {

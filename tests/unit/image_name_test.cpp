@@ -1,4 +1,4 @@
-#include "compiler/dockerfile/image_name.h"
+#include "compiler/formats/dockerfile/image_name.h"
 
 #include <catch2/catch.hpp>
 

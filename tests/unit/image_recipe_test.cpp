@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/image/quoting.h"
+#include "compiler/backend/image/quoting.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::test {

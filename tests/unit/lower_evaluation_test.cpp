@@ -1,10 +1,10 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/memory_file_system.h"
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/eval/builtins/arithmetic.h"
-#include "compiler/lock/lock.h"
-#include "compiler/lower/session.h"
+#include "compiler/frontend/eval/builtins/arithmetic.h"
+#include "compiler/frontend/lower/session.h"
+#include "compiler/model/lock/lock.h"
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 namespace herdc::sema {
 namespace {

@@ -5,8 +5,8 @@
 #include <array>
 #include <catch2/catch.hpp>
 
-#include "compiler/base/assert.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/assert.h"
 
 namespace herdc::model {
 namespace {

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/oci/history.h"
+#include "compiler/formats/oci/history.h"
 
 // The histories are reduced from the named public sources. tests/integration/pets.sh covers the images that
 // dockerd and buildah can make offline.

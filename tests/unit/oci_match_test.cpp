@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/oci/created_by.h"
-#include "compiler/oci/match.h"
+#include "compiler/formats/oci/created_by.h"
+#include "compiler/formats/oci/match.h"
 
 namespace herdc::oci {
 namespace {

@@ -1,7 +1,7 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/base/hash.h"
-#include "compiler/output/manifest.h"
+#include "compiler/backend/output/manifest.h"
+#include "compiler/support/base/hash.h"
 
 using namespace herdc;
 using output::Manifest;

@@ -8,9 +8,9 @@
 #include <fstream>
 #include <iterator>
 
-#include "compiler/base/hash.h"
-#include "compiler/output/exchange.h"
-#include "compiler/output/write.h"
+#include "compiler/backend/output/exchange.h"
+#include "compiler/backend/output/write.h"
+#include "compiler/support/base/hash.h"
 
 using namespace herdc;
 namespace fs = std::filesystem;

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/plan/changed_lines.h"
+#include "compiler/deploy/plan/changed_lines.h"
 
 namespace herdc::plan {
 namespace {

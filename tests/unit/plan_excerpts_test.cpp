@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/plan/excerpts.h"
+#include "compiler/deploy/plan/excerpts.h"
 
 namespace herdc::plan {
 namespace {

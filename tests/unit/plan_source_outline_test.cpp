@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "compiler/plan/source_outline.h"
+#include "compiler/deploy/plan/source_outline.h"
 
 using herdc::plan::SourceOutline;
 

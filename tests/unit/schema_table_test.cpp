@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "compiler/schema/schema.h"
+#include "compiler/model/schema/schema.h"
 
 namespace herdc::schema {
 namespace {

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/syntax/dump.h"
-#include "compiler/syntax/parse.h"
+#include "compiler/frontend/syntax/dump.h"
+#include "compiler/frontend/syntax/parse.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 /// A source text, its AST and its diagnostics.
 struct ParsedSource {

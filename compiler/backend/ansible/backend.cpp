@@ -3,12 +3,12 @@
 #include <herdc/embedded_ansible_scripts.h>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/domain/launchers.h"
+#include "compiler/model/topology/launchers.h"
 
 namespace herdc::ansible {
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
-  if (!domain::is_deployable(input.model) || tree.is_too_large()) return;
+  if (!topology::is_deployable(input.model) || tree.is_too_large()) return;
   const auto& cluster = input.model[input.model.cluster];
   const auto add = [&](std::string_view path, const artifact::Lines& lines) {
     tree.add(lines.finish("ansible/" + std::string(path), "cluster " + cluster.name, false));

@@ -1,12 +1,12 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/domain/agent_secrets.h"
-#include "compiler/domain/ensemble.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/domain/routes.h"
-#include "compiler/domain/servers.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 
@@ -51,8 +51,8 @@ class ClusterData {
                  Document::string(kind == BlockType::slaves ? "agents" : "machines", model_[id].span));
     for (const auto id : model_.of_kind(BlockType::proxy)) add_routes(model::ProxyView(model_[id]));
     for (const auto id : graph_.start_order) append(root_, "services", describe_service(id));
-    for (const auto& delivery : domain::secret_deliveries(model_)) add_delivery(delivery);
-    for (const auto& launcher : domain::launchers_of(model_)) add_launcher(launcher);
+    for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
+    for (const auto& launcher : topology::launchers_of(model_)) add_launcher(launcher);
     return std::move(root_);
   }
 
@@ -72,7 +72,7 @@ class ClusterData {
     add_secrets(service, result);
     if (const auto update = service.rolling_update())
       result.put("gated", Document::boolean(true, update.span()));
-    if (domain::ensemble_of(model_, service))
+    if (topology::ensemble_of(model_, service))
       result.put("ensemble", Document::boolean(true, (service.ensemble() ? service.ensemble().span()
                                                                          : service.image().span())));
     if (const auto job = model::job_of(model_, service)) describe_job(id, job, result);
@@ -82,16 +82,16 @@ class ClusterData {
 
   /// Marks a service whose data exists nowhere else, which the first boot of a new machine must not start.
   void describe_data(model::ServiceView service, Document& result) const {
-    const auto source = domain::server_block<model::PxeView>(model_).source();
+    const auto source = topology::server_block<model::PxeView>(model_).source();
     const auto replication = model::replication_of(model_, *service).mode;
-    if (!source || model_.runners.contains(model_.id_of(*service)) || domain::ensemble_of(model_, service) ||
-        replication == model::Replication::Mode::stateless ||
+    if (!source || model_.runners.contains(model_.id_of(*service)) ||
+        topology::ensemble_of(model_, service) || replication == model::Replication::Mode::stateless ||
         replication == model::Replication::Mode::replicated)
       return;
     for (const auto& [path, mount] : service.mounts())
       if (!mount.read_only().is_true()) {
         auto flag = Document::boolean(true, mount.span());
-        flag.extra_origins = {source.span(), domain::server_block<model::PxeView>(model_)->span};
+        flag.extra_origins = {source.span(), topology::server_block<model::PxeView>(model_)->span};
         result.put("keeps_data", std::move(flag));
         return;
       }
@@ -108,7 +108,7 @@ class ClusterData {
       }
   }
 
-  void add_delivery(const domain::SecretDelivery& delivery) {
+  void add_delivery(const topology::SecretDelivery& delivery) {
     const auto& pool = model_[delivery.pool];
     auto entry = Document::object(delivery.uses.front().span);
     entry.on_one_line = true;
@@ -121,7 +121,7 @@ class ClusterData {
     append(root_, "agent_secrets", std::move(entry));
   }
 
-  void add_launcher(const domain::Launcher& launcher) {
+  void add_launcher(const topology::Launcher& launcher) {
     const auto span = launcher.scheduler.valid() ? model_[launcher.scheduler].span : span_;
     auto entry = Document::object(span);
     entry.extra_origins = launcher.origins;
@@ -139,7 +139,7 @@ class ClusterData {
       own.extra_origins = {workload.name().span(), workload.on().span()};
       for (const auto& [path, mount] : workload.mounts())
         if (!mount.read_only().is_true()) own.put("keeps_data", Document::boolean(true, mount.span()));
-      if (!domain::uses_mesos(launcher.engine)) add_secrets(workload, own);
+      if (!topology::uses_mesos(launcher.engine)) add_secrets(workload, own);
     };
     for (const auto id : launcher.workloads)
       if (model_[id].kind == BlockType::app)
@@ -177,10 +177,10 @@ class ClusterData {
       entry.on_one_line = true;
       entry.extra_origins = {route.span(), route.only().span(), proxy.name().span()};
       entry.put("proxy", Document::string(proxy->name, proxy->span));
-      entry.put("backend", Document::string(domain::backend_name(label), route.key_span()));
-      for (const auto& pattern : domain::patterns_of(label, route))
-        add_urls(proxy, pattern, domain::is_http(label, route), entry);
-      for (const auto& target : domain::targets_of(route)) {
+      entry.put("backend", Document::string(topology::backend_name(label), route.key_span()));
+      for (const auto& pattern : topology::patterns_of(label, route))
+        add_urls(proxy, pattern, topology::is_http(label, route), entry);
+      for (const auto& target : topology::targets_of(route)) {
         if (!target.port) continue;
         entry.extra_origins.insert(entry.extra_origins.end(),
                                    {target.port.span(), target.port.speaks().span()});
@@ -189,7 +189,7 @@ class ClusterData {
         auto drain = Document::object(target.span);
         drain.put("service", Document::string(service->name, service->span));
         if (target.weight)
-          drain.put("prefix", Document::string(domain::server_prefix(model_, target.port), target.span));
+          drain.put("prefix", Document::string(topology::server_prefix(model_, target.port), target.span));
         entry.extra_origins.push_back(service.name().span());
         append(entry, "drains", std::move(drain));
       }
@@ -199,9 +199,9 @@ class ClusterData {
 
   /// Adds the URLs of a pattern to `entry`. A pattern without a host name has one for each address of the
   /// proxy.
-  void add_urls(model::ProxyView proxy, const domain::RoutePattern& pattern, bool http,
+  void add_urls(model::ProxyView proxy, const topology::RoutePattern& pattern, bool http,
                 Document& entry) const {
-    const bool by_address = pattern.host.empty() || pattern.host == domain::any_host;
+    const bool by_address = pattern.host.empty() || pattern.host == topology::any_host;
     const bool secure = proxy.tls() && pattern.port == 0;
     const auto listener = secure ? proxy.tls().port() : proxy.port();
     const auto port = pattern.port != 0 ? pattern.port : *listener;

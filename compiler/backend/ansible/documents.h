@@ -1,7 +1,7 @@
 #pragma once
 
-#include "compiler/artifact/document.h"
 #include "compiler/backend/registry.h"
+#include "compiler/formats/artifact/document.h"
 
 namespace herdc::ansible {
 

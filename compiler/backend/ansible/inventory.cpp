@@ -2,10 +2,10 @@
 #include <set>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/domain/ssh.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/ssh.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::ansible {
 namespace {
@@ -38,7 +38,7 @@ Document inventory_group(const model::Model& model, model::DeclId id) {
   auto& hosts = group.object_at("hosts", declaration.span);
   for (const auto host_id : model.hosts_of(id)) {
     const auto& host = model.hosts[host_id];
-    const auto target = domain::ssh_target(model, host_id);
+    const auto target = topology::ssh_target(model, host_id);
     auto& own = hosts.object_at(host.name, host.span);
     own.extra_origins = {host.span, ssh.host().span(), ssh.port().span(), connection};
     if (target.is_local) {
@@ -72,7 +72,7 @@ Document inventory(const model::Model& model) {
       for (const auto host : hosts) lock_host.extra_origins.push_back(model.hosts[host].span);
     }
   // These hosts are never connected to. A local connection would let other playbooks change this machine.
-  for (const auto& launcher : domain::launchers_of(model)) {
+  for (const auto& launcher : topology::launchers_of(model)) {
     if (!launcher.is_local) continue;
     const auto& name = launcher.hosts.front();
     const auto own = model[launcher.scheduler].span;

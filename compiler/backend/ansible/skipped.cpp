@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/domain/launchers.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::ansible {
@@ -27,7 +27,7 @@ image::MissingPins skipped_declarations(const backend::Input& input) {
   const auto pools = model.of_kind(BlockType::slaves);
   for (const auto id : pools) inherit(id, *model::SlavesView(model[id]).masters());
   // An app or a job needs its scheduler, and one of the pools if the scheduler has any.
-  for (const auto& launcher : domain::launchers_of(model)) {
+  for (const auto& launcher : topology::launchers_of(model)) {
     auto own_pools = pools;
     std::erase_if(own_pools, [&](auto pool) {
       return launcher.engine == "marathon" ? !model::runs_on(model, model[pool], launcher.engine)

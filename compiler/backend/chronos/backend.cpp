@@ -8,14 +8,14 @@
 #include <set>
 
 #include "compiler/backend/chronos/definition.h"
-#include "compiler/base/assert.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/domain/marathons.h"
-#include "compiler/image/quoting.h"
+#include "compiler/backend/image/quoting.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::chronos {
 namespace {
@@ -62,7 +62,7 @@ void add_scheduler(artifact::Lines& lines, const model::Model& model, model::App
                        std::to_string(http == ports.end() ? 0 : http - ports.begin())};
   std::vector origins = {app->span,       app.name().span(),  app.group().span(),
                          app.on().span(), app.ports().span(), app.provides().span()};
-  if (const auto id = domain::marathon_of(model, domain::marathons_of(model), model.id_of(*app));
+  if (const auto id = topology::marathon_of(model, topology::marathons_of(model), model.id_of(*app));
       id.valid()) {
     const model::ServiceView marathon(model[id]);
     const auto api =
@@ -75,7 +75,7 @@ void add_scheduler(artifact::Lines& lines, const model::Model& model, model::App
       origins.push_back(model.hosts[host].span);
     }
   } else {
-    std::ranges::copy(domain::provides_origins(model), std::back_inserter(origins));
+    std::ranges::copy(topology::provides_origins(model), std::back_inserter(origins));
   }
   lines.add("  " + image::posix_word(join(words, " ")), origins);
 }
@@ -170,7 +170,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   for (const auto id : order)
     tree.add(print_json(build_job(model, input.images, id, parents[id], sink))
                  .finish(path_of(model[id]), "job " + model[id].path, false));
-  if (!order.empty() || domain::is_move_possible(model, "chronos")) tree.add(launch_script(input, order));
+  if (!order.empty() || topology::is_move_possible(model, "chronos")) tree.add(launch_script(input, order));
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {

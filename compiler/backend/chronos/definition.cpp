@@ -7,13 +7,13 @@
 
 #include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/chronos/schedule.h"
-#include "compiler/diagnostics/catalog_chronos.h"
-#include "compiler/image/limits.h"
-#include "compiler/image/release.h"
-#include "compiler/image/run_options.h"
+#include "compiler/backend/image/limits.h"
+#include "compiler/backend/image/release.h"
+#include "compiler/backend/image/run_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/diagnostics/catalog_chronos.h"
 
 namespace herdc::chronos {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <map>
 
-#include "compiler/artifact/document.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/formats/artifact/document.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::chronos {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "compiler/base/cron.h"
+#include "compiler/support/base/cron.h"
 
 namespace herdc::chronos {
 

@@ -5,20 +5,20 @@
 
 #include <algorithm>
 
-#include "compiler/artifact/document.h"
 #include "compiler/backend/dhcp/pools.h"
 #include "compiler/backend/dhcp/raw_keys.h"
-#include "compiler/domain/servers.h"
+#include "compiler/formats/artifact/document.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/units.h"
 
 namespace herdc::dhcp {
 namespace {
 
 using artifact::Document;
-using domain::address_text;
 using model::DhcpView;
 using model::HostId;
 using model::Model;
+using topology::address_text;
 
 constexpr const char* shared_path = "dhcp/kea-dhcp4.json";
 constexpr const char* servers_path = "dhcp/servers.json";
@@ -104,7 +104,7 @@ class KeaBuilder {
   }
 
  private:
-  static std::string cidr(const domain::Network& network) {
+  static std::string cidr(const topology::Network& network) {
     return fmt::format("{}/{}", address_text(network.first), network.prefix_length);
   }
 
@@ -151,7 +151,7 @@ class KeaBuilder {
     return dhcp4;
   }
 
-  Document subnet(const domain::Network& network) const {
+  Document subnet(const topology::Network& network) const {
     const auto span = network.block.subnet().span();
     auto entry = Document::object(network.block->span);
     entry.extra_origins = {span};
@@ -169,7 +169,7 @@ class KeaBuilder {
   Document options(model::NetworkView network) const {
     auto result = Document::array(network->span);
     if (const auto gateway = network.gateway()) add_option(result, "routers", {*gateway}, {gateway.span()});
-    if (const auto dns = domain::server_block<model::DnsView>(model_)) {
+    if (const auto dns = topology::server_block<model::DnsView>(model_)) {
       std::vector<std::string> addresses;
       std::vector origins{dns.on().span()};
       for (const auto id : dns.on()) {
@@ -245,29 +245,29 @@ class KeaBuilder {
     std::map<std::uint32_t, HostId> result;
     for (HostId id{0}; id.index < model_.hosts.size(); ++id.index)
       if (const auto& host = model_.hosts[id]; !host.mac.empty() && model_[host.machines].in_use)
-        result.emplace(domain::address_number(host.address), id);
+        result.emplace(topology::address_number(host.address), id);
     return result;
   }
 
   const Model& model_;
   const DhcpView block_;
   DiagnosticSink& sink_;
-  const model::PxeView pxe_ = domain::server_block<model::PxeView>(model_);
-  const std::vector<domain::Network> networks_ = domain::networks(model_);
+  const model::PxeView pxe_ = topology::server_block<model::PxeView>(model_);
+  const std::vector<topology::Network> networks_ = topology::networks(model_);
   const std::map<std::uint32_t, HostId> reserved_ = reserved_hosts();
 };
 
 }  // namespace
 
 void add_service(Model& model, ProvenanceGraph* provenance) {
-  if (const auto block = domain::server_block<DhcpView>(model))
-    domain::add_server_service(model, model.id_of(*block),
-                               {.ports = {{"dhcp", 67, "udp"}}, .files = {shared_path, servers_path}},
-                               provenance);
+  if (const auto block = topology::server_block<DhcpView>(model))
+    topology::add_server_service(model, model.id_of(*block),
+                                 {.ports = {{"dhcp", 67, "udp"}}, .files = {shared_path, servers_path}},
+                                 provenance);
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
-  const auto block = domain::server_block<DhcpView>(input.model);
+  const auto block = topology::server_block<DhcpView>(input.model);
   if (!block) return;
   const KeaBuilder builder(input.model, block, sink);
   const auto owner = "service " + block->name;
@@ -276,7 +276,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
 }
 
 void check(const Model& model, DiagnosticSink& sink) {
-  if (const auto block = domain::server_block<DhcpView>(model)) KeaBuilder(model, block, sink).shared();
+  if (const auto block = topology::server_block<DhcpView>(model)) KeaBuilder(model, block, sink).shared();
 }
 
 }  // namespace herdc::dhcp

@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "compiler/backend/dhcp/backend.h"
-#include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::dhcp {
 namespace {
 
-using domain::address_number;
-using domain::address_text;
+using topology::address_number;
+using topology::address_text;
 
 /// A range of addresses and the owner that may assign them.
 struct Allocation {
@@ -27,8 +27,8 @@ struct Allocation {
 /// Returns the pools of all servers, followed by the addresses of all hosts.
 std::vector<Allocation> allocations(const model::Model& model) {
   std::vector<Allocation> result;
-  if (const auto block = domain::server_block<model::DhcpView>(model))
-    for (const auto& network : domain::networks(model))
+  if (const auto block = topology::server_block<model::DhcpView>(model))
+    for (const auto& network : topology::networks(model))
       for (const auto& pool : pools(model, block, network))
         result.push_back(
             {pool.first, pool.last, &model.hosts[pool.server], true, network.block.dynamic().span()});
@@ -47,7 +47,7 @@ std::int64_t install_generation(const model::Model& model, model::HostId host) {
 
 }  // namespace
 
-std::vector<Pool> pools(const model::Model& model, model::DhcpView block, const domain::Network& network) {
+std::vector<Pool> pools(const model::Model& model, model::DhcpView block, const topology::Network& network) {
   const auto range = network.block.dynamic();
   if (!range) return {};
   auto servers = block.on().to_vector();
@@ -64,7 +64,7 @@ std::vector<Pool> pools(const model::Model& model, model::DhcpView block, const 
 }
 
 void check_moved_addresses(const backend::PlanContext& context) {
-  if (!domain::server_block<model::DhcpView>(context.before.model)) return;
+  if (!topology::server_block<model::DhcpView>(context.before.model)) return;
   const auto before = allocations(context.before.model), after = allocations(context.after.model);
   const auto old_pools = std::ranges::partition_point(before, &Allocation::is_pool);
   for (Span reported; const auto& now : after) {
@@ -86,12 +86,12 @@ void check_moved_addresses(const backend::PlanContext& context) {
 
 void check_lost_leases(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
-  const auto block = domain::server_block<model::DhcpView>(after);
-  const auto has_range = [](const domain::Network& network) { return network.block.dynamic().exists(); };
-  if (!block || std::ranges::none_of(domain::networks(before), has_range) ||
-      std::ranges::none_of(domain::networks(after), has_range))
+  const auto block = topology::server_block<model::DhcpView>(after);
+  const auto has_range = [](const topology::Network& network) { return network.block.dynamic().exists(); };
+  if (!block || std::ranges::none_of(topology::networks(before), has_range) ||
+      std::ranges::none_of(topology::networks(after), has_range))
     return;
-  for (const auto& host : domain::kept_hosts(before, after, block->name)) {
+  for (const auto& host : topology::kept_hosts(before, after, block->name)) {
     const auto &old = before.hosts[host.before], &now = after.hosts[host.after];
     const bool is_replaced = !old.mac.empty() && !now.mac.empty() && old.mac != now.mac;
     if (is_replaced || install_generation(before, host.before) < install_generation(after, host.after))

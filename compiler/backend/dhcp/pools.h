@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "compiler/domain/networks.h"
+#include "compiler/model/topology/networks.h"
 
 namespace herdc::dhcp {
 
@@ -17,6 +17,6 @@ struct Pool {
 ///
 /// The servers are ordered by address, so that reordering `on` or renaming a host moves no address. Returns
 /// no pools if the network has no dynamic range, and fewer pools than servers if it is too small.
-std::vector<Pool> pools(const model::Model& model, model::DhcpView block, const domain::Network& network);
+std::vector<Pool> pools(const model::Model& model, model::DhcpView block, const topology::Network& network);
 
 }  // namespace herdc::dhcp

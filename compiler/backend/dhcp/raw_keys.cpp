@@ -4,13 +4,13 @@
 #include <array>
 #include <set>
 
-#include "compiler/base/file_system.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_dhcp.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/dockerfile/secrets.h"
+#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/instances.h"
+#include "compiler/support/base/file_system.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_dhcp.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::dhcp {
 namespace {

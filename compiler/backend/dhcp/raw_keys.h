@@ -1,8 +1,8 @@
 #pragma once
 
-#include "compiler/artifact/document.h"
-#include "compiler/diagnostics/sink.h"
+#include "compiler/formats/artifact/document.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::dhcp {
 

@@ -4,8 +4,8 @@
 
 #include "compiler/backend/dns/named_conf.h"
 #include "compiler/backend/dns/records.h"
-#include "compiler/diagnostics/catalog_dns.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/diagnostics/catalog_dns.h"
 
 namespace herdc::dns {
 namespace {
@@ -47,18 +47,18 @@ artifact::Lines zone_lines(const Model& model, DnsView block, const Zone& zone, 
 }  // namespace
 
 void add_service(Model& model, ProvenanceGraph* provenance) {
-  const auto block = domain::server_block<DnsView>(model);
+  const auto block = topology::server_block<DnsView>(model);
   if (!block) return;
-  domain::ServerSpec spec{{{"dns", 53, "tcp"}, {"dns-udp", 53, "udp"}}, {"dns/named.conf", "dns/zones/"}};
+  topology::ServerSpec spec{{{"dns", 53, "tcp"}, {"dns-udp", 53, "udp"}}, {"dns/named.conf", "dns/zones/"}};
   // By default, named starts one thread per core of the host, regardless of the CPU limit.
   spec.env["BIND_THREADS"] =
       model::Value{(block.cpus()->millionths() + 999'999) / 1'000'000, block.cpus().span()};
-  domain::add_server_service(model, model.id_of(block), std::move(spec), provenance);
+  topology::add_server_service(model, model.id_of(block), std::move(spec), provenance);
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto& model = input.model;
-  const auto block = domain::server_block<DnsView>(model);
+  const auto block = topology::server_block<DnsView>(model);
   if (!block) return;
   if (!domain_of(model)) {
     sink.report(catalog::dns_without_domain, block->span, block->path)

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "compiler/backend/dns/records.h"
-#include "compiler/diagnostics/catalog_dns.h"
+#include "compiler/support/diagnostics/catalog_dns.h"
 
 namespace herdc::dns {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/dns/raw_lines.h"
+#include "compiler/formats/artifact/lines.h"
 
 namespace herdc::dns {
 

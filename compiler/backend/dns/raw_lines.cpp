@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_dns.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/dockerfile/secrets.h"
-#include "compiler/domain/mentions.h"
+#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_dns.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::dns {
 namespace {
@@ -51,7 +51,7 @@ std::vector<RawLine> split_and_check(model::DnsView block, model::ListView<model
 
 std::vector<std::string> config_words(std::string_view line) {
   std::vector<std::string> words;
-  for (const auto word : domain::words_in(line)) words.push_back(to_lower(word));
+  for (const auto word : topology::words_in(line)) words.push_back(to_lower(word));
   return words;
 }
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/base/assert.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/networks.h"
-#include "compiler/domain/routes.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/networks.h"
+#include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/assert.h"
 
 namespace herdc::dns {
 namespace {
@@ -75,11 +75,11 @@ class ForwardZoneBuilder {
 
   void add_routes(ProxyView proxy) {
     const auto addresses = addresses_of(proxy);
-    for (const auto& [name, span] : domain::host_names(proxy))
+    for (const auto& [name, span] : topology::host_names(proxy))
       zone_.add({name, "A", addresses, Definer::route, fmt::format("a route of `{}`", proxy->path), span},
                 sink_);
     for (const auto& [label, route] : proxy.route())
-      for (const auto port : domain::ports_of(route)) routes_to_[port->owner].push_back(route.key_span());
+      for (const auto port : topology::ports_of(route)) routes_to_[port->owner].push_back(route.key_span());
     if (proxy.vip().is_set()) address_holders_.insert(proxy->name + "-address");
   }
 
@@ -119,15 +119,15 @@ class ForwardZoneBuilder {
   /// Names the apps that `proxy` serves on a port of their own. Any host name selects such a route.
   void add_apps(ProxyView proxy) {
     for (const auto& [label, route] : proxy.route())
-      for (const auto& pattern : domain::patterns_of(label, route))
-        for (const auto port : domain::ports_of(route))
+      for (const auto& pattern : topology::patterns_of(label, route))
+        for (const auto port : topology::ports_of(route))
           if (const auto app = model::as<model::AppView>(model_[port->owner]); app && pattern.port != 0)
             add_app(proxy, app, port, pattern);
   }
 
   void add_app(ProxyView proxy, model::AppView app, model::PortView port,
-               const domain::RoutePattern& pattern) {
-    const auto name = in_zone(domain::dns_labels(app));
+               const topology::RoutePattern& pattern) {
+    const auto name = in_zone(topology::dns_labels(app));
     auto addresses = addresses_of(proxy);
     auto location = srv_record(pattern.port, in_zone(proxy->name), {proxy.name().span(), proxy->span});
     const std::vector origins{pattern.span, port.span(), app.name().span(), app.group().span()};
@@ -168,11 +168,11 @@ Zone forward_zone(const Model& model, model::DnsView block, DiagnosticSink& sink
 
 ReverseZones reverse_zones(const Model& model) {
   const auto domain = model::ClusterView(model[model.cluster]).domain();
-  const auto networks = domain::networks(model);
+  const auto networks = topology::networks(model);
   ReverseZones zones;
   DiagnosticSink ignored;  // Proxies may share a virtual IP. The first one names it.
   const auto add = [&](const std::string& address, const std::string& name, Span span, Span also) {
-    const auto* network = domain::network_of(networks, address);
+    const auto* network = topology::network_of(networks, address);
     HERDC_ASSERT(network != nullptr, "the validator rejects addresses outside the networks");
     const auto origin = reverse_name(address, std::max(1, (network->prefix_length + 7) / 8));
     const Record record{name + ".", name.size() + 2, {span, also, domain.span()}};

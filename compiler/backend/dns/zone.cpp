@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/diagnostics/catalog_dns.h"
 #include "compiler/model/units.h"
+#include "compiler/support/diagnostics/catalog_dns.h"
 
 namespace herdc::dns {
 namespace {

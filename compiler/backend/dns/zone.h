@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/sink.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// The contents of a zone, and the writer of zone files (RFC 1035, section 5).
 namespace herdc::dns {

@@ -7,7 +7,7 @@
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
-#include "compiler/image/users.h"
+#include "compiler/backend/image/users.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {

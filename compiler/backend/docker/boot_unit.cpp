@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/docker/scripts.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {

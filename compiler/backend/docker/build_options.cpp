@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "compiler/artifact/shell_words.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
-#include "compiler/dockerfile/ignore_file.h"
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/formats/dockerfile/ignore_file.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/artifact/tree.h"
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/image/config_entries.h"
+#include "compiler/backend/image/config_entries.h"
+#include "compiler/formats/artifact/tree.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {

@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/assert.h"
-#include "compiler/base/text.h"
-#include "compiler/image/limits.h"
-#include "compiler/image/quoting.h"
-#include "compiler/image/run_options.h"
+#include "compiler/backend/image/limits.h"
+#include "compiler/backend/image/quoting.h"
+#include "compiler/backend/image/run_options.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 

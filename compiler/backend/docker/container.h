@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/shell_words.h"
-#include "compiler/artifact/tree.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/formats/artifact/tree.h"
 #include "compiler/model/model.h"
-#include "compiler/source/span.h"
+#include "compiler/support/diagnostics/sink.h"
+#include "compiler/support/source/span.h"
 
 namespace herdc::docker {
 

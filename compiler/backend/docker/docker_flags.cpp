@@ -8,9 +8,9 @@
 #include <array>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_rules.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::docker {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/ports.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {
@@ -15,7 +15,7 @@ namespace {
 std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
   std::vector<Word> clients;
   for (const auto network : port.allow_from()) {
-    if (*network != domain::cluster_clients) {
+    if (*network != topology::cluster_clients) {
       clients.push_back({ShellWord::literal(*network), {network.span(), port.span()}});
       continue;
     }
@@ -33,7 +33,7 @@ std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
 }  // namespace
 
 void add_restriction(ContainerBuilder& builder, model::PortView port, const ShellWord& address) {
-  if (!domain::is_restricted(port)) return;
+  if (!topology::is_restricted(port)) return;
   const auto listen = *port.listen();
   const auto target =
       fmt::format(" {} {} {}", *port.protocol(), port_numbers(port, port.host_port().value_or(listen), ":"),

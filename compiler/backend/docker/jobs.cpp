@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/artifact/shell_words.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/units.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {
@@ -138,7 +138,7 @@ void complete_job_step(const backend::Transition& transition, const backend::Res
   using backend::Action;
   if (step.action != Action::add && step.action != Action::replace) return;
   const auto& model = transition.after.model;
-  if (model::runs_once(model, *domain::find_by_name(model, schema::BlockType::service, step.name)))
+  if (model::runs_once(model, *topology::find_by_name(model, schema::BlockType::service, step.name)))
     step.action = Action::run;
   else if (step.action == Action::replace)
     step.action = Action::update_in_place;

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/changes.h"
-#include "compiler/base/cron.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/jobs.h"
+#include "compiler/support/base/cron.h"
 
 /// What jobs need in addition to their container. See scripts/job.sh.
 namespace herdc::docker {

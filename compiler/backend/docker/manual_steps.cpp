@@ -7,8 +7,8 @@
 
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/plan_support.h"
-#include "compiler/domain/ensemble.h"
-#include "compiler/image/quoting.h"
+#include "compiler/backend/image/quoting.h"
+#include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {
@@ -20,15 +20,15 @@ void add_script_run(std::string_view script, std::string_view hosts, backend::St
       fmt::format("{}core/{}{} on {}", step.manual_steps.empty() ? "" : "then ", step.name, script, hosts));
 }
 
-bool keeps_quorum_size(const domain::MembershipChange& members) {
+bool keeps_quorum_size(const topology::MembershipChange& members) {
   return members.new_size() / 2 == members.old_size() / 2;
 }
 
 /// Describes how the kept members are replaced. Old and new quorum sizes are both in use during the update,
 /// so the larger one applies.
-std::string_view rolling_update_note(const domain::MembershipChange& members) {
+std::string_view rolling_update_note(const topology::MembershipChange& members) {
   if (members.kept.size() < 2) return "";
-  const auto quorum = domain::quorum_of(std::max(members.old_size(), members.new_size()));
+  const auto quorum = topology::quorum_of(std::max(members.old_size(), members.new_size()));
   const auto running = keeps_quorum_size(members) ? members.new_size() : members.kept.size();
   return running > quorum ? ", one at a time"
                           : ", one at a time; the ensemble may have no quorum while a member restarts";
@@ -38,7 +38,7 @@ std::string_view rolling_update_note(const domain::MembershipChange& members) {
 /// first, and if the size changes, the kept members are updated before new ones join.
 ///
 /// The list is attached only to the hosts that join or leave. If too few are kept, no order works (HERD7042).
-void add_quorum_resize_steps(const domain::MembershipChange& members, backend::Step& step) {
+void add_quorum_resize_steps(const topology::MembershipChange& members, backend::Step& step) {
   const auto& changed = members.removed.empty() ? members.added : members.removed;
   const bool involves_others = members.new_size() + members.removed.size() > changed.size();
   if (!involves_others || members.loses_quorum() || std::ranges::find(changed, step.host) == changed.end())
@@ -73,9 +73,9 @@ bool gate_connects_to(const model::Model& model, model::ServiceView service, std
 void add_gate_bypass(const backend::Transition& transition, model::ServiceView service, backend::Step& step) {
   const auto &before = transition.before.model, &after = transition.after.model;
   if (!step.gated || step.action != backend::Action::replace) return;
-  const auto* old = domain::find_by_name(before, schema::BlockType::service, step.name);
+  const auto* old = topology::find_by_name(before, schema::BlockType::service, step.name);
   // No order of deployment can change a fixed port (HERD7043).
-  if (old == nullptr || !domain::changed_fixed_ports(before, after, step.name).empty()) return;
+  if (old == nullptr || !topology::changed_fixed_ports(before, after, step.name).empty()) return;
   const auto old_ports = declared_port_numbers(model::ServiceView(*old));
   for (const auto port : declared_port_numbers(service))
     if (!old_ports.contains(port) && gate_connects_to(after, service, port))
@@ -104,10 +104,10 @@ void add_ownership_change(const backend::Change& change, backend::Step& step) {
 void complete_service_step(const backend::Transition& transition, const backend::Resource*,
                            backend::Step& step) {
   const auto &before = transition.before.model, &after = transition.after.model;
-  if (const auto* service = domain::find_by_name(after, schema::BlockType::service, step.name)) {
-    const auto ensemble = domain::ensemble_of(after, *service);
+  if (const auto* service = topology::find_by_name(after, schema::BlockType::service, step.name)) {
+    const auto ensemble = topology::ensemble_of(after, *service);
     if (ensemble && ensemble->has_gate && !ensemble->quorum_env.empty())
-      add_quorum_resize_steps(domain::membership_change(before, after, step.name, transition.host_renames),
+      add_quorum_resize_steps(topology::membership_change(before, after, step.name, transition.host_renames),
                               step);
     add_gate_bypass(transition, model::ServiceView(*service), step);
   }
@@ -129,7 +129,8 @@ void complete_machine_step(const backend::Transition&, const backend::Resource*,
 /// Lists the scripts that reconfigure a running ensemble, in the order of docs/how-to/zookeeper.md.
 void complete_membership_step(const backend::Transition& transition, const backend::Resource*,
                               backend::Step& step) {
-  const auto members = domain::membership_change(transition.before.model, transition.after.model, step.name);
+  const auto members =
+      topology::membership_change(transition.before.model, transition.after.model, step.name);
   const auto& [added, removed, kept] = members;
   if (members.loses_state(transition.host_renames)) {  // no order works (HERD7041)
     step.action = backend::Action::replace;

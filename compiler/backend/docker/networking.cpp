@@ -5,11 +5,11 @@
 #include <set>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
-#include "compiler/domain/links.h"
-#include "compiler/domain/ports.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::docker {
 namespace {
@@ -48,11 +48,11 @@ void add_host_entries(ContainerBuilder& builder) {
 /// Makes the names of the linked services lead to their hosts, wherever they do not lead to a container.
 void add_remote_names(ContainerBuilder& builder) {
   const auto& model = builder.model();
-  for (const auto& [target, span, required] : domain::links_of(model, builder.service())) {
+  for (const auto& [target, span, required] : topology::links_of(model, builder.service())) {
     if (!required) continue;
     const auto hosts = model.hosts_of(model.id_of(target));
     std::vector<std::string> except;
-    if (domain::shares_network(model, builder.service(), target))
+    if (topology::shares_network(model, builder.service(), target))
       for (const auto host : builder.hosts())
         if (std::ranges::count(hosts, host) > 0) except.push_back(model.hosts[host].address);
     if (except.size() == builder.hosts().size()) continue;
@@ -68,9 +68,9 @@ void add_remote_names(ContainerBuilder& builder) {
 
 /// Returns whether the service's hosts can connect to `port` on each other's addresses.
 bool is_open_to_peers(const ContainerBuilder& builder, PortView port) {
-  return port.protocol() == "tcp" && !port.address() && !domain::is_private(port) &&
+  return port.protocol() == "tcp" && !port.address() && !topology::is_private(port) &&
          std::ranges::all_of(builder.hosts(), [&](model::HostId host) {
-           return domain::admits(port, builder.model().hosts[host]);
+           return topology::admits(port, builder.model().hosts[host]);
          });
 }
 
@@ -84,7 +84,7 @@ bool check_port(const ContainerBuilder& builder, PortView port) {
         .with_fix(diagnostics::removal_fix(field.span()));
     return false;
   };
-  if (domain::is_private(port)) {
+  if (topology::is_private(port)) {
     if (builder.service().network() == "host")
       return report(port.publish(), "with host networking, the process opens the port directly on the host",
                     "use the `bridge` network, or restrict the port with `allow_from`");
@@ -137,7 +137,7 @@ void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
   if (!check_port(builder, port)) return;
   // The flag only documents the port. As part of the definition, it replaces a container that is still on the
   // default bridge.
-  if (domain::is_private(port))
+  if (topology::is_private(port))
     return builder.flag("expose", fmt::format("{}/{}", port_numbers(port, *port.listen()), *port.protocol()),
                         {port.span()});
   if (builder.container.ready_port.empty() && is_open_to_peers(builder, port))
@@ -263,7 +263,7 @@ void add_networking(ContainerBuilder& builder) {
     add_host_entries(builder);
   else
     builder.flag("network", *network, {network.span()});
-  builder.container.cluster_network = domain::cluster_network_origins(builder.model(), builder.service());
+  builder.container.cluster_network = topology::cluster_network_origins(builder.model(), builder.service());
   add_remote_names(builder);
   std::size_t number = 0;
   for (const auto& [name, port] : builder.service().ports()) {

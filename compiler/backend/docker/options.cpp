@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/domain/links.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::docker {
 namespace {
@@ -101,7 +101,7 @@ bool resolves_in_cluster(const ContainerBuilder& builder, const std::string& nam
   const auto prefix = fmt::format("--add-host={}:", name);
   return std::ranges::any_of(builder.container.flags,
                              [&](const Word& flag) { return flag.text.text().starts_with(prefix); }) ||
-         std::ranges::any_of(domain::links_of(builder.model(), builder.service()),
+         std::ranges::any_of(topology::links_of(builder.model(), builder.service()),
                              [&](const auto& link) { return link.required && link.target->name == name; });
 }
 

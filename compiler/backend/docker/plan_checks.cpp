@@ -7,18 +7,18 @@
 #include <span>
 
 #include "compiler/backend/docker/plan_support.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/domain/ensemble.h"
+#include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::docker {
 namespace {
 
 using backend::describe_hosts;
-using domain::MembershipChange;
 using model::HostMount;
+using topology::MembershipChange;
 
 /// The writable mounts of services, keyed by host name.
 using DataMounts = std::map<std::string, std::vector<HostMount>>;
@@ -151,7 +151,7 @@ class UnmountCheck {
 /// Returns whether new members receive their data from the kept ones, or else a general plan check reports
 /// that they cannot (HERD7031, HERD7041, HERD7042).
 bool replicates_data(const model::Model& model, model::ServiceView service, const MembershipChange& hosts) {
-  const auto ensemble = domain::ensemble_of(model, service);
+  const auto ensemble = topology::ensemble_of(model, service);
   if (ensemble && (ensemble->quorum_env.empty() || hosts.loses_quorum())) return true;
   return service.rolling_update() && hosts.kept.size() > hosts.removed.size();
 }
@@ -201,7 +201,7 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
     if (service.mounts().empty()) continue;
     const auto& old_name = context.service_renames.old_name(service->name);
     const auto hosts =
-        domain::membership_change(before.model, after.model, service->name, context.host_renames, old_name);
+        topology::membership_change(before.model, after.model, service->name, context.host_renames, old_name);
     if (hosts.added.empty() || hosts.removed.empty() || replicates_data(after.model, service, hosts))
       continue;
     const auto directories = moved_directories(before, after, mounts, {service->name, old_name}, hosts);
@@ -257,19 +257,19 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
 }
 
 /// Records the ensembles of which the host in `rename` is a member under both of its names.
-void add_affected_ensembles(const backend::Transition& transition, const domain::HostRenames& rename,
+void add_affected_ensembles(const backend::Transition& transition, const topology::HostRenames& rename,
                             AddressTakeovers& hosts) {
   const auto &before = transition.before.model, &after = transition.after.model;
   for (const auto service : model::all<model::ServiceView>(after)) {
-    const auto ensemble = domain::ensemble_of(after, service);
+    const auto ensemble = topology::ensemble_of(after, service);
     if (!ensemble) continue;
-    const auto members = domain::membership_change(before, after, service->name);
+    const auto members = topology::membership_change(before, after, service->name);
     if (members.count_renamed(rename) == 0) continue;
     // The excluded cases are errors: HERD7041 and HERD7042.
     if (ensemble->changes_members_live && !members.loses_state(transition.host_renames))
       hosts.ensembles.insert(service->name);
     if (!ensemble->quorum_env.empty() && members.loses_quorum() &&
-        !domain::membership_change(before, after, service->name, transition.host_renames).loses_quorum())
+        !topology::membership_change(before, after, service->name, transition.host_renames).loses_quorum())
       hosts.logs.insert(service->name);
   }
 }
@@ -301,7 +301,7 @@ void check_data_changes(const backend::PlanContext& context) {
 }
 
 void check_host_renames(const backend::PlanContext& context) {
-  const auto old_names = domain::hosts_by_address(context.before.model);
+  const auto old_names = topology::hosts_by_address(context.before.model);
   std::map<std::pair<model::DeclId, bool>, AddressTakeovers> groups;  // one warning per machine group
   for (const auto& host : context.after.model.hosts) {
     const auto old = old_names.find(host.address);

@@ -6,10 +6,10 @@
 #include <set>
 
 #include "compiler/backend/docker/plan_support.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::docker {
 namespace {

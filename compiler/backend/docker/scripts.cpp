@@ -7,9 +7,9 @@
 #include <array>
 
 #include "compiler/backend/docker/build_options.h"
-#include "compiler/base/assert.h"
-#include "compiler/base/text.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {

@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/docker/container.h"
-#include "compiler/image/contexts.h"
-#include "compiler/image/missing_pins.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/backend/image/missing_pins.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::docker {
 namespace {

@@ -6,7 +6,7 @@
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {

@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/image/data_owner.h"
-#include "compiler/image/quoting.h"
-#include "compiler/image/steps.h"
+#include "compiler/backend/image/data_owner.h"
+#include "compiler/backend/image/quoting.h"
+#include "compiler/backend/image/steps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/jobs.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::docker {
 namespace {

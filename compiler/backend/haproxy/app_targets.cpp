@@ -6,8 +6,8 @@
 #include <array>
 
 #include "compiler/backend/registry.h"
-#include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/marathons.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -21,9 +21,9 @@ constexpr std::int64_t min_slots = 8;
 constexpr std::int64_t max_slots = 4000;
 
 /// Returns the schedulers that receive the traffic of `source`, and reports it if there are none.
-std::vector<DeclId> select_schedulers(const RouteBuilder& builder, const domain::RouteTarget& source) {
+std::vector<DeclId> select_schedulers(const RouteBuilder& builder, const topology::RouteTarget& source) {
   const AppView app(builder.model[source.port->owner]);
-  const auto all = app.on() ? model::schedulers_of(*app) : domain::marathons_of(builder.model);
+  const auto all = app.on() ? model::schedulers_of(*app) : topology::marathons_of(builder.model);
   if (source.on) {
     if (std::ranges::count(all, *source.on) > 0) return {*source.on};
     const auto& name = builder.model[*source.on].path;
@@ -120,7 +120,7 @@ backend::Discovery discover(const model::Model& model, DeclId scheduler, PortVie
   return backend::engine_named(model::engine_of(model[scheduler])).discover(model, scheduler, port);
 }
 
-std::vector<Target> build_app_targets(RouteBuilder& builder, const domain::RouteTarget& source) {
+std::vector<Target> build_app_targets(RouteBuilder& builder, const topology::RouteTarget& source) {
   const AppView app(builder.model[source.port->owner]);
   std::vector<Target> targets;
   for (const auto scheduler : select_schedulers(builder, source)) {

@@ -10,7 +10,7 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
 
 /// Returns a target for each scheduler that `source`, a port of an app, selects. Reports and returns none if
 /// there is no such scheduler.
-std::vector<Target> build_app_targets(RouteBuilder& builder, const domain::RouteTarget& source);
+std::vector<Target> build_app_targets(RouteBuilder& builder, const topology::RouteTarget& source);
 
 /// Makes the health checks of `target` use `target.checked`, a port of its app.
 void check_on_app_port(const RouteBuilder& builder, Target& target);

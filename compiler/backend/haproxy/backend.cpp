@@ -7,8 +7,8 @@
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
-#include "compiler/diagnostics/catalog_plan.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -17,7 +17,7 @@ namespace {
 bool has_valid_targets(const model::Model& model, model::ProxyView proxy) {
   const auto is_valid = [&](model::DeclId id) { return model[id].valid; };
   for (const auto& [host, route] : proxy.route())
-    for (const auto port : domain::ports_of(route))
+    for (const auto port : topology::ports_of(route))
       if (!is_valid(port->owner) || !std::ranges::all_of(model::schedulers_of(model[port->owner]), is_valid))
         return false;
   return true;
@@ -52,11 +52,11 @@ void check(const model::Model& model, DiagnosticSink& sink) {
 void check_renamed_ports(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
   for (const auto proxy : model::all<model::ProxyView>(after)) {
-    const auto* old_proxy = domain::find_by_name(before, schema::BlockType::proxy, proxy->name);
+    const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, proxy->name);
     if (old_proxy == nullptr) continue;
     for (const auto& [label, route] : proxy.route())
-      for (const auto old_port : domain::ports_of(model::ProxyView(*old_proxy).route()[label]))
-        for (const auto new_port : domain::ports_of(route))
+      for (const auto old_port : topology::ports_of(model::ProxyView(*old_proxy).route()[label]))
+        for (const auto new_port : topology::ports_of(route))
           check_renamed_port(context, label, old_port, new_port);
   }
 }
@@ -65,7 +65,7 @@ void check_moved_health_paths(const backend::PlanContext& context) {
   const auto &before = context.before.model, &after = context.after.model;
   DiagnosticSink reported_earlier;
   for (const auto id : after.of_kind(schema::BlockType::proxy)) {
-    const auto* old_proxy = domain::find_by_name(before, schema::BlockType::proxy, after[id].name);
+    const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, after[id].name);
     if (old_proxy == nullptr) continue;
     std::map<std::pair<std::string, std::string>, std::string> old_paths;  // by route and app
     for (const auto& route : build_proxy(before, before.id_of(*old_proxy), reported_earlier).routes)

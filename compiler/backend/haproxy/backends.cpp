@@ -6,8 +6,8 @@
 
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {

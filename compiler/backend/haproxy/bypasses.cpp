@@ -9,7 +9,7 @@
 namespace herdc::haproxy {
 namespace {
 
-using domain::RoutePattern;
+using topology::RoutePattern;
 
 /// Returns the field that restricts the clients of `route`, or "" if there is none.
 std::string restriction_of(const Route& route) {
@@ -23,10 +23,10 @@ std::string restriction_of(const Route& route) {
 /// route to it is reported as HERD4115.
 std::vector<std::string> destinations_of(const model::Model& model, const Route& route) {
   std::vector<std::string> names;
-  for (const auto port : domain::ports_of(route.source))
+  for (const auto port : topology::ports_of(route.source))
     if (!model::as<model::Workload>(model[port->owner]).provides())
       names.push_back(fmt::format("{}.{}", model[port->owner].path, port->key));
-  for (const auto server : domain::servers_of(route.source)) names.push_back(*server);
+  for (const auto server : topology::servers_of(route.source)) names.push_back(*server);
   return names;
 }
 

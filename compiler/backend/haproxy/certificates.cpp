@@ -4,10 +4,10 @@
 
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/base/regex.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
-#include "compiler/domain/routes.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -58,7 +58,7 @@ std::optional<Tls> build_tls(const model::Model& model, model::ProxyView declara
   const auto source = declaration.tls();
   if (!source) return std::nullopt;
   Tls tls{*source.port(), {}, *source.redirect(), source.span()};
-  for (const auto& [name, span] : domain::host_names(declaration)) tls.names.push_back({name, span});
+  for (const auto& [name, span] : topology::host_names(declaration)) tls.names.push_back({name, span});
   const auto certificates = source.certificates();
   for (const auto secret : certificates) tls.certificates.push_back({model[*secret].name, secret.span()});
   if (source.acme())

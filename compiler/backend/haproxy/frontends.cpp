@@ -7,7 +7,7 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -79,7 +79,7 @@ void add_http_rules(Lines& lines, const Proxy& proxy) {
 }
 
 /// Adds the frontend for a port of `route`.
-void add_listener(Lines& all, const Proxy& proxy, const Route& route, const domain::RoutePattern& pattern) {
+void add_listener(Lines& all, const Proxy& proxy, const Route& route, const topology::RoutePattern& pattern) {
   Lines lines(pattern.span);
   lines.add("").add(fmt::format("frontend listener:{}", pattern.port));
   if (!route.http) lines.add("  mode tcp").add("  option tcplog");

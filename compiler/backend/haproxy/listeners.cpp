@@ -5,7 +5,7 @@
 #include <array>
 
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 namespace {

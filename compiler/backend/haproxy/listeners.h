@@ -1,7 +1,7 @@
 #pragma once
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/haproxy/proxy.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"
 
 namespace herdc::haproxy {

@@ -8,7 +8,7 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {

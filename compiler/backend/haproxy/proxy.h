@@ -9,10 +9,10 @@
 
 #include "compiler/backend/engine.h"
 #include "compiler/backend/haproxy/route.h"
-#include "compiler/diagnostics/sink.h"
 #include "compiler/model/model.h"
 #include "compiler/model/value.h"
-#include "compiler/source/span.h"
+#include "compiler/support/diagnostics/sink.h"
+#include "compiler/support/source/span.h"
 
 namespace herdc::haproxy {
 
@@ -105,7 +105,7 @@ Proxy build_proxy(const model::Model& model, model::DeclId proxy, DiagnosticSink
 /// A route, and the pattern through which it receives a path.
 struct SiteEntry {
   const Route* route;
-  const domain::RoutePattern* pattern;
+  const topology::RoutePattern* pattern;
 };
 /// The routes of one host pattern, by path prefix. The prefix of all paths is empty.
 using Site = std::map<std::string, SiteEntry>;

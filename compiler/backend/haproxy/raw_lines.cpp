@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/dockerfile/commands.h"
-#include "compiler/dockerfile/secrets.h"
+#include "compiler/formats/dockerfile/commands.h"
+#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/instances.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::haproxy {
 namespace {

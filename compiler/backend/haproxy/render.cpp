@@ -11,10 +11,10 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/base/assert.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {

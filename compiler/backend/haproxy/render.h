@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/haproxy/proxy.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/value.h"
 
 namespace herdc::haproxy {

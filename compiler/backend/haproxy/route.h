@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "compiler/domain/routes.h"
+#include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
-#include "compiler/source/span.h"
+#include "compiler/support/source/span.h"
 
 namespace herdc::haproxy {
 
@@ -84,7 +84,7 @@ struct Route {
   std::string label;
   std::string backend;
   Span span;
-  std::vector<domain::RoutePattern> patterns;
+  std::vector<topology::RoutePattern> patterns;
   bool valid = false;  ///< false after an error that leaves the options unsafe to render
   bool http = true;
   std::vector<Span> mode_spans;  ///< the origins of `http`
@@ -98,7 +98,7 @@ struct Route {
   std::vector<SpannedString> raw_lines;
 
   /// Returns the first pattern with a host name that is not a wildcard, or null.
-  const domain::RoutePattern* exact_host() const;
+  const topology::RoutePattern* exact_host() const;
   bool has_host() const;
   bool has_port() const;
 };

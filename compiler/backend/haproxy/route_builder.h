@@ -1,8 +1,8 @@
 #pragma once
 
 #include "compiler/backend/haproxy/proxy.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 

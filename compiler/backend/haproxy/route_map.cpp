@@ -7,14 +7,14 @@
 #include <map>
 
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/base/text.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {
 
 using artifact::Lines;
-using domain::RoutePattern;
+using topology::RoutePattern;
 
 /// Returns the spans of the patterns for which `is_wanted` holds.
 std::vector<Span> patterns_where(const Proxy& proxy, bool (*is_wanted)(const RoutePattern&)) {
@@ -56,7 +56,7 @@ std::map<std::string, Site> sites_of(const Proxy& proxy) {
   auto sites = own;
   for (auto& [host, site] : sites) {
     const auto wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
-    for (const auto& general : {wildcard, std::string(domain::any_host)}) {
+    for (const auto& general : {wildcard, std::string(topology::any_host)}) {
       const auto found = own.find(general);
       if (found == own.end()) continue;
       const auto specific = site;
@@ -83,7 +83,7 @@ void add_route_lookup(Lines& lines, const Proxy& proxy) {
       "var(txn.route) -m found }",
       patterns_where(proxy, [](const RoutePattern& pattern) { return pattern.host.starts_with("*."); }));
   add("  http-request set-var(txn.route) str(*),map_str(FILE) unless { var(txn.route) -m found }",
-      patterns_where(proxy, [](const RoutePattern& pattern) { return pattern.host == domain::any_host; }));
+      patterns_where(proxy, [](const RoutePattern& pattern) { return pattern.host == topology::any_host; }));
   add(path_rules, patterns_where(proxy, [](const RoutePattern& pattern) { return !pattern.path.empty(); }));
 }
 

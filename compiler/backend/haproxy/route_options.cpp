@@ -8,8 +8,8 @@
 
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -88,7 +88,7 @@ void check_stripped_prefix(const RouteBuilder& builder) {
   const auto prefix = builder.source.strip_prefix();
   check_prefix(builder, prefix, "strip_prefix");
   if (!prefix || prefix->ends_with('/')) return;
-  const auto overlaps = [&](const domain::RoutePattern& pattern) {
+  const auto overlaps = [&](const topology::RoutePattern& pattern) {
     return (pattern.path + "/").starts_with(*prefix + "/") || prefix->starts_with(pattern.path + "/");
   };
   if (std::ranges::none_of(builder.route.patterns, overlaps))

@@ -9,14 +9,14 @@
 
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/route_builder.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {
 
 /// Returns the service or app of the first target that has one; absent if there are only `servers`.
 model::Workload target_of(const RouteBuilder& builder) {
-  const auto ports = domain::ports_of(builder.source);
+  const auto ports = topology::ports_of(builder.source);
   return ports.empty() ? model::Workload() : model::as<model::Workload>(builder.model[ports.front()->owner]);
 }
 
@@ -86,10 +86,10 @@ bool has_matching_protocol(const RouteBuilder& builder, model::PortView port) {
 
 void build_mode(RouteBuilder& builder) {
   auto& route = builder.route;
-  route.http = domain::is_http(route.label, builder.source);
+  route.http = topology::is_http(route.label, builder.source);
   if (route.patterns.front().port == 0) return;
   route.mode_spans = {builder.source.mode().span(), builder.source.aliases().span()};
-  for (const auto port : domain::ports_of(builder.source)) route.mode_spans.push_back(port.speaks().span());
+  for (const auto port : topology::ports_of(builder.source)) route.mode_spans.push_back(port.speaks().span());
 }
 
 void build_access(RouteBuilder& builder) {
@@ -158,7 +158,7 @@ void check_state_path(const RouteBuilder& builder) {
 
 void select_leader(RouteBuilder& builder) {
   const auto span = builder.source.only().span();
-  for (const auto port : domain::ports_of(builder.source)) {
+  for (const auto port : topology::ports_of(builder.source)) {
     const auto target = model::as<model::Workload>(builder.model[port->owner]);
     if (target.provides() == "mesos-master") continue;
     builder.sink.report(catalog::leader_not_supported, span, target->name)
@@ -180,7 +180,7 @@ constexpr std::int64_t max_checks = 1000;
 void build_check(RouteBuilder& builder) {
   builder.route.check = default_check(target_of(builder), builder.source.span());
   builder.route.check.is_marathon =
-      std::ranges::all_of(domain::targets_of(builder.source), [&](const auto& target) {
+      std::ranges::all_of(topology::targets_of(builder.source), [&](const auto& target) {
         return target.port &&
                model::as<model::Workload>(builder.model[target.port->owner]).provides() == "marathon";
       });
@@ -207,7 +207,7 @@ void build_timing(RouteBuilder& builder) {
 void build_route(RouteBuilder builder) {
   build_mode(builder);
   if (!has_one_destination(builder)) return;
-  for (const auto port : domain::ports_of(builder.source))
+  for (const auto port : topology::ports_of(builder.source))
     if (!has_matching_protocol(builder, port)) return;
   build_access(builder);
   build_check(builder);
@@ -231,8 +231,8 @@ void check_patterns(const Proxy& proxy, DiagnosticSink& sink) {
 
 }  // namespace
 
-const domain::RoutePattern* Route::exact_host() const {
-  const auto found = std::ranges::find_if(patterns, &domain::RoutePattern::is_exact);
+const topology::RoutePattern* Route::exact_host() const {
+  const auto found = std::ranges::find_if(patterns, &topology::RoutePattern::is_exact);
   return found == patterns.end() ? nullptr : &*found;
 }
 
@@ -265,9 +265,9 @@ void build_routes(const model::Model& model, model::ProxyView declaration, Proxy
     auto& route = proxy.routes.emplace_back();
     route.source = source;
     route.label = label;
-    route.backend = domain::backend_name(label);
+    route.backend = topology::backend_name(label);
     route.span = source.span();
-    route.patterns = domain::patterns_of(label, source);
+    route.patterns = topology::patterns_of(label, source);
     route.raw_lines = build_raw_lines(declaration, source.haproxy(), sink);
     build_route({model, source, route, proxy, sink});
   }

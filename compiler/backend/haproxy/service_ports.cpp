@@ -7,8 +7,8 @@
 #include <set>
 
 #include "compiler/backend/haproxy/backend.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_haproxy.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -98,7 +98,7 @@ void add_service_port_routes(Model& model, model::DeclId id, ProvenanceGraph* pr
   auto routes = proxy.route().items();
   std::set<std::int64_t> taken;
   for (const auto& [label, route] : proxy.route())
-    for (const auto& pattern : domain::patterns_of(label, route)) taken.insert(pattern.port);
+    for (const auto& pattern : topology::patterns_of(label, route)) taken.insert(pattern.port);
   const auto derive = [&](Span span, Span input) {
     return provenance == nullptr ? span : provenance->derive(span, std::array{input});
   };

@@ -6,8 +6,8 @@
 #include "compiler/backend/haproxy/app_targets.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/haproxy/certificates.h"
-#include "compiler/base/text.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -69,7 +69,7 @@ Value proxy_ports(ProxyView proxy, DeclId owner, ProvenanceGraph* provenance) {
     ports["https"] = published_port(
         proxy, {*https, derive_span(provenance, https.span(), {proxy.tls().span()})}, owner, "https");
   for (const auto& [label, route] : proxy.route())
-    for (const auto& pattern : domain::patterns_of(label, route))
+    for (const auto& pattern : topology::patterns_of(label, route))
       if (const auto name = fmt::format("route-{}", pattern.port); pattern.port != 0)
         ports[name] = published_port(proxy, {pattern.port, pattern.span}, owner, name);
   if (const auto stats = proxy.stats().port())
@@ -96,7 +96,7 @@ Polling polling_of(const Model& model, ProxyView proxy, ProvenanceGraph* provena
   if (!model.cluster.valid()) return polling;
   std::set<DeclId> seen;
   for (const auto& [label, route] : proxy.route())
-    for (const auto& target : domain::targets_of(route)) {
+    for (const auto& target : topology::targets_of(route)) {
       const auto app = target.port ? model::as<model::AppView>(model[target.port->owner]) : model::AppView();
       polling.is_needed |= app && !app.on();  // it runs on Marathon
       for (const auto entry : app.on()) {

@@ -7,14 +7,14 @@
 #include <set>
 
 #include "compiler/backend/haproxy/app_targets.h"
-#include "compiler/domain/ports.h"
+#include "compiler/model/topology/ports.h"
 
 namespace herdc::haproxy {
 namespace {
 
-using domain::is_private;
-using domain::RouteTarget;
 using model::PortView;
+using topology::is_private;
+using topology::RouteTarget;
 
 void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
   if (source.servers.empty())
@@ -26,10 +26,10 @@ void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source,
 /// Adds one server for each host of a service, or its container on the proxy's host if the port is private.
 void add_service(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
   const auto port = source.port;
-  const auto number = domain::reachable_number(port);
+  const auto number = topology::reachable_number(port);
   if (!number) return;
   const model::ServiceView service(builder.model[port->owner]);
-  const auto prefix = source.weight ? domain::server_prefix(builder.model, port) : "";
+  const auto prefix = source.weight ? topology::server_prefix(builder.model, port) : "";
   if (source.weight) target.spans.insert(target.spans.end(), {service->span, service.name().span()});
   if (is_private(port)) {
     target.servers.push_back({prefix + "local",
@@ -84,7 +84,7 @@ void set_check_port(const RouteBuilder& builder, PortView port, Target& target) 
   target.spans.insert(target.spans.end(), {named.span(), named.speaks().span()});
   if (target.scheduler.valid())
     check_on_app_port(builder, target);
-  else if (const auto number = domain::reachable_number(named))
+  else if (const auto number = topology::reachable_number(named))
     target.check_port = is_private(port) ? named.listen().value_or(0) : *number;
 }
 
@@ -135,7 +135,7 @@ void check_duplicates(const RouteBuilder& builder) {
       builder.sink.report(catalog::duplicate_server, span, name, builder.route.label)
           .with_fix(diagnostics::removal_fix(span));
   };
-  for (const auto address : domain::servers_of(builder.source)) add(*address, {}, address.span());
+  for (const auto address : topology::servers_of(builder.source)) add(*address, {}, address.span());
   for (const auto& target : builder.route.targets)
     if (const auto port = target.port)
       add(fmt::format("{}.ports.{}", builder.model[port->owner].path, port->key), target.scheduler,
@@ -190,7 +190,7 @@ void scale_weights(std::vector<Target>& targets) {
 }
 
 void build_targets(RouteBuilder& builder) {
-  const auto sources = domain::targets_of(builder.source);
+  const auto sources = topology::targets_of(builder.source);
   for (const auto& source : sources) add_targets(builder, source);
   check_duplicates(builder);
   use_health_of_apps(builder);

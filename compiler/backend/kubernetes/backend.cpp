@@ -9,11 +9,11 @@
 
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/backend/kubernetes/launch_script.h"
-#include "compiler/base/parallel.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_kubernetes.h"
-#include "compiler/domain/launchers.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/support/base/parallel.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::kubernetes {
 namespace {
@@ -34,7 +34,7 @@ std::vector<LaunchRow> launch_rows(const backend::Input& input) {
   std::vector<LaunchRow> rows;
   for (const auto id : model::only_on(input.model, input.graph.launch_order, engine_name))
     rows.push_back({id, {}});
-  for (const auto id : domain::ordered_jobs(input.model, engine_name)) rows.push_back({id, {}});
+  for (const auto id : topology::ordered_jobs(input.model, engine_name)) rows.push_back({id, {}});
   return rows;
 }
 

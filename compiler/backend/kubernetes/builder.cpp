@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_engines.h"
-#include "compiler/diagnostics/catalog_kubernetes.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_engines.h"
+#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::kubernetes {
 namespace {

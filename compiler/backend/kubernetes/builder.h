@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/artifact/document.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/formats/artifact/document.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// The translation of one app or job into Kubernetes objects. Source of all facts: Kubernetes 1.34.
 namespace herdc::kubernetes {

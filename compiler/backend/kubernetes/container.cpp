@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
+#include "compiler/backend/image/data_owner.h"
+#include "compiler/backend/image/release.h"
+#include "compiler/backend/image/run_options.h"
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/image/data_owner.h"
-#include "compiler/image/release.h"
-#include "compiler/image/run_options.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::kubernetes {
 namespace {

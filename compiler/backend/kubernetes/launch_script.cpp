@@ -4,7 +4,7 @@
 #include <herdc/embedded_kubernetes_scripts.h>
 #include <herdc/embedded_launcher_log.h>
 
-#include "compiler/artifact/shell_words.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/schedulers.h"
 
 namespace herdc::kubernetes {

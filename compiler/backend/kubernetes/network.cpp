@@ -6,16 +6,16 @@
 #include <set>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/domain/kubernetes.h"
-#include "compiler/domain/routes.h"
+#include "compiler/model/topology/kubernetes.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::kubernetes {
 namespace {
 
-using domain::fixed_pod_port;
+using topology::fixed_pod_port;
 
 /// Returns whether `name` can be the name of a container's port, which is an IANA service name.
 bool is_container_port_name(const std::string& name) {
@@ -26,7 +26,7 @@ std::vector<Port> numbered_ports(model::AppView app) {
   std::vector<Span> all_origins{app.ports().span()};
   for (const auto& [name, port] : app.ports())
     all_origins.insert(all_origins.end(), {port.span(), fixed_pod_port(port).span()});
-  const auto numbers = domain::pod_ports(app);
+  const auto numbers = topology::pod_ports(app);
   std::vector<Port> ports;
   for (const auto& [name, port] : app.ports().in_written_order()) {
     const auto fixed = fixed_pod_port(port);
@@ -116,14 +116,14 @@ void add_node_service(Builder& builder) {
 
 void add_ingress_rule(const Builder& builder, Document& ingress, model::IngressView source) {
   const auto span = source.host().span();
-  const auto pattern = domain::parse_pattern(*source.host(), span);
+  const auto pattern = topology::parse_pattern(*source.host(), span);
   const auto* port = find_tcp_port(builder, source.port());
   if (pattern.port != 0)
     builder.reject(span, "an Ingress routes host names and paths, not ports")
         .with_hint("write a host name, or add the route to a `proxy`");
   if (port == nullptr) return;
   auto& rule = append(ingress, "spec.rules", with_origins(Document::object(span), {source.span()}));
-  const bool has_host = pattern.host != domain::any_host;
+  const bool has_host = pattern.host != topology::any_host;
   if (has_host) rule.put("host", text(pattern.host, span));
   auto& path = append(rule, "http.paths", Document::object(span));
   path.put("path", text(pattern.path.empty() ? "/" : pattern.path, span));

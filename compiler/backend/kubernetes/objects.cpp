@@ -7,13 +7,13 @@
 #include <set>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/base/cron.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_kubernetes.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/cron.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -5,15 +5,15 @@
 #include <algorithm>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/domain/placement.h"
+#include "compiler/model/topology/placement.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::kubernetes {
 namespace {
 
-using domain::Constraint;
+using topology::Constraint;
 
 constexpr std::string_view required = "requiredDuringSchedulingIgnoredDuringExecution";
 /// With fewer domains than `minDomains`, the scheduler limits each domain to `maxSkew` pods.
@@ -111,7 +111,7 @@ void add_constraint(Builder& builder, const Constraint& constraint) {
 }  // namespace
 
 void build_placement(Builder& builder) {
-  const auto constraints = domain::constraints_of(builder.model[builder.id]);
+  const auto constraints = topology::constraints_of(builder.model[builder.id]);
   for (const auto& constraint : constraints) add_constraint(builder, constraint);
 }
 

@@ -6,9 +6,9 @@
 
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/domain/model_diff.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/model_diff.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::kubernetes {
 namespace {
@@ -89,7 +89,7 @@ void add_properties(Builder& builder, std::vector<Property>& properties) {
 }
 
 bool is_stateful(const model::Model& model, const std::string& name) {
-  const auto mounts = model::AppView(*domain::find_by_name(model, BlockType::app, name)).mounts();
+  const auto mounts = model::AppView(*topology::find_by_name(model, BlockType::app, name)).mounts();
   return std::any_of(mounts.begin(), mounts.end(), [&](const auto& mount) {
     return model::as<model::VolumeView>(model, mount.second.volume()).size().exists();
   });
@@ -106,7 +106,7 @@ void complete_app_step(const backend::Transition& transition, const backend::Res
 
 /// A new definition of a job without a schedule is a new Job, which runs.
 void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
-  const auto* job = domain::find_by_name(transition.after.model, BlockType::job, step.name);
+  const auto* job = topology::find_by_name(transition.after.model, BlockType::job, step.name);
   const bool is_new = step.action == backend::Action::add || step.action == backend::Action::replace;
   if (is_new && job != nullptr && !model::JobView(*job).schedule()) step.action = backend::Action::run;
 }
@@ -135,7 +135,7 @@ const std::array<backend::ResourceKind, 2> resource_kinds = {{
 void check_claim_changes(const backend::PlanContext& context) {
   for (const auto& step : context.steps) {
     if (step.kind != resource_kinds.data() || step.action != backend::Action::refuse) continue;
-    const model::AppView app(*domain::find_by_name(context.after.model, BlockType::app, step.name));
+    const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, step.name));
     context.sink.report(catalog::claim_template_changed, app.mounts().span(), app->path)
         .with_hint(
             fmt::format("revert the change, or resize the claims and run `kubectl delete statefulset {} "

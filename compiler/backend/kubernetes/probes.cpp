@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/diagnostics/catalog_marathon.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/image/release.h"
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_kubernetes.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/image/release.h"
 #include "compiler/model/host_paths.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_kubernetes.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::kubernetes {
 namespace {

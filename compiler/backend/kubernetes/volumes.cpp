@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/backend/image/config_entries.h"
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
-#include "compiler/image/config_entries.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::kubernetes {
 namespace {

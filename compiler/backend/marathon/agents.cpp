@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/agents.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/marathons.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -33,7 +33,7 @@ void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bo
 
 void count_spread_values(ClusterContext& cluster) {
   const auto& model = cluster.model;
-  std::optional<domain::AppAgents> agents;
+  std::optional<topology::AppAgents> agents;
   for (const auto app : model::all_on<model::AppView>(model, "marathon"))
     for (const auto name : app.placement().spread()) {
       if (!agents) agents.emplace(model);
@@ -55,10 +55,10 @@ AgentSummary summarize_agents(const model::Model& model) {
   for (const auto pool : model::all_on<model::SlavesView>(model, "marathon")) {
     if (has_misspelt_attributes(pool)) agents.attributes_known = false;
     update_maximum(agents.max_cpus, pool.cpus().optional(), !agents.declared);
-    update_maximum(agents.max_memory, domain::offered_memory(pool), !agents.declared);
+    update_maximum(agents.max_memory, topology::offered_memory(pool), !agents.declared);
     agents.declared = true;
   }
-  for (const auto& agent : domain::agents_of(model)) {
+  for (const auto& agent : topology::agents_of(model)) {
     for (const auto& [name, value] : agent.attributes) agents.attributes.insert(name);
     if (agent.ports)
       agents.ports.insert(agent.ports->list.begin(), agent.ports->list.end());
@@ -77,7 +77,7 @@ bool AgentSummary::offers_port(std::int64_t port) const {
 ClusterContext cluster_context(const model::Model& model, const image::Contexts& images) {
   const auto version = model::ClusterView(model[model.cluster]).targets().marathon().value_or("1.11");
   ClusterContext cluster{
-      model, images, parse_version(version), version, summarize_agents(model), domain::marathons_of(model)};
+      model, images, parse_version(version), version, summarize_agents(model), topology::marathons_of(model)};
   count_spread_values(cluster);
   return cluster;
 }

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <limits>
 
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {

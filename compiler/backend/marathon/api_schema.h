@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/schema/foreign_fields.h"
+#include "compiler/model/schema/foreign_fields.h"
 
 namespace herdc::marathon {
 

@@ -7,15 +7,15 @@
 #include <cstdlib>
 #include <map>
 
+#include "compiler/backend/image/data_owner.h"
+#include "compiler/backend/image/limits.h"
+#include "compiler/backend/image/release.h"
+#include "compiler/backend/image/run_options.h"
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/placement.h"
-#include "compiler/image/data_owner.h"
-#include "compiler/image/limits.h"
-#include "compiler/image/release.h"
-#include "compiler/image/run_options.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/placement.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -228,7 +228,7 @@ std::vector<RunOption> basic_options(const AppBuilder& builder) {
   if (app.pids()) options.push_back({"pids-limit", std::to_string(*app.pids()), builder.app().pids().span()});
   if (builder.app().stop_signal())
     options.push_back({"stop-signal", *app.stop_signal(), builder.app().stop_signal().span()});
-  if (builder.app().user() && domain::runs_in_docker(builder.app()))
+  if (builder.app().user() && topology::runs_in_docker(builder.app()))
     options.push_back({"user", *app.user(), builder.app().user().span()});
   return options;
 }
@@ -260,7 +260,7 @@ Document constraint(const AppBuilder& builder, model::ListView<model::AnyView> v
 
 /// Converts an entry of `placement`. Without a number of groups, `GROUP_BY` would accept all tasks in the
 /// first group that Marathon sees (`Constraints.checkGroupBy`).
-Document constraint(const AppBuilder& builder, const domain::Constraint& rule) {
+Document constraint(const AppBuilder& builder, const topology::Constraint& rule) {
   auto entry = Document::array(rule.span);
   entry.add(Document::string(rule.field, rule.span));
   entry.add(Document::string(rule.operation, rule.span));
@@ -284,7 +284,7 @@ void put_constraints(AppBuilder& builder) {
     sorted.emplace(std::move(words), std::move(entry));
   };
   for (const auto& value : app.constraints()) add(constraint(builder, value));
-  for (const auto& rule : domain::placement_constraints(*app)) add(constraint(builder, rule));
+  for (const auto& rule : topology::placement_constraints(*app)) add(constraint(builder, rule));
   if (sorted.empty()) return;
   auto& list = builder.document.put(
       "constraints", Document::array(app.constraints() ? app.constraints().span() : app.placement().span()));
@@ -319,7 +319,7 @@ void build_command(AppBuilder& builder) {
                             "Marathon", "at least two");
   }
   if (builder.app().args()) put_args(builder);
-  if (builder.app().user() && !domain::runs_in_docker(builder.app())) put_agent_user(builder);
+  if (builder.app().user() && !topology::runs_in_docker(builder.app())) put_agent_user(builder);
 }
 
 void build_resources(AppBuilder& builder) {
@@ -345,12 +345,12 @@ void build_docker_options(AppBuilder& builder) {
   add(image::run_options(builder.model(), builder.app(), builder.sink()));
   if (const auto log = builder.app().log()) add(image::log_options(builder.model(), log));
   if (options.empty()) return;
-  if (!domain::runs_in_docker(builder.app())) {
+  if (!topology::runs_in_docker(builder.app())) {
     builder.sink()
         .report(catalog::needs_docker, options.front().span,
                 fmt::format("the option `--{}`", options.front().name), builder.app()->path,
                 "uses the Mesos containerizer")
-        .with_note(domain::containerizer_span(builder.app()), "the containerizer is selected here")
+        .with_note(topology::containerizer_span(builder.app()), "the containerizer is selected here")
         .with_hint("remove one of them");
     return;
   }

@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/artifact/document.h"
+#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/marathon/api_schema.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/image/contexts.h"
+#include "compiler/formats/artifact/document.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/model.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::marathon {
 

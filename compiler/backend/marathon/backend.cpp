@@ -7,11 +7,11 @@
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/parallel.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/parallel.h"
 
 namespace herdc::marathon {
 namespace {
@@ -37,14 +37,14 @@ class AppEmitter {
       : input_(input),
         model_(input.model),
         cluster_(cluster_context(model_, input.images)),
-        marathons_(domain::marathons_of(model_)),
+        marathons_(topology::marathons_of(model_)),
         tree_(tree),
         sink_(sink),
         cross_check_(sink) {}
 
   void run() {
     const auto order = model::only_on(model_, input_.graph.launch_order, "marathon");
-    if (order.empty() && !domain::is_move_possible(model_, "marathon")) return;
+    if (order.empty() && !topology::is_move_possible(model_, "marathon")) return;
     std::vector<std::optional<BuiltApp>> apps(order.size());
     std::vector<DiagnosticSink> sinks(order.size());
     parallel_for(order.size(), [&](std::size_t i) {
@@ -66,7 +66,7 @@ class AppEmitter {
  private:
   BuiltApp build_one(model::DeclId id, DiagnosticSink& sink) const {
     auto builder = build_app(cluster_, id, sink);
-    if (const auto marathon = domain::marathon_of(model_, marathons_, id); marathon.valid())
+    if (const auto marathon = topology::marathon_of(model_, marathons_, id); marathon.valid())
       builder.document.extra_origins.push_back(model::ServiceView(model_[marathon]).provides().span());
     const model::Declaration& app = model_[id];
     return {app, print_json(builder.document).finish(path_of(app), "app " + app.path, false),
@@ -78,7 +78,7 @@ class AppEmitter {
 
   LaunchPlan::App launch_of(model::DeclId id, DiagnosticSink& sink) const {
     const model::AppView app(model_[id]);
-    const auto marathon = domain::marathon_of(model_, marathons_, id);
+    const auto marathon = topology::marathon_of(model_, marathons_, id);
     check_dependencies(model_, marathons_, id, sink);
     LaunchPlan::App launch{app->name,
                            app_id(app),
@@ -108,7 +108,7 @@ class AppEmitter {
   const model::Model& model_;
   const ClusterContext cluster_;
   const std::vector<model::DeclId> marathons_;
-  const std::vector<Span> provides_origins_ = domain::provides_origins(model_);
+  const std::vector<Span> provides_origins_ = topology::provides_origins(model_);
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
   CrossAppCheck cross_check_;

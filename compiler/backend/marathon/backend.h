@@ -44,9 +44,9 @@ inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_persist
                                                                   &check_port_indexes};
 
 inline constexpr std::array model_rules = {
-    domain::Rule{"launch-timeout", check_launch_timeouts},
-    domain::Rule{"task-placement", check_task_placement},
-    domain::Rule{"agent-capacity", check_agent_capacity},
+    topology::Rule{"launch-timeout", check_launch_timeouts},
+    topology::Rule{"task-placement", check_task_placement},
+    topology::Rule{"agent-capacity", check_agent_capacity},
 };
 
 extern const backend::Engine engine;

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "compiler/backend/marathon/api_schema.h"
-#include "compiler/domain/ports.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/topology/ports.h"
 
 namespace herdc::marathon {
 namespace {
@@ -31,7 +31,7 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   const model::ServiceView marathon(model[scheduler]);
   const auto ports = marathon.ports();
   const auto api = ports.contains("http") || ports.empty() ? ports["http"] : (*ports.begin()).second;
-  if (const auto number = domain::reachable_number(api))
+  if (const auto number = topology::reachable_number(api))
     for (const auto id : marathon.on()) {
       const auto& host = model.hosts[*id];
       result.endpoints.push_back({api.address().at(*id).value_or(host.address),

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "compiler/artifact/shell_words.h"
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/base/text.h"
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {

@@ -6,8 +6,8 @@
 #include <array>
 
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/base/spelling.h"
-#include "compiler/domain/apps.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/support/base/spelling.h"
 
 namespace herdc::marathon {
 namespace {
@@ -115,7 +115,7 @@ class HealthCheckBuilder {
 }  // namespace
 
 void build_health_checks(AppBuilder& builder) {
-  for (const auto health : domain::health_checks_of(builder.app()))
+  for (const auto health : topology::health_checks_of(builder.app()))
     append(builder.document, "healthChecks", HealthCheckBuilder(builder, health).build());
 }
 

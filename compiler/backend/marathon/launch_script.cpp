@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/domain/marathons.h"
-#include "compiler/image/contexts.h"
-#include "compiler/image/quoting.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/backend/image/quoting.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::marathon {
 namespace {
@@ -83,7 +83,7 @@ void check_dependencies(const model::Model& model, const std::vector<DeclId>& al
                         DiagnosticSink& sink) {
   for (const auto value : model::AppView(model[app]).after()) {
     const auto other = *value;
-    if (domain::marathon_of(model, all, app) != domain::marathon_of(model, all, other))
+    if (topology::marathon_of(model, all, app) != topology::marathon_of(model, all, other))
       sink.report(catalog::app_of_another_marathon, value.span(), model[app].name, model[other].name)
           .with_hint("remove the dependency; a Marathon can order only its own apps");
   }

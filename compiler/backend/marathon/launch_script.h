@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/image/missing_pins.h"
+#include "compiler/backend/image/missing_pins.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/model.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::marathon {
 

@@ -10,11 +10,11 @@
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/marathon/launch_script.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/domain/marathons.h"
-#include "compiler/domain/routes.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::marathon {
 namespace {
@@ -160,7 +160,7 @@ void flatten(const Document& value, const std::string& path, std::vector<Propert
 /// Returns the Marathon of an app. A change removes the app from one Marathon and adds it to the other.
 Property marathon_property(const model::Model& model, const std::vector<model::DeclId>& marathons,
                            model::DeclId app) {
-  const auto id = domain::marathon_of(model, marathons, app);
+  const auto id = topology::marathon_of(model, marathons, app);
   return {"on", id.valid() ? model[id].name : "", Effect::move, model::AppView(model[app]).on().span(), {},
           true};
 }
@@ -170,7 +170,7 @@ std::vector<std::vector<Property>> routes_by_app(const model::Model& model) {
   std::vector<std::vector<Property>> routes(model.declarations.size());
   for (const auto proxy : model::all<model::ProxyView>(model))
     for (const auto& [host, route] : proxy.route())
-      for (const auto port : domain::ports_of(route))
+      for (const auto port : topology::ports_of(route))
         routes.at(port->owner.index)
             .push_back(
                 port_reference(fmt::format("route {} of {}", host, proxy->name), port->key, {port.span()}));
@@ -199,7 +199,7 @@ bool is_app_step(const backend::Step& step, backend::Action action) {
 }
 
 model::AppView find_app(const backend::Revision& revision, const backend::Step& step) {
-  return model::AppView(*domain::find_by_name(revision.model, schema::BlockType::app, step.name));
+  return model::AppView(*topology::find_by_name(revision.model, schema::BlockType::app, step.name));
 }
 
 }  // namespace
@@ -265,7 +265,7 @@ void check_port_indexes(const backend::PlanContext& context) {
 
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto cluster = cluster_context(input.model, input.images);
-  const auto marathons = domain::marathons_of(input.model);
+  const auto marathons = topology::marathons_of(input.model);
   const auto routes = routes_by_app(input.model);
   DiagnosticSink ignored;  // `emit` has already reported these
   for (const auto id : model::of_kind_on(input.model, schema::BlockType::app, "marathon")) {

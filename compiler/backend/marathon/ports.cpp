@@ -6,8 +6,8 @@
 #include <set>
 
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/port_variables.h"
+#include "compiler/model/topology/port_variables.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -20,10 +20,10 @@ std::vector<std::string> image_reads(const AppBuilder& builder) {
 /// Returns the variable through which the app or its image reads port `number`, or "" if there is none.
 std::string variable_of_port(const AppBuilder& builder, std::size_t number) {
   const auto& name = builder.ports[number].name;
-  for (const auto& reference : domain::port_references(builder.model(), builder.app()))
-    if (domain::is_variable_for(reference.variable, number, name)) return "$" + reference.variable;
+  for (const auto& reference : topology::port_references(builder.model(), builder.app()))
+    if (topology::is_variable_for(reference.variable, number, name)) return "$" + reference.variable;
   for (const auto& variable : image_reads(builder))
-    if (domain::is_variable_for(variable, number, name)) return "$" + variable;
+    if (topology::is_variable_for(variable, number, name)) return "$" + variable;
   return "";
 }
 
@@ -248,14 +248,14 @@ void check_service_only_fields(const AppBuilder& builder) {
 
 std::set<std::string> positional_variables(const AppBuilder& builder, std::size_t number) {
   std::set<std::string> variables;
-  for (const auto& reference : domain::all_port_references(builder.model(), builder.app()))
+  for (const auto& reference : topology::all_port_references(builder.model(), builder.app()))
     variables.insert(reference.variable);
   if (std::ranges::any_of(builder.ports,
                           [](const Port& port) { return !port.listen; }))  // a port is assigned dynamically
     for (const auto& variable : image_reads(builder)) variables.insert(variable);
   std::erase_if(variables, [&](const auto& variable) {
-    return !domain::is_positional_variable(variable, number) ||
-           domain::defines_variable(builder.model(), builder.app(), variable);
+    return !topology::is_positional_variable(variable, number) ||
+           topology::defines_variable(builder.model(), builder.app(), variable);
   });
   return variables;
 }

@@ -7,9 +7,9 @@
 
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/apps.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -105,7 +105,7 @@ class RawFieldConverter {
 
   bool check_typed_field(const std::string& path, Span span) {
     const auto typed = typed_field_for(path);
-    if (!typed || (path == "user" && domain::runs_in_docker(builder_.app())))
+    if (!typed || (path == "user" && topology::runs_in_docker(builder_.app())))
       return false;  // the app's `user` then goes to Docker
     builder_.sink()
         .report(catalog::has_typed_field, span, path, *typed)

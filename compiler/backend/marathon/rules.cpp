@@ -6,15 +6,15 @@
 
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
-#include "compiler/base/decimal.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/agents.h"
-#include "compiler/domain/capacity.h"
-#include "compiler/domain/environment.h"
-#include "compiler/domain/marathons.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/capacity.h"
+#include "compiler/model/topology/environment.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/units.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/decimal.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -36,12 +36,12 @@ struct Timeout {
 std::optional<Timeout> launch_timeout(const Model& model, model::DeclId masters, std::string& marathon) {
   std::optional<Timeout> shortest;
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    const auto* value = domain::env_value(model[id], "MARATHON_TASK_LAUNCH_TIMEOUT");
-    if (!domain::is_marathon(model[id]) || value == nullptr) continue;
+    const auto* value = topology::env_value(model[id], "MARATHON_TASK_LAUNCH_TIMEOUT");
+    if (!topology::is_marathon(model[id]) || value == nullptr) continue;
     const bool serves = std::any_of(model.edges.begin(), model.edges.end(), [&](const model::Edge& edge) {
       return edge.from == id && edge.to == masters;
     });
-    const auto number = domain::integer_on(*value, model.hosts_of(id).front());
+    const auto number = topology::integer_on(*value, model.hosts_of(id).front());
     if (!serves || !number || (shortest && shortest->milliseconds <= *number)) continue;
     const bool own = value->span.file == model[id].span.file;
     shortest = {*number,
@@ -66,10 +66,10 @@ bool starts_before_stopping(const Model& model, AppView app, std::int64_t instan
   return !capacity || capacity->millionths() * instances > (instances - 1) * Decimal::scale;
 }
 
-domain::Capacity capacity_of(const Model& model) {
+topology::Capacity capacity_of(const Model& model) {
   return {.pools = model::all_on<SlavesView>(model, "marathon"),
           .apps = model::all_on<AppView>(model, "marathon"),
-          .offered_memory = &domain::offered_memory,
+          .offered_memory = &topology::offered_memory,
           .spare_tasks = [](const Model& of, AppView app, std::int64_t instances) -> std::int64_t {
             return starts_before_stopping(of, app, instances) ? 1 : 0;
           },
@@ -83,7 +83,8 @@ void check_launch_timeouts(const Model& model, DiagnosticSink& sink) {
     const SlavesView pool(model[id]);
     std::string marathon;
     const auto launch = launch_timeout(model, *pool.masters(), marathon);
-    const auto* value = domain::agent_flag(pool, "executor_registration_timeout", model.hosts_of(id).front());
+    const auto* value =
+        topology::agent_flag(pool, "executor_registration_timeout", model.hosts_of(id).front());
     const auto registration = model::AnyView(value).as<model::Duration>();
     if (!launch || !registration || registration->milliseconds <= launch->milliseconds) continue;
     sink.report(catalog::short_launch_timeout, launch->span.known() ? launch->span : value->span, marathon,
@@ -100,11 +101,11 @@ void check_launch_timeouts(const Model& model, DiagnosticSink& sink) {
 }
 
 void check_task_placement(const Model& model, DiagnosticSink& sink) {
-  domain::check_task_placement(model, capacity_of(model), domain::agents_of(model), sink);
+  topology::check_task_placement(model, capacity_of(model), topology::agents_of(model), sink);
 }
 
 void check_agent_capacity(const Model& model, DiagnosticSink& sink) {
-  domain::check_total_capacity(capacity_of(model), sink);
+  topology::check_total_capacity(capacity_of(model), sink);
 }
 
 }  // namespace herdc::marathon

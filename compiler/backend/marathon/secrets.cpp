@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/diagnostics/catalog_mesos.h"
-#include "compiler/domain/agent_secrets.h"
-#include "compiler/domain/apps.h"
+#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/support/diagnostics/catalog_mesos.h"
 
 namespace herdc::marathon {
 namespace {
@@ -23,7 +23,7 @@ void add_marathon_secret(AppBuilder& builder, const std::string& variable, model
 
 Document agent_path(const AppBuilder& builder, std::string_view name, Span use) {
   const auto app = builder.app();
-  auto path = Document::string(fmt::format("{}/{}", domain::secret_directory(app), name), use);
+  auto path = Document::string(fmt::format("{}/{}", topology::secret_directory(app), name), use);
   path.extra_origins = {app->span, app.name().span(), app.group().span()};
   return path;
 }
@@ -47,9 +47,9 @@ void mount_secrets(AppBuilder& builder) {
 }
 
 /// The agent's Docker client reads the file, so the values pass through neither Marathon nor Mesos.
-void add_environment_file(AppBuilder& builder, const domain::SecretUse& use) {
+void add_environment_file(AppBuilder& builder, const topology::SecretUse& use) {
   const auto app = builder.app();
-  if (!domain::runs_in_docker(app)) {
+  if (!topology::runs_in_docker(app)) {
     builder.sink()
         .report(catalog::needs_docker, use.span, "a secret in `env`", app->path,
                 app.image() ? "uses the Mesos containerizer" : "has no image")
@@ -74,7 +74,7 @@ void build_secrets(AppBuilder& builder) {
     if (const auto secret = model::as<model::SecretView>(builder.model(), value.as<model::DeclId>());
         secret.marathon())
       add_marathon_secret(builder, variable, secret, value.span());
-  const auto uses = domain::secret_uses(builder.model(), builder.app());
+  const auto uses = topology::secret_uses(builder.model(), builder.app());
   if (!uses.empty() && !builder.cluster().agents.declared)
     builder.sink()
         .report(catalog::agent_lacks_setting, uses.front().span, builder.app()->path, "a secret",

@@ -7,9 +7,9 @@
 #include <map>
 
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {

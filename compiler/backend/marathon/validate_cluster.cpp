@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/marathons.h"
+#include "compiler/model/topology/marathons.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -138,8 +138,8 @@ class MarathonSupportCheck {
 
 void check_marathon_support(const AppBuilder& builder) {
   const auto& model = builder.model();
-  const auto id = domain::marathon_of(model, builder.cluster().marathons, model.id_of(*builder.app()));
-  if (id.valid() && model[id].valid && domain::is_marathon(model[id]))
+  const auto id = topology::marathon_of(model, builder.cluster().marathons, model.id_of(*builder.app()));
+  if (id.valid() && model[id].valid && topology::is_marathon(model[id]))
     MarathonSupportCheck(builder, model::ServiceView(model[id])).run();
 }
 

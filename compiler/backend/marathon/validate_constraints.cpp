@@ -6,8 +6,8 @@
 #include <array>
 
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {

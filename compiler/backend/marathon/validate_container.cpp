@@ -7,9 +7,9 @@
 #include <array>
 
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/agent_secrets.h"
 #include "compiler/model/host_paths.h"
+#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {
@@ -272,7 +272,7 @@ void check_uri(const AppBuilder& builder, const Document& uri) {
 void check_host_path(const AppBuilder& builder, const Document& volume) {
   const auto* path = volume.find("hostPath");
   if (path == nullptr || path->as_string() == nullptr) return;
-  if (*path->as_string() == domain::secret_directory(builder.app()) + "/secrets") return;
+  if (*path->as_string() == topology::secret_directory(builder.app()) + "/secrets") return;
   if (!model::is_system_path(without_redundant_slashes(*path->as_string()))) return;
   builder.sink()
       .report(catalog::exposes_agent, path->span, fmt::format("`{}`", printable(*path->as_string())))

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
 namespace {

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "compiler/artifact/document.h"
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/base/json.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
+#include "compiler/formats/artifact/document.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::marathon {
 namespace {

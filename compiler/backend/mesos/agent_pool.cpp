@@ -7,14 +7,14 @@
 #include "compiler/backend/mesos/app_support.h"
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/marathons.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog.h"
 
 namespace herdc::mesos {
 namespace {
@@ -219,8 +219,9 @@ class PoolBuilder {
   /// Apps with an image need the Docker containerizer, which is disabled by default.
   void enable_docker() {
     for (const auto app : model::all_on<model::AppView>(model_, "marathon"))
-      if (domain::runs_in_docker(app)) {
-        const auto marathon = domain::marathon_of(model_, domain::marathons_of(model_), model_.id_of(*app));
+      if (topology::runs_in_docker(app)) {
+        const auto marathon =
+            topology::marathon_of(model_, topology::marathons_of(model_), model_.id_of(*app));
         const auto engine =
             marathon.valid() ? model::ServiceView(model_[marathon]).provides().span() : Span{};
         return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span(), engine}});
@@ -238,7 +239,7 @@ class PoolBuilder {
       for (const auto& setting : needed.at(hosts_[i]))
         if (needed.size() == hosts_.size())
           add_default(setting);
-        else if (domain::agent_flag(pool_, setting.file, hosts_[i]) == nullptr)
+        else if (topology::agent_flag(pool_, setting.file, hosts_[i]) == nullptr)
           result_.hosts[i].own.push_back(setting);
       if (needed.size() == hosts_.size()) return;
     }

@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/agent_files.h"
 #include "compiler/backend/mesos/flag_table.h"
-#include "compiler/diagnostics/catalog_mesos.h"
-#include "compiler/diagnostics/sink.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/catalog_mesos.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::mesos {
 

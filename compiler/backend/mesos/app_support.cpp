@@ -8,10 +8,10 @@
 #include <optional>
 
 #include "compiler/backend/mesos/backend.h"
-#include "compiler/domain/apps.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 
 namespace herdc::mesos {
 namespace {
@@ -54,7 +54,7 @@ const AppFeature mesos_network = {
     {{"network_cni_config_dir", "", false, cni_hint}, {"network_cni_plugins_dir", "", false, cni_hint}}};
 
 bool has_mesos_image(AppView app) {
-  return app.image() && !domain::runs_in_docker(app);
+  return app.image() && !topology::runs_in_docker(app);
 }
 
 std::optional<Span> volume_driver_use(const model::Model& model, AppView app) {
@@ -74,7 +74,7 @@ std::optional<Span> own_network_use(AppView app) {
                                                                    : std::optional(networks.span());
   // `ip_address` may be served by a module instead of CNI.
   if (!app.image() || app.marathon().contains("ip_address")) return std::nullopt;
-  return domain::containerizer_span(app);
+  return topology::containerizer_span(app);
 }
 
 class AgentSupportCheck {
@@ -83,15 +83,15 @@ class AgentSupportCheck {
       : model_(model), agents_(model), sink_(sink) {}
 
   void check(AppView app) {
-    if (const auto gpus = domain::gpu_request(app); gpus && agents_.of(app).empty())
+    if (const auto gpus = topology::gpu_request(app); gpus && agents_.of(app).empty())
       sink_
           .report(catalog::agent_lacks_setting, *gpus, app->path, "GPUs",
                   "no agent that can run it has the isolator `gpu/nvidia`")
           .with_hint(
               "on agents with NVIDIA's driver, set `isolation = [\"cgroups/devices\", \"docker/runtime\", "
               "\"filesystem/linux\", \"gpu/nvidia\"]` in `flags`");
-    require(app, mesos_containerizer, domain::containerizer_span(app));
-    if (app.image()) require(app, mesos_image, domain::containerizer_span(app));
+    require(app, mesos_containerizer, topology::containerizer_span(app));
+    if (app.image()) require(app, mesos_image, topology::containerizer_span(app));
     if (const auto span = volume_driver_use(model_, app)) require(app, mesos_volume_driver, *span);
     if (const auto span = own_network_use(app)) require(app, mesos_network, *span);
   }
@@ -104,7 +104,7 @@ class AgentSupportCheck {
       if (agent == nullptr) continue;
       const auto& pool = model_[agent->pool];
       const auto& host = model_.hosts[agent->host].name;
-      const auto* flag = domain::agent_flag(pool, needed.flag, agent->host);
+      const auto* flag = topology::agent_flag(pool, needed.flag, agent->host);
       sink_
           .report(catalog::agent_lacks_setting, use, app->path, feature.title,
                   needed.word.empty()
@@ -118,33 +118,33 @@ class AgentSupportCheck {
     }
   }
 
-  const domain::Agent* first_without(const std::vector<const domain::Agent*>& agents,
-                                     const Prerequisite& needed) {
+  const topology::Agent* first_without(const std::vector<const topology::Agent*>& agents,
+                                       const Prerequisite& needed) {
     const auto [cached, is_new] = lacking_.try_emplace({&agents, &needed});
     if (!is_new) return cached->second;
-    const auto found = std::ranges::find_if(agents, [&](const domain::Agent* agent) {
-      if (domain::agent_flag(model_[agent->pool], needed.flag, agent->host) == nullptr)
+    const auto found = std::ranges::find_if(agents, [&](const topology::Agent* agent) {
+      if (topology::agent_flag(model_[agent->pool], needed.flag, agent->host) == nullptr)
         return !needed.met_if_unset;
-      return !needed.word.empty() && !domain::flag_contains(model_, *agent, needed.flag, needed.word);
+      return !needed.word.empty() && !topology::flag_contains(model_, *agent, needed.flag, needed.word);
     });
     return cached->second = found == agents.end() ? nullptr : *found;
   }
 
   const model::Model& model_;
-  domain::AppAgents agents_;
+  topology::AppAgents agents_;
   DiagnosticSink& sink_;
-  std::map<std::pair<const void*, const Prerequisite*>, const domain::Agent*> lacking_;
+  std::map<std::pair<const void*, const Prerequisite*>, const topology::Agent*> lacking_;
 };
 
 }  // namespace
 
 std::map<model::HostId, std::vector<FlagFile>> flags_for_apps(const model::Model& model, model::DeclId pool) {
   std::map<model::HostId, std::vector<FlagFile>> flags;
-  std::optional<domain::AppAgents> agents;
+  std::optional<topology::AppAgents> agents;
   for (const auto app : model::all_on<AppView>(model, "marathon")) {
     if (!has_mesos_image(app)) continue;
     if (!agents) agents.emplace(model);
-    const std::vector origins{model[pool].span, domain::containerizer_span(app), app.constraints().span()};
+    const std::vector origins{model[pool].span, topology::containerizer_span(app), app.constraints().span()};
     for (const auto* agent : agents->of(app))
       if (agent->pool == pool && !flags.contains(agent->host))
         // The two posix isolators are the agent's default, which the flag replaces.
@@ -158,7 +158,7 @@ void check_agent_support(const model::Model& model, DiagnosticSink& sink) {
   if (model::of_kind_on(model, schema::BlockType::slaves, "marathon").empty()) return;
   AgentSupportCheck support(model, sink);
   for (const auto app : model::all_on<AppView>(model, "marathon")) {
-    if (domain::runs_in_docker(app)) continue;
+    if (topology::runs_in_docker(app)) continue;
     const auto mark = sink.mark();
     support.check(app);
     model::attach_owner(*app, mark, sink);

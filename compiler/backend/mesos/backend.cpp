@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/diagnostics/catalog_mesos.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/catalog_mesos.h"
 
 namespace herdc::mesos {
 namespace {

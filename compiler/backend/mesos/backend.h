@@ -32,9 +32,9 @@ void check_framework_authentication(const model::Model& model, DiagnosticSink& s
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 
 inline constexpr std::array model_rules = {
-    domain::Rule{"docker-containerizer", check_containerizers},
-    domain::Rule{"agent-support", check_agent_support},
-    domain::Rule{"framework-authentication", check_framework_authentication},
+    topology::Rule{"docker-containerizer", check_containerizers},
+    topology::Rule{"agent-support", check_agent_support},
+    topology::Rule{"framework-authentication", check_framework_authentication},
 };
 
 namespace honoured {

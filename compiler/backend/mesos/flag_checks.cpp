@@ -7,9 +7,9 @@
 
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/base/spelling.h"
-#include "compiler/diagnostics/replacing.h"
 #include "compiler/model/host_paths.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/diagnostics/replacing.h"
 
 namespace herdc::mesos {
 namespace {

@@ -6,9 +6,9 @@
 #include <array>
 
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/agents.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::mesos {
 namespace {
@@ -155,7 +155,7 @@ Formatted format_size(const FlagFormatter& out, AnyView value) {
 Formatted format_range(const FlagFormatter& out, AnyView value) {
   const auto text = out.text(value);
   if (!text) return out.wrong_type(value);
-  const auto ranges = domain::parse_ranges(*text);
+  const auto ranges = topology::parse_ranges(*text);
   return out.checked(value, to_text(ranges), ranges.problem);
 }
 

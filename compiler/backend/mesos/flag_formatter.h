@@ -5,11 +5,11 @@
 #include <string_view>
 
 #include "compiler/backend/mesos/flag_table.h"
-#include "compiler/base/json.h"
-#include "compiler/diagnostics/catalog_mesos.h"
-#include "compiler/diagnostics/sink.h"
 #include "compiler/model/model.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/diagnostics/catalog_mesos.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::mesos {
 

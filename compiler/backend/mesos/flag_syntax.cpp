@@ -7,8 +7,8 @@
 #include <charconv>
 #include <limits>
 
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::mesos {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/base/json.h"
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::mesos {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/base/json.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/agents.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::mesos {
 namespace {
@@ -38,14 +38,14 @@ std::string validate_attribute_value(std::string_view text) {
   if (text.empty()) return "its value is empty";
   if (text.find(';') != std::string_view::npos) return "it contains `;`, which separates attributes";
   if (auto problem = validate_argument(text); !problem.empty()) return problem;
-  if (text.starts_with('[')) return domain::parse_ranges(text).problem;
+  if (text.starts_with('[')) return topology::parse_ranges(text).problem;
   if (text.find(' ') != std::string_view::npos) return "Mesos removes spaces from it";
   const bool plain = text.find_first_of("[]{}") == std::string_view::npos && brackets_match(text);
   return plain ? "" : "brackets are allowed only in ranges such as [1-5,7-9]";
 }
 
 std::string ranges_text(std::string_view text) {
-  return text.starts_with('[') ? to_text(domain::parse_ranges(text)) : std::string(text);
+  return text.starts_with('[') ? to_text(topology::parse_ranges(text)) : std::string(text);
 }
 
 /// Refuses a string that Mesos would parse as ranges or as a number, because attributes have no quoting.
@@ -91,7 +91,7 @@ Formatted format_attribute(const FlagFormatter& out, const std::string& name, An
 /// Returns whether `text` is a valid list of attributes. A value that starts with `//` is probably part of a
 /// URL.
 bool is_list_of_attributes(std::string_view text) {
-  return std::ranges::all_of(domain::split_attributes(text), [](const domain::FlagEntry& entry) {
+  return std::ranges::all_of(topology::split_attributes(text), [](const topology::FlagEntry& entry) {
     const auto value = entry.value.value_or("");
     return validate_attribute_name(entry.name).empty() && validate_attribute_value(value).empty() &&
            !value.starts_with("//");
@@ -104,7 +104,7 @@ Formatted format_attributes_string(const FlagFormatter& out, AnyView value, cons
   if (const auto corrected = with_mesos_separators(text);
       corrected != text && is_list_of_attributes(corrected))
     return out.wrong_separators(value, corrected);
-  for (const auto& entry : domain::split_attributes(text)) {
+  for (const auto& entry : topology::split_attributes(text)) {
     if (!entry.value) return out.invalid(value, fmt::format("`{}` has no `:`", entry.text));
     auto problem = validate_attribute_name(entry.name);
     if (problem.empty()) problem = validate_attribute_value(*entry.value);
@@ -114,7 +114,7 @@ Formatted format_attributes_string(const FlagFormatter& out, AnyView value, cons
   return out.checked(value, text, validate_argument(text));
 }
 
-using domain::Ranges;
+using topology::Ranges;
 
 constexpr std::int64_t mebibyte = 1 << 20;
 
@@ -125,7 +125,7 @@ bool is_name(std::string_view name) {
 }
 
 std::string validate_resource_key(std::string_view key) {
-  const auto name = domain::resource_name(key);
+  const auto name = topology::resource_name(key);
   if (!is_name(name)) return fmt::format("`{}` is not a valid resource name", key);
   if (name.size() == key.size()) return "";
   if (!key.ends_with(')')) return fmt::format("the role of `{}` is not closed with `)`", key);
@@ -133,10 +133,10 @@ std::string validate_resource_key(std::string_view key) {
 }
 
 std::string validate_amount(std::string_view key, Decimal number) {
-  if (domain::resource_name(key) == "ports") return "ports must be ranges, such as \"[31000-32000]\"";
+  if (topology::resource_name(key) == "ports") return "ports must be ranges, such as \"[31000-32000]\"";
   if (number <= Decimal()) return "an amount must be positive";
   if (format_scalar(number).empty()) return "Mesos keeps only three decimals";
-  return domain::resource_name(key) == "gpus" && !number.is_integer() ? "`gpus` must be an integer" : "";
+  return topology::resource_name(key) == "gpus" && !number.is_integer() ? "`gpus` must be an integer" : "";
 }
 
 std::string validate_set(const std::vector<std::string>& items) {
@@ -163,7 +163,7 @@ Amount set_amount(const std::vector<std::string>& items) {
 Amount text_amount(std::string_view key, std::string_view text) {
   const auto plain = replace_all(text, " ", "");
   if (plain.starts_with('[')) {
-    const auto ranges = domain::parse_ranges(plain);
+    const auto ranges = topology::parse_ranges(plain);
     return {to_text(ranges), ranges.problem};
   }
   if (plain.size() > 1 && plain.starts_with('{') && plain.ends_with('}'))
@@ -197,13 +197,13 @@ Amount list_amount(const FlagFormatter& out, AnyView value) {
   std::vector<std::string> items;
   for (const auto item : list) items.push_back(out.text(item).value_or(""));
   const auto text = "[" + join(items, ",") + "]";
-  if (const auto parsed = domain::parse_ranges(text); !parsed.list.empty())
+  if (const auto parsed = topology::parse_ranges(text); !parsed.list.empty())
     return {to_text(parsed), parsed.problem};
   return set_amount(items);
 }
 
 Amount size_amount(std::string_view key, model::Bytes size) {
-  if (domain::resource_name(key) != "mem" && domain::resource_name(key) != "disk")
+  if (topology::resource_name(key) != "mem" && topology::resource_name(key) != "disk")
     return {"", "only `mem` and `disk` accept a size"};
   if (size.count % mebibyte != 0) return {"", "it must be a whole number of MiB"};
   return {std::to_string(size.count / mebibyte), size.count > 0 ? "" : "an amount must be positive"};
@@ -245,8 +245,8 @@ std::string_view type_of(std::string_view amount) {
 
 ResourceTypes types_of(const std::vector<std::string>& tokens) {
   ResourceTypes types;
-  for (const auto& entry : domain::split_resources(join(tokens, ";")))
-    types.emplace_back(domain::resource_name(entry.name), type_of(entry.value.value_or("")));
+  for (const auto& entry : topology::split_resources(join(tokens, ";")))
+    types.emplace_back(topology::resource_name(entry.name), type_of(entry.value.value_or("")));
   return types;
 }
 
@@ -294,12 +294,12 @@ Formatted format_resource_json(const FlagFormatter& out, AnyView value, const st
   return out.checked(value, line, problem.empty() ? validate_argument(line) : problem);
 }
 
-bool is_name_and_amount(const domain::FlagEntry& entry) {
+bool is_name_and_amount(const topology::FlagEntry& entry) {
   return entry.value && entry.value->find(':') == std::string::npos;
 }
 
 bool is_list_of_resources(std::string_view text) {
-  return std::ranges::all_of(domain::split_resources(text), [](const domain::FlagEntry& entry) {
+  return std::ranges::all_of(topology::split_resources(text), [](const topology::FlagEntry& entry) {
     return is_name_and_amount(entry) && validate_resource_key(entry.name).empty() &&
            text_amount(entry.name, *entry.value).problem.empty();
   });
@@ -313,7 +313,7 @@ Formatted format_resource_string(const FlagFormatter& out, AnyView value, const 
       corrected != text && is_list_of_resources(corrected))
     return out.wrong_separators(value, corrected);
   std::vector<std::string> tokens;
-  for (const auto& entry : domain::split_resources(text)) {
+  for (const auto& entry : topology::split_resources(text)) {
     if (!is_name_and_amount(entry))
       return out.invalid(value, fmt::format("`{}` is not `name:amount`", entry.text));
     auto word = format_resource(out, entry.name, AnyView(model::Value(*entry.value, value.span())));

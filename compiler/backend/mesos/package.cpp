@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "compiler/backend/image/packages.h"
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog.h"
-#include "compiler/image/packages.h"
 #include "compiler/model/instances.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog.h"
 
 namespace herdc::mesos {
 namespace {

@@ -6,9 +6,9 @@
 
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/backend/mesos/backend.h"
-#include "compiler/base/text.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::mesos {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "compiler/artifact/shell_words.h"
+#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/base/text.h"
-#include "compiler/image/contexts.h"
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::mesos {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "compiler/backend/mesos/backend.h"
-#include "compiler/domain/agents.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/environment.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 
 namespace herdc::mesos {
@@ -22,11 +22,11 @@ bool has_docker(model::AnyView value) {
 
 void check_containerizers(const model::Model& model, DiagnosticSink& sink) {
   const auto apps = model::all_on<model::AppView>(model, "marathon");
-  const auto app = std::ranges::find_if(apps, domain::runs_in_docker);
+  const auto app = std::ranges::find_if(apps, topology::runs_in_docker);
   const model::Value* first = nullptr;
   for (const auto id : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
     for (const auto host : model.hosts_of(id)) {
-      const auto* flag = domain::agent_flag(model[id], "containerizers", host);
+      const auto* flag = topology::agent_flag(model[id], "containerizers", host);
       if (flag == nullptr || has_docker(model::AnyView(flag))) return;  // the default includes Docker
       if (first == nullptr) first = flag;
     }
@@ -40,8 +40,8 @@ void check_containerizers(const model::Model& model, DiagnosticSink& sink) {
 
 void check_framework_authentication(const model::Model& model, DiagnosticSink& sink) {
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    if (!domain::is_mesos_master(model[id])) continue;
-    const auto* setting = domain::env_value(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
+    if (!topology::is_mesos_master(model[id])) continue;
+    const auto* setting = topology::env_value(model[id], "MESOS_AUTHENTICATE_FRAMEWORKS");
     if (setting != nullptr && model::scalar_text(*setting) != "false") continue;
     sink.report(catalog::unauthenticated_frameworks, model[id].span, model[id].path)
         .with_hint(

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_nomad.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -105,7 +105,7 @@ class ClientPoolBuilder {
   }
 
   void add_servers() {
-    const auto servers = domain::nomad_servers(model_, service_);
+    const auto servers = topology::nomad_servers(model_, service_);
     result_.servers = servers.rpc;
     if (!model::ServiceView(model_[service_]).ports().contains("rpc"))
       report_servers("it has no port `rpc`", "add `ports { rpc = 4647 }`, or use `std.nomad.server`");
@@ -124,7 +124,7 @@ class ClientPoolBuilder {
           "add that output, with the name of a secret that holds a certificate and its key");
     for (const auto* key : {"tls.http", "tls.rpc", "tls.verify_server_hostname", "tls.verify_https_client"})
       enable(key, servers.ca.origins.front());
-    const auto add_file = [&](std::string_view key, const domain::NomadSecret& output) {
+    const auto add_file = [&](std::string_view key, const topology::NomadSecret& output) {
       set(key, Document::string("/var/lib/herd/agent/secrets/" + output.secret->name, pool_.masters().span()))
           .extra_origins = output.origins;
     };

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/document.h"
 #include "compiler/backend/agent_files.h"
-#include "compiler/domain/nomad.h"
+#include "compiler/formats/artifact/document.h"
+#include "compiler/model/topology/nomad.h"
 
 namespace herdc::nomad {
 
@@ -19,7 +19,7 @@ struct HostDirectory {
 /// Everything that provision.sh installs on the hosts of a pool.
 struct ClientPool {
   model::SlavesView pool;
-  std::vector<domain::NomadAddress> servers;  ///< their RPC ports
+  std::vector<topology::NomadAddress> servers;  ///< their RPC ports
   model::AptPackageView package;
   artifact::Document config;                         ///< the configuration that all hosts share
   std::map<std::string, HostDirectory> directories;  ///< by path

@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
+#include "compiler/backend/image/packages.h"
 #include "compiler/backend/nomad/client_pool.h"
-#include "compiler/image/packages.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/workloads.h"
 
@@ -109,7 +109,7 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
 
 void emit_keys_script(const model::Model& model, artifact::Tree& tree) {
   for (const auto service : model::all<model::ServiceView>(model)) {
-    if (!domain::is_nomad(*service) || !domain::nomad_servers(model, model.id_of(*service)).ca) continue;
+    if (!topology::is_nomad(*service) || !topology::nomad_servers(model, model.id_of(*service)).ca) continue;
     Lines lines(service.provides().span());
     lines.add("#!/usr/bin/env bash").add(image::banner).add(script_body(embedded::nomad_scripts, "keys.sh"));
     tree.add(lines.finish("nomad/keys.sh", "cluster " + model[model.cluster].name, true));

@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "compiler/backend/image/config_entries.h"
+#include "compiler/backend/image/data_owner.h"
+#include "compiler/backend/image/release.h"
+#include "compiler/backend/image/run_options.h"
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/image/config_entries.h"
-#include "compiler/image/data_owner.h"
-#include "compiler/image/release.h"
-#include "compiler/image/run_options.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "compiler/backend/nomad/backend.h"
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/domain/nomad.h"
+#include "compiler/model/topology/nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -145,7 +145,7 @@ constexpr FieldSupport support[] = {
 };
 
 backend::Discovery discover(const model::Model& model, model::DeclId scheduler, model::PortView port) {
-  const auto servers = domain::nomad_servers(model, scheduler);
+  const auto servers = topology::nomad_servers(model, scheduler);
   const model::AppView app(model[port->owner]);
   backend::Discovery discovery;
   for (const auto& server : servers.http)
@@ -157,7 +157,7 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   auto origins = servers.ca.origins;
   origins.insert(origins.end(), servers.reader_certificate.origins.begin(),
                  servers.reader_certificate.origins.end());
-  discovery.tls = {std::string(domain::nomad_server_name), servers.ca.secret,
+  discovery.tls = {std::string(topology::nomad_server_name), servers.ca.secret,
                    servers.reader_certificate.secret, std::move(origins)};
   return discovery;
 }

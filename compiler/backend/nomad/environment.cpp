@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/base/json.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::nomad {
 namespace {

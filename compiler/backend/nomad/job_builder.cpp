@@ -4,16 +4,16 @@
 
 #include <algorithm>
 
-#include "compiler/base/cron.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_engines.h"
-#include "compiler/diagnostics/catalog_nomad.h"
-#include "compiler/domain/apps.h"
-#include "compiler/domain/placement.h"
-#include "compiler/image/limits.h"
+#include "compiler/backend/image/limits.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/placement.h"
+#include "compiler/support/base/cron.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_engines.h"
+#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -79,7 +79,7 @@ std::vector<Span> rollout_origins(const JobBuilder& builder) {
   std::vector origins = {app.instances().span(), app.upgrade().minimum_health_capacity().span(),
                          app.upgrade().maximum_over_capacity().span(), app.network().span(),
                          app.placement().one_per_host().span()};
-  for (const auto& constraint : domain::constraints_of(app)) origins.push_back(constraint.span);
+  for (const auto& constraint : topology::constraints_of(app)) origins.push_back(constraint.span);
   for (const auto& [name, port] : app.ports()) origins.push_back(port.span());
   for (const auto& [path, mount] : app.mounts()) origins.push_back(mount.span());
   return origins;
@@ -115,7 +115,7 @@ void put_update(JobBuilder& builder) {
               // Without a deadline, the first unhealthy task fails the deployment.
               "ProgressDeadline", by_default(nanoseconds({0}, span)));
   auto& deadline_origins = update.as_object()->at("HealthyDeadline").extra_origins;
-  for (const auto check : domain::health_checks_of(app))
+  for (const auto check : topology::health_checks_of(app))
     deadline_origins.insert(deadline_origins.end(), {check.span(), check.start_period().span()});
 }
 
@@ -170,7 +170,7 @@ void put_trigger(JobBuilder& builder) {
 
 /// Returns whether a second task of the app may be unable to run beside the first.
 bool excludes_neighbors(model::AppView app) {
-  for (const auto& constraint : domain::constraints_of(app))
+  for (const auto& constraint : topology::constraints_of(app))
     if (constraint.operation == "UNIQUE" || constraint.operation == "MAX_PER") return true;
   const bool uses_host_network = !app.image() || app.network() == "host";
   return std::ranges::any_of(app.ports(), [&](const auto& entry) {

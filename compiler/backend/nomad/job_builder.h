@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/artifact/document.h"
-#include "compiler/diagnostics/sink.h"
-#include "compiler/image/contexts.h"
+#include "compiler/backend/image/contexts.h"
+#include "compiler/formats/artifact/document.h"
 #include "compiler/model/views.h"
+#include "compiler/support/diagnostics/sink.h"
 
 /// The translation of an app or a job into a Nomad job with one task group and one task.
 namespace herdc::nomad {

@@ -7,13 +7,13 @@
 
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/backend/nomad/launch_script.h"
-#include "compiler/base/parallel.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_nomad.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/domain/nomad.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/nomad.h"
+#include "compiler/support/base/parallel.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -30,7 +30,7 @@ std::string path_of(const model::Declaration& declaration) {
 std::vector<DeclId> launch_order(const backend::Input& input) {
   const auto& model = input.model;
   auto order = model::only_on(model, input.graph.launch_order, "nomad");
-  std::ranges::copy(domain::ordered_jobs(model, "nomad"), std::back_inserter(order));
+  std::ranges::copy(topology::ordered_jobs(model, "nomad"), std::back_inserter(order));
   return order;
 }
 
@@ -88,7 +88,7 @@ void complete_job_step(const backend::Transition& transition, const backend::Res
   if (step.action != backend::Action::update_in_place) return;
   static const Regex defining(
       R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
-  const model::JobView job(*domain::find_by_name(transition.after.model, BlockType::job, step.name));
+  const model::JobView job(*topology::find_by_name(transition.after.model, BlockType::job, step.name));
   if (!job.schedule() &&
       std::ranges::any_of(step.changes, [](const auto& change) { return defining.matches(change.name); }))
     step.action = backend::Action::run;
@@ -121,7 +121,7 @@ backend::ResourceKind job_kind() {
 void emit_jobs(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto& model = input.model;
   auto schedulers = model.of_kind(BlockType::service);
-  std::erase_if(schedulers, [&](DeclId id) { return !domain::is_nomad(model[id]); });
+  std::erase_if(schedulers, [&](DeclId id) { return !topology::is_nomad(model[id]); });
   if (schedulers.empty()) return;
   check_names(model, sink);
   const ClusterContext cluster(model, input.images, input.tree);

@@ -4,12 +4,12 @@
 #include <herdc/embedded_nomad_log.h>
 #include <herdc/embedded_nomad_scripts.h>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/domain/nomad.h"
-#include "compiler/image/quoting.h"
+#include "compiler/backend/image/quoting.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/nomad.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {
@@ -76,7 +76,7 @@ class LaunchScript {
 
   void add_scheduler(DeclId id) {
     const model::ServiceView service(model_[id]);
-    const auto servers = domain::nomad_servers(model_, id);
+    const auto servers = topology::nomad_servers(model_, id);
     if (servers.http.empty())
       sink_.report(catalog::not_a_marathon, service->span, service->name, "its API port is unknown")
           .with_hint("name that port `http`");

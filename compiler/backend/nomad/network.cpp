@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/domain/apps.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {
@@ -138,7 +138,7 @@ void build_network(JobBuilder& builder) {
     // A task keeps serving after it leaves the service list, until the proxies have noticed.
     builder.group.put("ShutdownDelay", by_default(nanoseconds({5000}, span)));
   }
-  for (const auto health : domain::health_checks_of(builder.app)) add_health_check(builder, ports, health);
+  for (const auto health : topology::health_checks_of(builder.app)) add_health_check(builder, ports, health);
   // A check without `CheckRestart` only delays deployments.
   if (const auto readiness = builder.app.readiness())
     add_check(builder, ports, readiness, *readiness.protocol());

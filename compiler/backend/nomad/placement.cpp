@@ -1,13 +1,13 @@
 // Translates `placement` and `constraints`.
 
-#include "compiler/domain/placement.h"
+#include "compiler/model/topology/placement.h"
 
 #include <fmt/format.h>
 
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/base/regex.h"
-#include "compiler/diagnostics/catalog_marathon.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {
@@ -16,7 +16,7 @@ using AttributeValues = std::map<std::string, std::vector<Span>>;
 
 class ConstraintBuilder {
  public:
-  ConstraintBuilder(JobBuilder& builder, const domain::Constraint& constraint)
+  ConstraintBuilder(JobBuilder& builder, const topology::Constraint& constraint)
       : builder_(builder),
         source_(constraint),
         is_host_(constraint.field == "hostname" || constraint.field == "@hostname"),
@@ -104,7 +104,7 @@ class ConstraintBuilder {
   }
 
   JobBuilder& builder_;
-  const domain::Constraint& source_;
+  const topology::Constraint& source_;
   const bool is_host_;
   const std::string target_;
 };
@@ -112,7 +112,7 @@ class ConstraintBuilder {
 }  // namespace
 
 void build_placement(JobBuilder& builder) {
-  for (const auto& constraint : domain::constraints_of(builder.declaration))
+  for (const auto& constraint : topology::constraints_of(builder.declaration))
     ConstraintBuilder(builder, constraint).build();
 }
 

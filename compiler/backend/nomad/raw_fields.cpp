@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/image/release.h"
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/diagnostics/catalog_nomad.h"
-#include "compiler/image/release.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
+#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {

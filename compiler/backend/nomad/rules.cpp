@@ -6,10 +6,10 @@
 
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/backend/nomad/jobs.h"
-#include "compiler/diagnostics/catalog_marathon.h"
-#include "compiler/domain/capacity.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/capacity.h"
 #include "compiler/model/units.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {
@@ -32,7 +32,7 @@ void check_task_size(View workload, const std::vector<SlavesView>& pools, Diagno
 }  // namespace
 
 void check_capacity(const model::Model& model, DiagnosticSink& sink) {
-  std::map<model::DeclId, domain::Capacity> schedulers;
+  std::map<model::DeclId, topology::Capacity> schedulers;
   for (const auto pool : model::all_on<SlavesView>(model, "nomad"))
     schedulers[*pool.masters()].pools.push_back(pool);
   for (auto& [id, capacity] : schedulers) {
@@ -50,8 +50,8 @@ void check_capacity(const model::Model& model, DiagnosticSink& sink) {
       return rollout_of(of, app, instances).canaries;
     };
     capacity.one_volume_per_agent = true;
-    domain::check_task_placement(model, capacity, domain::nomad_clients_of(model, capacity.pools), sink);
-    domain::check_total_capacity(capacity, sink);
+    topology::check_task_placement(model, capacity, topology::nomad_clients_of(model, capacity.pools), sink);
+    topology::check_total_capacity(capacity, sink);
   }
 }
 

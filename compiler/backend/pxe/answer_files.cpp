@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "compiler/artifact/document.h"
 #include "compiler/backend/pxe/install_settings.h"
-#include "compiler/base/text.h"
+#include "compiler/formats/artifact/document.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::pxe {
 namespace {

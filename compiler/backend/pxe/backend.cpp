@@ -3,30 +3,30 @@
 #include "compiler/backend/pxe/boot_scripts.h"
 #include "compiler/backend/pxe/command_line.h"
 #include "compiler/backend/pxe/installation.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/servers.h"
 
 namespace herdc::pxe {
 
 void add_service(model::Model& model, ProvenanceGraph* provenance) {
-  const auto pxe = domain::server_block<model::PxeView>(model);
+  const auto pxe = topology::server_block<model::PxeView>(model);
   if (!pxe) return;
   const auto installation = installation_files(model);
-  domain::ServerSpec spec{{{"tftp", 69, "udp"}, {"http", *pxe.port(), "tcp", pxe.port().span()}},
-                          boot_script_paths(roles(model)),
-                          installation.origins};
+  topology::ServerSpec spec{{{"tftp", 69, "udp"}, {"http", *pxe.port(), "tcp", pxe.port().span()}},
+                            boot_script_paths(roles(model)),
+                            installation.origins};
   spec.files.insert(spec.files.end(), installation.paths.begin(), installation.paths.end());
   spec.env["HTTP_PORT"] = *pxe.port().raw();
-  domain::add_server_service(model, model.id_of(pxe), std::move(spec), provenance);
+  topology::add_server_service(model, model.id_of(pxe), std::move(spec), provenance);
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {
-  if (!domain::server_block<model::PxeView>(model)) return;
+  if (!topology::server_block<model::PxeView>(model)) return;
   check_installations(model, sink);
   check_command_lines(model, sink);
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
-  const auto pxe = domain::server_block<model::PxeView>(input.model);
+  const auto pxe = topology::server_block<model::PxeView>(input.model);
   if (!pxe) return;
   const auto owner = "service " + pxe->name;  // `herdc deploy` delivers the files that a service owns.
   check_command_lines(input.model, sink);

@@ -8,10 +8,10 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/artifact/lines.h"
+#include "compiler/backend/image/installers.h"
 #include "compiler/backend/pxe/command_line.h"
-#include "compiler/base/text.h"
-#include "compiler/image/installers.h"
+#include "compiler/formats/artifact/lines.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::pxe {
 namespace {

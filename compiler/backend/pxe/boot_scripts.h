@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/artifact/tree.h"
 #include "compiler/backend/pxe/installation.h"
+#include "compiler/formats/artifact/tree.h"
 
 /// The iPXE scripts that lead from a MAC address to an installer, and the list of installers to download.
 namespace herdc::pxe {

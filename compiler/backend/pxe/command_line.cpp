@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_pxe.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_pxe.h"
 
 namespace herdc::pxe {
 namespace {

@@ -7,13 +7,13 @@
 #include <set>
 
 #include "compiler/backend/pxe/install_settings.h"
-#include "compiler/base/regex.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_pxe.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/dockerfile/secrets.h"
+#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/instances.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_pxe.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::pxe {
 namespace {

@@ -6,10 +6,10 @@
 #include <map>
 
 #include "compiler/backend/pxe/install_settings.h"
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::pxe {
 namespace {
@@ -20,7 +20,7 @@ using backend::Effect;
 constexpr const char* generation_property = "install_generation";
 
 std::vector<Role> served_roles(const model::Model& model) {
-  return domain::server_block<model::PxeView>(model) ? roles(model) : std::vector<Role>();
+  return topology::server_block<model::PxeView>(model) ? roles(model) : std::vector<Role>();
 }
 
 /// Adds the manual steps of a replacement. A lower generation changes nothing on the machine.

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <map>
 
-#include "compiler/artifact/shell_words.h"
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/networks.h"
-#include "compiler/domain/servers.h"
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/model/topology/networks.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::pxe {
 namespace {
@@ -33,7 +33,7 @@ std::string partition_id(const std::string& mount) {
 /// without which the first DNS host could not download its image.
 std::vector<std::string> name_servers(const model::Model& model, model::NetworkView network,
                                       std::vector<Span>& origins) {
-  const auto dns = domain::server_block<model::DnsView>(model);
+  const auto dns = topology::server_block<model::DnsView>(model);
   const auto upstream = network.upstream_dns();
   origins.insert(origins.end(), {dns.on().span(), upstream.span()});
   std::vector<std::string> servers;
@@ -75,12 +75,12 @@ class SettingsScript {
     lines_.add(shell_assignment("domain", cluster.domain().value_or("")), cluster.domain().span());
     lines_.add(shell_assignment("group", group_.name));
     lines_.add(shell_assignment("distribution", *role_.distribution), role_.distribution.span());
-    const auto source = domain::server_block<model::PxeView>(model_).source();
+    const auto source = topology::server_block<model::PxeView>(model_).source();
     const auto service = source ? model::as<model::ServiceView>(model_[*source]) : model::ServiceView();
     std::vector<std::string> urls;
     std::vector<Span> origins = {source.span(), service.on().span(), service.ports()["http"].listen().span(),
                                  service.ports()["http"].host_port().span()};
-    for (const auto& url : domain::source_urls(model_, service)) {
+    for (const auto& url : topology::source_urls(model_, service)) {
       urls.push_back(*url.get<std::string>());
       origins.push_back(url.span);
     }
@@ -122,7 +122,7 @@ class SettingsScript {
   /// Adds the static address. A host that is in no network uses DHCP.
   void add_address(model::HostId id, artifact::Lines& own) {
     const auto& address = model_.hosts[id].address;
-    const auto* network = domain::network_of(networks_, address);
+    const auto* network = topology::network_of(networks_, address);
     if (network == nullptr) return;
     const auto block = network->block;
     auto [shared, is_new] = network_lines_.try_emplace(network);
@@ -156,8 +156,8 @@ class SettingsScript {
   const model::Declaration& group_;
   InstallSettings settings_;
   artifact::Lines lines_;
-  std::vector<domain::Network> networks_ = domain::networks(model_);
-  std::map<const domain::Network*, std::pair<std::string, std::vector<Span>>> network_lines_;
+  std::vector<topology::Network> networks_ = topology::networks(model_);
+  std::map<const topology::Network*, std::pair<std::string, std::vector<Span>>> network_lines_;
 };
 
 }  // namespace

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/pxe/installation.h"
+#include "compiler/formats/artifact/lines.h"
 
 namespace herdc::pxe {
 

@@ -4,7 +4,7 @@
 #include <herdc/embedded_pxe_scripts.h>
 
 #include "compiler/backend/pxe/install_settings.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/servers.h"
 
 namespace herdc::pxe {
 namespace {
@@ -81,7 +81,7 @@ void emit_installations(const model::Model& model, const std::string& owner, art
         role.distribution == "debian-12" ? preseed_file(group) : autoinstall_file(group));
     add("settings.sh", settings_script(model, role));
   }
-  const auto span = domain::server_block<model::PxeView>(model)->span;
+  const auto span = topology::server_block<model::PxeView>(model)->span;
   for (const auto& file : embedded::pxe_scripts)
     if (std::ranges::count(install_scripts, file.path) > 0)
       tree.add(artifact::Lines(span)

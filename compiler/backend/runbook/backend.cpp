@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/artifact/lines.h"
 #include "compiler/backend/runbook/jobs.h"
 #include "compiler/backend/runbook/lineage.h"
 #include "compiler/backend/runbook/markdown.h"
 #include "compiler/backend/runbook/network.h"
-#include "compiler/base/text.h"
-#include "compiler/domain/ensemble.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::runbook {
 namespace {
@@ -191,7 +191,7 @@ void add_data_directories(Lines& lines, const Model& model) {
 /// A service with several members that need a quorum.
 struct QuorumService {
   ServiceView service;
-  domain::Ensemble ensemble;
+  topology::Ensemble ensemble;
   std::size_t members;
   ProvenanceGraph origins;  ///< the spans that name the service, place it and make it an ensemble
 };
@@ -199,7 +199,7 @@ struct QuorumService {
 std::vector<QuorumService> quorum_services(const Model& model) {
   std::vector<QuorumService> found;
   for (const auto service : model::all<ServiceView>(model)) {
-    const auto ensemble = domain::ensemble_of(model, service);
+    const auto ensemble = topology::ensemble_of(model, service);
     const auto members = model.hosts_of(model.id_of(service)).size();
     if (!ensemble || members < 2) continue;
     ProvenanceGraph origins{service->span, service.name().span(), service.on().span(),
@@ -225,7 +225,7 @@ void add_quorums(Lines& lines, const std::vector<QuorumService>& quorums) {
   add_table_header(header, {"Service", "Members", "Quorum", "Tolerated failures"});
   lines.append(header, quorums.front().origins);
   for (const auto& entry : quorums) {
-    const auto quorum = domain::quorum_of(entry.members);
+    const auto quorum = topology::quorum_of(entry.members);
     lines.add(row({entry.service->name, std::to_string(entry.members), std::to_string(quorum),
                    std::to_string(entry.members - quorum)}),
               entry.origins);
@@ -288,7 +288,7 @@ void add_quorum_recovery(Lines& lines, const Model& model, const QuorumService& 
   if (!model.ordinals.contains(name)) return;
   Lines section(quorum.service->span);
   add_heading(section, fmt::format("Recover {} when fewer than {} members are healthy", name,
-                                   domain::quorum_of(quorum.members)));
+                                   topology::quorum_of(quorum.members)));
   add_steps(
       section,
       {fmt::format("Run `core/{}.sh` on each remaining host. The gate never blocks a stopped member.", name),

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/runbook/markdown.h"
-#include "compiler/base/text.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::runbook {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "compiler/artifact/lines.h"
-#include "compiler/image/lineage.h"
+#include "compiler/backend/image/lineage.h"
+#include "compiler/formats/artifact/lines.h"
 
 namespace herdc::runbook {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::runbook {
 namespace {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/runbook/markdown.h"
-#include "compiler/domain/servers.h"
+#include "compiler/model/topology/servers.h"
 
 namespace herdc::runbook {
 namespace {
@@ -34,14 +34,14 @@ Lines start_section(const model::Model& model, View block, std::string_view titl
 }  // namespace
 
 void add_network_services(Lines& lines, const model::Model& model) {
-  if (const auto dns = domain::server_block<model::DnsView>(model))
+  if (const auto dns = topology::server_block<model::DnsView>(model))
     lines.append(start_section(model, dns, "DNS")
                      .add("The servers are independent, so query each of them: `dig @ADDRESS NAME`."),
                  {});
-  if (const auto dhcp = domain::server_block<model::DhcpView>(model))
+  if (const auto dhcp = topology::server_block<model::DhcpView>(model))
     lines.append(
         start_section(model, dhcp, "DHCP").add("Every server answers for every host that has a `mac`."), {});
-  if (const auto pxe = domain::server_block<model::PxeView>(model)) {
+  if (const auto pxe = topology::server_block<model::PxeView>(model)) {
     auto section = start_section(model, pxe, "Network installation");
     section.add("")
         .add(

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/artifact/lines.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/model.h"
 
 namespace herdc::runbook {

@@ -6,7 +6,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/image_sources.h"
 #include "compiler/cli/project.h"
-#include "compiler/diagnostics/catalog_audit.h"
+#include "compiler/support/diagnostics/catalog_audit.h"
 
 namespace herdc::cli {
 namespace {

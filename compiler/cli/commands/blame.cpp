@@ -5,13 +5,13 @@
 #include <optional>
 #include <ostream>
 
-#include "compiler/base/json.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
+#include "compiler/backend/output/content.h"
 #include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/output/content.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 #include "compiler/tools/blame/blame_index.h"
 #include "compiler/tools/blame/source_chain.h"
 

@@ -2,12 +2,12 @@
 
 #include <ostream>
 
-#include "compiler/base/text.h"
+#include "compiler/backend/output/write.h"
 #include "compiler/cli/build_cache.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/output/write.h"
-#include "compiler/platform/disk.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {

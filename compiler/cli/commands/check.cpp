@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/text.h"
 #include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/file_discovery.h"
 #include "compiler/cli/fix.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/text.h"
 #include "compiler/tools/report/report.h"
 
 namespace herdc::cli {

@@ -4,9 +4,9 @@
 #include <array>
 #include <ostream>
 
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/options.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -4,15 +4,15 @@
 #include <ostream>
 #include <sstream>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
+#include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/remote.h"
 #include "compiler/model/views.h"
-#include "compiler/output/paths.h"
-#include "compiler/platform/process.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/process.h"
 
 namespace herdc::cli {
 namespace {

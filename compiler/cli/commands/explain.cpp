@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/regex.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/diagnostics/catalog.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog.h"
 #include "compiler/tools/report/pages.h"
 
 namespace herdc::cli {

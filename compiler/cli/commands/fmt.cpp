@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/line_diff.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/file_discovery.h"
 #include "compiler/cli/project.h"
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/format/format.h"
-#include "compiler/platform/disk.h"
-#include "compiler/syntax/parse.h"
+#include "compiler/frontend/format/format.h"
+#include "compiler/frontend/syntax/parse.h"
+#include "compiler/support/base/line_diff.h"
+#include "compiler/support/diagnostics/render_text.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {

@@ -3,27 +3,27 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/spelling.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/picture_output.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/spelling.h"
 
 /// `herdc graph`: draws dependencies and placement.
 namespace herdc::cli {
 namespace {
 
-picture::Pictures draw(const pipeline::Compilation& c, const Options& options, bool everything) {
-  picture::Pictures all;
+diagram::Pictures draw(const pipeline::Compilation& c, const Options& options, bool everything) {
+  diagram::Pictures all;
   for (const auto& cluster : c.clusters) {
-    all.push_back(picture::make(cluster.model, everything));
+    all.push_back(diagram::make(cluster.model, everything));
     all.back().environment = options.choices.environment;
   }
   return all;
 }
 
 /// Restricts the pictures to the neighborhood of `name`. Returns false if no cluster has it.
-bool keep_around(picture::Pictures& all, const std::string& name) {
-  std::erase_if(all, [&](auto& picture) { return !picture::keep_around(picture, name); });
+bool keep_around(diagram::Pictures& all, const std::string& name) {
+  std::erase_if(all, [&](auto& picture) { return !diagram::keep_around(picture, name); });
   return !all.empty();
 }
 
@@ -37,7 +37,7 @@ std::string source_path(const pipeline::Compilation& c, const std::string& name)
 }
 
 /// Draws the neighborhood of `--around`. Returns no pictures if the name is unknown.
-picture::Pictures pictures_around(const pipeline::Compilation& c, const Options& options) {
+diagram::Pictures pictures_around(const pipeline::Compilation& c, const Options& options) {
   // Images and volumes appear only with `everything`.
   for (const auto& name : {options.around, source_path(c, options.around)})
     for (const bool everything : {options.everything, true})
@@ -45,10 +45,10 @@ picture::Pictures pictures_around(const pipeline::Compilation& c, const Options&
   return {};
 }
 
-int report_unknown_name(const std::string& name, const picture::Pictures& all, Environment& environment) {
+int report_unknown_name(const std::string& name, const diagram::Pictures& all, Environment& environment) {
   std::vector<std::string> known;
   for (const auto& picture : all)
-    for (auto& word : picture::names(picture)) known.push_back(std::move(word));
+    for (auto& word : diagram::names(picture)) known.push_back(std::move(word));
   report_fatal(fmt::format("unknown name `{}`", name), environment);
   const auto near = did_you_mean(name, known).text;
   environment.err << fmt::format("  help: {}\n",
@@ -71,7 +71,7 @@ int run_graph(const Options& options, Environment& environment) {
   const auto& c = run->compilation;
   auto all = options.around.empty() ? draw(c, options, options.everything) : pictures_around(c, options);
   if (all.empty()) return report_unknown_name(options.around, draw(c, options, true), environment);
-  if (format->name != "json") std::for_each(all.begin(), all.end(), picture::fold);
+  if (format->name != "json") std::for_each(all.begin(), all.end(), diagram::fold);
   return write_picture(format->write(all), options, environment);
 }
 

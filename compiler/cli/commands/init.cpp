@@ -6,15 +6,15 @@
 #include <filesystem>
 #include <ostream>
 
-#include "compiler/base/assert.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/init_hosts.h"
 #include "compiler/cli/project.h"
-#include "compiler/format/format.h"
-#include "compiler/platform/disk.h"
-#include "compiler/platform/process.h"
-#include "compiler/types/declared_names.h"
+#include "compiler/frontend/format/format.h"
+#include "compiler/model/validation/declared_names.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/process.h"
 #include "herdc/embedded_starter_app.h"
 #include "herdc/embedded_starter_source.h"
 

@@ -1,17 +1,17 @@
-#include "compiler/image/lineage.h"
+#include "compiler/backend/image/lineage.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/json.h"
-#include "compiler/base/spelling.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/picture_output.h"
 #include "compiler/cli/project.h"
-#include "compiler/dockerfile/image_name.h"
+#include "compiler/formats/dockerfile/image_name.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/spelling.h"
 
 /// `herdc lineage`: shows the origin of each image.
 namespace herdc::cli {
@@ -200,7 +200,7 @@ std::vector<std::string> box_lines(const Ancestry& image) {
   return lines;
 }
 
-picture::Node lineage_node(schema::BlockType kind, const std::string& name, std::vector<std::string> lines,
+diagram::Node lineage_node(schema::BlockType kind, const std::string& name, std::vector<std::string> lines,
                            const std::vector<Suppressed>& suppressed) {
   for (const auto& entry : suppressed)
     lines.push_back(fmt::format("allow {}: {}", diagnostics::code_text(entry.by.code), entry.by.reason));
@@ -213,9 +213,9 @@ picture::Node lineage_node(schema::BlockType kind, const std::string& name, std:
           .details = std::move(lines)};
 }
 
-picture::Picture lineage_picture(const LineageReport& report) {
+diagram::Picture lineage_picture(const LineageReport& report) {
   using schema::BlockType;
-  picture::Picture drawn;
+  diagram::Picture drawn;
   drawn.cluster = report.cluster;
   drawn.subject = "image lineage";
   std::map<std::string, std::size_t> indices;
@@ -224,14 +224,14 @@ picture::Picture lineage_picture(const LineageReport& report) {
     drawn.nodes.push_back(lineage_node(image.is_third_party ? BlockType::base : BlockType::image, name,
                                        box_lines(image), image.suppressed));
   }
-  std::set<picture::Edge> edges;
+  std::set<diagram::Edge> edges;
   for (const auto& [name, image] : report.lineage.images)
     for (const auto& parent : image.parents) {
       const auto [to, is_new] = indices.emplace(parent.name, drawn.nodes.size());
       if (is_new) drawn.nodes.push_back(lineage_node(BlockType::base, parent.name, {"the empty image"}, {}));
       const bool is_base = parent.relation == image::Parent::Relation::base;
       edges.insert({indices.at(name), to->second,
-                    is_base ? picture::Dependency::extends : picture::Dependency::needs});
+                    is_base ? diagram::Dependency::extends : diagram::Dependency::needs});
     }
   drawn.edges.assign(edges.begin(), edges.end());
   for (const auto& [name, suppressed] : report.lineage.untraced)
@@ -243,7 +243,7 @@ std::string render_lineage(const std::vector<LineageReport>& reports, const Pict
                            const SourceMap& sources) {
   if (format.name == "text") return lineage_text(reports, sources);
   if (format.name == "json") return lineage_json(reports, sources);
-  picture::Pictures pictures;
+  diagram::Pictures pictures;
   for (const auto& report : reports) pictures.push_back(lineage_picture(report));
   return format.write(pictures);
 }

@@ -5,13 +5,13 @@
 #include <ostream>
 #include <set>
 
-#include "compiler/base/text.h"
 #include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/pin_images.h"
 #include "compiler/cli/pin_packages.h"
 #include "compiler/pipeline/node_ports.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

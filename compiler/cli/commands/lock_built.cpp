@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/text.h"
+#include "compiler/backend/image/source_context.h"
+#include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/image_sources.h"
 #include "compiler/cli/lock_steps.h"
-#include "compiler/diagnostics/catalog_audit.h"
-#include "compiler/image/source_context.h"
-#include "compiler/output/paths.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_audit.h"
 
 namespace herdc::cli {
 namespace {

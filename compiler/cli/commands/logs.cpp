@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
+#include "compiler/backend/image/quoting.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
-#include "compiler/domain/launchers.h"
-#include "compiler/domain/ssh.h"
-#include "compiler/image/quoting.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/ssh.h"
 #include "compiler/model/views.h"
-#include "compiler/platform/process.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/process.h"
 
 namespace herdc::cli {
 namespace {
@@ -27,7 +27,7 @@ struct LogSource {
 
 /// Returns the command that runs `program`, a shell command, on a host. It runs as root unless the test
 /// `is_permitted` succeeds.
-std::vector<std::string> ssh_command(const domain::SshTarget& target, std::string_view is_permitted,
+std::vector<std::string> ssh_command(const topology::SshTarget& target, std::string_view is_permitted,
                                      const std::string& program, const RemoteOptions& options) {
   // ssh uses the first value of each setting, so the user's options come first.
   std::vector<std::string> words = {"ssh"};
@@ -64,14 +64,14 @@ Result<std::vector<LogSource>> service_logs(const model::Model& model, model::De
   for (const auto host : *hosts)
     sources.push_back(
         {model.hosts[host].name,
-         ssh_command(domain::ssh_target(model, host), R"sh([ "$(id -u)" = 0 ] || id -Gn | grep -qw docker)sh",
-                     program, options)});
+         ssh_command(topology::ssh_target(model, host),
+                     R"sh([ "$(id -u)" = 0 ] || id -Gn | grep -qw docker)sh", program, options)});
   return sources;
 }
 
 /// Returns the source that runs `launcher` on the first host of its scheduler, or on the one in --host. If it
 /// is local, it is taken from the generated directory `tree`.
-Result<LogSource> launcher_logs(const model::Model& model, const domain::Launcher& launcher,
+Result<LogSource> launcher_logs(const model::Model& model, const topology::Launcher& launcher,
                                 const std::string& name, const std::string& tree,
                                 const RemoteOptions& options) {
   const auto directory = launcher.is_local ? tree : "/var/lib/herd/tree/" + model[model.cluster].name;
@@ -89,7 +89,7 @@ Result<LogSource> launcher_logs(const model::Model& model, const domain::Launche
                     launcher.name, options.host, hosts.failure().message)};
   for (auto& word : words) word = image::posix_word(word);
   return LogSource{model.hosts[hosts->front()].name,
-                   ssh_command(domain::ssh_target(model, hosts->front()), R"sh([ "$(id -u)" = 0 ])sh",
+                   ssh_command(topology::ssh_target(model, hosts->front()), R"sh([ "$(id -u)" = 0 ])sh",
                                join(words, " "), options)};
 }
 
@@ -106,11 +106,11 @@ Result<std::vector<LogSource>> find_logs(const model::Model& model, const Remote
   }
   std::vector<LogSource> sources;
   std::string on_mesos;
-  for (const auto& launcher : domain::launchers_of(model))
+  for (const auto& launcher : topology::launchers_of(model))
     for (const auto id : launcher.workloads) {
       names.push_back(model[id].name);
       if (model[id].name != name && model[id].path != name) continue;
-      if (domain::uses_mesos(launcher.engine)) {
+      if (topology::uses_mesos(launcher.engine)) {
         on_mesos = fmt::format(
             "the logs of `{}` on `{}` are the files `stdout` and `stderr` in the Mesos sandbox of each task, "
             "which "

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/options.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -5,16 +5,16 @@
 #include <set>
 #include <utility>
 
-#include "compiler/base/text.h"
+#include "compiler/backend/image/source_context.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/fix.h"
 #include "compiler/cli/project.h"
-#include "compiler/diagnostics/catalog_plan.h"
-#include "compiler/image/source_context.h"
-#include "compiler/load/paths.h"
-#include "compiler/plan/groups.h"
-#include "compiler/plan/moves.h"
-#include "compiler/platform/git.h"
+#include "compiler/deploy/plan/groups.h"
+#include "compiler/deploy/plan/moves.h"
+#include "compiler/frontend/load/paths.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
+#include "compiler/support/platform/git.h"
 
 namespace herdc::cli {
 namespace {

@@ -5,17 +5,17 @@
 
 #include "compiler/backend/engine.h"
 #include "compiler/backend/registry.h"
-#include "compiler/base/json.h"
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/resolve/functions.h"
-#include "compiler/schema/schema.h"
-#include "compiler/syntax/tokens.h"
-#include "compiler/syntax/units.h"
-#include "compiler/types/declared_names.h"
-#include "compiler/types/type_names.h"
+#include "compiler/frontend/resolve/functions.h"
+#include "compiler/frontend/syntax/tokens.h"
+#include "compiler/frontend/syntax/units.h"
+#include "compiler/model/schema/schema.h"
+#include "compiler/model/validation/declared_names.h"
+#include "compiler/model/validation/type_names.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
-#include "compiler/domain/launchers.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 /// `herdc run`: runs a deployed job on demand.
 namespace herdc::cli {
@@ -18,7 +18,7 @@ Result<std::vector<std::string>> hosts_of_job(const model::Model& model, const s
     if (model[id].name == name) return std::vector{model.hosts[model.hosts_of(id).front()].name};
     jobs.push_back(model[id].name);
   }
-  for (const auto& launcher : domain::launchers_of(model))
+  for (const auto& launcher : topology::launchers_of(model))
     for (const auto id : launcher.workloads) {
       if (model[id].kind != schema::BlockType::job) continue;
       if (model[id].name == name) return launcher.hosts;

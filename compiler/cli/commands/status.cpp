@@ -2,9 +2,9 @@
 
 #include <ostream>
 
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 

@@ -5,11 +5,11 @@
 #include <ostream>
 #include <set>
 
-#include "compiler/base/json.h"
-#include "compiler/base/text.h"
 #include "compiler/checks/survival.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {

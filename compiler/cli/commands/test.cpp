@@ -4,11 +4,11 @@
 #include <map>
 #include <ostream>
 
-#include "compiler/base/text.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/diagnostics/catalog_rules.h"
-#include "compiler/diagnostics/render_text.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_rules.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "compiler/tools/testing/mutations.h"
 #include "compiler/tools/testing/test_runner.h"
 

@@ -4,14 +4,14 @@
 #include <filesystem>
 #include <ostream>
 
-#include "compiler/base/hash.h"
-#include "compiler/base/text.h"
+#include "compiler/backend/local/project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/remote.h"
-#include "compiler/compose/project.h"
-#include "compiler/platform/disk.h"
-#include "compiler/platform/process.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/process.h"
 
 /// `herdc up` and `herdc down`: run a cluster on the local Docker engine.
 namespace herdc::cli {
@@ -69,11 +69,11 @@ bool needs_lock(CompiledProject& run, const Options& options) {
              diagnostic.code.number == catalog::unlocked_package.code.number;
     });
   const auto selected = select_cluster(run.compilation, options);
-  return selected && compose::lacks_pins(input_of(run.compilation, **selected));
+  return selected && local::lacks_pins(input_of(run.compilation, **selected));
 }
 
 int run_script(const fs::path& directory, std::vector<std::string> words, Environment& environment) {
-  words.insert(words.begin(), {"bash", (directory / compose::run_script).string()});
+  words.insert(words.begin(), {"bash", (directory / local::run_script).string()});
   environment.out.flush();
   environment.err.flush();
   const auto status = platform::run_attached(words);
@@ -98,16 +98,16 @@ int run_up(const Options& options, Environment& environment) {
   const auto selected = select_cluster(run->compilation, options);
   if (!selected) return report_fatal(selected.failure().message, environment);
   const auto& cluster = **selected;
-  const auto local = compose::generate(input_of(run->compilation, cluster), cluster.tree,
-                                       fmt::format("herd-{}-{}", cluster.tree.name, checkout_id(*project)),
-                                       options.local.port);
+  const auto local = local::generate(input_of(run->compilation, cluster), cluster.tree,
+                                     fmt::format("herd-{}-{}", cluster.tree.name, checkout_id(*project)),
+                                     options.local.port);
   environment.err << "Differences from production:\n"
                      "  - All containers share one network, and ports are published only on 127.0.0.1.\n";
   for (const auto& difference : local.differences)
     environment.err << fmt::format("  - {}\n", printable(difference));
   if (local.containers == 0) return report_fatal("the cluster has nothing that can run locally", environment);
   if (options.local.print) {
-    environment.out << local.files.artifacts.at(compose::compose_file).bytes;
+    environment.out << local.files.artifacts.at(local::compose_file).bytes;
     return exit_success;
   }
   const auto state = state_directory(*project, environment);

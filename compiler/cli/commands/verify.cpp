@@ -2,12 +2,12 @@
 
 #include <ostream>
 
-#include "compiler/base/text.h"
+#include "compiler/backend/output/paths.h"
+#include "compiler/backend/output/verify.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/diagnostics/render_text.h"
-#include "compiler/output/paths.h"
-#include "compiler/output/verify.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 /// `herdc verify`: checks generated directories against their manifests, without reading the sources.
 namespace herdc::cli {

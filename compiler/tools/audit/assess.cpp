@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
-#include "compiler/diagnostics/catalog_audit.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_audit.h"
 
 namespace herdc::tools {
 namespace {

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/diagnostics/sink.h"
-#include "compiler/oci/archive.h"
-#include "compiler/oci/history.h"
+#include "compiler/formats/oci/archive.h"
+#include "compiler/formats/oci/history.h"
+#include "compiler/support/diagnostics/sink.h"
 #include "compiler/tools/audit/expectations.h"
 
 namespace herdc::tools {

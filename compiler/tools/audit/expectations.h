@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/oci/match.h"
+#include "compiler/formats/oci/match.h"
 #include "compiler/pipeline/compile.h"
 
 namespace herdc::tools {

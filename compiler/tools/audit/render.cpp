@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::tools {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/json.h"
+#include "compiler/support/base/json.h"
 #include "compiler/tools/audit/assess.h"
 
 namespace herdc::tools {

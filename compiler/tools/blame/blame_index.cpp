@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/artifact/lines.h"
-#include "compiler/base/text.h"
-#include "compiler/image/users.h"
+#include "compiler/backend/image/users.h"
+#include "compiler/backend/output/content.h"
+#include "compiler/backend/output/paths.h"
+#include "compiler/formats/artifact/lines.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/views.h"
-#include "compiler/output/content.h"
-#include "compiler/output/paths.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::tools {
 namespace {

@@ -6,8 +6,8 @@
 #include <numeric>
 #include <set>
 
-#include "compiler/base/text.h"
-#include "compiler/base/utf8.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/utf8.h"
 
 namespace herdc::tools {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "compiler/base/text.h"
-#include "compiler/syntax/scanner.h"
+#include "compiler/frontend/syntax/scanner.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::tools {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "compiler/diagnostics/fix.h"
-#include "compiler/syntax/tokens.h"
+#include "compiler/frontend/syntax/tokens.h"
+#include "compiler/support/diagnostics/fix.h"
 
 namespace herdc::tools {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "compiler/diagnostics/catalog.h"
+#include "compiler/support/diagnostics/catalog.h"
 
 namespace herdc::tools {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "compiler/base/json.h"
-#include "compiler/base/text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 #include "compiler/tools/report/junit.h"
 #include "compiler/tools/report/pages.h"
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/json.h"
-#include "compiler/diagnostics/sink.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::tools {
 

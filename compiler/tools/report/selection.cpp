@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/base/spelling.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::tools {
 namespace {

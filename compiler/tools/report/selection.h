@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "compiler/base/file_system.h"
-#include "compiler/diagnostics/sink.h"
+#include "compiler/support/base/file_system.h"
+#include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::tools {
 

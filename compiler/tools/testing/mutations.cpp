@@ -6,8 +6,8 @@
 #include <array>
 #include <optional>
 
-#include "compiler/base/decimal.h"
-#include "compiler/base/text.h"
+#include "compiler/support/base/decimal.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::tools {
 namespace {

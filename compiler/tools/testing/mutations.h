@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/load/program.h"
+#include "compiler/frontend/load/program.h"
 
 namespace herdc::tools {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/diagnostics/render_text.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/diagnostics/render_text.h"
 
 namespace herdc::tools {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "compiler/lower/session.h"
+#include "compiler/frontend/lower/session.h"
 #include "compiler/pipeline/compile.h"
 #include "compiler/tools/report/junit.h"
 

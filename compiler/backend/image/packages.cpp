@@ -1,0 +1,48 @@
+#include "compiler/backend/image/packages.h"
+
+#include <fmt/format.h>
+
+#include "compiler/backend/image/missing_pins.h"
+#include "compiler/backend/image/users.h"
+#include "compiler/model/instances.h"
+
+namespace herdc::image {
+
+std::string ThirdPartyPackage::key() const {
+  return fmt::format("{} {} {}{}", *source.repository(), *source.suite(), *source.name(),
+                     source.version() ? "=" + *source.version() : "");
+}
+
+const model::DebPin* ThirdPartyPackage::pin(const model::Model& model) const {
+  const auto found = model.pins.debs.find(key());
+  return found == model.pins.debs.end() ? nullptr : &found->second;
+}
+
+std::vector<ThirdPartyPackage> third_party_packages(const model::Model& model) {
+  std::vector<ThirdPartyPackage> found;
+  const auto add = [&](model::AptPackageView source, model::DeclId user) {
+    if (source && !source.key()) found.push_back({source, user});
+  };
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::image))
+    for (const auto step : model::ImageView(model[id]).steps()) add(step.package(), id);
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves))
+    add(model::SlavesView(model[id]).package(), id);
+  return found;
+}
+
+void check_package_pins(const model::Model& model, DiagnosticSink& sink) {
+  for (const auto& package : third_party_packages(model)) {
+    if (package.pin(model) != nullptr) continue;
+    const auto& block = model[package.user];
+    const auto mark = sink.mark();
+    auto& diagnostic =
+        report_missing_pin(fmt::format("package `{}`", *package.source.name()), package.source.span(), sink)
+            .with_label("herd.lock has no checksum for it")
+            .with_note(block.span, "in this block");
+    if (const auto users = users_of(model, package.user); block.library && !users.empty())
+      diagnostic.with_note(model[users.begin()->first].span, "needed by this block");
+    model::attach_owner(block, mark, sink);
+  }
+}
+
+}  // namespace herdc::image

@@ -1,0 +1,210 @@
+// The plan checks that hold for every backend: ensembles, health checks and renamed clusters.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/deploy/plan/plan.h"
+#include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/environment.h"
+#include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
+
+namespace herdc::plan {
+namespace {
+
+using backend::PlanContext;
+using model::ServiceView;
+using topology::MembershipChange;
+
+/// Reports hosts whose `host.ordinal` differs between the two lock files. Returns whether there are any.
+bool check_ordinals(const PlanContext& context, ServiceView service) {
+  const auto &old_ordinals = context.before.model.ordinals, &new_ordinals = context.after.model.ordinals;
+  if (!old_ordinals.contains(service->name) || !new_ordinals.contains(service->name)) return false;
+  const auto& old_numbers = old_ordinals.at(service->name);
+  bool reported = false;
+  for (const auto& [host, number] : new_ordinals.at(service->name)) {
+    if (!old_numbers.contains(host) || old_numbers.at(host) == number) continue;
+    context.sink
+        .report(catalog::member_id_changed, service.on().span(), host, service->name,
+                std::to_string(old_numbers.at(host)), std::to_string(number))
+        .with_hint("members store their ID on disk; restore the entries in herd.lock from git");
+    reported = true;
+  }
+  return reported;
+}
+
+/// The checks for one service that declares an `ensemble` in the new revision.
+class EnsembleCheck {
+ public:
+  EnsembleCheck(const PlanContext& context, ServiceView service, const topology::Ensemble& ensemble)
+      : context_(context),
+        before_(context.before.model),
+        after_(context.after.model),
+        service_(service),
+        ensemble_(ensemble),
+        name_(service->name),
+        old_name_(context.service_renames.old_name(name_)),
+        hosts_span_(service.on().span()) {}
+
+  void check_membership() const {
+    if (topology::find_by_name(before_, schema::BlockType::service, old_name_) == nullptr) return;
+    const bool has_quorum_size = !ensemble_.quorum_env.empty();
+    if (ensemble_.changes_members_live) check_state_survives();
+    if (has_quorum_size) check_log_survives();
+    const bool is_static = !ensemble_.changes_members_live && !has_quorum_size;
+    // A renamed service is deployed as a new one, so the deployment stops none of its members.
+    if (!(is_static && check_one_change_at_a_time()) && old_name_ == name_) check_gate();
+  }
+
+  /// Reports the first member whose `id_env` no longer matches the ID that is stored with its data.
+  void check_stored_ids() const {
+    if (!topology::keeps_ensemble_data(before_, after_, name_)) return;
+    const auto& old_service = *topology::find_by_name(before_, schema::BlockType::service, name_);
+    const auto* old_value = topology::env_value(old_service, ensemble_.id_env);
+    const auto* new_value = topology::env_value(service_, ensemble_.id_env);
+    if (old_value == nullptr || new_value == nullptr) return;
+    for (const auto host : topology::kept_hosts(before_, after_, name_)) {
+      const auto old_id = model::scalar_text(model::for_host(*old_value, host.before));
+      const auto new_id = model::scalar_text(model::for_host(*new_value, host.after));
+      if (!old_id || !new_id || old_id == new_id) continue;
+      context_.sink
+          .report(catalog::member_id_changed, new_value->span, after_.hosts[host.after].name, name_, *old_id,
+                  *new_id)
+          .with_hint(fmt::format(
+              "the ID is stored in `{}`, and the member does not start with another one; keep each host's ID",
+              ensemble_.data_dir));
+      return;
+    }
+  }
+
+  void check_fixed_ports() const {
+    for (const auto& port : topology::changed_fixed_ports(before_, after_, name_))
+      context_.sink.report(catalog::fixed_port_changed, port.span, name_, port.before, port.after)
+          .with_hint("members store this port with their data; keep the port, or declare a second ensemble");
+  }
+
+ private:
+  MembershipChange members(const topology::HostRenames& renames = {}) const {
+    return topology::membership_change(before_, after_, name_, renames, old_name_);
+  }
+
+  /// The old and the new quorum are certain to overlap only if the member lists differ by at most one host.
+  /// Returns whether an error was reported.
+  bool check_one_change_at_a_time() const {
+    const auto change = members();
+    std::set<std::string> hosts(change.added.begin(), change.added.end());
+    hosts.insert(change.removed.begin(), change.removed.end());
+    if (hosts.size() <= 1) return false;
+    auto& error =
+        context_.sink
+            .report(catalog::several_members_changed, hosts_span_, name_,
+                    enumerate({hosts.begin(), hosts.end()}))
+            .with_hint(
+                "change one host at a time and deploy to all members after each change, or set "
+                "`rolling_update { members = … }` to a program that reconfigures the running ensemble");
+    context_.service_renames.add_hint(name_, error);
+    return true;
+  }
+
+  /// Without a gate, all members may stop at the same time. An ensemble of two is exempt, because it loses
+  /// its quorum whenever one member stops.
+  void check_gate() const {
+    const auto change = members();
+    const auto stopping = std::ranges::count_if(context_.steps, [&](const Step& step) {
+      return step.kind->represents(schema::BlockType::service) && step.name == name_ && !step.gated &&
+             (step.action == Action::replace || step.action == Action::restart);
+    });
+    if (std::max(change.old_size(), change.new_size()) > 2 &&
+        static_cast<std::size_t>(stopping) * 2 >= change.old_size())
+      context_.sink.report(catalog::ungated_ensemble_update, hosts_span_, stopping, change.old_size(), name_)
+          .with_hint("set `rolling_update { gate = … }` to a program that decides when a member may stop");
+  }
+
+  /// New members copy their state from the members that are kept.
+  void check_state_survives() const {
+    const auto change = members();
+    if (!change.loses_state(context_.host_renames)) return;
+    auto& error = context_.sink.report(catalog::ensemble_loses_state, hosts_span_, name_,
+                                       change.kept.empty() ? "member" : "quorum");
+    error.with_hint(migration_hint(change));
+    context_.service_renames.add_hint(name_, error);
+  }
+
+  std::string migration_hint(const MembershipChange& change) const {
+    if (change.count_renamed(context_.host_renames) == 0)
+      return fmt::format("add {} in one deployment and remove {} in the next",
+                         backend::describe_hosts(change.added), backend::describe_hosts(change.removed));
+    // The old and the new member of a renamed host share an address, so they cannot run side by side.
+    return fmt::format("a renamed host counts as a new member; keep the names of a quorum{}",
+                       change.old_size() > 2 ? ", or rename one host per deployment" : "");
+  }
+
+  void check_log_survives() const {
+    const auto change = members(context_.host_renames);
+    if (!change.loses_quorum()) return;
+    auto& error = context_.sink.report(catalog::ensemble_loses_log, hosts_span_, name_,
+                                       change.kept.empty() ? "none" : std::to_string(change.kept.size()),
+                                       change.new_size(), topology::quorum_of(change.new_size()));
+    error.with_hint(
+        change.old_size() > 1
+            ? "add or remove one host per deployment"
+            : "a log with a single replica cannot be extended: stop the member, delete its "
+              "replicated log, then deploy to that host before the others; the stored state is lost");
+    context_.service_renames.add_hint(name_, error);
+  }
+
+  const PlanContext& context_;
+  const model::Model &before_, &after_;
+  const ServiceView service_;
+  const topology::Ensemble& ensemble_;
+  const std::string &name_, &old_name_;
+  const Span hosts_span_;
+};
+
+/// Reports health checks that still probe a port on which the service listened only in the old revision.
+void check_health_ports(const PlanContext& context, ServiceView service) {
+  const auto* old = topology::find_by_name(context.before.model, schema::BlockType::service, service->name);
+  if (old == nullptr) return;
+  const auto listens = [](const model::Declaration& declaration, std::int64_t port) {
+    return model::find_port_by_number(declaration, schema::field::port::listen, port) != nullptr;
+  };
+  for (const auto& [port, argument] : model::probed_ports(service))
+    if (listens(*old, port) && !listens(service, port))
+      context.sink.report(catalog::stale_health_port, argument->span, service->name, port)
+          .with_hint("use the new port in the health check");
+}
+
+}  // namespace
+
+void check(const Revision& before, const Revision& after, const std::vector<Step>& steps,
+           DiagnosticSink& sink, DiagnosticSink& old_sink) {
+  const PlanContext context{{before, after}, steps, sink, old_sink};
+  for (const auto service : model::all<ServiceView>(after.model)) {
+    const bool ordinals_changed = check_ordinals(context, service);
+    if (const auto ensemble = topology::ensemble_of(after.model, service)) {
+      const EnsembleCheck ensemble_check(context, service, *ensemble);
+      ensemble_check.check_membership();
+      if (!ordinals_changed) ensemble_check.check_stored_ids();
+      ensemble_check.check_fixed_ports();
+    }
+    check_health_ports(context, service);
+  }
+  for (const auto& backend : backend::all())
+    for (const auto backend_check : backend.plan_checks) backend_check(context);
+}
+
+void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {
+  std::set<std::pair<std::string, std::string>> old_hosts;
+  for (const auto& host : removed.model.hosts) old_hosts.emplace(host.name, host.address);
+  const auto is_old = [&](const model::Host& host) { return old_hosts.contains({host.name, host.address}); };
+  if (std::none_of(added.model.hosts.begin(), added.model.hosts.end(), is_old)) return;
+  const auto& cluster = added.model[added.model.cluster];
+  sink.report(catalog::cluster_renamed, cluster.span, cluster.name, removed.model[removed.model.cluster].name)
+      .with_hint(
+          "keep the old name, or manually remove the containers and marker files that the scripts list");
+}
+
+}  // namespace herdc::plan

@@ -1,0 +1,181 @@
+#include "compiler/deploy/plan/moves.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
+
+namespace herdc::plan {
+namespace {
+
+using schema::BlockType;
+using Names = std::vector<std::string>;
+/// An app or a job, in a form that is the same in both revisions.
+using Key = std::pair<BlockType, std::string>;
+
+/// The schedulers and proxies of the apps and jobs of one revision.
+struct Placement {
+  explicit Placement(const model::Model& model) {
+    for (const auto& launcher : topology::launchers_of(model)) {
+      declared.insert(launcher.name);
+      for (const auto id : launcher.workloads)
+        schedulers[{model[id].kind, model[id].name}].push_back(launcher.name);
+    }
+    for (const auto proxy : model::all<model::ProxyView>(model))
+      for (const auto& [label, route] : proxy.route())
+        for (const auto port : topology::ports_of(route))
+          proxies[{model[port->owner].kind, model[port->owner].name}].insert(proxy->name);
+  }
+
+  std::set<std::string> declared;
+  std::map<Key, Names> schedulers;
+  std::map<Key, std::set<std::string>> proxies;
+};
+
+Names without(Names names, const Names& others) {
+  std::erase_if(names, [&](const auto& name) { return std::ranges::count(others, name) > 0; });
+  return names;
+}
+
+/// The volumes that a task writes to.
+struct Data {
+  Names paths;                 ///< in the container, quoted
+  bool is_persistent = false;  ///< the scheduler deletes one of them together with the app
+};
+
+template <class View>
+Data data_of(const model::Model& model, View workload) {
+  Data data;
+  for (const auto& [path, mount] : workload.mounts()) {
+    if (mount.read_only().is_true()) continue;
+    data.paths.push_back("`" + path + "`");
+    if (model::as<model::VolumeView>(model, mount.volume()).size()) data.is_persistent = true;
+  }
+  return data;
+}
+
+class MoveFinder {
+ public:
+  MoveFinder(const Revision& before, const Revision& after, DiagnosticSink& sink)
+      : before_(before), after_(after), old_(before.model), new_(after.model), sink_(sink) {}
+
+  /// Records the move of an app or a job, and returns false if it only stays on the same schedulers.
+  bool add(const Key& key) {
+    const auto& old = *topology::find_by_name(before_.model, key.first, key.second);
+    const auto& now = *topology::find_by_name(after_.model, key.first, key.second);
+    const auto app = model::as<model::AppView>(now);
+    const auto added = without(new_.schedulers[key], old_.schedulers[key]);
+    Move move{app ? "app" : "job", without(old_.schedulers[key], new_.schedulers[key]),
+              added.empty() ? new_.schedulers[key] : added};
+    if (move.from.empty() || is_same_namespace(move.from.front(), move.to.front())) return false;
+
+    const auto data =
+        app ? data_of(before_.model, model::AppView(old)) : data_of(before_.model, model::JobView(old));
+    if (!added.empty()) move.stages.push_back(start_stage(now, enumerate(added)));
+    if (app) move.stages.push_back("wait until healthy on " + enumerate(move.to));
+    if (const auto& proxies = new_.proxies[key]; !proxies.empty())
+      move.stages.push_back(fmt::format("shift the traffic of {} {}",
+                                        proxies.size() == 1 ? "proxy" : "proxies",
+                                        enumerate({proxies.begin(), proxies.end()})));
+    for (const auto& scheduler : move.from) move.stages.push_back(stop_stage(scheduler, data));
+
+    const auto on = app ? app.on().span() : model::JobView(now).on().span();
+    const bool is_default = !now.find(app ? schema::field::app::on : schema::field::job::on);
+    const auto span = is_default ? now.span : on;
+    if (!data.paths.empty())
+      sink_
+          .report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths),
+                  enumerate(move.from))
+          .with_hint(fmt::format(
+              "a move copies no data; unless it is a cache or on shared storage, stop the writers "
+              "and copy it to {} before you shift the traffic",
+              enumerate(move.to)));
+    record(std::move(move), now.name, after_.sources.place(span));
+    return true;
+  }
+
+  std::vector<Move> moves;
+
+ private:
+  /// Returns whether a `kubernetes` block is only renamed.
+  bool is_same_namespace(const std::string& from, const std::string& to) const {
+    const auto* old = topology::find_by_name(before_.model, BlockType::kubernetes, from);
+    const auto* now = topology::find_by_name(after_.model, BlockType::kubernetes, to);
+    if (old == nullptr || now == nullptr) return false;
+    const model::KubernetesView left(*old), right(*now);
+    return *left.context() == *right.context() && *left.namespace_() == *right.namespace_();
+  }
+
+  static std::string start_stage(const model::Declaration& workload, const std::string& schedulers) {
+    const auto job = model::as<model::JobView>(workload);
+    return (!job ? "start on " : job.schedule() ? "schedule on " : "run again on ") + schedulers;
+  }
+
+  std::string stop_stage(const std::string& scheduler, const Data& data) const {
+    if (!new_.declared.contains(scheduler))
+      return fmt::format(
+          "manual step: stop on {0}, or keep the declaration of {0} until after this deployment", scheduler);
+    if (data.is_persistent)
+      return fmt::format(
+          "manual step: stop on {} with `launch.sh --prune --destroy=ID`, which deletes the data", scheduler);
+    return "stop on " + scheduler;
+  }
+
+  /// Adds an app or a job to the move with the same stages.
+  void record(Move move, const std::string& name, const std::string& location) {
+    auto found = std::ranges::find_if(moves, [&](const Move& other) {
+      return other.noun == move.noun && other.to == move.to && other.stages == move.stages;
+    });
+    if (found == moves.end()) found = moves.insert(found, std::move(move));
+    found->names.push_back(name);
+    if (found->locations.empty() || found->locations.back() != location) found->locations.push_back(location);
+  }
+
+  const Revision &before_, &after_;
+  Placement old_, new_;
+  DiagnosticSink& sink_;
+};
+
+/// Returns the app or the job on a scheduler that a step belongs to.
+std::optional<Key> workload_of(const Step& step) {
+  for (const auto kind : {BlockType::app, BlockType::job})
+    if (step.kind->represents(kind) && step.host.empty()) return Key{kind, step.name};
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<Move> extract_moves(const Revision& before, const Revision& after, std::vector<Step>& steps,
+                                DiagnosticSink& sink) {
+  if (!before.model.cluster.valid() || !after.model.cluster.valid()) return {};
+  MoveFinder finder(before, after, sink);
+  std::set<Key> moved;
+  for (const auto& step : steps)
+    if (const auto key = workload_of(step);
+        key && step.action == Action::remove && !moved.contains(*key) &&
+        topology::find_by_name(after.model, key->first, key->second) != nullptr && finder.add(*key))
+      moved.insert(*key);
+  std::erase_if(steps, [&](const Step& step) {
+    const auto key = workload_of(step);
+    return key && moved.contains(*key) &&
+           (step.action == Action::remove || step.action == Action::add || step.action == Action::run);
+  });
+  return std::move(finder.moves);
+}
+
+std::string format_move(const Move& move) {
+  const auto route = fmt::format("from {} to {}", enumerate(move.from), enumerate(move.to));
+  const auto names = backend::abbreviated_list(move.names);
+  if (move.names.size() > backend::max_listed_names)
+    return fmt::format("{} {}: {}", count_noun(move.names.size(), move.noun), route, names);
+  return fmt::format("{}{} {} {}", move.noun, move.names.size() == 1 ? "" : "s", names, route);
+}
+
+}  // namespace herdc::plan

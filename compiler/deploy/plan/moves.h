@@ -1,0 +1,18 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/deploy/plan/plan.h"
+
+namespace herdc::plan {
+
+/// Finds the apps and jobs that leave a scheduler but stay declared, and takes their removals and additions
+/// out of `steps`. Warns in `sink` about data that stays behind (HERD7052).
+std::vector<Move> extract_moves(const Revision& before, const Revision& after, std::vector<Step>& steps,
+                                DiagnosticSink& sink);
+
+/// Returns "app shop from nomad to k8s" or "40 apps from nomad to k8s: account, admin, archive, …".
+std::string format_move(const Move& move);
+
+}  // namespace herdc::plan

@@ -1,0 +1,228 @@
+// The text, Markdown and JSON formats of a plan.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/deploy/plan/excerpts.h"
+#include "compiler/deploy/plan/groups.h"
+#include "compiler/deploy/plan/moves.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/base/wrap.h"
+
+namespace herdc::plan {
+namespace {
+
+void add_change(const Change& change, std::string& text) {
+  text += fmt::format("    {}{}\n", format_change(change),
+                      change.location.empty() ? "" : fmt::format("  ({})", change.location));
+  if (!change.because.empty()) text += fmt::format("      because {}\n", change.because);
+  for (const auto& line : shown_lines(change)) text += fmt::format("      {}\n", printable(line));
+}
+
+void add_group(const StepGroup& group, std::string& text) {
+  const auto& step = *group.first;
+  if (step.action == Action::keep && step.changes.empty()) return;
+  const bool has_hosts = !group.hosts.empty();
+  const auto locations = format_locations(group);
+  text += fmt::format("{:<16} {}{}{}{}\n", action_label(step), format_resources(group),
+                      has_hosts ? " on " : "", has_hosts ? backend::describe_hosts(group.hosts) : "",
+                      locations.empty() ? "" : fmt::format("  ({})", locations));
+  if (!step.description.empty()) text += fmt::format("    {}\n", single_line(step.description));
+  if (!step.because.empty()) text += fmt::format("    because {}\n", step.because);
+  for (const auto& change : step.changes) add_change(change, text);
+  for (const auto& manual_step : step.manual_steps)
+    text += fmt::format("    manual step: {}\n", printable(manual_step));
+  if (!group.others.empty()) text += fmt::format("    ({})\n", values_note(group));
+  for (const auto& other : per_host_differences(group)) text += fmt::format("    {}\n", other);
+}
+
+void add_move(const Move& move, std::string& text) {
+  text +=
+      fmt::format("{:<16} {}  ({})\n", "move", format_move(move), backend::abbreviated_list(move.locations));
+  for (int number = 0; const auto& stage : move.stages) text += fmt::format("    {}. {}\n", ++number, stage);
+}
+
+/// Joins the summary into one line, or gives each sentence its own line if that would be too long.
+std::string summary_text(const std::vector<std::string>& sentences) {
+  constexpr std::size_t longest = 200;
+  if (const auto line = join(sentences, "; "); line.size() <= longest) return line + "\n";
+  constexpr Wrapping terminal{80, 4};
+  std::string text;
+  for (const auto& sentence : sentences) text += wrapped(sentence, terminal) + "\n";
+  return text;
+}
+
+std::string cluster_text(const ClusterPlan& cluster_plan) {
+  std::string text = summary_text(summary(cluster_plan)), details;
+  for (const auto& move : cluster_plan.moves) add_move(move, details);
+  for (const auto& group : group_steps(cluster_plan.steps)) add_group(group, details);
+  if (details.empty()) return text;
+  text += "\n" + details + "\n";
+  for (const auto& line : counts_by_host(cluster_plan.steps)) text += line + "\n";
+  return text;
+}
+
+/// Formats `text` as a code span that is safe inside a table cell.
+std::string code_span(std::string_view text) {
+  auto shown = replace_all(single_line(text), "|", "\\|");
+  std::string fence = "`";
+  while (shown.find(fence) != std::string::npos) fence += '`';
+  const auto* space = fence.size() > 1 ? " " : "";
+  return fmt::format("{}{}{}{}{}", fence, space, shown, space, fence);
+}
+
+std::string change_cell(const Change& change) {
+  auto cell = fmt::format("{} {}", code_span(format_change(change)), change.location);
+  if (!change.because.empty()) cell += fmt::format(", because {}", code_span(change.because));
+  for (const auto& line : shown_lines(change)) cell += "<br>" + code_span(line);
+  return cell;
+}
+
+/// Formats a finding as a list item. Findings precede the table so that reviewers do not miss them.
+std::string finding_markdown(const Finding& finding) {
+  auto text = fmt::format("- **{}** {} {}: {}", finding.severity, finding.code, finding.place,
+                          code_span(finding.message));
+  for (const auto& help : finding.help) text += "; " + code_span(help);
+  return text + "\n";
+}
+
+void add_row(const StepGroup& group, std::string& text) {
+  const auto& step = *group.first;
+  if (step.action == Action::keep && step.changes.empty()) return;
+  std::vector<std::string> cells;
+  if (!group.locations.empty()) cells.push_back(format_locations(group));
+  if (!step.description.empty()) cells.push_back(code_span(step.description));
+  if (!step.because.empty()) cells.push_back(code_span(step.because));
+  for (const auto& change : step.changes) cells.push_back(change_cell(change));
+  for (const auto& manual_step : step.manual_steps)
+    cells.push_back("**manual step**: " + code_span(manual_step));
+  if (!group.others.empty()) cells.push_back(values_note(group));
+  for (const auto& other : per_host_differences(group)) cells.push_back(code_span(other));
+  text += fmt::format("| **{}** | {} | {} | {} |\n", action_label(step), code_span(format_resources(group)),
+                      backend::describe_hosts(group.hosts), join(cells, "<br>"));
+}
+
+void add_row(const Move& move, std::string& text) {
+  text += fmt::format("| **move** | {} |  | {}", code_span(format_move(move)),
+                      backend::abbreviated_list(move.locations));
+  for (int number = 0; const auto& stage : move.stages) text += fmt::format("<br>{}. {}", ++number, stage);
+  text += " |\n";
+}
+
+std::string summary_markdown(const ClusterPlan& cluster_plan) {
+  const auto sentences = summary(cluster_plan);
+  if (sentences.size() == 1) return fmt::format("**{}**: {}\n", cluster_plan.cluster, sentences.front());
+  return fmt::format("**{}**:\n\n- {}\n", cluster_plan.cluster, join(sentences, "\n- "));
+}
+
+std::string cluster_markdown(const ClusterPlan& cluster_plan) {
+  auto text = summary_markdown(cluster_plan);
+  std::string rows;
+  for (const auto& move : cluster_plan.moves) add_row(move, rows);
+  for (const auto& group : group_steps(cluster_plan.steps)) add_row(group, rows);
+  if (rows.empty()) return text;
+  text += "\n| action | resource | hosts | details |\n|---|---|---|---|\n" + rows;
+  text += "\n<details><summary>by host</summary>\n\n";
+  for (const auto& line : counts_by_host(cluster_plan.steps)) text += "- " + line + "\n";
+  return text + "\n</details>\n";
+}
+
+json::Value::Array json_strings(const std::vector<std::string>& lines) {
+  return {lines.begin(), lines.end()};
+}
+
+json::Value change_value(const Change& change) {
+  json::Value::Object object{{"name", change.name}, {"place", change.location}};
+  if (change.lines.empty()) {
+    object["before"] = change.before;
+    object["after"] = change.after;
+  } else {
+    object["lines"] = json_strings(change.lines);
+  }
+  if (!change.because.empty()) object["because"] = change.because;
+  return object;
+}
+
+json::Value step_value(const Step& step) {
+  json::Value::Array changes;
+  for (const auto& change : step.changes) changes.push_back(change_value(change));
+  json::Value::Object object{{"action", std::string(to_text(step.action))},
+                             {"changes", std::move(changes)},
+                             {"gated", step.gated},
+                             {"kind", std::string(step.kind->name)},
+                             {"name", step.name}};
+  if (!step.host.empty()) object["host"] = step.host;
+  if (!step.location.empty())
+    object["place"] = step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
+  if (!step.because.empty()) object["because"] = step.because;
+  if (!step.description.empty()) object["contents"] = step.description;
+  if (!step.manual_steps.empty()) object["by_hand"] = json_strings(step.manual_steps);
+  return object;
+}
+
+json::Value cluster_value(const ClusterPlan& cluster_plan) {
+  json::Value::Array steps;
+  for (const auto& move : cluster_plan.moves)
+    for (const auto& name : move.names)
+      steps.push_back(json::Value::Object{{"action", std::string("move")},
+                                          {"changes", json::Value::Array{}},
+                                          {"gated", false},
+                                          {"kind", move.noun},
+                                          {"name", name},
+                                          {"from", json_strings(move.from)},
+                                          {"to", json_strings(move.to)},
+                                          {"stages", json_strings(move.stages)}});
+  std::int64_t kept = 0;
+  for (const auto& step : cluster_plan.steps)
+    if (step.action == Action::keep && step.changes.empty())
+      ++kept;
+    else
+      steps.push_back(step_value(step));
+  return json::Value::Object{{"cluster", cluster_plan.cluster},
+                             {"keep", kept},
+                             {"steps", std::move(steps)},
+                             {"summary", join(summary(cluster_plan), "; ")}};
+}
+
+json::Value finding_value(const Finding& finding) {
+  return json::Value::Object{{"code", finding.code},
+                             {"severity", finding.severity},
+                             {"place", finding.place},
+                             {"message", finding.message},
+                             {"help", json_strings(finding.help)}};
+}
+
+}  // namespace
+
+std::string text(const Report& report) {
+  std::string all;
+  for (const auto& cluster_plan : report.cluster_plans) {
+    if (report.cluster_plans.size() > 1)
+      all += fmt::format("{}cluster {}\n\n", all.empty() ? "" : "\n", cluster_plan.cluster);
+    all += cluster_text(cluster_plan);
+  }
+  return all;
+}
+
+std::string markdown(const Report& report) {
+  std::string all;
+  for (const auto& finding : report.findings) all += finding_markdown(finding);
+  for (const auto& note : report.notes) all += fmt::format("- note: {}\n", code_span(note));
+  for (const auto& cluster_plan : report.cluster_plans)
+    all += (all.empty() ? "" : "\n") + cluster_markdown(cluster_plan);
+  return all;
+}
+
+std::string json(const Report& report) {
+  json::Value::Array clusters, findings;
+  for (const auto& cluster_plan : report.cluster_plans) clusters.push_back(cluster_value(cluster_plan));
+  for (const auto& finding : report.findings) findings.push_back(finding_value(finding));
+  return json::write(json::Value::Object{{"version", 1},
+                                         {"clusters", std::move(clusters)},
+                                         {"findings", std::move(findings)},
+                                         {"notes", json_strings(report.notes)}});
+}
+
+}  // namespace herdc::plan

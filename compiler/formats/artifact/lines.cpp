@@ -1,0 +1,60 @@
+#include "compiler/formats/artifact/lines.h"
+
+#include <algorithm>
+#include <array>
+
+namespace herdc::artifact {
+namespace {
+
+std::size_t line_count(std::string_view bytes) {
+  const auto newlines = static_cast<std::size_t>(std::count(bytes.begin(), bytes.end(), '\n'));
+  return newlines + (bytes.empty() || bytes.back() == '\n' ? 0 : 1);
+}
+
+}  // namespace
+
+Lines& Lines::add(std::string_view text, std::span<const Span> origins) {
+  bytes_ += text;
+  end_line(origins);
+  for (auto newline = text.find('\n'); newline != std::string_view::npos;
+       newline = text.find('\n', newline + 1))
+    origins_.add(origins, fallback_);
+  return *this;
+}
+
+Lines& Lines::append(const Lines& other, std::span<const Span> also) {
+  bytes_ += other.bytes_;
+  std::vector<Span> spans;
+  for (std::size_t line = 0; line < other.origins_.size(); ++line) {
+    const auto own = other.origins_[line];
+    spans.assign(own.begin(), own.end());
+    spans.insert(spans.end(), also.begin(), also.end());
+    origins_.add(spans);
+  }
+  return *this;
+}
+
+Artifact Lines::finish(std::string path, std::string owner, bool executable) const& {
+  return Lines(*this).finish(std::move(path), std::move(owner), executable);
+}
+
+Artifact Lines::finish(std::string path, std::string owner, bool executable) && {
+  bytes_.shrink_to_fit();  // The spare capacity adds up over thousands of files.
+  origins_.shrink_to_fit();
+  return {std::move(path), std::move(owner), executable, std::move(bytes_), std::move(origins_)};
+}
+
+Artifact copy(std::string path, std::string owner, bool executable, const SourceMap& sources, FileId source,
+              Span named) {
+  const auto& text = sources[source].text;
+  LineOrigins origins;
+  std::uint32_t at = 0;
+  for (std::size_t line = 0, count = line_count(text); line < count; ++line) {
+    const auto end = static_cast<std::uint32_t>(std::min(text.find('\n', at), text.size()));
+    origins.add(std::array{Span{source, at, end}, named});
+    at = end + 1;
+  }
+  return {std::move(path), std::move(owner), executable, text, std::move(origins)};
+}
+
+}  // namespace herdc::artifact

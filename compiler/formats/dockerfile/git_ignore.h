@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/support/base/file_system.h"
+
+namespace herdc::dockerfile {
+
+/// Returns those of `paths` that the `.gitignore` files in `files` exclude, in the given order.
+///
+/// Git's per-user ignore files are not read, so the result is the same in every clone. Unreadable files and
+/// unsupported patterns exclude nothing. Source: gitignore(5).
+std::vector<std::string> git_ignored_files(const FileSystem& files, const std::vector<std::string>& paths);
+
+}  // namespace herdc::dockerfile

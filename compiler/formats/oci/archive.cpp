@@ -1,0 +1,113 @@
+#include "compiler/formats/oci/archive.h"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <map>
+
+#include "compiler/formats/oci/decompress.h"
+#include "compiler/formats/oci/manifests.h"
+#include "compiler/formats/oci/tar.h"
+#include "compiler/support/base/file_system.h"
+
+namespace herdc::oci {
+namespace {
+
+ByteStream counted(ByteStream input, Budget& budget) {
+  return [input = std::move(input), &budget] {
+    auto chunk = input();
+    if (chunk) budget.count_read(chunk->size());
+    return chunk;
+  };
+}
+
+/// Returns the member that a link refers to, or std::nullopt if it leaves the archive.
+std::optional<std::string> link_target(const TarEntry& link) {
+  std::string_view target = link.target;
+  if (target.starts_with('/')) return std::nullopt;
+  auto directory = link.kind == TarEntry::Kind::symlink ? parent_path(link.path) : "";
+  for (; target.starts_with("../") && !directory.empty(); target.remove_prefix(3))
+    directory = parent_path(directory);
+  return normalize_member(join_path(directory, target));
+}
+
+/// The files of a tar archive. `docker save` stores a repeated layer as a link to its first copy.
+class Members {
+ public:
+  explicit Members(Budget& budget) : budget_(budget) {}
+
+  Status add(const TarEntry& entry, const ByteStream& contents) {
+    using enum TarEntry::Kind;
+    if (entry.kind == directory) return success();
+    if (entry.is_absolute) return Failure{fmt::format("member `/{}` is outside the archive", entry.path)};
+    if (entry.kind == sparse || entry.kind == other)
+      return Failure{fmt::format("member `{}` is a sparse file, a device or a FIFO", entry.path)};
+    if (auto kept = budget_.count_kept(sizeof entry + 2 * entry.path.size() + entry.target.size()); !kept)
+      return kept;
+    if (entry.kind != regular) return add_link(entry);
+    auto blob = read_blob(contents, budget_);
+    if (!blob) return blob.failure();
+    blobs_.emplace(entry.path, std::move(*blob));
+    return success();
+  }
+
+  Status check_links() const {
+    for (const auto& [path, target] : links_)
+      if (!blobs_.contains(target))
+        return Failure{
+            fmt::format("member `{}` links to `{}`, which is not a file in the archive", path, target)};
+    return success();
+  }
+
+  const Blob* find(const std::string& path) const {
+    const auto link = links_.find(path);
+    const auto blob = blobs_.find(link == links_.end() ? path : link->second);
+    return blob == blobs_.end() ? nullptr : &blob->second;
+  }
+
+ private:
+  Status add_link(const TarEntry& link) {
+    const auto target = link_target(link);
+    if (!target)
+      return Failure{
+          fmt::format("member `{}` links to `{}`, which is outside the archive", link.path, link.target)};
+    links_.emplace(link.path, *target);
+    return success();
+  }
+
+  Budget& budget_;
+  std::map<std::string, Blob> blobs_;
+  std::map<std::string, std::string> links_;
+};
+
+}  // namespace
+
+Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance) {
+  Budget budget(unpack_allowance);
+  auto peeked = peek(counted(input, budget));
+  if (!peeked) return peeked.failure();
+  Members members(budget);
+  const auto read =
+      read_tar(decompress(std::move(*peeked), budget), EndMarker::required,
+               [&](const auto& entry, const auto& contents) { return members.add(entry, contents); });
+  if (!read) return read.failure();
+  if (const auto links = members.check_links(); !links) return links.failure();
+  return collect_images([&](const std::string& path) { return members.find(path); }, budget);
+}
+
+Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance) {
+  Budget budget(unpack_allowance);
+  std::map<std::string, Blob> blobs;
+  const auto find = [&](const std::string& path) -> Result<const Blob*> {
+    if (const auto known = blobs.find(path); known != blobs.end()) return &known->second;
+    auto file = open(path);
+    if (!file && file.failure().error_number == ENOENT) return nullptr;
+    if (!file) return file.failure();
+    auto blob = read_blob(counted(std::move(*file), budget), budget);
+    if (!blob) return blob.failure();
+    return &blobs.emplace(path, std::move(*blob)).first->second;
+  };
+  return collect_images(find, budget);
+}
+
+}  // namespace herdc::oci

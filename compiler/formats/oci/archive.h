@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "compiler/formats/oci/config.h"
+#include "compiler/formats/oci/layer_files.h"
+#include "compiler/support/base/byte_stream.h"
+
+namespace herdc::oci {
+
+/// An image in an archive.
+struct Image {
+  std::string id;                 ///< The digest of its configuration: "sha256:…".
+  std::set<std::string> names;    ///< As the archive spells them.
+  std::set<std::string> digests;  ///< The digests of the manifests and indexes that lead to it.
+  /// The first blob that is missing, malformed or has the wrong digest. If it is not empty, `config` and
+  /// `layers` are incomplete.
+  std::string inconsistency;
+  ImageConfig config;
+  std::vector<LayerFiles> layers;  ///< One for each of `config.diff_ids`.
+};
+
+/// Reads the output of `docker save` or a tar archive of an OCI layout, and verifies every digest.
+///
+/// Reads `input` once, in bounded memory, and accesses no files. The archive and its layers may be compressed
+/// with gzip or zstd; see `Budget` for `unpack_allowance`. Returns the images sorted by ID. Fails if the
+/// archive is malformed, ambiguous or has no image. A failure of `input` is returned unchanged.
+Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance);
+
+/// Opens the file at a relative path without `..`. A missing file is a failure with ENOENT.
+using FileOpener = std::function<Result<ByteStream>(const std::string& path)>;
+
+/// Reads an OCI layout directory like `read_archive`. Opens only the files that its index refers to.
+Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance);
+
+}  // namespace herdc::oci

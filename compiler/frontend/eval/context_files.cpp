@@ -1,0 +1,141 @@
+#include "compiler/frontend/eval/context_files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+
+#include "compiler/formats/dockerfile/git_ignore.h"
+#include "compiler/formats/dockerfile/ignore_file.h"
+#include "compiler/formats/dockerfile/root_files.h"
+#include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/frontend/load/paths.h"
+#include "compiler/support/base/git_names.h"
+
+namespace herdc::sema {
+namespace {
+
+using model::SourceContext;
+
+constexpr std::size_t head_bytes = 64u << 10;
+
+/// A predicate on project paths that selects what is left out whatever the ignore file says.
+using IsExcluded = std::function<bool(const std::string& path, FileKind kind)>;
+
+struct ContextWalk {
+  const FileSystem& files;
+  const dockerfile::IgnoreFile& ignore;
+  const IsExcluded& is_excluded;
+  SourceContext& context;
+
+  /// Adds the contents of `directory`, which is relative to the context.
+  Status visit(const std::string& directory, const dockerfile::IgnoreFile::Match& parent) {
+    const auto names = files.list(join_path(context.directory, directory));
+    if (!names) return names.failure();
+    for (const auto& name : *names) {
+      const auto inner = join_path(directory, name), path = join_path(context.directory, inner);
+      const auto match = ignore.match(inner, parent);
+      if (match.ignored && !ignore.has_exception_below(inner, match)) continue;
+      const auto status = files.status(path);
+      if (is_excluded(path, status.kind)) continue;
+      if (!match.ignored)
+        context.entries.push_back(
+            {inner, status.kind, status.kind == FileKind::regular && status.executable});
+      if (status.kind == FileKind::directory)
+        if (auto visited = visit(inner, match); !visited) return visited;
+    }
+    return success();
+  }
+};
+
+Result<SourceContext> walk_context(const FileSystem& files, const std::string& directory,
+                                   const std::string& ignore_path, const IsExcluded& is_excluded) {
+  const auto text =
+      ignore_path.empty() ? Result<std::string>(std::string()) : files.read(ignore_path, max_input_bytes);
+  if (!text) return text.failure();
+  const auto ignore = dockerfile::IgnoreFile::parse(*text);
+  if (!ignore) return Failure{fmt::format("`{}` has an {}", ignore_path, ignore.failure().message)};
+  SourceContext context{directory, ignore_path, *text, {}, {}};
+  if (const auto status = ContextWalk{files, *ignore, is_excluded, context}.visit("", {}); !status)
+    return status.failure();
+  return context;
+}
+
+std::string if_exists(const FileSystem& files, const std::string& path) {
+  return files.status(path).kind == FileKind::missing ? "" : path;
+}
+
+/// Sets `head` and `root_evidence` of the entry at `path`.
+Status inspect_entry(const FileSystem& files, const std::string& path, model::ContextEntry& entry) {
+  if (entry.kind == FileKind::directory) return success();
+  const bool is_link = entry.kind == FileKind::symlink;
+  const auto head = is_link ? files.read_link(path) : files.read_part(path, 0, head_bytes);
+  if (!head) return head.failure();
+  if (is_link || dockerfile::secret_file_kind(path, *head)) entry.head = *head;
+  if (is_link) return success();
+  const auto read = [&](std::uint64_t offset, std::size_t size) {
+    if (offset + size <= head->size()) return head->substr(offset, size);
+    auto part = files.read_part(path, offset, size);
+    return part ? std::move(*part) : std::string();
+  };
+  entry.root_evidence = head->size() < head_bytes
+                            ? dockerfile::packed_root_evidence(*head)
+                            : dockerfile::packed_root_evidence(read, files.status(path).size);
+  return success();
+}
+
+}  // namespace
+
+Result<DirectoryListing> list_directory(const FileSystem& files, const std::string& directory) {
+  const auto context =
+      walk_context(files, directory, if_exists(files, join_path(directory, ".dockerignore")),
+                   [&](const std::string& path, FileKind) {
+                     return parent_path(path) != directory && is_git_metadata(base_name(parent_path(path)));
+                   });
+  if (!context) return context.failure();
+  DirectoryListing listing;
+  std::set<std::string> with_metadata;
+  for (const auto& entry : context->entries) {
+    const auto path = join_path(directory, entry.path);
+    if (is_git_metadata(base_name(path)))
+      with_metadata.insert(parent_path(path));
+    else if (entry.kind != FileKind::directory)
+      if (auto problem = collect_files(files, path, listing.files)) return Failure{*problem};
+  }
+  // Subdirectories come first, because a placeholder in one keeps its parents too.
+  for (auto path = with_metadata.rbegin(); path != with_metadata.rend(); ++path) {
+    const auto is_below = [&](const std::string& other) { return other.starts_with(*path + "/"); };
+    if (std::ranges::none_of(listing.files, is_below) && std::ranges::none_of(listing.placeholders, is_below))
+      listing.placeholders.insert(listing.placeholders.begin(), *path);
+  }
+  return listing;
+}
+
+std::string find_ignore_file(const FileSystem& files, const std::string& directory,
+                             const std::string& dockerfile) {
+  const auto own = if_exists(files, dockerfile + ".dockerignore");
+  return own.empty() ? if_exists(files, join_path(directory, ".dockerignore")) : own;
+}
+
+Result<SourceContext> scan_context(const FileSystem& files, const std::string& directory,
+                                   const std::string& ignore_path) {
+  auto context = walk_context(files, directory, ignore_path, [&](const std::string& path, FileKind kind) {
+    // The manifest identifies a generated directory wherever `--output` has put it.
+    return path == "generated" || path == "herd.lock" || base_name(path) == ".git" ||
+           kind == FileKind::other ||
+           (kind == FileKind::directory &&
+            files.status(path + "/herd.manifest.json").kind == FileKind::regular);
+  });
+  if (!context) return context;
+  std::vector<std::string> paths;
+  for (auto& entry : context->entries) {
+    auto path = join_path(directory, entry.path);
+    if (const auto status = inspect_entry(files, path, entry); !status) return status.failure();
+    if (entry.kind != FileKind::directory) paths.push_back(std::move(path));
+  }
+  context->git_ignored = dockerfile::git_ignored_files(files, paths);
+  return context;
+}
+
+}  // namespace herdc::sema

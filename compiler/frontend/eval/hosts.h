@@ -1,0 +1,47 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "compiler/frontend/eval/evaluator.h"
+
+/// Defines hosts, finds them by name, and evaluates `host` and its attributes.
+namespace herdc::sema {
+
+/// Adds the hosts of `machines` to the host table and returns them as a list.
+///
+/// `value` is its `hosts` field: a pattern, a list of patterns, or a map from patterns to attributes. Reports
+/// invalid patterns and duplicate hosts.
+EvalResult define_hosts(Evaluator& ev, DeclId machines, const Value& value, Span span, const Frame& frame);
+
+/// Expands a pattern such as `core[1..3]` into host names. Reports an invalid or too large pattern.
+std::optional<std::vector<std::string>> expand_pattern(Evaluator& ev, const std::string& pattern, Span span,
+                                                       const Frame& frame);
+
+/// Returns the host called `name`, evaluating all `machines` first if necessary. Reports an unknown host.
+/// `in_range` means that the name is one of several from a pattern, which changes the hint.
+std::optional<HostId> find_host(Evaluator& ev, const std::string& name, Span span, const Frame& frame,
+                                bool in_range = false);
+
+/// Returns the hosts that `id` runs on or defines. Empty for other kinds, and after an error.
+std::vector<HostId> hosts_of(Evaluator& ev, DeclId id);
+
+/// Returns the same as `hosts_of`, and makes the current value inherit the start order of the host list.
+std::vector<HostId> read_hosts(Evaluator& ev, DeclId id);
+
+/// Evaluates the name `host`. If no host is bound, marks the current value as varying and returns an empty
+/// result.
+EvalResult current_host(Evaluator& ev, Span span, const Frame& frame);
+
+/// Evaluates an attribute of a host, such as `name` or `address`.
+EvalResult host_attribute(Evaluator& ev, HostId host, const std::string& name, Span span, const Frame& frame);
+
+/// Evaluates the address of `host`.
+EvalResult host_address(Evaluator& ev, HostId host);
+
+/// Evaluates `host.ordinal`. A host keeps the number that herd.lock records; new hosts are numbered in the
+/// order of the service's `on` field.
+EvalResult host_ordinal(Evaluator& ev, Span span, const Frame& frame);
+
+}  // namespace herdc::sema

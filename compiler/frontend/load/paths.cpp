@@ -1,0 +1,58 @@
+#include "compiler/frontend/load/paths.h"
+
+#include <fmt/format.h>
+
+#include "compiler/support/base/text.h"
+
+namespace herdc::sema {
+
+std::string parent_of(const std::string& path) {
+  const auto slash = path.rfind('/');
+  return slash == std::string::npos ? "" : path.substr(0, slash);
+}
+
+Suggestion suggest_file(const FileSystem& files, const std::string& path) {
+  const auto parent = parent_of(path);
+  const auto siblings = files.status(path).kind == FileKind::missing ? files.list(parent) : Failure{""};
+  if (!siblings) return "";
+  return did_you_mean(std::string_view(path).substr(parent.empty() ? 0 : parent.size() + 1), *siblings);
+}
+
+std::optional<std::string> resolve_relative_path(const std::string& file, std::string_view path) {
+  if (path.empty() || path.starts_with('/')) return std::nullopt;
+  std::vector<std::string> parts;
+  for (auto& part : split(fmt::format("{}/{}", parent_of(file), path), "/")) {
+    if (part.empty() || part == ".") continue;
+    if (part != "..")
+      parts.push_back(std::move(part));
+    else if (parts.empty())
+      return std::nullopt;
+    else
+      parts.pop_back();
+  }
+  return join(parts, "/");
+}
+
+std::optional<Failure> check_inside(const std::optional<std::string>& path, const std::string& root) {
+  if (!path) return Failure{"the path is outside the project (paths are relative to the source file)"};
+  if (root.empty() || *path == root || path->starts_with(root + "/")) return std::nullopt;
+  return Failure{"the path is outside the package, so the digest in herd.lock would not cover it"};
+}
+
+std::optional<std::string> collect_files(const FileSystem& files, const std::string& path,
+                                         std::vector<std::string>& found) {
+  const auto status = files.status(path);
+  if (found.size() > max_input_files) return fmt::format("it contains more than {} files", max_input_files);
+  if (status.kind == FileKind::regular) return found.push_back(path), std::nullopt;
+  if (status.kind == FileKind::symlink)
+    return fmt::format("`{}` is a symbolic link, and links are not followed", path);
+  if (status.kind == FileKind::missing) return fmt::format("`{}` does not exist", path);
+  if (status.kind == FileKind::other) return fmt::format("`{}` is neither a file nor a directory", path);
+  const auto names = files.list(path);
+  if (!names) return names.failure().message;
+  for (const auto& name : *names)
+    if (auto problem = collect_files(files, path.empty() ? name : path + "/" + name, found)) return problem;
+  return std::nullopt;
+}
+
+}  // namespace herdc::sema

@@ -1,0 +1,230 @@
+#include "compiler/frontend/lower/edges.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "compiler/formats/dockerfile/parse.h"
+#include "compiler/model/build_options.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/views.h"
+
+namespace herdc::sema {
+namespace {
+
+using model::Edge;
+using model::EdgeKind;
+using model::Model;
+using schema::BlockType;
+
+/// Calls `visit(field, read)` for each read of a declaration by a field of `instance`, in schema order.
+template <class Visit>
+void for_each_field_read(const Instance& instance, const Visit& visit) {
+  for (const auto& [key, thunk] : instance.thunks)
+    if (const auto* field = std::get_if<schema::FieldId>(&key.subject))
+      for (const auto& read : thunk.dependencies.reads)
+        if (read.target.valid()) visit(*field, read);
+}
+
+bool is_links(schema::FieldId field) {
+  return field == schema::field::service::links || field == schema::field::job::links;
+}
+
+/// Returns whether a process can take a host name from the field, unlike from a label or a path.
+bool configures_process(schema::FieldId field) {
+  constexpr std::array<std::string_view, 10> names = {"env",        "settings",      "entrypoint", "args",
+                                                      "command",    "config",        "health",     "steps",
+                                                      "build_args", "rolling_update"};
+  return std::ranges::count(names, schema::info(field).name) > 0;
+}
+
+/// Reading a value orders only what runs on hosts. On a scheduler, it would make one job trigger another.
+bool runs_on_hosts(const model::Declaration& declaration) {
+  return declaration.kind == BlockType::service ||
+         (declaration.kind == BlockType::job && !model::scheduler_of(declaration).valid());
+}
+
+class EdgeBuilder {
+ public:
+  EdgeBuilder(Evaluator& ev, Model& model) : ev_(ev), model_(model) {}
+
+  void run() {
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_waits_for_jobs(id);
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_field_edges(id);
+    add_dockerfile_edges();
+    add_indirect_start_edges();
+    for (auto& edge : model_.edges)
+      if (edge.kind == EdgeKind::starts &&
+          ev_.instances().cluster_of(edge.from) != ev_.instances().cluster_of(edge.to))
+        edge.kind = EdgeKind::reads;
+  }
+
+ private:
+  void add(const Edge& edge) {
+    const auto [entry, is_new] =
+        added_.emplace(std::tuple(edge.from, edge.to, edge.kind), model_.edges.size());
+    if (is_new) model_.edges.push_back(edge);
+    if (auto& use = model_.edges[entry->second].name_use; !use.known()) use = edge.name_use;
+  }
+
+  /// Adds the edges to jobs that the `before` and `after` of a declaration create.
+  void add_waits_for_jobs(DeclId id) {
+    const auto add_wait = [&](DeclId later, DeclId job, Span span) {
+      if (model::scheduler_of(model_[later]) != model::scheduler_of(model_[job])) return;  // an error
+      add({later, job, EdgeKind::starts, span, {}, true});
+      waits_.emplace(later, job);
+    };
+    const auto job = model::as<model::JobView>(model_[id]);
+    for (const auto entry : job.before()) add_wait(*entry, id, entry.span());
+    for (const auto entry : job ? job.after() : model::as<model::ServiceView>(model_[id]).after())
+      if (model_[*entry].kind == BlockType::job) add_wait(id, *entry, entry.span());
+  }
+
+  void add_field_edges(DeclId from) {
+    for_each_field_read(ev_.instance(from), [&](schema::FieldId field, Read read) {
+      if (field == schema::field::job::before) return;
+      const bool in_after = field == schema::field::service::after || field == schema::field::job::after ||
+                            field == schema::field::app::after;
+      // A migration typically takes its image and variables from the service that waits for it.
+      read.unordered |= !in_after && waits_.contains({read.target, from});
+      const auto kind = edge_kind(from, read, field);
+      // Reading an own field is normal. Starting after itself, or being built on itself, is a cycle to
+      // report.
+      if (!kind || (read.target == from && !in_after && kind != EdgeKind::builds)) return;
+      const bool uses_name = (read.uses_name && configures_process(field)) || is_links(field);
+      add({from, read.target, *kind, read.span, {}, in_after, uses_name ? read.span : Span{}});
+      if (!read.unordered && model_[read.target].kind == BlockType::service)
+        service_reads_.emplace(from, Read{read.target, false, read.span, uses_name});
+    });
+  }
+
+  std::optional<EdgeKind> edge_kind(DeclId from, const Read& read, schema::FieldId id) const {
+    namespace field = schema::field;
+    const auto source = model_[from].kind, target = model_[read.target].kind;
+    if (target == BlockType::cluster) return std::nullopt;
+    const bool names_image =
+        id == field::service::image || id == field::image::base || id == field::job::image ||
+        id == field::app::image || id == field::proxy::image || id == field::dns::image ||
+        id == field::dhcp::image || id == field::pxe::image || id == field::service::rolling_update ||
+        id == field::app::kubernetes || id == field::job::kubernetes;
+    if (names_image && (target == BlockType::image || target == BlockType::base)) return EdgeKind::builds;
+    if (target == BlockType::volume) return EdgeKind::mounts;
+    if (id == field::proxy::route && target != BlockType::secret) return EdgeKind::routes;
+    if (id == field::proxy::service_ports && target == BlockType::app) return EdgeKind::routes;
+    if (source == BlockType::app && id == field::app::after) return EdgeKind::starts;
+    const bool between_services = runs_on_hosts(model_[from]) && runs_on_hosts(model_[read.target]);
+    return between_services && !read.unordered && !is_links(id) ? EdgeKind::starts : EdgeKind::reads;
+  }
+
+  /// Adds an edge for each declared image or base that a Dockerfile names in `FROM` or `COPY --from`.
+  void add_dockerfile_edges() {
+    std::map<std::string, DeclId> images;
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
+      const auto& declaration = model_[id];
+      if (declaration.kind != BlockType::base && declaration.kind != BlockType::image) continue;
+      images[declaration.path] = id;  // A path takes precedence over an emitted name.
+      if (!declaration.library) images.emplace(declaration.name, id);
+    }
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index)
+      if (const auto context = model::as<model::ImageView>(model_[id]).dockerfile())
+        for (const auto file : context->files)
+          if (model_.files[file].path == context->path) add_image_references(id, model_.files[file], images);
+  }
+
+  void add_image_references(DeclId image, const model::InputFile& file,
+                            const std::map<std::string, DeclId>& images) {
+    const auto parsed = dockerfile::parse(file.bytes);
+    const auto options = model::build_options(model::ImageView(model_[image]));
+    const auto chain = dockerfile::stage_chain(parsed, options);
+    for (const auto& reference : dockerfile::references(parsed, options)) {
+      const auto target = reference.is_stage ? images.end() : images.find(reference.text);
+      if (target == images.end() || target->second == image) continue;
+      const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
+                      static_cast<std::uint32_t>(reference.range.end)};
+      add({image, target->second, EdgeKind::builds, span});
+      if (!chain.empty() && span.begin >= chain.front().range.begin && span.end <= chain.front().range.end)
+        model_.dockerfile_bases[image] = target->second;
+    }
+  }
+
+  /// Makes each service start after the services that its images and volumes read.
+  void add_indirect_start_edges() {
+    if (service_reads_.empty()) return;
+    std::multimap<DeclId, DeclId> uses;
+    for (const auto& edge : model_.edges)
+      if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts) uses.emplace(edge.from, edge.to);
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index)
+      if (runs_on_hosts(model_[id]))
+        for (const auto& [path, used] : transitive_uses(id, uses)) add_start_edges(id, used);
+  }
+
+  /// The result is keyed by path, so that the edges do not depend on the order of declarations.
+  std::map<std::string_view, DeclId> transitive_uses(DeclId service,
+                                                     const std::multimap<DeclId, DeclId>& uses) const {
+    std::map<std::string_view, DeclId> used;
+    std::vector<DeclId> pending{service};
+    while (!pending.empty()) {
+      const auto id = pending.back();
+      pending.pop_back();
+      for (auto [use, end] = uses.equal_range(id); use != end; ++use)
+        if (used.emplace(model_[use->second].path, use->second).second) pending.push_back(use->second);
+    }
+    return used;
+  }
+
+  void add_start_edges(DeclId service, DeclId used) {
+    if (ev_.budget().is_exhausted()) return;
+    const auto before = model_.edges.size();
+    for (auto [read, end] = service_reads_.equal_range(used); read != end; ++read)
+      if (read->second.target != service)
+        add({service, read->second.target, EdgeKind::starts, read->second.span, used, false,
+             read->second.uses_name ? read->second.span : Span{}});
+    if (!model_[service].library)
+      ev_.budget().spend_edges(model_.edges.size() - before, model_[service].span);
+  }
+
+  Evaluator& ev_;
+  Model& model_;
+  std::map<std::tuple<DeclId, DeclId, EdgeKind>, std::size_t> added_;  ///< the index of each edge
+  std::set<std::pair<DeclId, DeclId>> waits_;  ///< each declaration with a job that it explicitly waits for
+  std::multimap<DeclId, Read> service_reads_;  ///< the ordered reads of services, by reader
+};
+
+}  // namespace
+
+void add_edges(Evaluator& ev, Model& model) {
+  if (!ev.budget().is_exhausted()) EdgeBuilder(ev, model).run();
+  if (ev.budget().is_exhausted()) model.edges = {};  // Compilation has failed, and there may be very many.
+}
+
+std::size_t count_dependencies(const Evaluator& ev, DeclId id) {
+  std::set<DeclId> targets;
+  for_each_field_read(ev.instance(id), [&](schema::FieldId, const Read& read) {
+    if (read.target != id && ev.instance(read.target).kind() != BlockType::cluster)
+      targets.insert(read.target);
+  });
+  return targets.size();
+}
+
+void mark_reachable(Model& model, const std::function<bool(DeclId)>& follow) {
+  std::multimap<DeclId, DeclId> unused_edges;
+  std::vector<DeclId> pending;
+  for (const auto& edge : model.edges) {
+    if (model[edge.from].in_use)
+      pending.push_back(edge.to);
+    else
+      unused_edges.emplace(edge.from, edge.to);
+  }
+  while (!pending.empty()) {
+    const auto id = pending.back();
+    pending.pop_back();
+    if (model[id].in_use || !follow(id)) continue;
+    model.declarations[id].in_use = true;
+    for (auto [edge, end] = unused_edges.equal_range(id); edge != end; ++edge)
+      pending.push_back(edge->second);
+  }
+}
+
+}  // namespace herdc::sema

@@ -1,0 +1,116 @@
+#include "compiler/frontend/lower/session.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/frontend/eval/expressions.h"
+#include "compiler/frontend/eval/instantiate.h"
+#include "compiler/frontend/eval/names.h"
+#include "compiler/frontend/eval/requirements.h"
+#include "compiler/frontend/lower/build_model.h"
+#include "compiler/frontend/lower/clusters.h"
+#include "compiler/frontend/lower/declarations.h"
+#include "compiler/frontend/lower/inline_bases.h"
+#include "compiler/frontend/lower/print_layers.h"
+#include "compiler/frontend/lower/source_contexts.h"
+#include "compiler/frontend/resolve/unused_names.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::sema {
+namespace {
+
+/// Reports vendored packages whose contents differ from the digest in herd.lock.
+void check_package_digests(const Program& program, const Lock& lock, DiagnosticSink& sink) {
+  if (!lock.usable) return;
+  for (const auto& [root, package] : program.packages) {
+    const auto locked = lock.packages.find(root);
+    if (package.inner || locked == lock.packages.end() || locked->second == package.digest) continue;
+    sink.report(catalog::changed_package, package.use, root)
+        .with_label(fmt::format("its digest is {}, but herd.lock has {}", package.digest.substr(0, 19),
+                                locked->second.substr(0, 19)))
+        .with_hint(fmt::format("review the changes, then accept them with `herdc lock --refresh {}`", root));
+  }
+}
+
+/// Reports packages that are missing from herd.lock. It waits until there are no other errors, so that a
+/// package under development need not be locked after each edit.
+void check_packages_locked(const Program& program, const Lock& lock, DiagnosticSink& sink) {
+  if (!lock.usable || sink.has_errors()) return;
+  for (const auto& [root, package] : program.packages)
+    if (!package.inner && !lock.packages.contains(root))
+      sink.report(catalog::unlocked_package, package.use, root)
+          .with_hint("review the package, run `herdc lock` to record its digest, and commit both");
+}
+
+/// Copies what herd.lock records about `cluster` into its model, and its new ordinals into `lock`.
+void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
+  auto& model = cluster.model;
+  model.pins = {lock.bases, lock.verdicts, lock.debs, lock.installers};
+  model.rebuilds = lock.rebuilds;
+  if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end())
+    model.earlier_ordinals = known->second;
+  if (const auto known = lock.builds.find(cluster.tree); known != lock.builds.end())
+    model.builds = known->second;
+  for (const auto& [service, ordinals] : model.ordinals) lock.ordinals[cluster.tree][service] = ordinals;
+}
+
+}  // namespace
+
+Session::Session(const Program& program, const BuildConfig& config, const Lock& lock,
+                 const FileSystem& project, const FileSystem& standard, SourceMap& sources,
+                 DiagnosticSink& sink, const Limits& limits)
+    : program_(program),
+      config_(config),
+      lock_(lock),
+      project_(project),
+      sources_(sources),
+      sink_(sink),
+      symbols_(collect_symbols(program, sink)),
+      ev_(symbols_, lock, project, standard, sources, limits, sink) {}
+
+Lowered Session::lower() {
+  Lowered result;
+  result.lock = lock_;
+  link(symbols_, sink_);
+  const bool configured = apply_build_config(symbols_, config_, sources_, sink_);
+  references_ = resolve(symbols_, sink_);
+  check_cluster_declarations(symbols_, sink_);
+  check_package_digests(program_, lock_, sink_);
+  if (!configured) return result;
+
+  instantiate_program(ev_);
+  check_top_level_values(ev_);
+  auto model = build_model(ev_);
+  add_source_contexts(model, project_, sink_);
+  report_misspelled_comparisons(ev_);
+  check_packages_locked(program_, lock_, sink_);
+
+  if (ev_.provenance().enabled())
+    for (const auto& instance : ev_.instances())
+      std::ranges::move(removed_fields(instance), std::back_inserter(result.removed));
+  result.trees = tree_names(ev_);
+  split_into_clusters(ev_, std::move(model), result);
+  if (result.combined) declare_inline_bases(*result.combined);
+  for (auto& cluster : result.clusters) {
+    declare_inline_bases(cluster.model);
+    exchange_with_lock(cluster, result.lock);
+  }
+  return result;
+}
+
+void Session::report_unused_names() {
+  sema::report_unused_names(*symbols_.project, references_, sink_);
+  report_literal_names(references_, sink_);
+}
+
+std::vector<diagnostics::Diagnostic> Session::run(const TestBlock& test, const model::Model& model,
+                                                  const Emitted& emitted) {
+  return run_test(ev_, test, model, emitted);
+}
+
+Result<std::string> Session::layers(std::string_view query, const model::Model& model) {
+  return print_layers(ev_, model, query);
+}
+
+}  // namespace herdc::sema

@@ -1,0 +1,207 @@
+#include "compiler/model/graph/dependency_graph.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/graph/adjacency_list.hpp>
+#include <boost/graph/strong_components.hpp>
+#include <boost/graph/topological_sort.hpp>
+#include <deque>
+#include <map>
+
+#include "compiler/support/base/text.h"
+
+namespace herdc::graph {
+namespace {
+
+using model::DeclId;
+using model::Edge;
+using model::EdgeKind;
+using model::Model;
+
+using Boost = boost::adjacency_list<boost::setS, boost::vecS, boost::directedS>;
+
+/// The edges of one kind between a set of declarations. An arc leads from a declaration to its dependency.
+/// Vertices and arcs are sorted by emitted name, which makes the topological order deterministic.
+struct Subgraph {
+  std::vector<DeclId> vertices;
+  std::map<DeclId, std::size_t> index;
+  std::map<std::pair<std::size_t, std::size_t>, const Edge*> arcs;
+  Boost graph;
+
+  Subgraph(std::vector<DeclId> sorted, const std::vector<Edge>& edges, EdgeKind kind)
+      : vertices(std::move(sorted)), graph(vertices.size()) {
+    for (std::size_t i = 0; i < vertices.size(); ++i) index.emplace_hint(index.end(), vertices[i], i);
+    for (const auto& edge : edges)
+      if (edge.kind == kind) add(edge);
+  }
+
+  void add(const Edge& edge) {
+    const auto from = index.find(edge.from), to = index.find(edge.to);
+    if (from == index.end() || to == index.end()) return;
+    if (arcs.emplace(std::pair{from->second, to->second}, &edge).second)
+      add_edge(from->second, to->second, graph);
+  }
+};
+
+/// Returns the shortest cycle through `start` within its strongly connected component.
+std::vector<const Edge*> shortest_cycle(const Subgraph& subgraph, std::size_t start,
+                                        const std::vector<int>& component) {
+  std::map<std::size_t, std::size_t> came_from;
+  std::deque<std::size_t> queue{start};
+  while (!queue.empty()) {
+    const auto at = queue.front();
+    queue.pop_front();
+    for (const auto next : boost::make_iterator_range(adjacent_vertices(at, subgraph.graph))) {
+      if (component[next] != component[start] || came_from.contains(next)) continue;
+      came_from[next] = at;
+      if (next == start)
+        queue.clear();
+      else
+        queue.push_back(next);
+      if (next == start) break;
+    }
+    if (came_from.contains(start)) break;
+  }
+  std::vector<const Edge*> cycle;
+  for (auto at = start; cycle.empty() || at != start; at = came_from[at])
+    cycle.push_back(subgraph.arcs.at({came_from[at], at}));
+  std::reverse(cycle.begin(), cycle.end());
+  // Start at an `after` edge if there is one, because it is easier to remove than the use of a value.
+  const auto explicit_edge =
+      std::find_if(cycle.begin(), cycle.end(), [](const auto* edge) { return edge->named_in_after; });
+  if (explicit_edge != cycle.end()) std::rotate(cycle.begin(), explicit_edge, cycle.end());
+  return cycle;
+}
+
+std::string_view cycle_hint(const Model& model, const std::vector<const model::Edge*>& cycle) {
+  if (cycle.size() == 1) return "remove this dependency: a declaration cannot depend on itself";
+  const auto named =
+      std::count_if(cycle.begin(), cycle.end(), [](const auto* e) { return e->named_in_after; });
+  if (std::ranges::any_of(cycle, [&](const auto* e) {
+        return e->named_in_after &&
+               (model.jobs.contains(e->to) || model[e->to].kind == schema::BlockType::job);
+      }))
+    return named == static_cast<std::ptrdiff_t>(cycle.size())
+               ? "remove one of these entries from `before` or `after`"
+               : "remove an entry from `before` or `after`, or read the other value with `unordered(x)`";
+  if (named == static_cast<std::ptrdiff_t>(cycle.size())) return "remove one of these entries from `after`";
+  if (named > 0)
+    return "remove the entry from `after`, or read the other service's value with `unordered(x)`";
+  return "use `unordered(x)` to read a value without waiting for the other service to start";
+}
+
+void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, DiagnosticSink& sink) {
+  std::vector<std::string> names;
+  for (const auto* edge : cycle) names.push_back(fmt::format("`{}`", model[edge->from].path));
+  if (names.size() == 1) names.emplace_back("itself");
+  auto& diagnostic = sink.report(catalog::dependency_cycle, cycle.front()->span, enumerate(names));
+  for (const auto* edge : cycle)
+    diagnostic.with_note(
+        edge->span,
+        fmt::format("`{}` depends on `{}` here{}", model[edge->from].path, model[edge->to].path,
+                    edge->through.valid() ? fmt::format(", through `{}`", model[edge->through].path) : ""));
+  if (cycle.front()->kind == EdgeKind::starts) diagnostic.with_hint(std::string(cycle_hint(model, cycle)));
+  if (cycle.front()->named_in_after) diagnostic.with_fix(diagnostics::removal_fix(cycle.front()->span));
+}
+
+/// Reports one cycle per strongly connected component. Returns whether there was any.
+bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink& sink) {
+  std::vector<int> component(subgraph.vertices.size());
+  if (component.empty()) return false;
+  boost::strong_components(subgraph.graph, boost::make_iterator_property_map(
+                                               component.begin(), get(boost::vertex_index, subgraph.graph)));
+  std::map<int, std::vector<std::size_t>> groups;
+  for (std::size_t i = 0; i < component.size(); ++i) groups[component[i]].push_back(i);
+  bool found = false;
+  for (const auto& [id, members] : groups) {
+    const auto start = members.front();  // the first by name
+    if (members.size() == 1 && !subgraph.arcs.contains({start, start})) continue;
+    report_cycle(model, shortest_cycle(subgraph, start, component), sink);
+    found = true;
+  }
+  return found;
+}
+
+std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind,
+                          DiagnosticSink& sink) {
+  const Subgraph subgraph(std::move(vertices), model.edges, kind);
+  if (subgraph.arcs.empty()) return subgraph.vertices;
+  if (report_cycles(model, subgraph, sink)) return {};
+  std::vector<std::size_t> sorted;
+  boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
+  std::vector<DeclId> result;
+  for (const auto vertex : sorted) result.push_back(subgraph.vertices[vertex]);
+  return result;
+}
+
+/// Skips invalid declarations, because their edges are unreliable.
+std::vector<DeclId> valid_declarations(const Model& model, schema::BlockType kind) {
+  auto ids = model.of_kind(kind);
+  std::erase_if(ids, [&](DeclId id) { return !model[id].valid; });
+  return ids;
+}
+
+using Dependents = std::multimap<DeclId, const Edge*>;  // keyed by the dependency
+
+/// Adds the spans of the direct and indirect dependents of `id`. Only the nearest ones are added, because a
+/// long chain would otherwise take quadratic time.
+void add_dependent_spans(const Model& model, DeclId id, const Dependents& dependents,
+                         std::vector<Span>& spans) {
+  constexpr std::size_t max_edges = 32;
+  std::vector found{id};
+  for (std::size_t i = 0, edges = 0; i < found.size(); ++i)
+    for (auto entry = dependents.lower_bound(found[i]); entry != dependents.end() && entry->first == found[i];
+         ++entry) {
+      if (++edges > max_edges) return;
+      const auto& edge = *entry->second;
+      spans.push_back(edge.span);
+      if (std::ranges::count(found, edge.from) > 0) continue;
+      found.push_back(edge.from);
+      spans.push_back(model[edge.from].span);
+    }
+}
+
+std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
+  std::map<DeclId, std::vector<Span>> order_origins;
+  Dependents dependents;
+  for (const auto& edge : model.edges) {
+    const bool images = edge.kind == EdgeKind::builds && model[edge.from].kind == model[edge.to].kind;
+    if (edge.kind != EdgeKind::starts && !images) continue;
+    order_origins[edge.from].push_back(edge.span);
+    dependents.emplace(edge.to, &edge);
+  }
+  for (auto entry = dependents.begin(); entry != dependents.end();
+       entry = dependents.upper_bound(entry->first))
+    add_dependent_spans(model, entry->first, dependents, order_origins[entry->first]);
+  return order_origins;
+}
+
+}  // namespace
+
+DependencyGraph build(const Model& model, DiagnosticSink& sink) {
+  DependencyGraph graph;
+  graph.build_order =
+      order(model, valid_declarations(model, schema::BlockType::image), EdgeKind::builds, sink);
+  graph.start_order =
+      order(model, valid_declarations(model, schema::BlockType::service), EdgeKind::starts, sink);
+  graph.launch_order =
+      order(model, valid_declarations(model, schema::BlockType::app), EdgeKind::starts, sink);
+  // A cycle among the jobs of Chronos would crash each of its leaders.
+  order(model, valid_declarations(model, schema::BlockType::job), EdgeKind::starts, sink);
+  graph.edges = model.edges;
+  graph.order_origins = order_origins_of(model);
+  return graph;
+}
+
+std::string dump(const Model& model, const DependencyGraph& graph) {
+  std::string text;
+  for (const auto id : graph.build_order) text += fmt::format("build {}\n", model[id].path);
+  for (const auto id : graph.start_order) text += fmt::format("start {}\n", model[id].path);
+  for (const auto id : graph.launch_order) text += fmt::format("launch {}\n", model[id].path);
+  for (const auto& edge : graph.edges)
+    text += fmt::format("{} {} {}\n", model[edge.from].path, model::to_text(edge.kind), model[edge.to].path);
+  return text;
+}
+
+}  // namespace herdc::graph

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <map>
+
+#include "compiler/model/model.h"
+#include "compiler/support/diagnostics/sink.h"
+
+namespace herdc::graph {
+
+/// The orders in which generated scripts build, start and deploy. Ties are broken by emitted name, so the
+/// result does not depend on the order of declarations in the source.
+struct DependencyGraph {
+  std::vector<model::DeclId> build_order;   ///< Images, each after its base.
+  std::vector<model::DeclId> start_order;   ///< Services, each after its dependencies.
+  std::vector<model::DeclId> launch_order;  ///< Apps, each after its dependencies.
+  std::vector<model::Edge> edges;           ///< A copy of `Model::edges`.
+  /// The spans that influence a declaration's position in its order: those of its dependencies and
+  /// dependents.
+  std::map<model::DeclId, std::vector<Span>> order_origins;
+
+  /// Returns the entry of `order_origins` for `id`, or an empty list.
+  const std::vector<Span>& order_origins_for(model::DeclId id) const {
+    static const std::vector<Span> none;
+    const auto found = order_origins.find(id);
+    return found == order_origins.end() ? none : found->second;
+  }
+};
+
+/// Sorts the valid declarations topologically along their `builds` and `starts` edges.
+///
+/// Reports each cycle with a note for every edge. An order that contains a cycle is left empty.
+DependencyGraph build(const model::Model& model, DiagnosticSink& sink);
+
+/// Formats the orders and edges for `--print=graph`.
+std::string dump(const model::Model& model, const DependencyGraph& graph);
+
+}  // namespace herdc::graph

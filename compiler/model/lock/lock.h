@@ -1,0 +1,80 @@
+#pragma once
+
+#include <array>
+#include <map>
+#include <set>
+#include <string>
+
+#include "compiler/model/model.h"
+#include "compiler/support/base/result.h"
+#include "compiler/support/diagnostics/sink.h"
+
+namespace herdc::sema {
+
+/// The contents of herd.lock: state that cannot be derived from the sources.
+struct Lock {
+  /// "docker.io/library/debian:bookworm-20260824-slim" → "sha256:…"
+  std::map<std::string, std::string> bases = {};
+  model::Verdicts verdicts = {};  ///< Keyed by digest, so that a verdict never applies to other content.
+  std::map<std::string, model::DebPin> debs = {};        ///< by "REPOSITORY SUITE NAME[=VERSION]"
+  std::map<std::string, model::DebPin> installers = {};  ///< by "DISTRIBUTION/FILE"
+  /// Ordinals by output tree, service and host. Entries of removed hosts are kept, so that ordinals are never
+  /// reused.
+  std::map<std::string, std::map<std::string, model::Ordinals>> ordinals = {};
+  std::map<std::string, std::string> packages = {};  ///< "vendor/metrics" → "sha256:…" of all its files
+  /// Recorded image builds by output tree and image name.
+  std::map<std::string, std::map<std::string, model::Build>> builds = {};
+  /// The number of rebuilds requested with `--refresh`, by image name.
+  std::map<std::string, std::int64_t> rebuilds = {};
+  /// Kubernetes node ports by output tree and "APP/PORT". Unused entries are kept.
+  std::map<std::string, std::map<std::string, std::int64_t>> node_ports = {};
+  bool usable = true;       ///< false after a parse error, so that missing entries are not reported
+  bool conflicted = false;  ///< The file has conflict markers; the members combine both sides.
+
+  bool operator==(const Lock&) const = default;
+  /// Returns the recorded ordinals of a service, or null if there are none.
+  const model::Ordinals* find(const std::string& tree, const std::string& service) const;
+};
+
+/// Returns whether `text` is "sha256:" followed by 64 lowercase hexadecimal digits.
+bool is_digest(std::string_view text);
+
+/// Returns whether `pin` has a digest, a version and an HTTP or HTTPS URL, all without spaces or control
+/// characters.
+bool is_valid(const model::DebPin& pin);
+
+/// Returns the name of a cluster's output tree, which is also its key in herd.lock: `main`, `main-staging`.
+std::string tree_name(const std::string& cluster, const std::string& environment);
+
+/// Parses the text of herd.lock, which is `file` in the source map.
+///
+/// Reports malformed content and duplicate ordinals. Merges the two sides of a git conflict, or reports the
+/// values on which they disagree.
+Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink);
+
+/// Serializes `lock` as JSON with sorted keys.
+std::string write_lock(const Lock& lock);
+
+/// The spans of the ordinals in herd.lock, by output tree, service and host.
+using OrdinalSpans = std::map<std::array<std::string, 3>, Span>;
+OrdinalSpans ordinal_spans(std::string_view text, FileId file);
+
+/// Parses images/built.json, which images/build.sh writes. Returns the builds by image name.
+Result<std::map<std::string, model::Build>> parse_builds(std::string_view text);
+
+/// The names that currently exist, used to detect renames.
+struct CurrentNames {
+  std::set<std::string> trees;     ///< of all clusters and environments
+  std::set<std::string> services;  ///< of the current tree
+};
+/// Finds the ordinals of a renamed service or cluster, so that its hosts keep the ordinals of their data.
+///
+/// A candidate is a lock entry that shares a host with `hosts` and whose service or tree no longer exists.
+/// Returns an empty map if there is none, or if the candidates disagree.
+model::Ordinals earlier_ordinals(const Lock& lock, const std::string& tree, const std::string& service,
+                                 const std::set<std::string>& hosts, const CurrentNames& present);
+
+/// Returns `known` extended with the new `hosts`, which receive the next unused ordinals in order.
+model::Ordinals assign_ordinals(const model::Ordinals& known, const std::vector<std::string>& hosts);
+
+}  // namespace herdc::sema

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/model/views.h"
+
+/// The secrets that provision.sh installs on agents, for apps and for the agents themselves.
+namespace herdc::topology {
+
+/// One use of a secret.
+struct SecretUse {
+  model::SecretView secret;
+  std::string variable;  ///< the environment variable that holds it; empty for a file
+  Span span;
+};
+
+/// Returns the uses in `secrets` and `env` of an app or a pool, except for secrets that Marathon stores.
+std::vector<SecretUse> secret_uses(const model::Model& model, const model::Declaration& owner);
+
+/// Returns the directory on the agents that holds the app's `secrets/` and its `environment` file.
+std::string secret_directory(model::AppView app);
+
+/// The secrets that the agents of one pool need for one app, or for themselves.
+struct SecretDelivery {
+  model::DeclId pool;
+  model::AppView app;  ///< absent for the pool's own secrets
+  std::vector<SecretUse> uses;
+  std::vector<model::HostId> hosts;  ///< empty if all hosts of the pool need them
+  std::vector<Span> origins;         ///< the expressions that determine the app's name and `hosts`
+};
+
+/// Returns the deliveries of all pools, followed by those of all apps. An agent receives the secrets of an
+/// app only if it can run that app.
+std::vector<SecretDelivery> secret_deliveries(const model::Model& model);
+
+}  // namespace herdc::topology

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "compiler/model/model.h"
+
+namespace herdc::topology {
+
+/// Returns the environment variable `name` of a service or an app, or null if it does not set one. Variables
+/// of the image are not considered. The value may differ per host.
+const model::Value* env_value(const model::Declaration& workload, std::string_view name);
+
+/// Returns `value` on `host` as an integer. Strings are parsed; anything else gives std::nullopt.
+std::optional<std::int64_t> integer_on(const model::Value& value, model::HostId host);
+
+/// Returns the environment variable that passes a named port to a container: "PORT_PEER" for "peer".
+std::string port_variable(std::string_view port_name);
+
+}  // namespace herdc::topology

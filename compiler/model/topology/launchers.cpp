@@ -1,0 +1,119 @@
+#include "compiler/model/topology/launchers.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/marathons.h"
+
+namespace herdc::topology {
+namespace {
+
+using model::DeclId;
+using schema::BlockType;
+
+std::vector<DeclId> all_schedulers(const model::Model& model) {
+  std::vector<DeclId> schedulers;
+  for (const auto kind : {BlockType::service, BlockType::app, BlockType::kubernetes})
+    for (const auto id : model.of_kind(kind))
+      if (!model::engine_of(model[id]).empty()) schedulers.push_back(id);
+  return schedulers;
+}
+
+/// Returns `name`, with an underscore if Ansible reserves it or a machine has it.
+std::string inventory_name(const model::Model& model, const std::string& name) {
+  const bool is_taken = name == "all" || name == "ungrouped" || name == "localhost" ||
+                        std::any_of(model.hosts.begin(), model.hosts.end(),
+                                    [&](const model::Host& host) { return host.name == name; });
+  return is_taken ? name + "_" : name;
+}
+
+Launcher launcher_for(const model::Model& model, DeclId id) {
+  const auto& scheduler = model[id];
+  Launcher launcher{scheduler.name, model::engine_of(scheduler), id};
+  launcher.origins = {scheduler.span};
+  if (scheduler.kind == BlockType::kubernetes) {
+    launcher.is_local = true;
+    launcher.hosts = {inventory_name(model, scheduler.name)};
+    return launcher;
+  }
+  const model::Workload workload(scheduler);
+  launcher.origins.insert(launcher.origins.end(), {workload.name().span(), workload.provides().span()});
+  // A scheduler that is itself an app is launched from the hosts of its Marathon.
+  const auto service = scheduler.kind == BlockType::app ? marathon_of(model, marathons_of(model), id) : id;
+  if (!service.valid()) return launcher;
+  launcher.origins.push_back(model::ServiceView(model[service]).on().span());
+  for (const auto host : model.hosts_of(service)) {
+    launcher.hosts.push_back(model.hosts[host].name);
+    launcher.origins.push_back(model.hosts[host].span);
+  }
+  return launcher;
+}
+
+}  // namespace
+
+bool is_move_possible(const model::Model& model, std::string_view engine) {
+  const auto schedulers = all_schedulers(model);
+  const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
+  return std::ranges::count(schedulers, engine, engine_of) > 0 &&
+         !std::ranges::all_of(schedulers, uses_mesos, engine_of);
+}
+
+std::vector<Launcher> launchers_of(const model::Model& model) {
+  std::map<DeclId, std::vector<DeclId>> workloads;  // by scheduler
+  const auto marathons = marathons_of(model);
+  for (const auto kind : {BlockType::app, BlockType::job})
+    for (const auto id : model.of_kind(kind)) {
+      auto schedulers = model::schedulers_of(model[id]);
+      if (schedulers.empty()) schedulers.push_back(marathon_of(model, marathons, id));
+      for (const auto scheduler : schedulers) workloads[scheduler].push_back(id);
+    }
+
+  std::vector<Launcher> launchers;
+  if (workloads.contains({}))
+    launchers.push_back({.name = "marathon",
+                         .engine = "marathon",
+                         .scheduler = {},
+                         .workloads = workloads[{}],
+                         .origins = provides_origins(model)});
+  const auto schedulers = all_schedulers(model);
+  const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
+  for (const auto id : schedulers) {
+    auto launcher = launcher_for(model, id);
+    const auto is_busy = [&](DeclId one) {
+      return engine_of(one) == launcher.engine && !workloads[one].empty();
+    };
+    if (!std::ranges::any_of(schedulers, is_busy) && !is_move_possible(model, launcher.engine)) continue;
+    if (std::ranges::count(schedulers, launcher.engine, engine_of) > 1)
+      launcher.arguments = {"--scheduler=" + launcher.name};
+    launcher.workloads = workloads[id];
+    if (launcher.workloads.size() == 1) launcher.origins.push_back(model[launcher.workloads.front()].span);
+    launchers.push_back(std::move(launcher));
+  }
+  std::ranges::stable_partition(launchers, [](const Launcher& one) { return one.engine == "marathon"; });
+  return launchers;
+}
+
+bool is_deployable(const model::Model& model) {
+  return model.hosts.size() > 0 || std::ranges::any_of(launchers_of(model), &Launcher::is_local);
+}
+
+std::vector<DeclId> ordered_jobs(const model::Model& model, std::string_view engine) {
+  const auto jobs = model::of_kind_on(model, schema::BlockType::job, engine);
+  std::multimap<DeclId, DeclId> earlier;
+  for (const auto& edge : model.edges)
+    if (edge.kind == model::EdgeKind::starts && model[edge.to].kind == schema::BlockType::job)
+      earlier.emplace(edge.from, edge.to);
+  std::vector<DeclId> order;
+  std::set<DeclId> pending(jobs.begin(), jobs.end());
+  const auto visit = [&](const auto& self, DeclId id) -> void {
+    if (pending.erase(id) == 0) return;
+    for (auto [entry, end] = earlier.equal_range(id); entry != end; ++entry) self(self, entry->second);
+    order.push_back(id);
+  };
+  for (const auto id : jobs) visit(visit, id);
+  return order;
+}
+
+}  // namespace herdc::topology

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/model/model.h"
+
+/// The calls of ENGINE/launch.sh with which herdc deploys, examines and runs the apps and jobs on schedulers.
+/// docs/reference/ansible.md describes the interface that all of these scripts have.
+namespace herdc::topology {
+
+/// The launcher of one scheduler.
+struct Launcher {
+  std::string name;  ///< of the scheduler
+  std::string_view engine;
+  model::DeclId scheduler;  ///< invalid for a Marathon that the cluster does not declare
+  /// The hosts that can run it, by their names in Ansible's inventory. If it `is_local`, this is one name
+  /// that no machine has.
+  std::vector<std::string> hosts = {};
+  bool is_local = false;                      ///< it runs on the deploying machine
+  std::vector<std::string> arguments = {};    ///< the options that select the scheduler
+  std::vector<model::DeclId> workloads = {};  ///< the apps and jobs
+  std::vector<Span> origins = {};             ///< of everything except `workloads`
+};
+
+/// Returns whether an engine runs its tasks on Mesos. Their secrets and logs are then on the agents, and the
+/// launcher has access to neither.
+inline bool uses_mesos(std::string_view engine) {
+  return engine == "marathon" || engine == "chronos";
+}
+
+/// Returns whether the cluster declares a scheduler of `engine` and one that does not use Mesos. The engine
+/// then needs a launcher even without apps and jobs, to remove those that have moved away.
+bool is_move_possible(const model::Model& model, std::string_view engine);
+
+/// Returns the launchers in launch order: those of Marathon, which runs Chronos, and then the others.
+std::vector<Launcher> launchers_of(const model::Model& model);
+
+/// Returns whether the cluster has anything to deploy to: a host, or a launcher that needs none.
+bool is_deployable(const model::Model& model);
+
+/// Returns the jobs of `engine`, each after those that it waits for, and otherwise by name.
+std::vector<model::DeclId> ordered_jobs(const model::Model& model, std::string_view engine);
+
+}  // namespace herdc::topology

@@ -1,0 +1,116 @@
+#include "compiler/model/topology/links.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/model/workloads.h"
+
+namespace herdc::topology {
+namespace {
+
+using model::Model;
+using model::ServiceView;
+
+/// Returns the span of the first setting that uses the name of `target` as a host, or an unknown span.
+Span find_mention(const std::vector<Setting>& settings, ServiceView target) {
+  for (const auto& setting : settings)
+    if (setting.text.find(target->name) != std::string::npos)
+      for (const auto word : words_in(setting.text))
+        if (word == target->name && is_used_as_host(setting, word, target)) return setting.span;
+  return {};
+}
+
+/// Returns the service that an edge leads to, or an absent view if its name cannot resolve at all.
+ServiceView target_of(const Model& model, const model::Edge& edge) {
+  const bool is_service = model[edge.to].in_use && !model.jobs.contains(edge.to);
+  return is_service ? model::as<ServiceView>(model[edge.to]) : ServiceView();
+}
+
+/// Returns whether `target` runs on a host of the same name, which the container already resolves.
+bool is_named_like_host(const Model& model, ServiceView target) {
+  return std::ranges::any_of(target.on(), [&](auto host) { return model.hosts[*host].name == target->name; });
+}
+
+std::optional<Link> link_of(const Model& model, const model::Edge& edge,
+                            const std::vector<Setting>& settings) {
+  const auto client = model::as<ServiceView>(model[edge.from]);
+  const auto target = target_of(model, edge);
+  if (!client || !target || client.network() == "none") return std::nullopt;
+  const auto mention = find_mention(settings, target);
+  if (const auto use = mention.known() ? mention : edge.name_use; use.known()) {
+    if (is_named_like_host(model, target) && !has_private_port(target)) return std::nullopt;
+    return Link{target, use, true};
+  }
+  for (const auto entry : client.after())
+    if (*entry == edge.to && shares_network(model, client, target)) return Link{target, entry.span(), false};
+  return std::nullopt;
+}
+
+/// Returns the use of a service's own name. With several hosts, the name would not identify one instance.
+Span own_name_use(const std::vector<Setting>& settings, ServiceView service) {
+  return service.on().size() == 1 ? find_mention(settings, service) : Span{};
+}
+
+std::vector<Span> origins_of(ServiceView client, const Link& link) {
+  return {link.span,
+          client.on().span(),
+          link.target.on().span(),
+          client.network().span(),
+          link.target.network().span(),
+          client.after().span(),
+          client.links().span()};
+}
+
+}  // namespace
+
+std::vector<Link> links_of(const Model& model, ServiceView client) {
+  const auto id = model.id_of(client);
+  const auto settings = settings_of(model, client);
+  std::vector<Link> links;
+  for (const auto& edge : model.edges) {
+    if (edge.from != id) continue;
+    const auto link = link_of(model, edge, settings);
+    if (!link) continue;
+    // An ordered and an unordered read of one service are two adjacent edges.
+    if (links.empty() || &*links.back().target != &*link->target)
+      links.push_back(*link);
+    else if (link->required)
+      links.back() = *link;
+  }
+  return links;
+}
+
+bool shares_network(const Model& model, ServiceView client, ServiceView target) {
+  // The client of an ensemble should know all members, and not only the one on its host.
+  return client.network() == "bridge" && target.network() == "bridge" &&
+         (has_private_port(target) || !ensemble_of(model, *target)) &&
+         model::share_a_host(model, model.id_of(client), model.id_of(target));
+}
+
+std::vector<Span> cluster_network_origins(const Model& model, ServiceView service) {
+  if (service.network() != "bridge") return {};
+  for (const auto& [name, port] : service.ports())
+    if (is_private(port)) return {port.publish().span(), port.span()};
+  const auto id = model.id_of(service);
+  if (const auto proxy = model.runners.find(id); proxy != model.runners.end())
+    for (const auto& [domain, route] : model::as<model::ProxyView>(model[proxy->second]).route())
+      for (const auto port : ports_of(route))
+        if (is_private(port)) return {port.span(), port.publish().span(), route.span()};
+  for (const auto& link : links_of(model, service))
+    if (shares_network(model, service, link.target)) return origins_of(service, link);
+  for (const auto& edge : model.edges) {
+    if (edge.to != id) continue;
+    const auto client = model::as<ServiceView>(model[edge.from]);
+    if (!client || !shares_network(model, client, service)) continue;
+    if (const auto link = link_of(model, edge, settings_of(model, client))) return origins_of(client, *link);
+  }
+  if (const auto use = own_name_use(settings_of(model, service), service); use.known())
+    return {use, service.on().span()};
+  return {};
+}
+
+}  // namespace herdc::topology

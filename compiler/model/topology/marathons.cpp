@@ -1,0 +1,31 @@
+#include "compiler/model/topology/marathons.h"
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/views.h"
+
+namespace herdc::topology {
+
+bool is_marathon(const model::Declaration& service) {
+  return model::as<model::ServiceView>(service).provides() == "marathon";
+}
+
+std::vector<model::DeclId> marathons_of(const model::Model& model) {
+  auto services = model.of_kind(schema::BlockType::service);
+  std::erase_if(services, [&](model::DeclId id) { return !is_marathon(model[id]); });
+  return services;
+}
+
+model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
+                          model::DeclId app) {
+  if (model::as<model::AppView>(model[app]).on()) return model::scheduler_on(model, model[app], "marathon");
+  return all.size() == 1 ? all.front() : model::DeclId{};
+}
+
+std::vector<Span> provides_origins(const model::Model& model) {
+  std::vector<Span> origins;
+  for (const auto service : model::all<model::ServiceView>(model))
+    if (service.provides()) origins.push_back(service.provides().span());
+  return origins;
+}
+
+}  // namespace herdc::topology

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <vector>
+
+#include "compiler/model/model.h"
+
+namespace herdc::topology {
+
+/// Returns whether a service declares `provides = "marathon"`.
+bool is_marathon(const model::Declaration& service);
+
+/// Returns the services that provide Marathon, sorted by name.
+std::vector<model::DeclId> marathons_of(const model::Model& model);
+
+/// Returns the Marathon service that runs `app`: the one in its `on` field, or else the only one in `all`,
+/// which is the result of `marathons_of`. Returns an invalid ID if there is none or the choice is ambiguous.
+model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
+                          model::DeclId app);
+
+/// Returns the spans of all `provides` fields, which decide whether an app has a Marathon.
+std::vector<Span> provides_origins(const model::Model& model);
+
+}  // namespace herdc::topology

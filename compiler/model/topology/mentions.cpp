@@ -1,0 +1,95 @@
+#include "compiler/model/topology/mentions.h"
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/support/base/decimal.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::topology {
+namespace {
+
+using model::AnyView;
+
+void collect(const model::Model& model, const std::string& name, AnyView value, std::vector<Setting>& all) {
+  if (auto text = value.text()) all.push_back({name, std::move(*text), value.span()});
+  if (value.varies())
+    for (const auto own : value.variants()) collect(model, name, own, all);
+  if (const auto record = value.as<model::Record>())
+    for (const auto& [field, item] : record->fields) collect(model, "", AnyView(item), all);
+  if (const auto input = value.as<model::Files>())
+    for (const auto id : input->files) all.push_back({"", model.files[id].bytes, value.span()});
+  for (const auto& [key, item] : value.as_map()) collect(model, key, item, all);
+  std::string option;
+  for (const auto item : value.as_list()) {
+    collect(model, option, item, all);
+    option = item.text().value_or("");
+    if (!option.starts_with('-')) option.clear();
+  }
+}
+
+/// Returns whether a setting such as `DB_HOST`, `PGHOST` or `-h` holds host names. `WEB_SERVER` and
+/// `MESSAGE_BROKER` do not count, because they may select a product instead.
+bool expects_host_name(std::string_view setting) {
+  constexpr std::array<std::string_view, 10> suffixes = {"-h",       "hosts",     "hostname", "servers",
+                                                         "addr",     "addresses", "address",  "brokers",
+                                                         "endpoint", "endpoints"};
+  const auto last = split(to_lower(setting), "_").back();
+  return last.ends_with("host") || std::ranges::count(suffixes, last) > 0;
+}
+
+/// Returns whether `before` ends with `host=`, `host: `, `--host ` or `-h `.
+bool ends_with_host_key(std::string_view before) {
+  constexpr std::size_t longest_key = 32;
+  const auto tail = to_lower(before.substr(before.size() - std::min(before.size(), longest_key)));
+  const auto key = trim(tail, " \"'");
+  if (key.ends_with('=') || key.ends_with(':')) return trim(key, " \"'=:").ends_with("host");
+  return key.ends_with("--host") || key.ends_with(" -h");
+}
+
+bool may_be_port_of(model::Workload target, std::int64_t number) {
+  constexpr std::int64_t lowest_likely_port = 80;  // `redis:7` is an image
+  for (const auto& [name, port] : target.ports())
+    if (port.listen() == number || port.host_port() == number || port.service() == number) return true;
+  return !target.is_app() && target.ports().empty() && number >= lowest_likely_port;
+}
+
+}  // namespace
+
+std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service) {
+  std::vector<Setting> all;
+  for (const auto* value : {service.env().raw(), service.entrypoint().raw(), service.args().raw(),
+                            service.health().command().raw(), service.config().raw()})
+    collect(model, "", AnyView(value), all);
+  return all;
+}
+
+std::vector<std::string_view> words_in(std::string_view text) {
+  const auto is_word_character = [](char c) {
+    return is_letter(c) || is_digit(c) || c == '-' || c == '.' || c == '_';
+  };
+  std::vector<std::string_view> words;
+  for (auto at = text.begin(); (at = std::find_if(at, text.end(), is_word_character)) != text.end();) {
+    const auto end = std::find_if_not(at, text.end(), is_word_character);
+    words.emplace_back(at, end);
+    at = end;
+  }
+  return words;
+}
+
+bool is_used_as_host(const Setting& setting, std::string_view word, model::Workload target) {
+  const std::string_view text = setting.text;
+  if (word == text) return expects_host_name(setting.name);
+  const auto at = static_cast<std::size_t>(word.data() - text.data());
+  const auto before = text.substr(0, at), after = text.substr(at + word.size());
+  const auto authority = after.substr(0, after.find_first_of("/?# \n"));
+  if (before.ends_with("://")) return authority.find('@') == std::string_view::npos;  // otherwise a user name
+  if (before.ends_with('@') && before.substr(before.rfind('\n') + 1).find("://") != std::string_view::npos)
+    return true;
+  if (ends_with_host_key(before)) return true;
+  if (!after.starts_with(':') || before.ends_with('/')) return false;
+  const auto port = parse_integer(after.substr(1, after.find_first_not_of("0123456789", 1) - 1));
+  return port && may_be_port_of(target, *port);
+}
+
+}  // namespace herdc::topology

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/model/views.h"
+
+/// Heuristics that find the names of services in the strings that a process receives.
+namespace herdc::topology {
+
+/// A value that configures a process.
+struct Setting {
+  std::string name;  ///< The variable, the preceding argument or the file name; may be empty.
+  std::string text;
+  Span span;
+};
+
+/// Returns the environment, the command, the health check and the configuration files of a service. A value
+/// that differs per host is listed for every host.
+std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service);
+
+/// Returns the words of `text` that could be names of declarations or numbers. They point into `text`.
+std::vector<std::string_view> words_in(std::string_view text);
+
+/// Returns whether `word`, which is the name of `target` and points into `setting.text`, is used as a host:
+/// in `DB_HOST=db`, `-h db`, `db:5432` or a URL such as `postgres://user@db/shop`.
+bool is_used_as_host(const Setting& setting, std::string_view word, model::Workload target);
+
+}  // namespace herdc::topology

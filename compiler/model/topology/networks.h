@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/model/views.h"
+
+namespace herdc::topology {
+
+/// Converts a valid dotted IPv4 address to a number in host byte order, and back.
+std::uint32_t address_number(std::string_view address);
+std::string address_text(std::uint32_t number);
+
+/// A `network` block without errors.
+struct Network {
+  model::NetworkView block;
+  std::uint32_t first;  ///< The network address.
+  std::uint32_t last;   ///< The broadcast address.
+  int prefix_length;
+
+  bool contains(std::uint32_t address) const { return first <= address && address <= last; }
+  std::string netmask() const { return address_text(~(last - first)); }
+};
+
+/// Returns the networks without errors, sorted by address. In a cluster without errors they do not overlap.
+std::vector<Network> networks(const model::Model& model);
+
+/// Returns the element of `networks` that contains `address`; null if there is none or `address` is empty.
+const Network* network_of(const std::vector<Network>& networks, std::string_view address);
+
+}  // namespace herdc::topology

@@ -1,0 +1,57 @@
+#include "compiler/model/topology/ports.h"
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/support/base/decimal.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::topology {
+namespace {
+
+std::int64_t address_number(std::string_view address) {
+  std::int64_t number = 0;
+  for (const auto& part : split(address, ".")) number = number * 256 + parse_integer(part).value_or(0);
+  return number;
+}
+
+bool is_in_network(std::string_view address, std::string_view cidr) {
+  const auto slash = cidr.find('/');
+  const auto host_bits = 32 - parse_integer(cidr.substr(slash + 1)).value_or(32);
+  return address_number(address) >> host_bits == address_number(cidr.substr(0, slash)) >> host_bits;
+}
+
+}  // namespace
+
+bool is_private(model::PortView port) {
+  return port.publish() == false;
+}
+
+bool has_private_port(model::ServiceView service) {
+  for (const auto& [name, port] : service.ports())
+    if (is_private(port)) return true;
+  return false;
+}
+
+std::optional<std::int64_t> reachable_number(model::PortView port) {
+  return (port.host_port() && !is_private(port) ? port.host_port() : port.listen()).optional();
+}
+
+bool is_restricted(model::PortView port) {
+  return port.allow_from() &&
+         std::ranges::none_of(port.allow_from(), [](auto network) { return network->ends_with("/0"); });
+}
+
+bool admits(model::PortView port, const model::Host& host) {
+  return !is_restricted(port) || std::ranges::any_of(port.allow_from(), [&](auto network) {
+    return *network == cluster_clients || is_in_network(host.address, *network);
+  });
+}
+
+bool is_public_address(const std::string& address) {
+  constexpr std::array internal = {"10.0.0.0/8",  "172.16.0.0/12",  "192.168.0.0/16", "100.64.0.0/10",
+                                   "127.0.0.0/8", "169.254.0.0/16", "198.18.0.0/15"};
+  return std::ranges::none_of(internal, [&](const char* cidr) { return is_in_network(address, cidr); });
+}
+
+}  // namespace herdc::topology

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "compiler/model/views.h"
+#include "compiler/support/source/provenance.h"
+
+/// The `dns`, `dhcp` and `pxe` blocks, which run as services and can pull their configuration over HTTP.
+namespace herdc::topology {
+
+/// Returns the cluster's block of one of these kinds; absent if there is none or if it has errors. A second
+/// block of the same kind is an error.
+template <class KindView>
+KindView server_block(const model::Model& model) {
+  const auto blocks = model::all<KindView>(model);
+  return !blocks.empty() && blocks.front()->valid ? blocks.front() : KindView();
+}
+
+/// Returns whether `service` runs one of these blocks. Such a service starts and keeps serving without its
+/// `source`.
+bool is_server(const model::Model& model, model::DeclId service);
+
+/// A port that a server opens on its host.
+struct ServerPort {
+  std::string name;
+  std::int64_t number;
+  std::string protocol;  ///< "tcp" or "udp"
+  Span span = {};        ///< The source of `number`; unknown if the protocol determines it.
+};
+
+/// The properties in which the services of the three kinds differ.
+struct ServerSpec {
+  std::vector<ServerPort> ports;
+  /// The configuration, as paths in the generated directory. A path with a final slash is a whole
+  /// subdirectory.
+  std::vector<std::string> files;
+  std::vector<Span> file_origins = {};         ///< The values that decide which files exist.
+  std::vector<std::string> capabilities = {};  ///< In addition to Docker's default set.
+  model::Map env = {};                         ///< In addition to the variables of `add_server_service`.
+};
+
+/// Adds the service that runs `block`, and the volume for its last good configuration, to `model`.
+///
+/// The service has the block's name and uses the host's network. It follows the interface of
+/// stdlib/pull/pull.sh, and receives `HOST_NAME`, `HOST_ADDRESS`, and with a `source` also `PULL_URLS` and
+/// `PULL_INTERVAL`. Does nothing if `block` has errors. References into `model` become invalid.
+void add_server_service(model::Model& model, model::DeclId block, ServerSpec spec,
+                        ProvenanceGraph* provenance);
+
+/// Returns "http://ADDRESS:PORT" for each host of `source`, with the span of what it was derived from. The
+/// result is empty if `source` is absent, has errors or has no port named `http`.
+std::vector<model::Value> source_urls(const model::Model& model, model::ServiceView source,
+                                      ProvenanceGraph* provenance = nullptr);
+
+}  // namespace herdc::topology

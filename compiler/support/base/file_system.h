@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "compiler/support/base/result.h"
+
+namespace herdc {
+
+enum class FileKind { missing, regular, directory, symlink, other };
+
+struct FileStatus {
+  FileKind kind = FileKind::missing;
+  bool executable = false;  ///< any execute bit of a regular file
+  std::uint64_t size = 0;
+};
+
+/// The read-only interface through which the compiler accesses all files.
+///
+/// Paths are relative to the project root, use `/`, and contain no `.` or `..`; the root is "". Symbolic
+/// links are never followed, so no path can escape the root.
+class FileSystem {
+ public:
+  virtual ~FileSystem() = default;
+  /// Returns the kind, size and executable bit of `path`. An inaccessible path is reported as missing.
+  virtual FileStatus status(const std::string& path) const = 0;
+  /// Reads a regular file. Fails for any other kind of file, or one larger than `max_bytes`.
+  virtual Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const = 0;
+  /// Lists the names in a directory, sorted bytewise.
+  virtual Result<std::vector<std::string>> list(const std::string& path) const = 0;
+  /// Reads `size` bytes of a regular file, starting at `offset`. Returns fewer only at the end of the file.
+  virtual Result<std::string> read_part(const std::string& path, std::uint64_t offset,
+                                        std::size_t size) const {
+    const auto bytes = read(path, UINT64_MAX - 1);
+    if (!bytes) return bytes.failure();
+    return offset < bytes->size() ? bytes->substr(offset, size) : "";
+  }
+  /// Returns the target of a symbolic link. Fails for any other kind of file.
+  virtual Result<std::string> read_link(const std::string& path) const {
+    return Failure{"`" + path + "` is not a symbolic link"};
+  }
+};
+
+/// Returns the directory part of a relative path: "a/b" for "a/b/c", and "" for "a".
+inline std::string parent_path(std::string_view path) {
+  const auto slash = path.rfind('/');
+  return slash == std::string_view::npos ? "" : std::string(path.substr(0, slash));
+}
+
+/// Returns the last component of a path.
+inline std::string base_name(std::string_view path) {
+  return std::string(path.substr(path.rfind('/') + 1));
+}
+
+/// Joins two paths with a slash. Either may be empty.
+inline std::string join_path(std::string_view directory, std::string_view name) {
+  return std::string(directory).append(directory.empty() || name.empty() ? "" : "/").append(name);
+}
+
+}  // namespace herdc

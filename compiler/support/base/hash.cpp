@@ -1,0 +1,35 @@
+#include "compiler/support/base/hash.h"
+
+#include <nettle/base16.h>
+#include <nettle/sha2.h>
+
+namespace herdc {
+
+struct Sha256::State : sha256_ctx {};
+
+Sha256::Sha256() : state_(std::make_unique<State>()) {
+  nettle_sha256_init(state_.get());
+}
+
+Sha256::~Sha256() = default;
+
+void Sha256::update(std::string_view bytes) {
+  if (bytes.empty()) return;  // the data may be null
+  nettle_sha256_update(state_.get(), bytes.size(), reinterpret_cast<const std::uint8_t*>(bytes.data()));
+}
+
+std::string Sha256::finish() {
+  std::uint8_t digest[SHA256_DIGEST_SIZE];
+  nettle_sha256_digest(state_.get(), sizeof digest, digest);
+  std::string digits(BASE16_ENCODE_LENGTH(sizeof digest), '0');
+  nettle_base16_encode_update(digits.data(), sizeof digest, digest);
+  return digits;
+}
+
+std::string sha256(std::string_view bytes) {
+  Sha256 hash;
+  hash.update(bytes);
+  return hash.finish();
+}
+
+}  // namespace herdc

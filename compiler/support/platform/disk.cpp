@@ -1,0 +1,402 @@
+#include "compiler/support/platform/disk.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/openat2.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <cstring>
+#include <filesystem>
+#include <memory>
+
+namespace herdc::platform {
+namespace {
+
+FileKind kind_of(unsigned mode) {
+  if (S_ISREG(mode)) return FileKind::regular;
+  if (S_ISDIR(mode)) return FileKind::directory;
+  return S_ISLNK(mode) ? FileKind::symlink : FileKind::other;
+}
+
+int open_beneath(int directory, const std::string& path, int flags, unsigned mode) {
+  open_how how{};
+  how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
+  how.mode = mode;
+  how.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS;
+  return static_cast<int>(
+      uninterrupted([&] { return ::syscall(SYS_openat2, directory, path.c_str(), &how, sizeof how); }));
+}
+
+bool stat_entry(int directory, const char* name, Entry& entry) {
+  struct statx st {};
+  constexpr int flags = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
+  if (uninterrupted([&] { return ::statx(directory, name, flags, STATX_BASIC_STATS, &st); }) != 0)
+    return false;
+  entry = {kind_of(st.stx_mode),
+           st.stx_mode & 07777u,
+           st.stx_uid,
+           st.stx_size,
+           st.stx_ino,
+           makedev(st.stx_dev_major, st.stx_dev_minor),
+           (st.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0,
+           st.stx_ctime.tv_sec * 1'000'000'000 + st.stx_ctime.tv_nsec};
+  return true;
+}
+
+bool write_all(int fd, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const auto count = uninterrupted([&] { return ::write(fd, bytes.data(), bytes.size()); });
+    if (count < 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(count));
+  }
+  return true;
+}
+
+/// Stops reading after more than `max_bytes`.
+bool read_all(int fd, std::uint64_t expected, std::uint64_t max_bytes, std::string& bytes) {
+  bytes.resize(std::min(expected, max_bytes) + 1);  // the extra byte detects EOF in the same call
+  std::size_t used = 0;
+  while (used <= max_bytes) {
+    if (used == bytes.size()) bytes.resize(bytes.size() * 2);
+    const auto count = uninterrupted([&] { return ::read(fd, bytes.data() + used, bytes.size() - used); });
+    if (count < 0) return false;
+    used += static_cast<std::size_t>(count);
+    if (count == 0 || (used == expected && used < bytes.size())) break;
+  }
+  bytes.resize(used);
+  return true;
+}
+
+/// Some file systems report a full disk only on close. Linux closes the descriptor even after EINTR.
+bool close_checked(Descriptor file) {
+  return ::close(file.release()) == 0 || errno == EINTR;
+}
+
+struct CloseDirectory {
+  void operator()(DIR* directory) const { ::closedir(directory); }
+};
+
+}  // namespace
+
+Failure system_failure(std::string_view what, std::string_view path) {
+  const int error = errno;
+  const std::string reason = error == ELOOP ? "symbolic links are not followed" : std::strerror(error);
+  return {fmt::format("cannot {} `{}`: {}", what, path, reason), error};
+}
+
+Descriptor& Descriptor::operator=(Descriptor&& other) noexcept {
+  std::swap(fd_, other.fd_);
+  return *this;
+}
+
+Descriptor::~Descriptor() {
+  if (fd_ >= 0) ::close(fd_);
+}
+
+Result<Directory> Directory::open(const std::string& path) {
+  constexpr int flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+  Descriptor fd(uninterrupted([&] { return ::open(path.c_str(), flags); }));
+  if (fd.get() < 0) return system_failure("open the directory", path);
+  return Directory(std::move(fd), path);
+}
+
+Result<Directory> Directory::open_below(const std::string& path) const {
+  Descriptor fd(open_beneath(descriptor_.get(), path.empty() ? "." : path, O_RDONLY | O_DIRECTORY, 0));
+  if (fd.get() < 0) return system_failure("open the directory", display_path(path));
+  return Directory(std::move(fd), display_path(path));
+}
+
+Result<Directory> Directory::make_below(const std::string& path) const {
+  auto found = open_below(path);
+  if (found || found.failure().error_number != ENOENT || path.empty()) return found;
+  const auto parent = make_below(parent_path(path));
+  if (!parent) return parent.failure();
+  if (const auto status = parent->create_directory(base_name(path), 0755); !status) return status.failure();
+  return open_below(path);
+}
+
+Directory Directory::with_display_path(std::string display_path) && {
+  display_path_ = std::move(display_path);
+  return std::move(*this);
+}
+
+std::string Directory::display_path(std::string_view name) const {
+  return join_path(display_path_, name);
+}
+
+Entry Directory::self() const {
+  Entry entry;
+  stat_entry(descriptor_.get(), "", entry);
+  return entry;
+}
+
+Result<Entry> Directory::entry(const std::string& name) const {
+  Entry entry;
+  if (!stat_entry(descriptor_.get(), name.c_str(), entry) && errno != ENOENT)
+    return system_failure("stat", display_path(name));
+  return entry;
+}
+
+Result<std::vector<ListEntry>> Directory::list() const {
+  // Reopen instead of dup(2): duplicated descriptors share their read position.
+  Descriptor fd(open_beneath(descriptor_.get(), ".", O_RDONLY | O_DIRECTORY, 0));
+  if (fd.get() < 0) return system_failure("list", display_path());
+  const std::unique_ptr<DIR, CloseDirectory> directory(::fdopendir(fd.get()));
+  if (!directory) return system_failure("list", display_path());
+  (void)fd.release();  // closedir closes it
+  std::vector<ListEntry> found;
+  errno = 0;
+  while (const dirent* entry = ::readdir(directory.get())) found.push_back({entry->d_name, entry->d_ino});
+  if (errno != 0) return system_failure("list", display_path());
+  std::erase_if(found, [](const ListEntry& one) { return one.name == "." || one.name == ".."; });
+  std::sort(found.begin(), found.end(),
+            [](const ListEntry& a, const ListEntry& b) { return a.name < b.name; });
+  return found;
+}
+
+Result<std::vector<std::string>> Directory::names() const {
+  auto found = list();
+  if (!found) return found.failure();
+  std::vector<std::string> names;
+  for (auto& one : *found) names.push_back(std::move(one.name));
+  return names;
+}
+
+Result<bool> Directory::empty() const {
+  const auto found = names();
+  if (!found) return found.failure();
+  return found->empty();
+}
+
+Result<Descriptor> Directory::open_file(const std::string& name, int flags, unsigned mode,
+                                        std::string_view what) const {
+  Descriptor fd(open_beneath(descriptor_.get(), name, flags, mode));
+  if (fd.get() < 0) return system_failure(what, display_path(name));
+  return fd;
+}
+
+Result<Descriptor> Directory::open_regular(const std::string& path, Entry* opened) const {
+  auto file = open_file(path, O_RDONLY | O_NONBLOCK, 0, "read");
+  if (!file) return file;
+  Entry entry;
+  if (!stat_entry(file->get(), "", entry)) return system_failure("read", display_path(path));
+  if (entry.kind != FileKind::regular)
+    return Failure{fmt::format("cannot read `{}`: it is not a regular file", display_path(path)), EINVAL};
+  if (opened != nullptr) *opened = entry;
+  return file;
+}
+
+Result<std::string> Directory::read(const std::string& name, std::uint64_t max_bytes, Entry* read) const {
+  Entry entry;
+  const auto file = open_regular(name, &entry);
+  if (!file) return file.failure();
+  std::string bytes;
+  if (!read_all(file->get(), entry.size, max_bytes, bytes)) return system_failure("read", display_path(name));
+  if (read != nullptr) *read = entry;
+  if (bytes.size() <= max_bytes) return bytes;
+  return Failure{fmt::format("cannot read `{}`: it is larger than {} bytes", display_path(name), max_bytes),
+                 EFBIG};
+}
+
+namespace {
+
+/// Restores permission bits that the umask or a default ACL removed. Checks first, because fchmod dirties the
+/// inode.
+bool set_mode(int fd, unsigned mode) {
+  struct stat status {};
+  const bool has_it = ::fstat(fd, &status) == 0 && (status.st_mode & 07777) == mode;
+  return has_it || ::fchmod(fd, mode) == 0;
+}
+
+}  // namespace
+
+Status Directory::create_file(const std::string& name, std::string_view bytes, unsigned mode) const {
+  auto file = open_file(name, O_WRONLY | O_CREAT | O_EXCL, mode, "create");
+  if (!file) return file.failure();
+  const bool written = write_all(file->get(), bytes) && set_mode(file->get(), mode);
+  if (!written || !close_checked(std::move(*file))) return system_failure("write", display_path(name));
+  return success();
+}
+
+Status Directory::create_directory(const std::string& name, unsigned mode) const {
+  if (uninterrupted([&] { return ::mkdirat(fd(), name.c_str(), mode); }) != 0)
+    return system_failure("create the directory", display_path(name));
+  const auto created = open_below(name);
+  if (!created) return created.failure();
+  if (::fchmod(created->fd(), mode) != 0) return system_failure("set the mode of", display_path(name));
+  return success();
+}
+
+Status Directory::link_from(const Directory& from, const std::string& name) const {
+  if (uninterrupted([&] { return ::linkat(from.fd(), name.c_str(), fd(), name.c_str(), 0); }) != 0)
+    return system_failure("link", from.display_path(name));
+  return success();
+}
+
+Status Directory::rename_to(const std::string& name, const Directory& to, const std::string& new_name) const {
+  if (uninterrupted([&] { return ::renameat(fd(), name.c_str(), to.fd(), new_name.c_str()); }) != 0)
+    return system_failure("replace", to.display_path(new_name));
+  return success();
+}
+
+Status Directory::remove_file(const std::string& name) const {
+  if (uninterrupted([&] { return ::unlinkat(fd(), name.c_str(), 0); }) != 0)
+    return system_failure("remove", display_path(name));
+  return success();
+}
+
+Status Directory::remove_directory(const std::string& name) const {
+  if (uninterrupted([&] { return ::unlinkat(fd(), name.c_str(), AT_REMOVEDIR); }) != 0)
+    return system_failure("remove the directory", display_path(name));
+  return success();
+}
+
+Status Directory::remove_all(const std::string& name) const {
+  const auto found = entry(name);
+  if (!found) return found.failure();
+  if (!found->exists()) return success();
+  if (found->kind != FileKind::directory) return remove_file(name);
+  const auto directory = open_below(name);
+  if (!directory) return directory.failure();
+  const auto names = directory->names();
+  if (!names) return names.failure();
+  for (const auto& below : *names)
+    if (const auto status = directory->remove_all(below); !status) return status;
+  return remove_directory(name);
+}
+
+Status Directory::sync() const {
+  if (uninterrupted([&] { return ::fsync(fd()); }) != 0)
+    return system_failure("sync the directory", display_path());
+  return success();
+}
+
+Status Directory::sync_file_system() const {
+  if (uninterrupted([&] { return ::syncfs(fd()); }) != 0)
+    return system_failure("sync the file system of", display_path());
+  return success();
+}
+
+Result<DiskFileSystem> DiskFileSystem::open(const std::string& root) {
+  Descriptor fd(::open(root.empty() ? "." : root.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (fd.get() < 0) return system_failure("open the directory", root);
+  return DiskFileSystem(Directory(std::move(fd), ""));
+}
+
+FileStatus DiskFileSystem::status(const std::string& path) const {
+  const Descriptor fd(open_beneath(root_.fd(), path.empty() ? "." : path, O_PATH | O_NOFOLLOW, 0));
+  if (fd.get() < 0) return {errno == ELOOP ? FileKind::symlink : FileKind::missing, false, 0};
+  Entry entry;
+  if (!stat_entry(fd.get(), "", entry)) return {};
+  return {entry.kind, (entry.mode & 0111) != 0, entry.size};
+}
+
+Result<std::string> DiskFileSystem::read(const std::string& path, std::uint64_t max_bytes) const {
+  return root_.read(path.empty() ? "." : path, max_bytes);
+}
+
+Result<std::vector<std::string>> DiskFileSystem::list(const std::string& path) const {
+  Descriptor fd(open_beneath(root_.fd(), path.empty() ? "." : path, O_RDONLY | O_DIRECTORY, 0));
+  if (fd.get() < 0) return system_failure("list", path);
+  return Directory(std::move(fd), path).names();
+}
+
+Result<std::string> DiskFileSystem::read_part(const std::string& path, std::uint64_t offset,
+                                              std::size_t size) const {
+  const auto file = root_.open_file(path, O_RDONLY | O_NONBLOCK, 0, "read");
+  if (!file) return file.failure();
+  Entry entry;
+  if (!stat_entry(file->get(), "", entry)) return system_failure("read", path);
+  std::string bytes(std::min<std::uint64_t>(size, entry.size - std::min(offset, entry.size)), '\0');
+  for (std::size_t used = 0; used < bytes.size();) {
+    const auto count = uninterrupted([&] {
+      return ::pread(file->get(), bytes.data() + used, bytes.size() - used,
+                     static_cast<off_t>(offset + used));
+    });
+    if (count < 0) return system_failure("read", path);
+    if (count == 0) bytes.resize(used);
+    used += static_cast<std::size_t>(count);
+  }
+  return bytes;
+}
+
+Result<std::string> DiskFileSystem::read_link(const std::string& path) const {
+  const auto link = root_.open_file(path, O_PATH | O_NOFOLLOW, 0, "read the link");
+  if (!link) return link.failure();
+  char target[PATH_MAX];
+  const auto size = ::readlinkat(link->get(), "", target, sizeof target);
+  if (size < 0) return system_failure("read the link", path);
+  return std::string(target, static_cast<std::size_t>(size));
+}
+
+namespace {
+
+/// Copies mode and owner from the replaced file. Ignores EPERM, because only root may change the owner.
+bool copy_attributes(int fd, const struct stat& old) {
+  if (::fchown(fd, old.st_uid, old.st_gid) != 0 && errno != EPERM) return false;
+  return ::fchmod(fd, old.st_mode & 07777) == 0;
+}
+
+/// Writes a temporary file next to `path` and returns its name.
+Result<std::string> stage(const std::string& path, std::string_view bytes, int (*flush)(int),
+                          const struct stat* old) {
+  const auto slash = path.rfind('/');
+  const auto directory = slash == std::string::npos ? std::string() : path.substr(0, slash + 1);
+  std::string name = directory + ".herdc-XXXXXX";
+  const int fd = ::mkostemp(name.data(), O_CLOEXEC);
+  if (fd < 0) return system_failure("write", path);
+  const bool written = write_all(fd, bytes) &&
+                       (old != nullptr ? copy_attributes(fd, *old) : ::fchmod(fd, 0644) == 0) &&
+                       flush(fd) == 0;
+  const auto problem = system_failure("write", path);
+  if (::close(fd) == 0 && written) return name;
+  ::unlink(name.c_str());
+  return problem;
+}
+
+Status publish(const std::string& path, std::string_view bytes, int (*put)(const char*, const char*),
+               int (*flush)(int) = ::fsync, const struct stat* old = nullptr) {
+  const auto staged = stage(path, bytes, flush, old);
+  if (!staged) return staged.failure();
+  if (put(staged->c_str(), path.c_str()) == 0) {
+    ::unlink(staged->c_str());  // link(2) leaves the temporary name behind
+    return success();
+  }
+  const auto problem = system_failure("write", path);
+  ::unlink(staged->c_str());
+  return problem;
+}
+
+}  // namespace
+
+Status replace_file(const std::string& path, std::string_view bytes) {
+  return publish(path, bytes, ::rename);
+}
+Status rewrite_file(const std::string& path, std::string_view bytes) {
+  struct stat old {};
+  if (::access(path.c_str(), W_OK) != 0 || ::stat(path.c_str(), &old) != 0)
+    return system_failure("write", path);
+  return publish(path, bytes, ::rename, ::fsync, &old);
+}
+Status replace_cache_file(const std::string& path, std::string_view bytes) {
+  return publish(path, bytes, ::rename, [](int) { return 0; });
+}
+Status create_file(const std::string& path, std::string_view bytes) {
+  return publish(path, bytes, ::link);
+}
+
+Status make_directories(const std::string& path) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (!error) return success();
+  return Failure{fmt::format("cannot create the directory `{}`: {}", path, error.message()), error.value()};
+}
+
+}  // namespace herdc::platform

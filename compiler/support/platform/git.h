@@ -1,0 +1,39 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "compiler/support/platform/environment.h"
+
+namespace herdc::platform {
+
+/// Opens `directory` as it is in a git revision, including submodules. Files are read lazily by running
+/// `git`.
+///
+/// Fails if git is not installed or the revision is unknown. Appends to `notes`, which must outlive the
+/// result, whenever a file cannot be reproduced exactly.
+Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,
+                                                  std::vector<std::string>& notes, Environment& environment);
+
+/// Returns true if `revision` names a commit in the repository that contains `directory`.
+bool is_revision(const std::string& directory, const std::string& revision, Environment& environment);
+
+/// Returns the members of `paths`, relative to `directory`, that git ignores.
+std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,
+                                       Environment& environment);
+
+/// The earlier path of a renamed file, and the directory that contained it.
+struct RenamedFile {
+  std::string path;  ///< relative to the repository root
+  std::unique_ptr<FileSystem> files;
+};
+/// Looks up the path that `path` had in `revision`. Returns std::nullopt unless git detects a rename, which
+/// requires the new path to be tracked.
+std::optional<RenamedFile> open_renamed(const std::string& directory, const std::string& path,
+                                        const std::string& revision, std::vector<std::string>& notes,
+                                        Environment& environment);
+
+}  // namespace herdc::platform
