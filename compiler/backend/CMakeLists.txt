@@ -19,7 +19,7 @@ function(herdc_backend name)
   endif()
 endfunction()
 
-add_library(herdc_backend STATIC engine.cpp registry.cpp)
+add_library(herdc_backend STATIC deployment.cpp engine.cpp registry.cpp)
 target_include_directories(herdc_backend PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(herdc_backend PUBLIC herdc_image herdc_topology PRIVATE herdc_options)
 
@@ -44,3 +44,4 @@ herdc_backend(dhcp)
 herdc_backend(pxe)
 herdc_backend(runbook)
 herdc_backend(ansible)
+target_link_libraries(herdc_backend_ansible PRIVATE herdc_backend) # for deployment.h

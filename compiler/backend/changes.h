@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -92,11 +94,21 @@ struct ResourceKind {
   }
 };
 
+/// The settings of the plan checks.
+struct PlanScope {
+  /// Tests whether the transition is about to happen to a service, a job or an app, given its name. A check
+  /// reports errors only about those, because a partial deployment leaves the others as they are.
+  std::function<bool(const std::string& name)> includes = [](const std::string&) { return true; };
+  /// The names of the volumes whose users may continue with other data (`--allow-data-change`).
+  std::set<std::string> changeable_volumes = {};
+};
+
 /// The input and output of a plan check.
 struct PlanContext : Transition {
   const std::vector<Step>& steps;
   DiagnosticSink& sink;      ///< for spans in the new revision
   DiagnosticSink& old_sink;  ///< for spans in the old revision
+  PlanScope scope = {};
 };
 
 /// A check that reports changes which would fail or lose data although both revisions are valid.

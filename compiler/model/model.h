@@ -181,6 +181,8 @@ struct Model {
   std::vector<Edge> edges;          ///< Sorted and unique.
   std::vector<Edge> outside_edges;  ///< Edges that start in another cluster.
   DeclId cluster;
+  /// With the cluster's name, these two identify a deployment to its hosts. Each is empty if there is none.
+  std::string environment, project_id;
   ImagePins pins;
   std::map<std::string, Ordinals> ordinals;          ///< By name, for services that read `host.ordinal`.
   std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.

@@ -15,23 +15,18 @@ constexpr std::string_view example = R"({"name": "metrics", "version": "1.0"})";
 
 constexpr std::uint64_t max_package_file_bytes = 64u << 10;
 
-std::string text_member(const json::Value& document, const std::string& name) {
-  const auto* member = document.member(name);
-  return member == nullptr || member->text() == nullptr ? "" : *member->text();
-}
-
 /// Returns why `document` is not a valid package manifest, or "" if it is valid.
 std::string validate_manifest(const json::Value& document) {
   if (document.object() == nullptr) return "expected an object: {\"name\": \"…\", \"version\": \"…\"}";
   for (const auto& [name, value] : *document.object())
     if (name != "name" && name != "version")
       return fmt::format("unknown key `{}`; expected `name` and `version`", name);
-  const auto name = text_member(document, "name");
+  const auto name = document.text_at("name");
   if (name.empty()) return "missing `name`";
   if (is_root(name)) return fmt::format("the name `{}` is reserved", name);
   if (const auto problem = validate_declared_name(name); !problem.empty())
     return fmt::format("invalid name `{}`: {}", name, problem);
-  return text_member(document, "version").empty() ? "missing `version`" : "";
+  return document.text_at("version").empty() ? "missing `version`" : "";
 }
 
 /// Computes a digest of the paths, modes and contents of all files under `root`.
@@ -70,7 +65,7 @@ std::optional<Package> open_package(const std::string& root, Span use, const Fil
     return std::nullopt;
   }
   auto digest = digest_of(root, files);
-  if (digest) return Package{root, text_member(*document, "name"), *digest, use, false, {}, {}};
+  if (digest) return Package{root, document->text_at("name"), *digest, use, false, {}, {}};
   sink.report(catalog::bad_package, use, root, digest.failure().message);
   return std::nullopt;
 }

@@ -107,7 +107,8 @@ LoweredCluster select_cluster(Evaluator& ev, Model model, DeclId cluster) {
     if (!instances.is_trial(service) && model[service].in_use) model.ordinals[model[service].name] = ordinals;
 
   model::sort_edges(model);
-  auto tree = cluster.valid() ? tree_name(model[cluster].name, ev.symbols().environment_name()) : "";
+  model.environment = ev.symbols().environment_name();
+  auto tree = cluster.valid() ? tree_name(model[cluster].name, model.environment) : "";
   return {std::move(tree), std::move(model)};
 }
 

@@ -47,6 +47,7 @@ void check_packages_locked(const Program& program, const Lock& lock, DiagnosticS
 void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
   auto& model = cluster.model;
   model.pins = {lock.bases, lock.verdicts, lock.debs, lock.installers};
+  model.project_id = lock.project_id;
   model.rebuilds = lock.rebuilds;
   if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end())
     model.earlier_ordinals = known->second;

@@ -15,22 +15,12 @@ namespace {
 constexpr std::int64_t version = 1;
 constexpr std::int64_t max_ordinal = 1'000'000'000;
 
-/// Returns the string `name` of `row`, or "" if there is none.
-std::string string_member(const json::Value& row, const std::string& name) {
-  const auto* member = row.member(name);
-  return member == nullptr || member->text() == nullptr ? std::string() : *member->text();
-}
-
-/// Returns the list of strings `name` of `row`. An item of another type becomes "".
-std::vector<std::string> strings_member(const json::Value& row, const std::string& name) {
-  std::vector<std::string> strings;
-  if (const auto* member = row.member(name); member != nullptr && member->array() != nullptr)
-    for (const auto& item : *member->array()) strings.push_back(item.text() == nullptr ? "" : *item.text());
-  return strings;
+bool is_hexadecimal(std::string_view text, std::size_t digits) {
+  return text.size() == digits && text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
 Result<model::Build> read_build(const json::Value& row) {
-  const auto text = [&](const char* name) { return string_member(row, name); };
+  const auto text = [&](const char* name) { return row.text_at(name); };
   model::Build build{text("reference"), text("id"), text("digest"), text("context")};
   if (build.reference.empty()) return Failure{"the reference is missing"};
   if (!is_digest(build.id)) return Failure{"the id is not \"sha256:\" and 64 hexadecimal digits"};
@@ -53,6 +43,9 @@ class LockReader {
     if (*found->integer() != version)
       return report_invalid(fmt::format("unsupported version {}; expected {}", *found->integer(), version)),
              lock;
+    lock.project_id = document.text_at("project_id");
+    if (document.member("project_id") != nullptr && !is_hexadecimal(lock.project_id, 32))
+      report_invalid("`project_id` is not 32 hexadecimal digits");
     for (const auto& [name, value] : members(document.member("bases"))) add_digest(lock.bases, name, value);
     for (const auto& [image, platforms] : members(document.member("verdicts")))
       for (const auto& [platform, row] : members(&platforms)) add_verdict(lock, image, platform, row);
@@ -92,13 +85,13 @@ class LockReader {
   void add_verdict(Lock& lock, const std::string& image, const std::string& platform,
                    const json::Value& row) {
     const auto* layer = row.member("layer");
-    const model::Inspection found{string_member(row, "verdict"),
-                                  string_member(row, "evidence"),
+    const model::Inspection found{row.text_at("verdict"),
+                                  row.text_at("evidence"),
                                   layer == nullptr || layer->integer() == nullptr ? 0 : *layer->integer(),
-                                  string_member(row, "created_by"),
-                                  string_member(row, "id"),
-                                  strings_member(row, "layers"),
-                                  strings_member(row, "on_build")};
+                                  row.text_at("created_by"),
+                                  row.text_at("id"),
+                                  row.texts_at("layers"),
+                                  row.texts_at("on_build")};
     if (!std::ranges::all_of(found.layers, is_digest) || (!found.id.empty() && !is_digest(found.id)))
       return report_invalid(
           fmt::format("the ID or a layer of `{}` is not \"sha256:\" and 64 hexadecimal digits", image));
@@ -109,8 +102,7 @@ class LockReader {
 
   void add_file_pin(std::map<std::string, model::DebPin>& pins, const std::string& key,
                     const json::Value& row) {
-    const model::DebPin pin{string_member(row, "version"), string_member(row, "url"),
-                            string_member(row, "digest")};
+    const model::DebPin pin{row.text_at("version"), row.text_at("url"), row.text_at("digest")};
     if (!is_valid(pin))
       return report_invalid(fmt::format("`{}` needs a valid `version`, `url` and `digest`", key));
     pins[key] = pin;
@@ -275,9 +267,7 @@ json::Value to_json(const model::Build& build) {
 
 bool is_digest(std::string_view text) {
   constexpr std::string_view prefix = "sha256:";
-  const auto hex = [](char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); };
-  if (!text.starts_with(prefix) || text.size() != prefix.size() + 64) return false;
-  return std::all_of(text.begin() + prefix.size(), text.end(), hex);
+  return text.starts_with(prefix) && is_hexadecimal(text.substr(prefix.size()), 64);
 }
 
 bool is_valid(const model::DebPin& pin) {
@@ -350,6 +340,7 @@ std::string write_lock(const Lock& lock) {
     ordinals[cluster] = std::move(by_service);
   }
   json::Value::Object document{{"version", version}, {"bases", bases}, {"ordinals", ordinals}};
+  if (!lock.project_id.empty()) document["project_id"] = lock.project_id;
   json::Value::Object packages;
   for (const auto& [root, digest] : lock.packages) packages[root] = digest;
   if (!packages.empty()) document["packages"] = std::move(packages);

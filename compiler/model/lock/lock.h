@@ -13,6 +13,8 @@ namespace herdc::sema {
 
 /// The contents of herd.lock: state that cannot be derived from the sources.
 struct Lock {
+  /// 32 random hexadecimal digits that are written once, or empty. Hosts use it to tell projects apart.
+  std::string project_id = {};
   /// "docker.io/library/debian:bookworm-20260824-slim" → "sha256:…"
   std::map<std::string, std::string> bases = {};
   model::Verdicts verdicts = {};  ///< Keyed by digest, so that a verdict never applies to other content.

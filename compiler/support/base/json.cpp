@@ -192,6 +192,34 @@ std::string write(const Value& value) {
   return std::move(writer).finish();
 }
 
+std::string write_line(const Value& value) {
+  std::string line;
+  for (const auto& part : split(write(value), "\n")) line += trim(part);  // strings contain no raw newline
+  return line + "\n";
+}
+
+std::string Value::text_at(const std::string& key) const {
+  const auto* found = member(key);
+  return found == nullptr || found->text() == nullptr ? "" : *found->text();
+}
+
+const Value::Array& Value::items_at(const std::string& key) const {
+  static const Array none;
+  const auto* found = member(key);
+  return found == nullptr || found->array() == nullptr ? none : *found->array();
+}
+
+std::vector<std::string> Value::texts_at(const std::string& key) const {
+  std::vector<std::string> texts;
+  for (const auto& item : items_at(key)) texts.push_back(item.text() == nullptr ? "" : *item.text());
+  return texts;
+}
+
+bool Value::is_true_at(const std::string& key) const {
+  const auto* found = member(key);
+  return found != nullptr && std::holds_alternative<bool>(found->data) && std::get<bool>(found->data);
+}
+
 bool is_plain(std::string_view text) {
   static constexpr auto plain = [] {
     std::array<bool, 256> table{};

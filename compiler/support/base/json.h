@@ -36,6 +36,14 @@ struct Value {
   const std::int64_t* integer() const { return std::get_if<std::int64_t>(&data); }
   /// Returns the member named `key`, or null if there is none or this is not an object.
   const Value* member(const std::string& key) const;
+  /// Returns the member named `key` if it is a string, and otherwise "".
+  std::string text_at(const std::string& key) const;
+  /// Returns the items of the member named `key` if it is an array, and otherwise none.
+  const Array& items_at(const std::string& key) const;
+  /// Returns `items_at(key)` as strings. An item of another type becomes "".
+  std::vector<std::string> texts_at(const std::string& key) const;
+  /// Returns whether the member named `key` is `true`.
+  bool is_true_at(const std::string& key) const;
 };
 
 /// Parses `text`. Fails on syntax errors, fractions, duplicate keys and nesting deeper than 64.
@@ -44,6 +52,8 @@ Result<Value> parse(std::string_view text);
 /// Formats `value` with two-space indentation and a final newline. Invalid UTF-8 is escaped as by
 /// `printable`.
 std::string write(const Value& value);
+/// Works like `write`, but puts `value` on one line.
+std::string write_line(const Value& value);
 
 /// Returns true if `text` is printable ASCII that needs no escaping.
 bool is_plain(std::string_view text);

@@ -1,0 +1,253 @@
+#include "compiler/backend/deployment.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
+
+namespace herdc::backend {
+namespace {
+
+using model::DeclId;
+using schema::BlockType;
+
+/// Returns the services, agent pools and apps that a deployment skips, each with the missing pins that it or
+/// one of its dependencies needs.
+image::MissingPins skipped_declarations(const Input& input) {
+  const auto& model = input.model;
+  auto pins = input.images.missing_pins;
+  if (pins.empty()) return pins;
+  const auto inherit = [&](model::DeclId id, model::DeclId needed) {
+    if (const auto found = pins.find(needed); found != pins.end())
+      pins[id].insert(found->second.begin(), found->second.end());
+  };
+  std::multimap<model::DeclId, model::DeclId> needs;
+  for (const auto& edge : model.edges)
+    if (edge.kind == model::EdgeKind::starts) needs.emplace(edge.from, edge.to);
+  const auto inherit_from_needs = [&](model::DeclId id) {
+    for (auto [need, end] = needs.equal_range(id); need != end; ++need) inherit(id, need->second);
+  };
+
+  for (const auto id : input.graph.start_order) inherit_from_needs(id);
+  const auto pools = model.of_kind(BlockType::slaves);
+  for (const auto id : pools) inherit(id, *model::SlavesView(model[id]).masters());
+  // An app or a job needs its scheduler, and one of the pools if the scheduler has any.
+  for (const auto& launcher : topology::launchers_of(model)) {
+    auto own_pools = pools;
+    std::erase_if(own_pools, [&](auto pool) {
+      return launcher.engine == "marathon" ? !model::runs_on(model, model[pool], launcher.engine)
+                                           : *model::SlavesView(model[pool]).masters() != launcher.scheduler;
+    });
+    if (!std::ranges::all_of(own_pools, [&](auto pool) { return pins.contains(pool); })) own_pools.clear();
+    for (const auto id : launcher.workloads) {
+      needs.emplace(id, launcher.scheduler);
+      for (const auto pool : own_pools) needs.emplace(id, pool);
+    }
+  }
+  for (const auto id : input.graph.launch_order) inherit_from_needs(id);
+  for (const auto id : model.of_kind(BlockType::job)) inherit_from_needs(id);
+  std::erase_if(pins, [&](const auto& entry) {
+    return model[entry.first].kind == BlockType::image || model[entry.first].kind == BlockType::base;
+  });
+  return pins;
+}
+
+/// Returns the number of hosts in one batch of a rolling update. A percentage is rounded down.
+std::size_t batch_size_of(const model::Model& model, model::ServiceView service, std::size_t hosts) {
+  const auto* value = service->find(schema::field::service::batch_size);
+  const auto text = value == nullptr ? "1" : model::word(model, *value);
+  std::size_t number = 1;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return std::max<std::size_t>(1, text.ends_with('%') ? hosts * number / 100 : number);
+}
+
+class DeploymentBuilder {
+ public:
+  DeploymentBuilder(const Input& input, const artifact::Tree& tree)
+      : input_(input), model_(input.model), tree_(tree) {
+    for (const auto& [path, file] : tree.artifacts)
+      if (!file.owner.starts_with("app ")) paths_by_owner_[file.owner].push_back(path);
+  }
+
+  Deployment build() && {
+    result_.name = tree_.name;
+    for (const auto kind : {BlockType::machines, BlockType::slaves})
+      for (const auto group : model_.of_kind(kind))
+        for (const auto host : model_.hosts_of(group))
+          result_.hosts.push_back({model_.hosts[host].name, model_[group].name, kind == BlockType::slaves,
+                                   topology::ssh_target(model_, host)});
+    for (const auto id : input_.graph.start_order) add_service(id);
+    for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
+    for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
+    for (const auto& launcher : topology::launchers_of(model_)) add_launcher(launcher);
+    for (const auto& [id, pins] : skipped_declarations(input_))
+      result_.unpinned[model_[id].name] = fmt::format("{}", fmt::join(pins, ", "));
+    return std::move(result_);
+  }
+
+ private:
+  void add_service(DeclId id) {
+    const model::ServiceView view(model_[id]);
+    auto& service = result_.services.emplace_back(Deployment::Service{view->name});
+    service.id = id;
+    for (const auto host : view.on()) service.hosts.push_back(model_.hosts[*host].name);
+    for (const std::string kind : {"service ", "job ", "proxy "})
+      std::ranges::copy(paths_by_owner_[kind + service.name], std::back_inserter(service.files));
+    service.secrets = secrets_of(view);
+    service.is_proxy = !paths_by_owner_["proxy " + service.name].empty();
+    service.is_gated = bool(view.rolling_update());
+    service.is_ensemble = bool(topology::ensemble_of(model_, view));
+    service.batch_size = batch_size_of(model_, view, service.hosts.size());
+
+    using enum model::Replication::Mode;
+    const auto replication = model::replication_of(model_, *view).mode;
+    service.is_replicated = service.is_ensemble || replication == replicated;
+    service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
+                         !writable_volumes(view).empty();
+
+    const auto job = model::job_of(model_, view);
+    if (job) service.job = model::mode_of(job);
+    if (job && !job.schedule())
+      for (const auto& edge : model_.edges)
+        if (edge.to == id && edge.kind == model::EdgeKind::starts)
+          service.before.push_back(model_[edge.from].name);
+  }
+
+  void add_delivery(const topology::SecretDelivery& delivery) {
+    auto& entry = result_.agent_secrets.emplace_back();
+    entry.pool = model_[delivery.pool].name;
+    if (delivery.app) entry.app = delivery.app->name;
+    for (const auto host : delivery.hosts) entry.hosts.insert(model_.hosts[host].name);
+    for (const auto& use : delivery.uses) add_secret(use.secret, entry.secrets);
+  }
+
+  void add_launcher(const topology::Launcher& source) {
+    auto& launcher = result_.launchers.emplace_back(Deployment::Launcher{
+        source.name, std::string(source.engine), source.hosts, source.is_local, source.arguments});
+    const auto add = [&](auto view) {
+      launcher.workloads[view->name] = {
+          view->kind == BlockType::job, writable_volumes(view),
+          topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view)};
+    };
+    for (const auto id : source.workloads)
+      if (model_[id].kind == BlockType::app)
+        add(model::AppView(model_[id]));
+      else
+        add(model::JobView(model_[id]));
+  }
+
+  template <class View>
+  Deployment::Names writable_volumes(View user) const {
+    Deployment::Names names;
+    for (const auto& [path, mount] : user.mounts())
+      if (!mount.read_only().is_true()) names.insert(model_[*mount.volume()].name);
+    return names;
+  }
+
+  template <class View>
+  Deployment::Names secrets_of(View user) {
+    Deployment::Names names;
+    for (const auto secret : user.secrets()) add_secret(model::SecretView(model_[*secret]), names);
+    for (const auto& [name, value] : user.env())
+      for (const auto variant : value.variants())
+        if (const auto secret = variant.template as<DeclId>())
+          add_secret(model::SecretView(model_[*secret]), names);
+    return names;
+  }
+
+  /// Adds a secret to `names` and records its source, unless it is already on the hosts.
+  void add_secret(model::SecretView secret, Deployment::Names& names) {
+    Deployment::Secret source;
+    if (const auto variable = secret.from_env()) source.variable = *variable;
+    for (const auto word : secret.command()) source.command.push_back(*word);
+    if (const auto vault = secret.vault()) source.vault_file = vault.file()->path;
+    if (const auto key = secret.vault().key()) source.vault_key = *key;
+    if (source.variable.empty() && source.command.empty() && source.vault_file.empty()) return;
+    names.insert(secret->name);
+    result_.secrets[secret->name] = std::move(source);
+  }
+
+  void add_routes(model::ProxyView proxy) {
+    for (const auto& [label, route] : proxy.route()) {
+      for (const auto& pattern : topology::patterns_of(label, route))
+        add_urls(proxy, pattern, topology::is_http(label, route));
+      if (route.only()) continue;  // no other server could take the requests of a leader
+      for (const auto& target : topology::targets_of(route)) {
+        if (!target.port) continue;
+        const auto service =
+            std::ranges::find(result_.services, target.port->owner, &Deployment::Service::id);
+        if (service != result_.services.end())
+          service->routes.push_back(
+              {proxy->name, fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
+                                        target.weight ? topology::server_prefix(model_, target.port) : "")});
+      }
+    }
+  }
+
+  /// A pattern without a host name has one URL for each address of the proxy.
+  void add_urls(model::ProxyView proxy, const topology::RoutePattern& pattern, bool http) {
+    const bool secure = proxy.tls() && pattern.port == 0;
+    const auto port = pattern.port != 0 ? pattern.port : *(secure ? proxy.tls().port() : proxy.port());
+    const auto suffix = http && port == (secure ? 443 : 80) ? "" : fmt::format(":{}", port);
+    const auto add = [&](const std::string& host) {
+      result_.urls.push_back(
+          http ? fmt::format("{}://{}{}{}/", secure ? "https" : "http", host, suffix, pattern.path)
+               : fmt::format("tcp://{}{}", host, suffix));
+    };
+    if (!pattern.host.empty() && pattern.host != topology::any_host) return add(pattern.host);
+    if (const auto vip = proxy.vip().address()) return add(*vip);
+    for (const auto host : proxy.on()) add(model_.hosts[*host].address);
+  }
+
+  const Input& input_;
+  const model::Model& model_;
+  const artifact::Tree& tree_;
+  std::map<std::string, std::vector<std::string>> paths_by_owner_;
+  Deployment result_;
+};
+
+}  // namespace
+
+bool Deployment::Service::runs_on(const std::string& host) const {
+  return std::ranges::find(hosts, host) != hosts.end();
+}
+
+const Deployment::Service* Deployment::find_service(const std::string& wanted) const {
+  const auto found = std::ranges::find(services, wanted, &Service::name);
+  return found == services.end() ? nullptr : &*found;
+}
+
+Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
+  return DeploymentBuilder(input, tree).build();
+}
+
+std::set<std::string> release_paths(const Deployment& deployment, const Deployment::Host& host,
+                                    const artifact::Tree& tree) {
+  std::set<std::string> paths = {"core/lib.sh", fmt::format("core/{}-up.sh", host.group)};
+  const auto add_directory = [&](const std::string& directory) {
+    for (auto file = tree.artifacts.lower_bound(directory);
+         file != tree.artifacts.end() && file->first.starts_with(directory); ++file)
+      paths.insert(file->first);
+  };
+  add_directory(fmt::format("machines/{}/", host.group));
+  add_directory(fmt::format("slaves/{}/", host.group));
+  for (const auto& launcher : deployment.launchers)
+    if (std::ranges::count(launcher.hosts, host.name) > 0) add_directory(launcher.engine + "/");
+  for (const auto& service : deployment.services) {
+    if (!service.runs_on(host.name)) continue;
+    paths.insert(service.files.begin(), service.files.end());
+    paths.insert({"images/lib.sh", "images/gc.sh", "RUNBOOK.md"});
+  }
+  std::erase_if(paths, [&](const std::string& path) { return !tree.artifacts.contains(path); });
+  return paths;
+}
+
+}  // namespace herdc::backend

@@ -1,0 +1,106 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "compiler/backend/registry.h"
+#include "compiler/model/jobs.h"
+#include "compiler/model/topology/ssh.h"
+
+namespace herdc::backend {
+
+/// The generated script through which `herdc deploy`, the playbook and a first boot change a host.
+/// docs/reference/reports.md describes its interface.
+inline constexpr const char* host_script = "machines/deploy.sh";
+
+/// The facts that are needed to deploy a generated directory, as plain values.
+struct Deployment {
+  using Names = std::set<std::string>;
+
+  struct Host {
+    std::string name, group;
+    bool is_agent = false;  ///< `group` is an agent pool
+    topology::SshTarget ssh = {};
+  };
+
+  /// A route from which the hosts of a service are drained during an update.
+  struct Route {
+    std::string proxy;
+    std::string server_prefix;  ///< "PROXY/BACKEND/" or "PROXY/BACKEND/TARGET:"; a host's name completes it
+  };
+
+  /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
+  struct Service {
+    std::string name;
+    std::vector<std::string> hosts = {};
+    model::DeclId id = {};
+    std::vector<std::string> files = {};  ///< its generated files
+    Names secrets = {};
+    std::vector<Route> routes = {};
+    std::optional<model::JobMode> job = {};
+    std::vector<std::string> before = {};  ///< the services and jobs that wait for this job to succeed
+    std::size_t batch_size = 1;            ///< the number of hosts that are updated at once
+    bool is_proxy = false, is_gated = false, is_ensemble = false;
+    bool is_replicated = false;  ///< a new host receives the data from the others
+    bool keeps_data = false;     ///< it writes data that exists nowhere else
+
+    bool runs_on(const std::string& host) const;
+  };
+
+  /// An app or a job on a scheduler.
+  struct Workload {
+    bool is_job = false;
+    Names volumes = {};  ///< those that it writes to
+    Names secrets = {};  ///< those that its launcher needs
+  };
+
+  /// The call of ENGINE/launch.sh for one scheduler. See `topology::Launcher`.
+  struct Launcher {
+    std::string name, engine;
+    std::vector<std::string> hosts = {};
+    bool is_local = false;
+    std::vector<std::string> arguments = {};
+    std::map<std::string, Workload> workloads = {};
+  };
+
+  /// The secrets that provision.sh installs on the agents of a pool.
+  struct AgentSecrets {
+    std::string pool;
+    std::string app;  ///< empty for the agents' own secrets
+    Names hosts;      ///< empty if all hosts of the pool need them
+    Names secrets;
+  };
+
+  /// The source of a secret on the deploying machine. One of the first three members is set.
+  struct Secret {
+    std::string variable;
+    std::vector<std::string> command;
+    std::string vault_file;  ///< relative to the project
+    std::optional<std::string> vault_key;
+  };
+
+  std::string name;                 ///< of the generated directory: "shop-staging"
+  std::vector<Host> hosts;          ///< machines before agents; every deployment locks the first one
+  std::vector<Service> services;    ///< in start order
+  std::vector<Launcher> launchers;  ///< in launch order
+  std::vector<AgentSecrets> agent_secrets;
+  std::map<std::string, Secret> secrets;
+  /// The missing pins of each service, agent pool and app that must be skipped because of them.
+  std::map<std::string, std::string> unpinned;
+  std::vector<std::string> urls;  ///< of all routes
+
+  /// Returns the service with a name, or null if there is none.
+  const Service* find_service(const std::string& wanted) const;
+};
+
+/// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
+Deployment describe_deployment(const Input& input, const artifact::Tree& tree);
+
+/// Returns the paths of the generated files that a host needs. Together, they are its release.
+std::set<std::string> release_paths(const Deployment& deployment, const Deployment::Host& host,
+                                    const artifact::Tree& tree);
+
+}  // namespace herdc::backend
