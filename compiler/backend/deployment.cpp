@@ -101,7 +101,15 @@ class DeploymentBuilder {
     for (const auto host : view.on()) service.hosts.push_back(model_.hosts[*host].name);
     for (const std::string kind : {"service ", "job ", "proxy "})
       std::ranges::copy(paths_by_owner_[kind + service.name], std::back_inserter(service.files));
-    service.secrets = secrets_of(view);
+    service.origins = origins_of(view, service);
+    service.secrets = secrets_of(view, service.origins);
+    for (const auto image : {view.image(), view.rolling_update().image()}) {
+      if (!image) continue;
+      const auto built = model::as<model::ImageView>(model_[*image]);
+      if (built) service.bundles.insert(built->name);
+      service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
+                                                     built.replication().span()});
+    }
     service.is_proxy = !paths_by_owner_["proxy " + service.name].empty();
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
@@ -117,25 +125,57 @@ class DeploymentBuilder {
     if (job) service.job = model::mode_of(job);
     if (job && !job.schedule())
       for (const auto& edge : model_.edges)
-        if (edge.to == id && edge.kind == model::EdgeKind::starts)
+        if (edge.to == id && edge.kind == model::EdgeKind::starts) {
           service.before.push_back(model_[edge.from].name);
+          service.origins.insert(service.origins.end(),
+                                 {edge.span, model::ServiceView(model_[edge.from]).name().span()});
+        }
+  }
+
+  /// Returns the origins of a service's position, hosts, files and flags.
+  std::vector<Span> origins_of(model::ServiceView view, const Deployment::Service& service) const {
+    std::vector origins = {view->span,
+                           view.name().span(),
+                           view.on().span(),
+                           view.after().span(),
+                           view.provides().span(),
+                           view.ensemble().span(),
+                           view.replication().span(),
+                           model::job_of(model_, view).schedule().span()};
+    std::ranges::copy(input_.graph.order_origins_for(service.id), std::back_inserter(origins));
+    for (const auto host : view.on()) origins.push_back(model_.hosts[*host].span);
+    for (const auto& [path, mount] : view.mounts())
+      origins.insert(origins.end(), {mount.span(), mount.read_only().span()});
+    for (const auto& path : service.files)
+      if (const auto& lines = tree_.artifacts.at(path).origins; lines.size() > 0)
+        std::ranges::copy(lines[0], std::back_inserter(origins));
+    return origins;
   }
 
   void add_delivery(const topology::SecretDelivery& delivery) {
     auto& entry = result_.agent_secrets.emplace_back();
     entry.pool = model_[delivery.pool].name;
     if (delivery.app) entry.app = delivery.app->name;
-    for (const auto host : delivery.hosts) entry.hosts.insert(model_.hosts[host].name);
-    for (const auto& use : delivery.uses) add_secret(use.secret, entry.secrets);
+    entry.origins = delivery.origins;
+    entry.origins.insert(entry.origins.begin(), model_[delivery.pool].span);
+    for (const auto host : delivery.hosts) {
+      entry.hosts.insert(model_.hosts[host].name);
+      entry.origins.push_back(model_.hosts[host].span);
+    }
+    for (const auto& use : delivery.uses) add_secret(use.secret, use.span, entry.secrets, entry.origins);
   }
 
   void add_launcher(const topology::Launcher& source) {
     auto& launcher = result_.launchers.emplace_back(Deployment::Launcher{
         source.name, std::string(source.engine), source.hosts, source.is_local, source.arguments});
+    launcher.origins = source.origins;
+    if (!source.scheduler.valid())
+      launcher.origins.insert(launcher.origins.begin(), model_[model_.cluster].span);
     const auto add = [&](auto view) {
+      launcher.origins.insert(launcher.origins.end(), {view->span, view.name().span(), view.on().span()});
       launcher.workloads[view->name] = {
           view->kind == BlockType::job, writable_volumes(view),
-          topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view)};
+          topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view, launcher.origins)};
     };
     for (const auto id : source.workloads)
       if (model_[id].kind == BlockType::app)
@@ -153,18 +193,19 @@ class DeploymentBuilder {
   }
 
   template <class View>
-  Deployment::Names secrets_of(View user) {
+  Deployment::Names secrets_of(View user, std::vector<Span>& origins) {
     Deployment::Names names;
-    for (const auto secret : user.secrets()) add_secret(model::SecretView(model_[*secret]), names);
+    for (const auto secret : user.secrets())
+      add_secret(model::SecretView(model_[*secret]), secret.span(), names, origins);
     for (const auto& [name, value] : user.env())
       for (const auto variant : value.variants())
         if (const auto secret = variant.template as<DeclId>())
-          add_secret(model::SecretView(model_[*secret]), names);
+          add_secret(model::SecretView(model_[*secret]), secret.span(), names, origins);
     return names;
   }
 
   /// Adds a secret to `names` and records its source, unless it is already on the hosts.
-  void add_secret(model::SecretView secret, Deployment::Names& names) {
+  void add_secret(model::SecretView secret, Span use, Deployment::Names& names, std::vector<Span>& origins) {
     Deployment::Secret source;
     if (const auto variable = secret.from_env()) source.variable = *variable;
     for (const auto word : secret.command()) source.command.push_back(*word);
@@ -172,6 +213,7 @@ class DeploymentBuilder {
     if (const auto key = secret.vault().key()) source.vault_key = *key;
     if (source.variable.empty() && source.command.empty() && source.vault_file.empty()) return;
     names.insert(secret->name);
+    origins.insert(origins.end(), {use, secret->span});
     result_.secrets[secret->name] = std::move(source);
   }
 
@@ -184,10 +226,12 @@ class DeploymentBuilder {
         if (!target.port) continue;
         const auto service =
             std::ranges::find(result_.services, target.port->owner, &Deployment::Service::id);
-        if (service != result_.services.end())
-          service->routes.push_back(
-              {proxy->name, fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
-                                        target.weight ? topology::server_prefix(model_, target.port) : "")});
+        if (service == result_.services.end()) continue;
+        service->origins.insert(service->origins.end(), {proxy->span, proxy.name().span(), route.key_span(),
+                                                         target.span, target.port.span()});
+        service->routes.push_back(
+            {proxy->name, fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
+                                      target.weight ? topology::server_prefix(model_, target.port) : "")});
       }
     }
   }
@@ -229,24 +273,31 @@ Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
   return DeploymentBuilder(input, tree).build();
 }
 
+std::vector<std::string> group_paths(const std::string& group) {
+  return {"core/lib.sh", fmt::format("core/{}-up.sh", group), "machines/" + group, "slaves/" + group};
+}
+
+std::vector<std::string> service_paths(const Deployment::Service& service) {
+  auto paths = service.files;
+  paths.insert(paths.end(), {"images/lib.sh", "images/gc.sh", "RUNBOOK.md"});
+  return paths;
+}
+
 std::set<std::string> release_paths(const Deployment& deployment, const Deployment::Host& host,
                                     const artifact::Tree& tree) {
-  std::set<std::string> paths = {"core/lib.sh", fmt::format("core/{}-up.sh", host.group)};
-  const auto add_directory = [&](const std::string& directory) {
+  std::set<std::string> paths;
+  const auto add = [&](const std::string& path) {
+    if (tree.artifacts.contains(path)) paths.insert(path);
+    const auto directory = path + "/";
     for (auto file = tree.artifacts.lower_bound(directory);
          file != tree.artifacts.end() && file->first.starts_with(directory); ++file)
       paths.insert(file->first);
   };
-  add_directory(fmt::format("machines/{}/", host.group));
-  add_directory(fmt::format("slaves/{}/", host.group));
+  std::ranges::for_each(group_paths(host.group), add);
   for (const auto& launcher : deployment.launchers)
-    if (std::ranges::count(launcher.hosts, host.name) > 0) add_directory(launcher.engine + "/");
-  for (const auto& service : deployment.services) {
-    if (!service.runs_on(host.name)) continue;
-    paths.insert(service.files.begin(), service.files.end());
-    paths.insert({"images/lib.sh", "images/gc.sh", "RUNBOOK.md"});
-  }
-  std::erase_if(paths, [&](const std::string& path) { return !tree.artifacts.contains(path); });
+    if (std::ranges::count(launcher.hosts, host.name) > 0) add(launcher.engine);
+  for (const auto& service : deployment.services)
+    if (service.runs_on(host.name)) std::ranges::for_each(service_paths(service), add);
   return paths;
 }
 

@@ -16,7 +16,8 @@ namespace herdc::backend {
 /// docs/reference/reports.md describes its interface.
 inline constexpr const char* host_script = "machines/deploy.sh";
 
-/// The facts that are needed to deploy a generated directory, as plain values.
+/// The facts that are needed to deploy a generated directory, as plain values. The `origins` of
+/// a part are the spans that determine it, for `herdc blame`.
 struct Deployment {
   using Names = std::set<std::string>;
 
@@ -46,6 +47,8 @@ struct Deployment {
     bool is_proxy = false, is_gated = false, is_ensemble = false;
     bool is_replicated = false;  ///< a new host receives the data from the others
     bool keeps_data = false;     ///< it writes data that exists nowhere else
+    Names bundles = {};          ///< the images that the project builds for it and for its gate
+    std::vector<Span> origins = {};
 
     bool runs_on(const std::string& host) const;
   };
@@ -64,6 +67,7 @@ struct Deployment {
     bool is_local = false;
     std::vector<std::string> arguments = {};
     std::map<std::string, Workload> workloads = {};
+    std::vector<Span> origins = {};
   };
 
   /// The secrets that provision.sh installs on the agents of a pool.
@@ -72,6 +76,7 @@ struct Deployment {
     std::string app;  ///< empty for the agents' own secrets
     Names hosts;      ///< empty if all hosts of the pool need them
     Names secrets;
+    std::vector<Span> origins = {};
   };
 
   /// The source of a secret on the deploying machine. One of the first three members is set.
@@ -98,6 +103,12 @@ struct Deployment {
 
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree);
+
+/// Returns the generated files and directories that each host of a group needs, if they exist.
+std::vector<std::string> group_paths(const std::string& group);
+
+/// Returns the generated files that each host of a service needs, if they exist.
+std::vector<std::string> service_paths(const Deployment::Service& service);
 
 /// Returns the paths of the generated files that a host needs. Together, they are its release.
 std::set<std::string> release_paths(const Deployment& deployment, const Deployment::Host& host,

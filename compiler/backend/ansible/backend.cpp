@@ -15,8 +15,8 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   };
   const auto with_banner = [&] { return artifact::Lines(cluster.span).add(image::banner); };
 
-  add("cluster.json", artifact::print_json(cluster_data(input)));
-  add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input.model))));
+  add("cluster.json", artifact::print_json(describe_resources(input, tree)));
+  add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input))));
   for (const auto& file : embedded::ansible_scripts)
     add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
 }

@@ -6,7 +6,7 @@
 
 namespace herdc::ansible {
 
-/// Adds `ansible/` to `tree`: an inventory, `cluster.json`, and the playbooks and plugins of scripts/, which
+/// Adds `ansible/` to `tree`: an inventory, `cluster.json`, and the playbook and role of scripts/, which
 /// are the same for every cluster. Reports no diagnostics.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
@@ -18,7 +18,7 @@ inline constexpr std::array honoured_fields = {
 
 inline constexpr backend::Backend backend = {
     .name = "ansible",
-    .summary = "an inventory and playbooks that deploy the other generated files",
+    .summary = "an inventory, a playbook and a role that deploy the other generated files",
     .honours = honoured_fields,
     .emit = &emit,
 };

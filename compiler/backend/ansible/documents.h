@@ -10,14 +10,10 @@ namespace herdc::ansible {
 ///
 /// Ansible evaluates inventory values as templates, so this holds only names and SSH settings, whose types
 /// exclude template syntax.
-artifact::Document inventory(const model::Model& model);
+artifact::Document inventory(const backend::Input& input);
 
-/// Returns the services, agent pools and apps that a deployment skips, each with the missing pins that it or
-/// one of its dependencies needs.
-image::MissingPins skipped_declarations(const backend::Input& input);
-
-/// Builds `cluster.json`, which scripts/lib/herd_project.py reads without Ansible's templating.
-/// docs/reference/ansible.md describes the format.
-artifact::Document cluster_data(const backend::Input& input);
+/// Builds `cluster.json`, which lists what the role and the first boot deploy, in order. `tree` holds the
+/// files of the other backends. docs/reference/ansible.md describes the format.
+artifact::Document describe_resources(const backend::Input& input, const artifact::Tree& tree);
 
 }  // namespace herdc::ansible

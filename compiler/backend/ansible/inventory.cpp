@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
@@ -5,6 +7,7 @@
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/ssh.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::ansible {
@@ -12,6 +15,8 @@ namespace {
 
 using artifact::Document;
 
+/// The parent of all other groups. The playbook leaves the hosts of other inventories alone.
+constexpr const char* cluster_group = "herd_hosts";
 /// The group of the schedulers whose launchers run on the deploying machine.
 constexpr const char* schedulers_group = "herd_schedulers";
 
@@ -23,7 +28,8 @@ std::string group_name(std::string name, const std::set<std::string_view>& taken
   return taken.contains(name) ? name + "_" : name;
 }
 
-Document inventory_group(const model::Model& model, model::DeclId id) {
+Document inventory_group(const backend::Input& input, model::DeclId id) {
+  const auto& model = input.model;
   const auto& declaration = model[id];
   const auto pool = model::as<model::SlavesView>(declaration);
   const auto ssh = pool ? pool.ssh() : model::MachinesView(declaration).ssh();
@@ -34,6 +40,13 @@ Document inventory_group(const model::Model& model, model::DeclId id) {
   if (const auto user = ssh.user()) shared.put("ansible_user", Document::string(*user, user.span()));
   if (const auto jump = ssh.jump_host())
     shared.put("ansible_ssh_common_args", Document::string("-o ProxyJump=" + *jump, jump.span()));
+  // Ansible names a shared connection after the address, which may lead to another machine behind another
+  // jump host. The digest keeps the path within the length limit of a socket.
+  const auto route =
+      fmt::format("{} {} {}", input.tree, declaration.name, ssh.jump_host() ? *ssh.jump_host() : "");
+  auto sockets = Document::string("~/.ansible/cp/" + sha256(route).substr(0, 12), declaration.span);
+  sockets.extra_origins = {model[model.cluster].span, ssh.jump_host().span()};
+  shared.put("ansible_control_path_dir", std::move(sockets));
 
   auto& hosts = group.object_at("hosts", declaration.span);
   for (const auto host_id : model.hosts_of(id)) {
@@ -53,16 +66,18 @@ Document inventory_group(const model::Model& model, model::DeclId id) {
 
 }  // namespace
 
-Document inventory(const model::Model& model) {
-  std::set<std::string_view> taken = {"all", "ungrouped", "localhost", schedulers_group};
+Document inventory(const backend::Input& input) {
+  const auto& model = input.model;
+  std::set<std::string_view> taken = {"all",         "ungrouped",   "localhost",
+                                      "herd_failed", cluster_group, schedulers_group};
   for (const auto& host : model.hosts) taken.insert(host.name);
 
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
-  auto& all = root.object_at("all", span);
+  auto& all = root.object_at(cluster_group, span);
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
     for (const auto id : model.of_kind(kind)) {
-      all.object_at("children", span).put(group_name(model[id].name, taken), inventory_group(model, id));
+      all.object_at("children", span).put(group_name(model[id].name, taken), inventory_group(input, id));
       const auto hosts = model.hosts_of(id);
       if (hosts.empty() || all.find("vars") != nullptr) continue;
       const auto& first = model.hosts[hosts.front()];

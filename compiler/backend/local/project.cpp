@@ -404,10 +404,6 @@ class Generator {
       text += fmt::format("\n{}() {{\n{}}}\n", name, body.empty() ? "  :\n" : body);
     put(run_script,
         fmt::format("{}\nproject={}\nmain \"$@\"\n", text, artifact::ShellWord::literal(name_).text()), true);
-    // run.sh decrypts with the code that `herdc deploy` uses.
-    if (const auto found = generated_.artifacts.find("ansible/lib/herd_project.py");
-        found != generated_.artifacts.end())
-      put("lib/herd_project.py", found->second.bytes);
   }
 
   const backend::Input& input_;

@@ -41,10 +41,10 @@ d-i finish-install/reboot_in_progress note
 d-i mirror/country string manual
 d-i mirror/suite string bookworm)";
 
-/// Returns the packages that install.sh, first_boot.py and `herdc deploy` need, and those of the source.
+/// Returns the packages that install.sh, first_boot.sh and `herdc deploy` need, and those of the source.
 std::vector<std::string> packages_of(const InstallSettings& settings, std::vector<Span>& origins) {
-  std::vector<std::string> packages = {"ca-certificates", "kexec-tools", "openssh-server",
-                                       "python3",         "sudo",        "systemd-timesyncd"};
+  std::vector<std::string> packages = {
+      "ca-certificates", "curl", "jq", "kexec-tools", "openssh-server", "sudo", "systemd-timesyncd"};
   const auto add = [&](const std::string& name) {
     if (std::ranges::count(packages, name) == 0) packages.push_back(name);
   };

@@ -10,7 +10,7 @@ namespace herdc::pxe {
 namespace {
 
 constexpr std::string_view install_directory = "pxe/install/";
-constexpr auto install_scripts = std::to_array<std::string_view>({"first_boot.py", "install.sh"});
+constexpr auto install_scripts = std::to_array<std::string_view>({"first_boot.sh", "install.sh"});
 
 std::string_view answer_file_name(const Role& role) {
   return role.distribution == "debian-12" ? "preseed.cfg" : "autoinstall.yaml";

@@ -59,20 +59,26 @@ from_vault() { # FILE KEY
   local -a python
   program=$(command -v ansible-vault) || { printf 'herdc: install ansible-core to read a vault\n' >&2 && return 1; }
   read -r -a python < <(sed -n '1s/^#!//p' "$program")
-  "${python[@]}" -B - "$directory/lib" "$sources" "$@" <<'END'
+  "${python[@]}" -B - "$sources/$1" "$2" <<'END'
 import sys
-library, sources, file, key = sys.argv[1:]
-sys.path.insert(0, library)
 from ansible import constants
 from ansible.cli import CLI
 from ansible.parsing.dataloader import DataLoader
-from herd_project import DeployError, resolve_secret
+from ansible.parsing.vault import VaultLib, is_encrypted
+path, key = sys.argv[1:]
 loader = DataLoader()
-CLI.setup_vault_secrets(loader, list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False)
+vault = VaultLib(CLI.setup_vault_secrets(loader, list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False))
 try:
-    sys.stdout.buffer.write(resolve_secret(file, {'vault': {'file': file, 'key': key or None}}, sources, loader))
-except DeployError as error:
-    sys.exit(f'herdc: {error}')
+    content = open(path, 'rb').read()
+    content = vault.decrypt(content) if is_encrypted(content) else content
+    if key:
+        value = loader.load(content.decode(), show_content=False).get(key)
+        if value is None or isinstance(value, (bool, int, float, list, dict)):
+            sys.exit(f'herdc: {path} has no string with the key {key}')
+        content = str(value).encode()  # this decrypts an inline `!vault` value
+except Exception:  # the message of a YAML error could quote the decrypted file
+    sys.exit(f'herdc: cannot decrypt or parse {path}; set ANSIBLE_VAULT_PASSWORD_FILE')
+sys.stdout.buffer.write(content)
 END
 }
 

@@ -1,0 +1,146 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/backend/ansible/documents.h"
+#include "compiler/backend/deployment.h"
+
+namespace herdc::ansible {
+namespace {
+
+using artifact::Document;
+using backend::Deployment;
+using Words = std::vector<std::string>;
+
+/// An entry of `resources`. It is printed on one line, so that a diff never mixes two of them.
+class Resource {
+ public:
+  Resource(const std::string& kind, const std::string& name, const std::vector<Span>& origins)
+      : document_(Document::object(origins.front())) {
+    document_.on_one_line = true;
+    document_.extra_origins = origins;
+    text("kind", kind).text("name", name).list("hosts", {}).list("files", {}).list("secrets", {});
+  }
+
+  /// Sets a member, unless `value` is empty.
+  Resource& text(const std::string& key, const std::string& value) {
+    if (!value.empty()) document_.put(key, Document::string(value, document_.span));
+    return *this;
+  }
+
+  /// Sets a member, unless `value` is false.
+  Resource& flag(const std::string& key, bool value) {
+    if (value) document_.put(key, Document::boolean(true, document_.span));
+    return *this;
+  }
+
+  template <class Strings = Words>
+  Resource& list(const std::string& key, const Strings& values) {
+    auto& array = document_.put(key, Document::array(document_.span));
+    for (const auto& value : values) array.add(Document::string(value, document_.span));
+    return *this;
+  }
+
+  void move_to(Document& array) { array.add(std::move(document_)); }
+
+ private:
+  Document document_;
+};
+
+std::string missing_pins(const Deployment& deployment, const std::string& name) {
+  const auto found = deployment.unpinned.find(name);
+  return found == deployment.unpinned.end() ? "" : found->second;
+}
+
+void add_service(const Deployment::Service& service, const std::string& pins, Document& resources) {
+  Words routes;
+  for (const auto& route : service.routes) routes.push_back(route.server_prefix);
+  Resource resource("service", service.name, service.origins);
+  if (!service.before.empty()) resource.list("before", service.before);
+  resource.list("hosts", service.hosts)
+      .list("files", backend::service_paths(service))
+      .list("command", {fmt::format("core/{}.sh", service.name)})
+      .list("secrets", service.secrets)
+      .list("images", service.bundles)
+      .list("routes", routes)
+      .text("claim", service.name)
+      .text("unpinned", pins)
+      .text("job", std::string(service.job ? to_text(*service.job) : ""))
+      .flag("proxy", service.is_proxy)
+      .flag("ensemble", service.is_ensemble)
+      .flag("keeps_data", service.keeps_data)
+      .move_to(resources);
+  const auto members = fmt::format("core/{}-members.sh", service.name);
+  if (pins.empty() && std::ranges::count(service.files, members) > 0)
+    Resource("members", service.name, service.origins)
+        .list("hosts", service.hosts)
+        .list("command", {members})
+        .move_to(resources);
+}
+
+void add_launcher(const Deployment& deployment, const Deployment::Launcher& launcher, Document& resources) {
+  Words workloads, command = {launcher.engine + "/launch.sh"};
+  Deployment::Names secrets;
+  for (const auto& [name, workload] : launcher.workloads) {
+    if (deployment.unpinned.contains(name)) continue;
+    workloads.push_back(name);
+    secrets.insert(workload.secrets.begin(), workload.secrets.end());
+  }
+  const bool is_partial = workloads.size() < launcher.workloads.size();
+  std::ranges::copy(launcher.arguments, std::back_inserter(command));
+  if (is_partial) std::ranges::copy(workloads, std::back_inserter(command));
+  const auto& needed = is_partial && workloads.empty() ? launcher.workloads.begin()->first : launcher.name;
+  Resource("launcher", launcher.name, launcher.origins)
+      .list("hosts", launcher.hosts)
+      .list("files", {launcher.engine})
+      .list("command", command)
+      .list("secrets", secrets)
+      .list("workloads", workloads)
+      .text("engine", launcher.engine)
+      .text("unpinned", missing_pins(deployment, needed))
+      .move_to(resources);
+}
+
+}  // namespace
+
+Document describe_resources(const backend::Input& input, const artifact::Tree& tree) {
+  const auto deployment = backend::describe_deployment(input, tree);
+  const auto& model = input.model;
+  const auto span = model[model.cluster].span;
+  auto root = Document::object(span);
+  root.put("name", Document::string(model[model.cluster].name, span));
+  auto& unpinned = root.object_at("unpinned", span);
+  unpinned.on_one_line = true;
+  for (const auto& declaration : model.declarations)
+    if (const auto pins = missing_pins(deployment, declaration.name); !pins.empty())
+      unpinned.put(declaration.name, Document::string(pins, declaration.span));
+
+  auto& resources = root.put("resources", Document::array(span));
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+    for (const auto id : model.of_kind(kind))
+      Resource("setup", model[id].name, {model[id].span})
+          .text("group", model[id].name)
+          .list("files", backend::group_paths(model[id].name))
+          .list("command", {fmt::format("machines/{}/prepare.sh", model[id].name)})
+          .move_to(resources);
+  for (const auto& service : deployment.services)
+    add_service(service, missing_pins(deployment, service.name), resources);
+  for (const auto id : model.of_kind(schema::BlockType::slaves))
+    Resource("agent", model[id].name, {model[id].span})
+        .text("group", model[id].name)
+        .list("command", {fmt::format("slaves/{}/provision.sh", model[id].name)})
+        .text("claim", "agent:" + model[id].name)
+        .text("unpinned", missing_pins(deployment, model[id].name))
+        .move_to(resources);
+  for (const auto& delivery : deployment.agent_secrets)
+    Resource("secrets", delivery.pool, delivery.origins)
+        .text("group", delivery.hosts.empty() ? delivery.pool : "")
+        .list("hosts", delivery.hosts)
+        .list("secrets", delivery.secrets)
+        .text("unpinned", missing_pins(deployment, delivery.pool))
+        .move_to(resources);
+  for (const auto& launcher : deployment.launchers) add_launcher(deployment, launcher, resources);
+  return root;
+}
+
+}  // namespace herdc::ansible

@@ -1,0 +1,14 @@
+# Override these variables outside the generated directory.
+
+herd_secrets: {} # the value of each secret, by its name in the source
+herd_take_over: [] # hosts to claim for this deployment
+herd_allow_data_change: [] # volumes whose present data a service may leave behind
+herd_break_lock: false # take over the lock of another deployment
+herd_wait: 120 # seconds that a service may take to become healthy, or a gate to open
+herd_bundles: "{{ herd_tree }}/images/bundle" # written by `images/build.sh --bundle`
+herd_service_options: [] # for core/SERVICE.sh
+herd_provision_options: [] # for provision.sh
+herd_launch_options: {} # for ENGINE/launch.sh: a list for each engine
+herd_launch_host: "" # runs the launchers of Marathon and Chronos, instead of Marathon's first host
+
+ansible_python_interpreter: /usr/bin/python3 # noqa: var-naming

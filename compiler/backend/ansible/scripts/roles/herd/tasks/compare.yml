@@ -1,0 +1,177 @@
+# Locks each host, and turns its reports into `herd_steps`. Only a private directory in memory is written.
+- name: Send the generated files
+  ansible.builtin.shell:
+    cmd: |
+      set -euo pipefail
+      mkdir -m 0700 {{ herd_directory | quote }}
+      cd {{ herd_directory | quote }}
+      umask 022
+      mkdir tree secrets
+      base64 --decode | tar -xzm --no-same-owner -C tree
+      mv tree/{{ herd_script }} deploy.sh
+      ln -s tree/haproxy haproxy
+    executable: /bin/bash
+    stdin: >-
+      {{ lookup('ansible.builtin.pipe', (['tar', '-czf', '-', '-C', herd_tree, herd_script] + herd_paths) | map('quote') | join(' ') ~ ' | base64') }}
+  vars:
+    herd_host: "{{ item }}"
+    herd_script: "{{ 'machines/deploy.sh' if herd_is_machine else 'ansible/roles/herd/files/local.sh' }}"
+  loop: "{{ herd_targets }}"
+  delegate_to: "{{ herd_delegate }}"
+  become: "{{ herd_is_machine }}"
+  check_mode: false
+  changed_when: false
+  no_log: true # the archive would fill the journal
+
+- name: Take the deployment lock, by force with herd_break_lock
+  ansible.builtin.command:
+    argv: "{{ herd_call + ['lock', herd_owner | to_json, 'any' if herd_break_lock | bool else ''] }}"
+  vars:
+    herd_host: "{{ item }}"
+    herd_owner:
+      user: "{{ lookup('ansible.builtin.pipe', 'id -un || true') }}"
+      machine: "{{ lookup('ansible.builtin.pipe', 'uname -n') }}"
+      # This is ansible-playbook, the parent of the worker. herdc takes the lock over once that process has ended.
+      pid: "{{ lookup('ansible.builtin.pipe', 'ps -o ppid= -p $PPID 2>/dev/null || sed -n s/^PPid://p /proc/$PPID/status') | trim | string }}"
+      since: "{{ now(utc=true, fmt='%Y-%m-%d %H:%M:%S UTC') }}"
+  loop: "{{ herd_targets }}"
+  delegate_to: "{{ item }}"
+  become: true
+  when: herd_is_machine and not ansible_check_mode
+  changed_when: false
+
+- name: Examine the host
+  delegate_to: "{{ herd_delegate }}"
+  become: "{{ herd_is_machine }}"
+  check_mode: false
+  block:
+    - name: Verify the files against the manifest
+      ansible.builtin.shell:
+        cmd: |
+          set -euo pipefail
+          umask 022
+          while read -r mode digest path; do chmod "$mode" "$path"; echo "$digest  $path"; done >SHA256SUMS
+          sha256sum --quiet --check SHA256SUMS
+          sha256sum SHA256SUMS | cut -c 1-16
+        executable: /bin/bash
+        chdir: "{{ herd_directory }}/tree"
+        stdin: |
+          {% for path in herd_paths %}
+          {{ herd_manifest[path].mode }} {{ herd_manifest[path].sha256 }} {{ path }}
+          {% endfor %}
+        stdin_add_newline: false
+      register: herd_release
+      changed_when: false
+
+    - name: Send the secrets
+      ansible.builtin.shell:
+        cmd: |
+          set -euo pipefail
+          umask 077
+          while read -r name value; do printf %s "$value" | base64 --decode >"$name"; done
+        executable: /bin/bash
+        chdir: "{{ herd_directory }}/secrets"
+        stdin: |
+          {% for name in herd_secret_names %}
+          {{ name }} {{ herd_secrets[name] | string | b64encode }}
+          {% endfor %}
+        stdin_add_newline: false
+      when: herd_secret_names | length > 0
+      changed_when: false
+      no_log: true
+
+    - name: Collect the reports
+      ansible.builtin.command:
+        argv: >-
+          {%- set words = herd_call + ['probe'] + herd_claim + ['', '', herd_release.stdout] -%}
+          {%- for entry in herd_resources if 'command' in entry -%}
+            {%- set command = entry.command + entry.options + ['--plan'] -%}
+            {%- set _ = words.append(entry.kind ~ ':' ~ entry.name ~ '=' ~ command | map('quote') | join(' ')) -%}
+          {%- endfor -%}
+          {{ words }}
+      register: herd_probe
+      changed_when: false
+
+- name: Read the reports
+  ansible.builtin.set_fact:
+    herd_reports: >-
+      {{ (herd_identity.results[0].stdout_lines | default([]) + herd_probe.stdout.splitlines()) | select('match', '[{]') | map('from_json') | list }}
+
+# A scheduler or an ensemble that cannot be examined is no obstacle, because this deployment may start or repair it.
+- name: Refuse unsafe changes
+  ansible.builtin.fail:
+    msg: "{{ herd_problems | trim }}"
+  when: herd_problems | trim | length > 0
+  vars:
+    herd_problems: |
+      {% for report in herd_reports %}
+      {% if report.get('error') and (report.kind not in ['launcher', 'members', 'certificates'] or not herd_is_machine) %}
+      {{ report.get('resource', report.kind) }}: {{ report.error }}
+      {% endif %}
+      {% for volume in report.get('abandons', []) | difference([herd_allow_data_change] | flatten) %}
+      {{ report.resource }} would run without the data in the volume {{ volume }}. Move the data, or add the volume to herd_allow_data_change.
+      {% endfor %}
+      {% if report.get('joining') or report.get('leaving') %}
+      The members of {{ report.resource }} change, which requires `herdc deploy`.
+      {% endif %}
+      {% endfor %}
+      {{ ' ' }}
+
+# A resource has no report before Docker is installed, or before its first launch.
+- name: List the changes
+  ansible.builtin.set_fact:
+    herd_steps: "{{ herd_steps + [dict(item, host=inventory_hostname, release=herd_release.stdout, report=herd_report, healthy=herd_healthy)] }}"
+  vars:
+    herd_report: >-
+      {{ herd_reports | selectattr('kind', '==', item.kind) | selectattr('resource', '==', item.name)
+         | first | default({'action': 'add', 'needs_image': item.kind == 'service'}) }}
+    herd_workloads: "{{ herd_reports | selectattr('scheduler', 'defined') | selectattr('scheduler', '==', item.name) | list }}"
+    herd_healthy: >-
+      {{ not herd_report.get('unfinished') and not herd_report.get('error')
+         and (item.kind != 'service' or 'job' in item or herd_report.get('health') in ['healthy', 'running']) }}
+    herd_launches: >-
+      {{ (herd_workloads | selectattr('action', 'in', ['add', 'update']) | list
+          + herd_workloads | selectattr('action', '==', 'keep') | selectattr('kind', '==', 'app') | rejectattr('health', '==', 'healthy') | list)
+         | map(attribute='resource') | list if item.kind == 'launcher' else [] }}
+  loop: "{{ herd_resources | selectattr('kind', 'in', ['setup', 'service', 'agent', 'launcher']) | list }}"
+  loop_control:
+    label: "{{ item.kind }} {{ item.name }}: {{ ([herd_report.get('action', 'launch')] + herd_report.get('changes', []) + herd_launches) | join(', ') }}"
+  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or herd_launches | length > 0
+  changed_when: ansible_check_mode
+
+- name: List the changes of the host's records
+  ansible.builtin.set_fact:
+    herd_operations: "{{ herd_needed }}"
+  vars:
+    herd_files: "{{ herd_reports | selectattr('kind', '==', 'files') | first | default({}) }}"
+    herd_in_sync: >-
+      {{ herd_resources | selectattr('kind', '==', 'service') | map(attribute='name')
+         | difference(herd_steps | selectattr('kind', '==', 'service') | map(attribute='name') | list) }}
+    herd_needed: >-
+      {{ ([['take_over'] + herd_claims] if 'take over' in herd_reports | map(attribute='action', default='') else [])
+         + ([['deliver', herd_release.stdout] + herd_in_sync]
+            if herd_files.get('action') == 'update' or herd_in_sync | difference(herd_files.get('linked', [])) else [])
+         + ([['resume', '0']] if herd_files.get('drained') else []) }}
+  changed_when: ansible_check_mode and herd_needed | length > 0
+
+- name: Show what is left to the operator
+  ansible.builtin.debug:
+    msg: "{{ herd_notes | trim }}"
+  when: herd_notes | trim | length > 0
+  vars:
+    herd_notes: |
+      {% for report in herd_reports %}
+      {% for note in report.get('notes', []) %}
+      {{ report.get('resource', report.kind) }}: {{ note }}
+      {% endfor %}
+      {% if report.get('action') == 'remove' or report.get('service') and report.service not in herd_claims %}
+      {{ report.resource }} is no longer declared here; `herdc deploy --prune` removes it.
+      {% endif %}
+      {% endfor %}
+      {% for name, pins in herd_cluster.unpinned.items() if herd_is_first %}
+      {{ name }} is skipped, because herd.lock does not pin {{ pins }}.
+      {% endfor %}
+      {% for entry in herd_cluster.resources if entry.kind == 'launcher' and not entry.hosts and not herd_launch_host and herd_is_first %}
+      Nothing is launched on {{ entry.name }}, because it has no host; set herd_launch_host and herd_launch_options.
+      {% endfor %}
+      {{ ' ' }}

@@ -1,0 +1,100 @@
+# Verifies the inputs and the ownership of the hosts, and then installs Python. No lock is held yet.
+
+# Ansible never evaluates the result of a lookup as a template.
+- name: Read the generated files # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    herd_cluster: "{{ lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json }}"
+    herd_manifest: "{{ (lookup('ansible.builtin.file', herd_tree ~ '/herd.manifest.json') | from_json).files.values() | list | combine }}"
+    herd_token: "{{ lookup('ansible.builtin.password', '/dev/null chars=digits,abcdef length=32') }}"
+    herd_selected: "{{ ansible_play_hosts }}"
+    herd_updated: false
+  run_once: true
+
+- name: Find the lock and the proxies on hosts that --limit excludes # noqa: run-once[task]
+  ansible.builtin.raw: test -d /var/lib/herd
+  loop: >-
+    {{ ([herd_lock_host] + herd_cluster.resources | selectattr('proxy', 'defined') | map(attribute='hosts') | flatten)
+       | difference(herd_selected + groups.herd_schedulers | default([])) }}
+  delegate_to: "{{ item }}"
+  run_once: true
+  register: herd_excluded
+  ignore_unreachable: true
+  failed_when: false
+  changed_when: false
+
+- name: Select the resources of each host
+  ansible.builtin.set_fact:
+    herd_resources: "{{ herd_declared | selectattr('active') | list }}"
+    herd_connected: "{{ herd_selected + herd_others }}"
+    herd_targets: "{{ [inventory_hostname] + (herd_others if herd_is_first else []) }}"
+    herd_steps: []
+  vars:
+    herd_others: "{{ herd_excluded.results | selectattr('rc', 'defined') | rejectattr('rc') | map(attribute='item') | list }}"
+
+- name: Look up the secrets in herd_secrets
+  ansible.builtin.set_fact:
+    herd_secret_names: "{{ herd_resources | map(attribute='secrets') | flatten | unique }}"
+    herd_given_secrets: >-
+      {%- set names = [] -%}
+      {%- for name, value in herd_secrets.items() if (value is string or value is vault_encrypted) and value | length > 0 -%}
+        {%- set _ = names.append(name) -%}
+      {%- endfor -%}
+      {{ names }}
+  no_log: true
+
+- name: Verify the inputs
+  ansible.builtin.fail:
+    msg: "{{ herd_problems | trim }}"
+  when: herd_problems | trim | length > 0
+  vars:
+    herd_problems: |
+      {% for name in herd_secret_names | difference(herd_given_secrets) %}
+      herd_secrets has no string for the secret {{ name }}.
+      {% endfor %}
+      {% if herd_secret_names and lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES') %}
+      ANSIBLE_KEEP_REMOTE_FILES would leave the secrets on the host's disk.
+      {% endif %}
+      {% for path in ['ansible/cluster.json', 'machines/deploy.sh'] if path in herd_manifest
+           and lookup('ansible.builtin.file', herd_tree ~ '/' ~ path, rstrip=false) | hash('sha256') != herd_manifest[path].sha256 %}
+      {{ path }} differs from the manifest.
+      {% endfor %}
+      {% for job in herd_cluster.resources if 'before' in job and job.hosts[0] not in herd_selected
+           and herd_resources | selectattr('name', 'in', job.before) | list %}
+      The job {{ job.name }} must succeed first, but --limit excludes its host {{ job.hosts[0] }}.
+      {% endfor %}
+      {{ ' ' }}
+
+- name: Connect to the machines
+  when: herd_is_machine
+  become: true
+  vars:
+    herd_host: "{{ item }}"
+  block:
+    - name: Verify that the host belongs to this deployment, or is in herd_take_over
+      ansible.builtin.script:
+        cmd: "{{ ([herd_tree ~ '/machines/deploy.sh', item, herd_token, 'identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
+        executable: bash
+      loop: "{{ herd_targets }}"
+      delegate_to: "{{ item }}"
+      register: herd_identity
+      check_mode: false
+      changed_when: false
+
+    - name: Install Python
+      ansible.builtin.raw: >-
+        test -x /usr/bin/python3 && exit 0;
+        {% if not ansible_check_mode %}
+        apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy -o DPkg::Lock::Timeout=300 --no-install-recommends install python3 &&
+        {% endif %}
+        exit 10
+      loop: "{{ herd_targets }}"
+      delegate_to: "{{ item }}"
+      register: herd_python
+      check_mode: false
+      changed_when: herd_python.rc == 10
+      failed_when: herd_python.rc not in [0, 10]
+
+- name: Leave hosts without Python out of the dry run
+  ansible.builtin.set_fact:
+    herd_targets: []
+  when: ansible_check_mode and herd_python is changed

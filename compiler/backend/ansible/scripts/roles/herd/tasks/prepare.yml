@@ -1,0 +1,67 @@
+# Applies the changes that stop no service, on all hosts at once.
+
+# `resume` fails if a server that an interrupted run has drained is still down. The update of its service handles that.
+- name: Install the release
+  ansible.builtin.command:
+    argv: "{{ herd_call + item }}"
+  loop: "{{ herd_operations }}"
+  become: true
+  register: herd_result
+  changed_when: true
+  failed_when: herd_result.rc != 0 and item[0] != 'resume'
+
+- name: Set up the host
+  ansible.builtin.command:
+    argv: "{{ herd_call + ['run', herd_release.stdout, 'machines/' ~ herd_group ~ '/prepare.sh'] }}"
+  become: true
+  when: "'setup' in herd_steps | map(attribute='kind')"
+  register: herd_result
+  changed_when: true
+  failed_when: herd_result.rc not in [0, 3]
+
+- name: Show the manual steps
+  ansible.builtin.debug:
+    msg: "{{ herd_result.stdout_lines | select | map('from_json') | map(attribute='notes', default=[]) | flatten }}"
+  when: herd_result.get('rc') == 3
+
+- name: Fetch the images
+  when: herd_users | length > 0
+  become: true
+  vars:
+    herd_users: "{{ herd_steps | selectattr('report.needs_image', 'defined') | selectattr('report.needs_image') | list }}"
+    herd_pull: "{{ herd_call + ['pull', herd_release.stdout] + herd_users | map(attribute='name') | list }}"
+    # A host receives only the images of its own services, whatever it reports.
+    herd_missing: >-
+      {{ herd_pulled.get('stdout_lines', []) | select | map('from_json') | selectattr('kind', '==', 'image') | map(attribute='resource')
+         | map('basename') | map('regex_replace', '[:@].*', '') | intersect(herd_users | map(attribute='images') | flatten) }}
+    herd_incoming: /var/lib/herd/incoming.{{ herd_token }}
+  block:
+    - name: Pull the images from the registry
+      ansible.builtin.command:
+        argv: "{{ herd_pull }}"
+      register: herd_pulled
+      changed_when: herd_pulled.rc == 0
+      failed_when: herd_pulled.rc != 0 and herd_missing | length == 0
+
+    - name: Send the other images, which `images/build.sh --bundle` saves
+      ansible.builtin.copy:
+        src: "{{ herd_bundles }}/{{ item }}.tar"
+        dest: "{{ herd_incoming }}/"
+        mode: "0600"
+        decrypt: false
+      loop: "{{ herd_missing }}"
+      diff: false
+
+    - name: Load the bundles, and verify that they have the right images
+      ansible.builtin.shell: |
+        for bundle in {{ herd_incoming }}/*; do
+          {{ (herd_call + ['load', herd_release.stdout]) | map('quote') | join(' ') }} <"$bundle" || exit
+        done
+        {{ herd_pull | map('quote') | join(' ') }}
+      when: herd_missing | length > 0
+      changed_when: true
+  always:
+    - name: Remove the bundles
+      ansible.builtin.file:
+        path: "{{ herd_incoming }}"
+        state: absent

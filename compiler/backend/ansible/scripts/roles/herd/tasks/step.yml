@@ -1,0 +1,64 @@
+# Applies `herd_step` on its host. A script exits with status 3 if it must wait for other hosts or for a manual step.
+- name: Update the host while it receives no requests
+  become: "{{ herd_is_machine }}"
+  vars:
+    herd_host: "{{ item }}"
+    herd_stops: "{{ herd_step.report.get('running', false) and (herd_step.report.get('unfinished') or herd_step.report.action in ['replace', 'restart']) }}"
+    # The servers to drain, by the host of their proxy.
+    herd_servers: >-
+      {%- set servers = {} -%}
+      {%- for route in herd_step.get('routes', []) if herd_stops -%}
+        {%- for host in herd_proxies | selectattr('name', '==', route.split('/')[0]) | map(attribute='hosts') | first if host in herd_connected -%}
+          {%- set _ = servers.setdefault(host, []).append(route ~ herd_step.host) -%}
+        {%- endfor -%}
+      {%- endfor -%}
+      {{ servers }}
+  block:
+    - name: Drain {{ herd_step.host }}
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['drain', herd_peers] + herd_servers[item] }}"
+      loop: "{{ herd_servers | list }}"
+      delegate_to: "{{ item }}"
+      register: herd_drained
+      changed_when: false
+      failed_when: herd_drained.rc not in [0, 3]
+
+    - name: Deploy {{ herd_name }}
+      ansible.builtin.command:
+        argv: "{{ herd_apply }}"
+      loop: "{{ [] if 3 in herd_drained.results | map(attribute='rc') else [herd_step.host] }}"
+      delegate_to: "{{ herd_delegate }}"
+      register: herd_applied
+      changed_when: herd_applied.rc == 0 or herd_step.kind == 'agent'
+      failed_when: herd_applied.rc not in ([0] if herd_step.kind == 'launcher' else [0, 3])
+  always:
+    - name: Repeat the proxies' health checks of {{ herd_step.host }}
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['recheck'] }}"
+      loop: "{{ herd_servers | list }}"
+      delegate_to: "{{ item }}"
+      changed_when: false
+      failed_when: false # the next task must run, and reports the problem
+
+    - name: Resume sending requests to {{ herd_step.host }}
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['resume', herd_wait | string] }}"
+      loop: "{{ herd_servers | list }}"
+      delegate_to: "{{ item }}"
+      changed_when: false
+
+- name: Handle an unfinished step
+  when: herd_waiting | length > 0
+  vars:
+    herd_waiting: "{{ (herd_drained.results + herd_applied.results) | selectattr('rc', '==', 3) | list }}"
+    herd_report: "{{ herd_waiting[0].stdout_lines | select | map('from_json') | list | combine }}"
+  block:
+    - name: Show the manual steps on {{ herd_step.host }}
+      ansible.builtin.debug:
+        msg: "{{ herd_report.get('notes', []) }}"
+      when: herd_step.kind == 'agent'
+
+    - name: Postpone {{ herd_step.host }}
+      ansible.builtin.set_fact:
+        herd_refused: "{{ herd_refused + [dict(herd_step, reason=herd_report.get('waiting', ''))] }}"
+      when: herd_step.kind != 'agent'

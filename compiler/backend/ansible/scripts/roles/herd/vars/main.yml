@@ -1,0 +1,43 @@
+# Without pipelining, Ansible would write the secrets to a temporary file on the host.
+ansible_ssh_pipelining: true # noqa: var-naming
+ansible_pipelining: true # noqa: var-naming
+
+herd_tree: "{{ role_path | dirname | dirname | dirname }}"
+herd_is_first: "{{ inventory_hostname == ansible_play_hosts[0] }}"
+herd_has_failed: "{{ 'herd_failed' in groups or ansible_play_hosts | length < herd_selected | length }}"
+
+# The remaining variables describe `herd_host`, which a task sets if it acts on another host.
+herd_host: "{{ inventory_hostname }}"
+herd_is_machine: "{{ herd_host not in groups.herd_schedulers | default([]) }}"
+herd_delegate: "{{ herd_host if herd_is_machine else 'localhost' }}"
+herd_directory: "{{ '/run' if herd_is_machine else '/dev/shm' }}/herd-ansible.{{ herd_token }}.{{ herd_host }}"
+herd_call: [bash, "{{ herd_directory }}/deploy.sh", "{{ herd_host }}", "{{ herd_token }}"]
+herd_claim: "{{ ['--take-over'] if herd_host in [herd_take_over] | flatten else [] }}"
+
+# Its entries of cluster.json. Each gets the user's options, and is `active` unless this run skips it here.
+herd_declared: >-
+  {%- set found, group = [], hostvars[herd_host].herd_group | default('') -%}
+  {%- for entry in herd_cluster.resources -%}
+    {%- set hosts = [herd_launch_host] if herd_launch_host and entry.get('engine') in ['marathon', 'chronos'] else entry.hosts -%}
+    {%- if entry.get('group') == group or herd_host in hosts -%}
+      {%- set _ = found.append(dict(entry, hosts=[],
+            active='unpinned' not in entry and (entry.kind != 'launcher' or (hosts | select('in', herd_selected) | list)[:1] == [herd_host]),
+            options=[{'service': herd_service_options, 'agent': herd_provision_options,
+                      'launcher': herd_launch_options.get(entry.get('engine'), [])}.get(entry.kind, [])] | flatten)) -%}
+    {%- endif -%}
+  {%- endfor -%}
+  {{ found }}
+herd_claims: "{{ herd_declared | selectattr('claim', 'defined') | map(attribute='claim') | list }}"
+herd_paths: >-
+  {{ herd_manifest | select('match', '(%s)(/|$)' % herd_declared | map(attribute='files') | flatten | map('regex_escape') | join('|'))
+     | sort(case_sensitive=true) }}
+
+# The command that applies `herd_step`.
+herd_apply: >-
+  {{ herd_call + {
+       'service': ['update', herd_step.release, herd_step.name, '--wait=' ~ herd_wait, '--gate-wait=2']
+                  + (['--require-peers'] if 'ensemble' in herd_step else [])
+                  + herd_step.report.get('abandons', []) | map('regex_replace', '^', '--allow-data-change=') | list,
+       'agent': ['run', herd_step.release] + herd_step.command,
+       'launcher': ['launch', herd_step.release, herd_step.name] + herd_step.command,
+     }[herd_step.kind] + herd_step.options }}
