@@ -61,7 +61,8 @@ class AppSupport(Case):
             self.assertIn(text, result.err)
 
     def receivers(self):
-        return [(entry["pool"], entry.get("hosts")) for entry in json.loads(self.generated("ansible/cluster.json"))["agent_secrets"]]
+        resources = json.loads(self.generated("ansible/cluster.json"))["resources"]
+        return [(entry["name"], entry["hosts"] or None) for entry in resources if entry["kind"] == "secrets"]
 
     def test_typed_fields_equal_their_raw_form(self):
         parts = {"marathon": RESERVING.replace(" }", ', MARATHON_ENABLE_FEATURES = "gpu_resources,external_volumes" }')}

@@ -28,7 +28,7 @@ class Init(Case):
         self.assertEqual((result.code, result.err), (0, ""))
         self.assert_code(self.herdc("fmt", "--check", "cluster.herd"), 0)
         text = (self.directory / f"generated/{cluster}/ansible/inventory.yml").read_text()
-        return yaml.safe_load(text)["all"]["children"]["servers"]
+        return yaml.safe_load(text)["herd_hosts"]["children"]["servers"]
 
     def test_this_machine(self):
         result = self.init("My_Shop")

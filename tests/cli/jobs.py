@@ -42,7 +42,8 @@ class Compiled(Case):
 
 class Order(Compiled):
     def order(self):
-        return [(entry["name"], entry.get("before")) for entry in json.loads(self.generated("ansible/cluster.json"))["services"]]
+        resources = json.loads(self.generated("ansible/cluster.json"))["resources"]
+        return [(entry["name"], entry.get("before")) for entry in resources if entry["kind"] == "service"]
 
     def test_before_and_after_are_equivalent_and_override_reads(self):
         self.build(CLUSTER + MIGRATE)

@@ -68,8 +68,8 @@ wait_for_console 3600 'first boot has finished'
 ! get 8081/token || fail "the service with a secret was started"
 log "the first service answers"
 
-TOKEN=hay "${inside[@]}" ansible-playbook --inventory "$tree/ansible/inventory.yml" "$tree/ansible/site.yml" --limit node11 \
-  --ssh-extra-args "-F $WORK/ssh_config" --extra-vars herd_new_hosts=node11 --timeout 120 >"$WORK/deploy.log" 2>&1 ||
+"${inside[@]}" ansible-playbook --inventory "$tree/ansible/inventory.yml" "$tree/ansible/site.yml" --limit node11 --timeout 120 \
+  --ssh-common-args "-F $WORK/ssh_config -o StrictHostKeyChecking=accept-new" -e '{"herd_secrets": {"token": "hay"}}' >"$WORK/deploy.log" 2>&1 ||
   fail "$(cat "$WORK/deploy.log")"
 [[ $(get 8081/token) == hay ]] || fail "the deployment did not start the service with a secret"
 [[ $(on_node 'hostname; findmnt --noheadings --output SOURCE /disk/ssd') == $'node11\n/dev/vdb1' ]] ||

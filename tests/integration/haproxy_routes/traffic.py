@@ -103,8 +103,8 @@ def test_balancing(proxy, marathon):
 def test_drain(proxy, _):
     """The drain script of `herdc deploy` takes a weighted server out of service, also for sticky clients."""
     tree = proxy.tree.parent
-    route = next(route for route in json.loads((tree / "ansible/cluster.json").read_text())["routes"]
-                 if route["proxy"] == "drain")
+    prefix = next(route for entry in json.loads((tree / "ansible/cluster.json").read_text())["resources"]
+                  for route in entry.get("routes", []) if route.startswith("drain/") and "web1" in entry["hosts"])
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)
 
@@ -116,7 +116,7 @@ def test_drain(proxy, _):
 
     first = next(answer for answer in (get("a.example.com", "/x", 80) for _ in range(8)) if "127.0.4.1" in answer.body)
     cookie = {"Cookie": first.headers["Set-Cookie"].partition(";")[0]}
-    call(f"drain web1,web2 drain/{route['backend']}/{route['drains'][0]['prefix']}web1")
+    call(f"drain web1,web2 {prefix}web1")
     check("127.0.4.1" not in count("a.example.com", 8, "address", path="/x", headers=cookie), "it still gets requests")
     call("recheck; resume 15")
     check(set(count("a.example.com", 4, "address", path="/x", headers=cookie)) == {"127.0.4.1"}, "it is not enabled")

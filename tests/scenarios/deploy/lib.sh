@@ -38,6 +38,17 @@ set_secret() {
   [[ $1 != from-vault ]] || on workstation ansible-vault encrypt --output web.vault /root/from-vault
 }
 
+# assert_no_secret LABEL SAMPLE: searches standard input, which must contain SAMPLE, for the secrets and for their Base64
+# encoding at each alignment.
+assert_no_secret() {
+  local offset
+  local -a patterns=(-e "$secret_marker")
+  for offset in 0 1 2; do patterns+=(-e "$(printf %s "${secret_marker:offset:12}" | base64)"); done
+  cat >"$WORK/searched"
+  grep -qaF -- "$2" "$WORK/searched" || fail "$1 was not recorded: it does not contain '$2'"
+  if grep -aF "${patterns[@]}" "$WORK/searched"; then fail "a secret is in $1"; fi
+}
+
 # change FILE OLD NEW: replaces OLD in a file of the project.
 change() {
   local text
