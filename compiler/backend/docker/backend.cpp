@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/backend/deployment.h"
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
@@ -23,6 +24,8 @@ class Emitter {
         images_(input.images),
         sources_(input.sources),
         cluster_(model_[model_.cluster]),
+        identity_{std::string(input.tree), cluster_->name, model_.environment, model_.project_id,
+                  cluster_->span},
         tree_(tree),
         sink_(sink) {}
 
@@ -32,6 +35,7 @@ class Emitter {
     add_images();
     add_services();
     for (const auto id : groups(model_)) add_machines(id);
+    if (!groups(model_).empty()) put(deploy_script(identity_), backend::host_script, cluster_owner());
   }
 
  private:
@@ -68,7 +72,7 @@ class Emitter {
     if (builds.images.empty() && builds.bases.empty()) return;
     put(images_library(cluster_->span), "images/lib.sh", cluster_owner(), false);
     put(build_script(builds), "images/build.sh", cluster_owner());
-    put(image_removal_script(builds), "images/gc.sh", cluster_owner());
+    put(image_removal_script(builds, identity_), "images/gc.sh", cluster_owner());
   }
 
   /// Returns the origins of an image's entry: its declaration, its only user and whatever affects its order.
@@ -95,7 +99,7 @@ class Emitter {
   void add_services() {
     const auto services = model_.of_kind(schema::BlockType::service);
     if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty())
-      put(library(cluster_->span), "core/lib.sh", cluster_owner(), false);
+      put(library(identity_), "core/lib.sh", cluster_owner(), false);
     for (const auto id : services) {
       if (tree_.is_too_large()) return;
       const auto& service = model_[id];
@@ -137,7 +141,7 @@ class Emitter {
     // A group without services also gets the script, which reports leftover containers.
     if (!group.services.empty() || machines.kind == schema::BlockType::machines)
       put_named(group_script(group), "core/" + machines.name + "-up.sh", owner, machines.span);
-    put(prepare_script(script), directory + "prepare.sh", owner);
+    put(prepare_script(script, identity_), directory + "prepare.sh", owner);
   }
 
   HostSetup host_setup(DeclId id) const {
@@ -162,6 +166,7 @@ class Emitter {
   GroupServices group_services(DeclId id) const {
     GroupServices group{cluster_->name,
                         cluster_->span,
+                        identity_.deployment,
                         model_[id].name,
                         model_[id].span,
                         addresses(model_.hosts_of(id)),
@@ -205,6 +210,7 @@ class Emitter {
   const image::Contexts& images_;
   const SourceMap& sources_;
   model::ClusterView cluster_;
+  Identity identity_;
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
 };

@@ -18,7 +18,7 @@ std::string unit_word(const std::string& path) {
 }  // namespace
 
 std::string boot_unit_name(const GroupServices& group) {
-  return fmt::format("herd-{}-{}.service", group.cluster, group.group);
+  return fmt::format("herd-{}-{}.service", group.deployment, group.group);
 }
 
 std::vector<Span> origins_of_only_service(const GroupServices& group) {
@@ -38,7 +38,7 @@ artifact::Lines boot_unit(const GroupServices& group) {
   lines.add("StartLimitIntervalSec=0");
   for (const auto& [path, origins] : group.disks) lines.add("RequiresMountsFor=" + unit_word(path), origins);
   lines.add("").add("[Service]").add("Type=oneshot").add("Environment=HERD_BOOT=yes");
-  lines.add(fmt::format("ExecStart=/var/lib/herd/tree/{}/core/{}-up.sh", group.cluster, group.group));
+  lines.add(fmt::format("ExecStart=/var/lib/herd/tree/{}/core/{}-up.sh", group.deployment, group.group));
   lines.add("# Status 3 means that the services are running but waiting for other hosts.")
       .add("SuccessExitStatus=3");
   // systemd accepts `Restart` in a oneshot unit since version 244.

@@ -90,6 +90,7 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   const auto service = builder.service();
   auto& container = builder.container;
   container.cluster = cluster.name;
+  container.environment = builder.model().environment;
   container.cluster_span = cluster.span;
   container.service = service->name;
   std::tie(container.image, container.build) = resolve_image(images, *service.image());

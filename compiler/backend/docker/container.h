@@ -38,6 +38,7 @@ struct Directory {
   std::string mode;                   ///< "0750"
   std::vector<ShellWord> notes = {};  ///< "mounted=/disk", "shared=web,worker", "read-only"
   std::vector<Span> origins;
+  std::string volume = {};  ///< Its name, if the container writes data to it.
 };
 
 /// Configuration files that the script installs from the generated directory and the process reloads.
@@ -105,6 +106,7 @@ struct Restriction {
 /// The complete definition of a service's containers, from which its script is rendered.
 struct Container {
   std::string cluster;
+  std::string environment;  ///< Empty if there is none.
   std::string service;
   std::string image;
   std::optional<model::Build> build;  ///< The build recorded in herd.lock.

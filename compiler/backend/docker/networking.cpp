@@ -249,7 +249,7 @@ class PortClaims {
 }  // namespace
 
 std::string network_name(const Container& container) {
-  return "herd-" + container.cluster;
+  return "herd-" + container.cluster + (container.environment.empty() ? "" : "-" + container.environment);
 }
 
 std::string port_numbers(PortView port, std::int64_t first, std::string_view separator) {

@@ -203,6 +203,7 @@ void add_directories(artifact::Lines& lines, const Container& container) {
   for (const auto& d : container.directories) {
     auto line = fmt::format("  directory {} {} {}", d.path.text(), d.owner, d.mode);
     for (const auto& note : d.notes) line += " " + note.text();
+    if (!d.volume.empty()) line += " " + literal("volume=" + d.volume);
     lines.add(line, d.origins);
   }
   if (container.directories.empty()) lines.add("  return 0");
@@ -346,29 +347,51 @@ void add_uncached(artifact::Lines& lines, const std::vector<ImageBuilds::Image>&
   lines.add("rebuild=(" + join(names, " ") + ")");
 }
 
-/// Renders a lib.sh from the given fragments.
-artifact::Lines shared_lines(Span cluster, std::initializer_list<std::string_view> parts) {
+void add_owner(artifact::Lines& lines, const Identity& identity) {
+  lines.add("deployment=" + literal(identity.deployment), identity.span);
+  lines.add("identity=" +
+                literal(fmt::format("{}:{}:{}", identity.cluster, identity.environment, identity.project_id)),
+            identity.span);
+}
+
+/// Renders the first lines of a lib.sh.
+artifact::Lines library_head(Span cluster) {
   artifact::Lines lines(cluster);
   lines.add(image::banner)
       .add("#")
       .add("# Functions shared by the scripts in this directory. Do not run this file directly.");
   lines.add("# shellcheck shell=bash");
   lines.add("# shellcheck disable=SC2034 # not every script uses every name");
-  add_parts(lines, parts);
-  image::add_require_pins(lines);
   return lines;
 }
 
 }  // namespace
 
-artifact::Lines library(Span cluster) {
-  return shared_lines(
-      cluster, {"log", "host", "image", "volumes", "firewall", "network", "containers", "apply", "start",
-                "roll", "leave", "inputs", "secrets", "commands", "job", "timer", "members", "group"});
+artifact::Lines library(const Identity& identity) {
+  auto lines = library_head(identity.span);
+  add_owner(lines.add(""), identity);
+  add_parts(lines, {"log",      "report",  "host",       "owner", "inventory", "image",   "volumes",
+                    "firewall", "network", "containers", "apply", "start",     "roll",    "leave",
+                    "inputs",   "secrets", "commands",   "job",   "timer",     "members", "group"});
+  image::add_require_pins(lines);
+  return lines;
 }
 
 artifact::Lines images_library(Span cluster) {
-  return shared_lines(cluster, {"log", "image", "context", "builder", "build", "gc"});
+  auto lines = library_head(cluster);
+  add_parts(lines, {"log", "image", "context", "builder", "build", "gc"});
+  image::add_require_pins(lines);
+  return lines;
+}
+
+artifact::Lines deploy_script(const Identity& identity) {
+  artifact::Lines lines(identity.span);
+  add_head(lines, "Runs one step of a deployment on a host. See --help.", {identity.span});
+  add_owner(lines.add(""), identity);
+  add_parts(lines,
+            {"log", "report", "owner", "inventory", "takeover", "capture", "deploy", "probe", "proxy"});
+  lines.add("").add("deploy_main \"$@\"");
+  return lines;
 }
 
 artifact::Lines group_script(const GroupServices& group) {
@@ -407,13 +430,15 @@ std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, co
   return entries;
 }
 
-artifact::Lines prepare_script(const HostSetup& host_setup) {
+artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity) {
   artifact::Lines lines(host_setup.span);
   add_head(lines,
            fmt::format("Prepares a host of group {} to run the containers of cluster {}. See --help.",
                        host_setup.group, host_setup.cluster),
            {host_setup.span, host_setup.cluster_span});
   lines.add("").add("cluster=" + literal(host_setup.cluster), {host_setup.span, host_setup.cluster_span});
+  add_owner(lines, identity);
+  lines.add("group=" + literal(host_setup.group));
   lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
   const auto entries = hosts_entries(host_setup.machines, host_setup.domain);
   for (std::size_t i = 0; i < entries.size(); ++i)
@@ -424,7 +449,8 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
     lines.add("  " + literal(directory.path), directory.span);
   lines.add(")").add("");
   add_table(lines, host_setup.hosts);
-  add_parts(lines, {"log", "host", "daemon", "clock", "boot", "prepare"});
+  add_parts(lines, {"log", "report", "host", "owner", "inventory", "takeover", "daemon", "clock", "boot",
+                    "prepare"});
   std::vector spans{host_setup.span, host_setup.cluster_span};
   spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
   if (!host_setup.boot_unit.empty())
@@ -451,13 +477,14 @@ artifact::Lines build_script(const ImageBuilds& builds) {
   return lines;
 }
 
-artifact::Lines image_removal_script(const ImageBuilds& builds) {
+artifact::Lines image_removal_script(const ImageBuilds& builds, const Identity& identity) {
   artifact::Lines lines(builds.span);
   add_head(lines,
            fmt::format("Removes unused images of cluster {} from this host. See --help.", builds.cluster),
            {builds.span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(builds.cluster));
+  add_owner(lines, identity);
   lines.add("").add("# The current images of this cluster: reference and, if recorded, image ID.");
   lines.add("images=(");
   for (const auto& image : builds.images) {

@@ -13,8 +13,18 @@
 
 namespace herdc::docker {
 
+/// The identity under which hosts record a deployment; see scripts/owner.sh.
+struct Identity {
+  std::string deployment;  ///< The name of the generated directory.
+  std::string cluster, environment, project_id;
+  Span span;  ///< Of the cluster.
+};
+
+/// Renders machines/deploy.sh, which docs/reference/reports.md describes.
+artifact::Lines deploy_script(const Identity& identity);
+
 /// Renders core/lib.sh, the functions that all service scripts share.
-artifact::Lines library(Span cluster);
+artifact::Lines library(const Identity& identity);
 
 /// Renders images/lib.sh, the functions that the image scripts share.
 artifact::Lines images_library(Span cluster);
@@ -44,6 +54,7 @@ struct GroupServices {
   };
   std::string cluster;
   Span cluster_span;
+  std::string deployment;  ///< The name of the generated directory.
   std::string group;
   Span span;
   std::vector<HostAddress> hosts;
@@ -60,7 +71,7 @@ artifact::Lines group_script(const GroupServices& group);
 
 /// Renders the systemd unit that runs core/GROUP-up.sh at boot.
 artifact::Lines boot_unit(const GroupServices& group);
-/// Returns the file name of that unit: herd-CLUSTER-GROUP.service.
+/// Returns the file name of that unit: herd-DEPLOYMENT-GROUP.service.
 std::string boot_unit_name(const GroupServices& group);
 /// Returns the origins of the group's only service, without which there would be no boot unit.
 /// The result is empty if the group has several services.
@@ -89,7 +100,7 @@ struct HostSetup {
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
 };
 /// Renders machines/GROUP/prepare.sh.
-artifact::Lines prepare_script(const HostSetup& host_setup);
+artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity);
 
 /// The images of a cluster.
 struct ImageBuilds {
@@ -113,6 +124,6 @@ struct ImageBuilds {
 artifact::Lines build_script(const ImageBuilds& builds);
 
 /// Renders images/gc.sh, which removes unused images from a host.
-artifact::Lines image_removal_script(const ImageBuilds& builds);
+artifact::Lines image_removal_script(const ImageBuilds& builds, const Identity& identity);
 
 }  // namespace herdc::docker

@@ -10,10 +10,11 @@ create() {
   # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
   prepare_network
+  record_containers "$1"
   create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${@:2}" \
-    --label=org.herdc.cluster="$cluster" --label=org.herdc.service="$service" \
+    --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
-    "$image" "${args[@]}"
+    "$image" "${args[@]}" && record_containers
 }
 
 add() {

@@ -8,12 +8,12 @@
 boot_unit='' # name of the unit file next to this script; empty if the machine group runs no services
 
 prepare_boot() {
-  local there=/etc/systemd/system/$boot_unit link=/var/lib/herd/tree/$cluster here tree
+  local there=/etc/systemd/system/$boot_unit link=/var/lib/herd/tree/$deployment here tree
   [[ -n $boot_unit ]] || return 0
   here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd -P)
   tree=${here%/machines/*}
-  # The Ansible playbook sets HERD_RELEASE and manages the link itself.
-  if [[ -z ${HERD_RELEASE-} && $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $cluster start at boot"; then
+  # machines/deploy.sh sets HERD_RELEASE and manages the link itself.
+  if [[ -z ${HERD_RELEASE-} && $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $deployment start at boot"; then
     mkdir -p -- "${link%/*}"
     ln -sfn -- "$tree" "$link.herd-new"
     mv -T -- "$link.herd-new" "$link"
@@ -29,11 +29,11 @@ prepare_boot() {
   fi
   configure_boot_host
   if ! systemctl is-enabled --quiet "$boot_unit" 2>/dev/null && begin_change "update in place: enable $boot_unit"; then
-    systemctl enable --quiet "$boot_unit" || manual_step "manual step: enable $boot_unit; systemctl enable failed"
+    systemctl enable --quiet "$boot_unit" || manual_step "enable $boot_unit; systemctl enable failed"
   fi
 }
 
-reload_units() { systemctl daemon-reload || manual_step "manual step: reload the systemd units; systemctl daemon-reload failed"; }
+reload_units() { systemctl daemon-reload || manual_step "reload the systemd units; systemctl daemon-reload failed"; }
 
 # Passes a HERD_HOST override on to the boot unit, in a drop-in file.
 configure_boot_host() {

@@ -10,7 +10,7 @@ prepare_clock() {
     ! is_installed "$package" || kept=$package
   done
   if [[ -z $kept ]] && begin_change "add: the package chrony"; then
-    install_package chrony || manual_step "manual step: install an NTP client; installing chrony failed (see the error above)"
+    install_package chrony || manual_step "install an NTP client; installing chrony failed (see the error above)"
   fi
   report_skew
 }
@@ -21,6 +21,6 @@ report_skew() {
   command -v chronyc >/dev/null || return 0
   off=$(chronyc -n tracking 2>/dev/null | sed -n 's/^System time *: *\([0-9]*\)\..*/\1/p') || return 0
   if ((${off:-0} >= max_skew)); then
-    manual_step "manual step: the clock is off by $off s; run \`chronyc makestep\` before starting services on this host"
+    manual_step "the clock is off by $off s; run \`chronyc makestep\` before starting services on this host"
   fi
 }

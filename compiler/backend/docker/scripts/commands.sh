@@ -4,7 +4,7 @@
 plan() {
   list_containers
   require_same_mounts
-  directories
+  prepare_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting; then
     log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
   fi
@@ -34,37 +34,33 @@ status() {
   fi
 }
 
-# Prints the state and the pending action as lines of "KEY VALUE", which docs/reference/scripts.md lists.
-porcelain() {
-  local change mode=plan # for the checks of a dry run
-  [[ -z ${HERD_SECRETS-} ]] || find_inputs # a deployment needs every file, so a missing one is an error
+# Implements --plan and --status with --json.
+describe() {
+  local health=absent
   list_containers
   require_same_mounts
-  directories >/dev/null
+  check_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
-    print_line 'unfinished yes'
+    report_flag unfinished
   fi
   decide
-  print_line "action ${action/adopt/replace}"
-  for change in "${changes[@]}"; do print_line "change $change"; done
   if exists "$service"; then
-    print_line "state $live_state"
-    print_line "health $live_health"
-    print_line "image $(docker container inspect --format '{{.Image}}' "${id_of[$service]}")"
-  else
-    print_line 'state absent'
+    health=$live_state
+    [[ $live_state != running || $live_health == none ]] || health=$live_health
+    [[ $live_state != running ]] || report_flag running
+    report_string image "$live_image"
   fi
-  for_each_image find_local_image || print_line 'needs_image yes'
-  [[ $action != replace || -n $init_volume ]] || report_abandoned_data
+  report_string health "$health"
+  for_each_image find_local_image || report_flag needs_image
+  report_service
 }
 
-# Prints each directory with data that the new container would replace with a directory that does not exist yet.
-report_abandoned_data() {
-  local source target ours
-  while IFS=$'\t' read -r source target; do
-    ours=$(mount_source "$target")
-    [[ -z $ours || -e $ours || -z $(ls -A -- "$source" 2>/dev/null) ]] || print_line "abandons $source"
-  done < <(docker container inspect --format '{{range .Mounts}}{{if .RW}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}{{end}}' "${id_of[$service]}")
+report_service() {
+  report_string action "${action/adopt/replace}"
+  report_list changes "${changes[@]}"
+  report_list abandons "${abandoned[@]}"
+  report_list notes "${notes[@]}"
+  print_report service "$service"
 }
 
 # for_each_image COMMAND: calls COMMAND REFERENCE ID DIGEST for the images of the service and its gate.
@@ -77,14 +73,14 @@ for_each_image() {
 
 pull() { for_each_image pull_or_report || return "$could_not_run"; }
 
-pull_or_report() { get_image "$@" || { print_line "missing_image $1 $2" && return 1; }; }
+pull_or_report() { get_image "$@" || { print_report image "$1" && return 1; }; }
 
 up() {
-  acquire_lock "$cluster-$service"
+  acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
   list_containers
   require_same_mounts
-  directories
+  prepare_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
   trap 'abort interrupted' INT TERM HUP
   repair
@@ -119,7 +115,10 @@ finish() {
   await || result=$?
   case $result in
     "$failed") abort "container $service is unhealthy (state: $(describe_state))" ;;
-    "$waiting") log "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port; run this script on ${missing[*]}" ;;
+    "$waiting")
+      log "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port; run this script on ${missing[*]}"
+      report_waiting "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port, but not ${missing[*]}"
+      ;;
     *) log "healthy" ;;
   esac
   trap - EXIT
@@ -136,6 +135,8 @@ finish() {
   commit_network
   leave_gate works || return "$?"
   [[ $action == keep ]] || show_manual_steps
+  record_volumes rename
+  report_service
 }
 
 remove_previous() {
@@ -146,7 +147,7 @@ remove_previous() {
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status | --porcelain | --pull | --leave | --break-lock] [OPTION...]
+Usage: ${0##*/} [--plan | --status | --pull | --leave | --break-lock] [OPTION...]
 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
@@ -157,7 +158,7 @@ container. It keeps too many members of an ensemble from stopping at once.
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the status of the container
-  --porcelain     Print the status and the pending action in a stable format for programs
+  --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the images that the service needs
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
@@ -167,6 +168,8 @@ Options:
   --force         Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume   Start with empty volumes after the data on this host has been lost
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now
   --help          Show this help and exit
 
 Environment:
@@ -188,7 +191,9 @@ parse_seconds() { # VARIABLE OPTION VALUE
 parse_options() {
   while (($# > 0)); do
     case $1 in
-      --plan | --status | --porcelain | --pull) mode=${1#--} ;;
+      --plan | --status | --pull) mode=${1#--} ;;
+      --json) start_reports ;;
+      --allow-data-change=?*) allowed_volumes+=("${1#*=}") ;;
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
@@ -203,6 +208,18 @@ parse_options() {
     esac
     shift
   done
+  [[ -n $report_fd && ($mode == plan || $mode == status) ]] || return 0
+  [[ $mode == plan ]] || unset HERD_SECRETS
+  mode=describe
+}
+
+# A report requires every file only if a deployment, which provides the secrets, is about to follow.
+find_needed_inputs() {
+  case $mode:${HERD_SECRETS-} in
+    pull:*) ;;
+    describe:?*) mode=plan find_inputs ;;
+    *) find_inputs ;;
+  esac
 }
 
 service_main() {
@@ -214,12 +231,9 @@ service_main() {
   [[ $mode != up && $mode != plan && $mode != pull ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
+  identify_service "$service"
   find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
   compute_desired
-  case $mode in
-    pull) ;;
-    porcelain) mode=status find_inputs ;;
-    *) find_inputs ;;
-  esac
+  find_needed_inputs
   "$mode"
 }

@@ -39,6 +39,19 @@ abort_status='' # overrides the exit status of abort
 
 log() { print_line "$host $service: $*"; }
 
+notes=() # manual steps, for the report
+
+report_waiting() { # REASON [SERVICE]
+  report_string waiting "$1"
+  print_report service "${2:-$service}"
+}
+
+# identify_service [SERVICE]: verifies the ownership, and selects the network that the deployment has on this host.
+identify_service() {
+  require_ownership "$@"
+  cluster_network=${cluster_network:+herd-$first_name}
+}
+
 show_log() {
   log_error "last log lines of container $1:"
   docker logs --tail 30 "$1" 2>&1 | hide_secrets | sed 's/^/  | /' >&2
@@ -146,26 +159,18 @@ nano_of() {
 declare -A id_of=()
 renamed='' # current name of the container, if it was renamed manually
 
-# pick_primary_name NAMES: sets `name`. A linked container also has its aliases in the list: `other/alias,web`.
-pick_primary_name() {
-  name=''
-  for name in ${1//,/ }; do
-    [[ $name == */* ]] || return 0
-  done
-}
-
 list_containers() {
-  local name names id labels listed other='' format='{{.Names}} {{.ID}} {{.Label "org.herdc.cluster"}} {{.Label "org.herdc.service"}}'
-  listed=$(docker ps --all --no-trunc --format "$format") || die "$could_not_run" "failed to list containers"
+  local row name id other=''
+  read_containers || die "$could_not_run" "failed to list containers"
   id_of=() renamed=''
-  while read -r names id labels; do
-    pick_primary_name "$names"
+  for row in "${container_rows[@]}"; do
+    read -r id name _ <<<"$row"
     case $name in
-      "$service" | "$service".next | "$service".prev | "$service".failed | "$service".pre-herd) id_of[$name]=$id ;;
-      "$service".*) ;;
-      *) [[ $labels != "$cluster $service" ]] || renamed=$name other=$id ;;
+      "$service" | "$service".next | "$service".prev | "$service".pre-herd) id_of[$name]=$id ;;
+      "$service".*) [[ ${service_of[$id]-} != "$service" ]] || id_of[$name]=$id ;;
+      *) [[ ${service_of[$id]-} != "$service" ]] || renamed=$name other=$id ;;
     esac
-  done <<<"$listed"
+  done
   if [[ -n $renamed ]] && ! exists "$service" && ! exists "$service.prev"; then
     id_of[$service]=$other
   else
@@ -180,29 +185,16 @@ restore_name() {
 exists() { [[ -n ${id_of[$1]-} ]]; }
 
 # inspect NAME: sets the live_* variables.
-live_state='' live_health='' live_restarts='' live_cluster='' live_service='' live_digest=''
-live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
+inspect() { inspect_id "${id_of[$1]}" || die "$could_not_run" "cannot inspect container $1"; }
 
-inspect() {
-  local -a found
-  local text format='{{.State.Status}}
-{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}}
-{{.RestartCount}}
-{{index .Config.Labels "org.herdc.cluster"}}
-{{index .Config.Labels "org.herdc.service"}}
-{{index .Config.Labels "org.herdc.digest"}}
-{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}
-{{.HostConfig.NanoCPUs}}
-{{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}
-{{.State.StartedAt}}
-{{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
-{{index .Config.Labels "org.herdc.definition"}}'
-  text=$(docker container inspect --format "$format" "${id_of[$1]}") || die "$could_not_run" "cannot inspect container $1"
-  mapfile -t found <<<"$text"
-  live_state=${found[0]} live_health=${found[1]} live_restarts=${found[2]}
-  live_cluster=${found[3]} live_service=${found[4]} live_digest=${found[5]}
-  live_memory=${found[6]% *} live_swap=${found[6]#* } live_cpus=${found[7]} live_restart=${found[8]%:0} live_started=${found[9]%.*} live_exit_reason=${found[10]}
-  live_description=$(printf '%s\n' "${found[@]:11}")
+# record_containers [NAME]: records the IDs of the service's containers, and the name of one that is about to be created.
+record_containers() {
+  local id
+  read_containers || die "$could_not_run" "failed to list containers"
+  for id in "${!service_of[@]}"; do
+    [[ ${service_of[$id]} != "$service" ]] || set -- "$@" "$id"
+  done
+  write_record "$deployment/services/$service" "$@"
 }
 
 # Prints the container's state, with its health or its exit reason.
@@ -286,7 +278,7 @@ find_drift() {
 }
 
 # Tests whether the kernel lacks swap accounting. Docker then drops the swap limit, and no update can restore it.
-swap_is_unknown() { [[ $live_swap == -1 && $(docker info --format '{{.SwapLimit}}' 2>/dev/null) != true ]]; }
+swap_is_unknown() { [[ $live_swap == -1 ]] && ! { cached swap docker info --format '{{.SwapLimit}}' 2>/dev/null && [[ $answer == true ]]; }; }
 
 compare() {
   [[ $2 == "$3" ]] || changes+=("$1: $2 -> $3")

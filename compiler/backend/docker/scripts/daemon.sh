@@ -56,7 +56,7 @@ ensure_setting() {
       additions+="  \"$1\": $2"$',\n'
     fi
   elif [[ $there != "${2//[[:space:]]/}" && -z ${4-} ]]; then
-    manual_step "manual step: $daemon_file sets \"$1\": $there, but $3; herdc does not overwrite existing settings"
+    manual_step "$daemon_file sets \"$1\": $there, but $3; herdc does not overwrite existing settings"
   fi
 }
 
@@ -93,7 +93,7 @@ prepare_daemon() {
   if [[ -e $daemon_file ]]; then text=$(<"$daemon_file"); fi
   [[ $text == *[![:space:]]* ]] || text='{}'
   if ! read_settings "$text"; then
-    manual_step "manual step: fix $daemon_file, which is not a valid JSON object; the file was not changed"
+    manual_step "fix $daemon_file, which is not a valid JSON object; the file was not changed"
     return
   fi
   ensure_settings
@@ -112,7 +112,7 @@ prepare_daemon() {
 reload_if_stale() {
   [[ ${settings[live-restore]-} == true && $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == false ]] || return 0
   begin_change "update in place: reload dockerd to apply $daemon_file" || return 0
-  reload_docker || manual_step "manual step: dockerd does not accept $daemon_file; see its log"
+  reload_docker || manual_step "dockerd does not accept $daemon_file; see its log"
 }
 
 # dockerd applies log limits only at startup, not on reload. This file has the PID of a dockerd that runs without them.
@@ -132,7 +132,7 @@ apply_log_limits() {
     begin_change "update in place: restart Docker, which runs no containers, to limit the size of logs" || return 0
     ! systemctl restart docker || return 0
   fi
-  manual_step "manual step: run systemctl restart docker; until then, container logs have no default size limit"
+  manual_step "run systemctl restart docker; until then, container logs have no default size limit"
 }
 
 names_of_additions() { sed -n 's/^  "\([^"]*\)": .*/\1/p' <<<"$additions" | sed ':a;N;$!ba;s/\n/ and /'; }

@@ -3,6 +3,9 @@
 
 # In this script, each element of `images` is "reference [id]".
 declare -A kept=() # reason for keeping an image, by ID
+declare -A has_run=() # the images that a service on this host has run, by ID
+neighbors=() # the record directories of the other deployments on this host
+deployment='' identity='' # see core/lib.sh
 
 gc_usage() {
   cat <<END
@@ -11,7 +14,7 @@ Usage: ${0##*/} [--plan]
 Remove unused images that images/build.sh built for cluster $cluster from this host.
 
 An image is kept if a running or stopped container uses it, if the generated directory refers to it, or if it is one of
-the last three images of a service on this host. Images from other sources are never removed.
+the last three images of a service on this host. Images from other sources or of other deployments are never removed.
 
 Options:
   --plan   Show what would be removed (dry run)
@@ -23,15 +26,21 @@ END
 
 # Fills `kept`. Exits if a source cannot be read, because an incomplete list would cause images in use to be removed.
 find_kept() {
-  local -A has_run=()
-  local row listed reference id tagged
+  local row listed reference id tagged neighbor
   local -a ids containers
+  for row in /var/lib/herd/owners/*/history; do
+    [[ ! -e $row || $(<"$row") == *" $identity" ]] || neighbors+=("${row%/*}")
+  done
   for row in /var/lib/herd/state/*.images; do
     [[ -e $row ]] || continue
     listed=$(cat -- "$row") || die "$could_not_run" "cannot read $row; run this script as root"
     read -r -d '' -a ids <<<"$listed" || true
     for id in "${ids[@]}"; do has_run[$id]=yes; done
     for id in "${ids[@]:0:3}"; do kept[$id]="needed for a rollback"; done
+    for neighbor in "${neighbors[@]}"; do
+      [[ -e $neighbor/services/$(basename -- "$row" .images) ]] || continue
+      for id in "${ids[@]}"; do kept[$id]="belongs to ${neighbor##*/}"; done
+    done
   done
   for row in "${images[@]}"; do
     read -r reference id <<<"$row"
@@ -69,6 +78,8 @@ remove_images() {
     name=$(own_name "$repository" "$tag" "$digest" "$id") || continue
     [[ -z ${seen[$name]-} ]] || continue
     seen[$name]=yes # a tag is listed once for each digest
+    # All environments of a cluster use the same label, and one may have fetched an image that it has yet to start.
+    [[ ${#neighbors[@]} == 0 || -n ${has_run[$id]-}${kept[$id]-} ]] || kept[$id]="may belong to another deployment"
     if [[ -n ${kept[$id]-} ]]; then
       print_line "$name: keep (${kept[$id]})"
       continue

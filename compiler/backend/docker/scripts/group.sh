@@ -21,8 +21,9 @@ container. It keeps too many members of an ensemble from stopping at once.
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the status of each container
+  --json          Print reports as JSON, and the log on the standard error
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
-  --prune         Remove this cluster's containers that are no longer declared for this host; data is kept
+  --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --force         Bypass the rolling-update gates, for example when the other members are permanently lost
   --help          Show this help and exit
@@ -58,21 +59,25 @@ worse_of() {
   esac
 }
 
-# Reports this cluster's containers that belong to no service of this host, and removes them with --prune.
+# Reports this deployment's containers that belong to no service of this host, and removes them with --prune.
 handle_orphans() {
-  local name names owner listed code worst=0
-  listed=$(docker ps --all --filter "label=org.herdc.cluster=$cluster" \
-    --format '{{.Names}} {{.Label "org.herdc.service"}}') || return 0
-  while read -r names owner; do
-    pick_primary_name "$names"
-    [[ -n $names && " ${host_services[*]} " != *" $owner "* ]] || continue
-    [[ -z $removing || $owner == "$removing" ]] || continue
+  local row id name code worst=0
+  read_containers || die "$could_not_run" "failed to list containers"
+  for row in "${container_rows[@]}"; do
+    read -r id name _ <<<"$row"
+    is_orphan "${service_of[$id]-}" || continue
     code=0
-    handle_orphan "$name" "$owner" </dev/null || code=$?
+    handle_orphan "$name" "${service_of[$id]}" </dev/null || code=$?
     worst=$(worse_of "$worst" "$code")
-  done <<<"$listed"
+  done
+  [[ -n $pruning && $mode == up ]] || return "$worst"
+  for name in "$owners/$deployment"/services/*[!:]; do
+    ! is_orphan "${name##*/}" || release_claim "${name##*/}"
+  done
   return "$worst"
 }
+
+is_orphan() { [[ -n $1 && " ${host_services[*]} " != *" $1 "* && $1 == "${removing:-$1}" ]]; } # SERVICE
 
 handle_orphan() { # CONTAINER SERVICE
   if [[ $1 == "$2" ]] && runs_elsewhere "$2"; then
@@ -91,16 +96,21 @@ leave_service() { # SERVICE
   local -a how=()
   case $mode in
     plan | status) how=("--$mode") ;;
+    describe) how=(--plan) ;;
     up) [[ -z $pruning ]] || how=(--leave ${force:+--force}) ;;
   esac
-  HERD_HOST=$host "$directory/$1.sh" "${how[@]}"
+  if [[ -n $report_fd && $mode == up ]]; then
+    HERD_HOST=$host "$directory/$1.sh" "${how[@]}" --json >&"$report_fd"
+  else
+    HERD_HOST=$host "$directory/$1.sh" "${how[@]}"
+  fi
 }
 
 prune() { # CONTAINER SERVICE
   id_of[$1]=$1
   inspect "$1"
   # The service's script is gone, so the gate and the host names come from the container's labels.
-  mapfile -t gate < <(docker container inspect --format '{{index .Config.Labels "org.herdc.gate"}}' "$1" | grep .)
+  mapfile -t gate < <(own_label "$1" gate | grep .)
   read -r gate_image gate_id gate_digest <<<"${gate[0]-}" || true
   gate=("${gate[@]:1}")
   mapfile -t flags < <(grep -E '^--(add-host|network)=' <<<"$live_description")
@@ -109,15 +119,15 @@ prune() { # CONTAINER SERVICE
   remove_container "$1" "$2"
 }
 
-# Runs a service's script. In a directory that the Ansible playbook delivered, this is the script that last deployed
+# Runs a service's script. In a directory that machines/deploy.sh delivered, this is the script that last deployed
 # the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
 run_service() { # SERVICE [OPTION...]
-  local script=$directory/$1.sh links=$state_root/releases/$cluster/services
+  local script=$directory/$1.sh links=$state_root/releases/$deployment/services
   if [[ $directory/../../services -ef $links ]]; then
     script=$links/$1/core/$1.sh
     [[ -e $script ]] || { print_line "$host $1: skipped, because its first deployment has not finished" && return; }
   fi
-  HERD_HOST=$host "$script" "${@:2}"
+  HERD_HOST=$host "$script" "${@:2}" >&"${report_fd:-1}"
 }
 
 group_main() {
@@ -143,6 +153,7 @@ group_main() {
   find_host
   require_docker
   find_services
+  require_ownership "${host_services[@]}"
   directory=$(dirname -- "$0")
   if [[ -n $removing ]]; then
     handle_orphans

@@ -37,10 +37,11 @@ addresses=()
 has_address() {
   local family found
   addresses=()
+  cached addresses ip -o addr show || return 1
   while read -r _ _ family found _; do
     if [[ $family == inet* ]]; then
       addresses+=("${found%%/*}")
     fi
-  done < <(ip -o addr show)
+  done <<<"$answer"
   [[ " ${addresses[*]} " == *" $1 "* ]]
 }

@@ -13,8 +13,10 @@ id_of_image() { docker image inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 # Looks up a local image and sets `found_id`. A match by digest is accepted with any ID, because Docker's containerd
 # image store and its classic store assign different IDs.
 find_local_image() { # REFERENCE [ID [DIGEST]]
-  found_id=$(id_of_image "${2:-$1}") ||
-    { [[ -n ${3-} ]] && found_id=$(id_of_image "$(name_in_registry "$1" "$3")"); }
+  found_id=''
+  cached "image ${2:-$1}" id_of_image "${2:-$1}" ||
+    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } || return 1
+  found_id=$answer
 }
 
 # get_image REFERENCE ID DIGEST: makes the image available locally and sets `found_id`. ID and DIGEST may be empty.

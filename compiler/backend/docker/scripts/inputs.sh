@@ -6,7 +6,6 @@
 # with a reload or restart, and the previous copies are kept until the service is healthy with the new ones.
 
 readonly tree=${BASH_SOURCE[0]%/*}/..
-readonly state_root=/var/lib/herd
 desired_inputs='' # one line per file: kind, name and digest
 inputs_installed=''    # set while new copies are installed but not yet known to be good
 signalled=''     # set once the reload signal has been sent
@@ -390,7 +389,9 @@ show_manual_steps() {
   local line
   ((${#config_verify[@]} > 0)) || return 0
   while IFS= read -r line; do
-    [[ $line != 'manual step: '* ]] || log "$line"
+    [[ $line == 'manual step: '* ]] || continue
+    log "$line"
+    notes+=("${line#*: }")
   done < <(docker exec "$service" "${config_verify[@]}" 2>/dev/null </dev/null)
 }
 

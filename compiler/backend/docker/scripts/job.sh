@@ -32,7 +32,7 @@ find_job_key() {
   local flag kind name source
   job_key=$(
     {
-      printf '%s\0' herd-job-1 "$cluster" "${image_source:-$image_id}"
+      printf '%s\0' herd-job-1 "$first_name" "${image_source:-$image_id}"
       for flag in "${flags[@]}"; do
         case $flag in --entrypoint=* | --env=* | --mount=* | --user=* | --workdir=*) printf '%s\0' "$flag" ;; esac
       done
@@ -48,6 +48,12 @@ find_job_key() {
 describe_job() {
   image=$image_reference describe_desired
   ((timeout_seconds == 0)) || echo "--timeout=${timeout_seconds}s"
+}
+
+# Tests whether the job was deployed with the desired mounts. Its container has the earlier ones until the next run.
+has_deployed_mounts() {
+  [[ -n $job && -r $(job_file definition) ]] && own_label "$live_id" job >/dev/null &&
+    [[ $(grep -e --mount= "$(job_file definition)") == "$(describe_job | grep -e --mount=)" ]]
 }
 
 # --- Results ---
@@ -67,7 +73,7 @@ inspect_run() {
   text=$(docker container inspect --format '{{.State.FinishedAt}} {{index .Config.Labels "org.herdc.job"}}' "${id_of[$service]}") ||
     die "$could_not_run" "cannot inspect container $service"
   read -r ended run_key <<<"$text"
-  if [[ -z $run_key ]]; then
+  if [[ -z $run_key ]] || { [[ $live_digest != "$desired_digest" ]] && ! own_label "$live_id" job >/dev/null; }; then
     run_state=service
   elif [[ $live_state == running || $live_state == paused ]]; then
     run_state=running
@@ -111,9 +117,9 @@ record_early_exit() { # EXIT_CODE
 
 # Takes the lock that is held until the run has ended. A deployment waits for it, but --run exits with status 3.
 lock_run() {
-  exec {run_lock}>"/run/herd/$cluster-$service.running"
+  exec {run_lock}>"/run/herd/$first_name-$service.running"
   ! flock --nonblock "$run_lock" || return 0
-  [[ -z $on_demand ]] || die "$waiting" "job $service is already running"
+  [[ -z $on_demand ]] || { report_waiting "the job is already running" && die "$waiting" "job $service is already running"; }
   log "waiting for the run that is in progress"
   flock "$run_lock"
 }
@@ -258,6 +264,7 @@ job_up() {
   [[ $action == run ]] || [[ $run_state != absent && $run_state != service ]] || create_job_container
   install_timer
   describe_job | write_job_file definition
+  record_volumes rename
   [[ $action != run ]] || run_job
 }
 
@@ -267,9 +274,10 @@ job_at_boot() {
 
 lock_job() {
   trap '' PIPE HUP # the result must be recorded even if the connection is lost
-  acquire_lock "$cluster-$service"
+  acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
-  directories
+  list_containers
+  prepare_volumes
 }
 
 job_now() {
@@ -281,7 +289,8 @@ job_now() {
 }
 
 job_plan() {
-  directories
+  list_containers
+  prepare_volumes
   decide_job
   report
 }
@@ -295,19 +304,17 @@ job_status() {
   [[ $action == keep && $health != failed ]]
 }
 
-job_porcelain() {
-  local change next mode=plan # for the checks of a dry run
-  [[ -z ${HERD_SECRETS-} ]] || find_inputs # a deployment needs every file, so a missing one is an error
-  directories >/dev/null
+job_describe() {
+  list_containers
+  check_volumes
   decide_job
-  print_line "action $action"
-  for change in "${changes[@]}"; do print_line "change $change"; done
-  print_line "state $(job_health)"
-  [[ ! -r $(job_file definition) ]] || sed -n 's/^--image-id=/image /p' "$(job_file definition)"
-  [[ -z $last_result ]] || print_line "last_run $last_detail"
-  next=$(next_run)
-  [[ -z $next ]] || print_line "next_run $next"
-  for_each_image find_local_image || print_line 'needs_image yes'
+  report_string health "$(job_health)"
+  [[ $run_state != running ]] || report_flag running
+  [[ ! -r $(job_file definition) ]] || report_string image "$(sed -n 's/^--image-id=//p' "$(job_file definition)")"
+  report_string last_run "${last_result:+$last_detail}"
+  report_string next_run "$(next_run)"
+  for_each_image find_local_image || report_flag needs_image
+  report_service
 }
 
 job_pull() { pull; }
@@ -316,8 +323,9 @@ job_pull() { pull; }
 remove_job() { # CONTAINER JOB
   [[ -d $state_root/jobs/$2 ]] || return 0
   remove_timer "$2"
-  if [[ $live_state == running && -n $(docker container inspect --format '{{index .Config.Labels "org.herdc.job"}}' "$1") ]]; then
+  if [[ $live_state == running ]] && own_label "$1" job >/dev/null; then
     log_error "$1 was not removed: the job is still running"
+    report_waiting "the job is still running" "$2"
     return "$waiting"
   fi
   rm -f -- "$state_root/jobs/$2"/{definition,last}
@@ -325,7 +333,7 @@ remove_job() { # CONTAINER JOB
 
 job_usage() {
   cat <<END
-Usage: ${0##*/} [--run | --plan | --status | --porcelain | --pull] [OPTION...]
+Usage: ${0##*/} [--run | --plan | --status | --pull] [OPTION...]
 
 Deploy job $service on ${hosts[0]}. The script is idempotent: it installs the timer of a job that has a schedule, and runs
 any other job unless the same definition has already succeeded on this host.
@@ -334,9 +342,11 @@ Options:
   --run           Run the job now and print its output, even if it has already succeeded
   --plan          Show what would be done (dry run)
   --status        Print the result of the last run and the time of the next one
-  --porcelain     Print the status and the pending action in a stable format for programs
+  --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the job's image
   --init-volume   Start with empty volumes after the data on this host has been lost
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now
   --help          Show this help and exit
 
 Environment:
@@ -361,15 +371,13 @@ job_main() {
   parse_options "${options[@]}"
   [[ $mode == up ]] || on_demand=''
   [[ -z $on_demand ]] || trap 'record_early_exit "$?"' EXIT
-  [[ $mode == status || $mode == porcelain ]] || require_pins "$service" || exit "$failed"
+  [[ $mode == status || $mode == describe ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
+  identify_service "$service"
   compute_desired
-  case $mode in
-    pull) ;;
-    porcelain) mode=status find_inputs ;;
-    *) find_inputs ;;
-  esac
+  find_needed_inputs
   find_job_key
   if [[ -n $on_demand ]]; then job_now; else "job_$mode"; fi
+  [[ $mode != up ]] || report_service
 }

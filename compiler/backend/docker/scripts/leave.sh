@@ -5,12 +5,14 @@ adopting=''  # set by --adopt
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
 former_hosts=() # hosts that were removed from the service
 
-is_managed() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
+is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
 
 # mount_source TARGET: prints the host directory that the desired container mounts at TARGET, if there is one.
 mount_source() {
-  local flag
-  for flag in "${flags[@]//\"/}"; do
+  local flag quote='"'
+  for flag in "${flags[@]}"; do
+    # The flag is CSV: a field with a comma or a quote is quoted, and its quotes are doubled.
+    flag=${flag//$quote$quote/$'\n'} flag=${flag//$quote/} flag=${flag//$'\n'/$quote}
     [[ $flag, == --mount=*",target=$1,"* ]] || continue
     flag=${flag#*,source=}
     printf '%s' "${flag%%,target=*}"
@@ -109,9 +111,10 @@ is_removed_host() {
 # Replaces service_main on a removed host.
 removed_host_main() {
   require_docker
+  identify_service
   list_containers
   if ! exists "$service"; then
-    [[ $mode != leave ]] || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
+    [[ $mode != leave ]] || ! owns "$service" || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
     log "this host was removed from the service and has no container"
     return 0
   fi
@@ -119,17 +122,28 @@ removed_host_main() {
   case $mode in
     leave) leave ;;
     plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
-    *) log "this host was removed from the service but still has its container; run core/$service.sh --leave" && return "$waiting" ;;
+    *)
+      log "this host was removed from the service but still has its container; run core/$service.sh --leave"
+      report_waiting "this host was removed from the service but still has its container"
+      return "$waiting"
+      ;;
   esac
 }
 
 leave() {
   is_removed_host || die "$could_not_run" "$host is still a host of $service; remove it from the source first"
-  acquire_lock "$cluster-$service"
+  acquire_lock "$first_name-$service"
   at_host "${hosts[0]}" # this host is no longer in the table; any other host provides the members' names
   definition
   may_leave "$service" "$service" || return
   remove_container "$service" "$service"
+  release_claim "$service"
+}
+
+# release_claim SERVICE: frees the name for other deployments once the last container is gone. The data keeps its owner.
+release_claim() {
+  read_containers || die "$could_not_run" "failed to list containers"
+  [[ " ${service_of[*]} " == *" $1 "* ]] || rm -f -- "$owners/$deployment/services/$1"
 }
 
 # Removes the container and prints where its data remains.

@@ -5,15 +5,15 @@
 # rules are part of a container's definition, so both change without a restart. A new container is only on that network;
 # an existing one joins it and also stays on the default bridge.
 
-cluster_network='' # name of the network; empty if the service does not need it
+cluster_network='' # name of the network; empty if the service does not need it; see `identify_service`
 
 # Prints the name of the network's interface, which can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$cluster")"; }
+cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
 
 # Before version 28, Docker forwards packets that a neighbor routes directly to the address of a container.
 cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }
 
-service_rules_file() { printf '%s' "$firewall_dir/$cluster.$1.rules"; } # SERVICE
+service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
 
 host_flags() {
   local flag
@@ -26,11 +26,11 @@ network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
 create_network() {
   local mtu
-  set_rules "$cluster" "$(cluster_rules)" || return
+  set_rules "$first_name" "$(cluster_rules)" || return
   ! network_id "$cluster_network" >/dev/null || return 0
   # dockerd applies its `mtu` setting only to the default bridge.
   mtu=$(docker network inspect --format '{{index .Options "com.docker.network.driver.mtu"}}' bridge 2>/dev/null) || true
-  docker_quiet network create --label=org.herdc.cluster="$cluster" --opt=com.docker.network.bridge.name="$(cluster_bridge)" \
+  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(cluster_bridge)" \
     ${mtu:+"--opt=com.docker.network.driver.mtu=$mtu"} "$cluster_network"
 }
 
@@ -41,7 +41,7 @@ prepare_network() {
   [[ -z $network_is_prepared ]] || return 0
   [[ -z $cluster_network ]] || with_network_lock create_network || die "$could_not_run" "failed to set up network $cluster_network"
   rules=$(restrictions)
-  [[ -z $rules && ! -e $(service_rules_file "$service") ]] || with_network_lock set_rules "$cluster.$service" "$rules" ||
+  [[ -z $rules && ! -e $(service_rules_file "$service") ]] || with_network_lock set_rules "$first_name.$service" "$rules" ||
     die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   network_is_prepared=yes
 }
@@ -53,12 +53,11 @@ commit_network() {
   [[ ! -e $file ]] || with_network_lock drop_rules "$file" || die "$failed" "failed to unload the previous firewall rules"
 }
 
-# Tests whether the service's container is on the network. `docker network prune` deletes a network whose containers are
+# Tests whether the inspected container is on the network. `docker network prune` deletes a network whose containers are
 # all stopped, and they then refer to an ID that no longer exists.
 is_on_network() {
-  local id joined format="{{with index .NetworkSettings.Networks \"$cluster_network\"}}id={{.NetworkID}}{{end}}"
-  id=$(network_id "$cluster_network") && joined=$(docker container inspect --format "$format" "${id_of[$service]}") &&
-    [[ $joined == "id=$id" || $joined == id= ]]
+  cached network network_id "$cluster_network" &&
+    [[ $live_networks == *" $cluster_network=$answer "* || $live_networks == *" $cluster_network= "* ]]
 }
 
 join_network() {
@@ -75,8 +74,8 @@ find_firewall_drift() {
     changes+=("allow_from: $(describe_rules "$(cat -- "$file" "$file.old" 2>/dev/null)") -> $(describe_rules "$rules")")
     return
   fi
-  if [[ -n $cluster_network ]] && network_id "$cluster_network" >/dev/null; then
-    has_contents "$firewall_dir/$cluster.rules" "$(cluster_rules)" && firewall_is_active && return 0
+  if [[ -n $cluster_network ]] && cached network network_id "$cluster_network"; then
+    cached rules cluster_rules && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
   elif [[ -z $rules ]] || firewall_is_active; then
     return 0
   fi
@@ -103,9 +102,9 @@ release_network() {
   local file users
   file=$(service_rules_file "$1")
   [[ ! -e $file && ! -e $file.old ]] || with_network_lock drop_rules "$file" "$file.old" || return
-  [[ -e $firewall_dir/$cluster.rules ]] || return 0
-  users=$(docker ps --all --quiet --filter "network=herd-$cluster") || return
+  [[ -e $firewall_dir/$first_name.rules ]] || return 0
+  users=$(docker ps --all --quiet --filter "network=herd-$first_name") || return
   [[ -z $users ]] || return 0
-  ! network_id "herd-$cluster" >/dev/null || docker_quiet network rm "herd-$cluster" || return
-  with_network_lock drop_rules "$firewall_dir/$cluster.rules" "$firewall_dir/$cluster.rules.old"
+  ! network_id "herd-$first_name" >/dev/null || docker_quiet network rm "herd-$first_name" || return
+  with_network_lock drop_rules "$firewall_dir/$first_name.rules" "$firewall_dir/$first_name.rules.old"
 }

@@ -4,6 +4,7 @@
 mode=up
 result=$converged
 quiet=yes # cleared by the first message
+changes=() notes=() # for the report
 
 log() {
   quiet=''
@@ -12,7 +13,8 @@ log() {
 
 prepare_usage() {
   cat <<END
-Usage: ${0##*/} [--plan]
+Usage: ${0##*/} [--plan] [--json]
+       ${0##*/} [--plan] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
@@ -21,11 +23,13 @@ directories, installs, holds and configures Docker, sets up time synchronization
 services at boot, and enables memory accounting in the kernel.
 
 Options:
-  --plan     Show what would be done (dry run)
-  --help     Show this help and exit
+  --plan       Show what would be done (dry run)
+  --json       Print a report as JSON, and the log on the standard error
+  --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
+  --help       Show this help and exit
 
 Environment:
-  HERD_HOST  Name of this host (default: the short host name)
+  HERD_HOST    Name of this host (default: the short host name)
 
 Exit status: 0 success, 1 failure, 2 could not run, 3 a manual step is required, such as a reboot.
 END
@@ -34,11 +38,13 @@ END
 # begin_change MESSAGE...: reports a change. Returns 0 if the caller should apply it, and 1 in a dry run.
 begin_change() {
   log "$*"
+  changes+=("$*")
   [[ $mode == up ]]
 }
 
 manual_step() {
-  log "$*"
+  log "manual step: $*"
+  notes+=("$*")
   result=$waiting
 }
 
@@ -79,7 +85,7 @@ rewrite_line() {
   if ((${#kept[@]} > 1)); then rest="${kept[*]} $rest"; fi # keep the entry if it has other names
 }
 
-print_block() { printf '%s\n' "# herd begin $cluster" "${names[@]}" "# herd end $cluster"; }
+print_block() { printf '%s\n' "# herd begin $deployment" "${names[@]}" "# herd end $deployment"; }
 print_rest() { rewrite_line "$1" && printf '%s\n' "$rest"; }
 print_taken() { rewrite_line "$1" && { ((${#taken[@]} == 0)) || printf '%s\n' "${taken[@]}"; }; }
 
@@ -89,8 +95,8 @@ for_each_line() {
   local text inside=''
   while IFS= read -r text; do
     case $text in
-      "# herd begin $cluster") inside=yes && "$2" ;;
-      "# herd end $cluster") inside='' ;;
+      "# herd begin $deployment") inside=yes && "$2" ;;
+      "# herd end $deployment") inside='' ;;
       *) [[ -n $inside ]] || "$1" "$text" ;;
     esac
   done <<<"$hosts_file"
@@ -99,7 +105,7 @@ for_each_line() {
 
 # Prints the desired /etc/hosts. The managed block stays in place, or is added at the top.
 desired_hosts_file() {
-  grep -qxF -- "# herd begin $cluster" <<<"$hosts_file" || print_block
+  grep -qxF -- "# herd begin $deployment" <<<"$hosts_file" || print_block
   for_each_line print_rest print_block
 }
 
@@ -110,9 +116,9 @@ prepare_names() {
   fi
   find_machine_names
   desired=$(desired_hosts_file) ||
-    die "$could_not_run" "/etc/hosts has the line '# herd begin $cluster' but no end marker; fix the file manually"
-  there=$(sed -n "/^# herd begin $cluster\$/,/^# herd end $cluster\$/p" <<<"$hosts_file")
-  if [[ $there != "$(print_block)" ]] && begin_change "update in place: the hosts of $cluster in /etc/hosts"; then
+    die "$could_not_run" "/etc/hosts has the line '# herd begin $deployment' but no end marker; fix the file manually"
+  there=$(sed -n "/^# herd begin $deployment\$/,/^# herd end $deployment\$/p" <<<"$hosts_file")
+  if [[ $there != "$(print_block)" ]] && begin_change "update in place: the hosts of $deployment in /etc/hosts"; then
     change=yes
   fi
   moved=$(for_each_line print_taken true | sort -u | tr '\n' ' ')
@@ -134,7 +140,7 @@ prepare_directories() {
     if [[ -d $directory ]]; then
       continue
     elif [[ -e $directory ]]; then
-      manual_step "manual step: $directory exists but is not a directory"
+      manual_step "$directory exists but is not a directory"
     elif begin_change "add: the directory $directory"; then
       mkdir -p -- "$directory"
     fi
@@ -168,6 +174,7 @@ install_docker() {
 prepare_docker() {
   local package held
   if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_half_installed docker.io; then
+    [[ $mode == up ]] || docker_version >/dev/null || report_flag needs_docker
     if begin_change "add: the package docker.io"; then
       install_docker ||
         die "$failed" "failed to install docker.io (see the error above); fix the problem and run this script again"
@@ -181,7 +188,7 @@ prepare_docker() {
     fi
   done
   if runs_replaced_dockerd; then
-    manual_step "manual step: dockerd was upgraded, but the previous version is still running; run systemctl restart docker and then core/*-up.sh, on one host at a time"
+    manual_step "dockerd was upgraded, but the previous version is still running; run systemctl restart docker and then core/*-up.sh, on one host at a time"
   fi
 }
 
@@ -199,12 +206,12 @@ prepare_kernel() {
   if [[ -e /sys/fs/cgroup/cgroup.controllers || -e /sys/fs/cgroup/memory/memory.memsw.limit_in_bytes ]]; then
     return 0
   elif [[ ! -e /etc/default/grub ]]; then
-    manual_step "manual step: boot the kernel with $accounting (/etc/default/grub does not exist)"
+    manual_step "boot the kernel with $accounting (/etc/default/grub does not exist)"
   elif [[ ! -e /etc/default/grub.herd-old ]] && grep -q '^GRUB_CMDLINE_LINUX=.*swapaccount=1' /etc/default/grub; then
-    manual_step "manual step: reboot to apply $accounting"
+    manual_step "reboot to apply $accounting"
   elif begin_change "update in place: $accounting in /etc/default/grub"; then
     edit_grub
-    manual_step "manual step: reboot to apply $accounting"
+    manual_step "reboot to apply $accounting"
   fi
 }
 
@@ -222,19 +229,14 @@ edit_grub() {
   rm -f /etc/default/grub.herd-old
 }
 
-prepare_main() {
-  local word
-  for word in "$@"; do
-    case $word in
-      --plan) mode=plan ;;
-      --help | -h) prepare_usage && return ;;
-      *) die "$could_not_run" "unknown option $word; see --help" ;;
-    esac
-  done
-  find_host
-  if [[ $mode == up && $EUID != 0 ]]; then
-    die "$could_not_run" "run this script as root"
-  fi
+prepare_owner() { # SERVICE...
+  find_conflict "$@"
+  if [[ -n $conflict ]] && begin_change "take over: $conflict"; then take_over_host "$@"; fi
+}
+
+prepare_host() {
+  require_ownership
+  [[ $mode != up ]] || claim
   prepare_names
   prepare_directories
   prepare_daemon # first, so that a newly installed dockerd starts with these settings
@@ -243,7 +245,35 @@ prepare_main() {
   prepare_clock
   prepare_boot
   prepare_kernel
+}
+
+prepare_main() {
+  local word action=keep
+  local -a services=()
+  for word in "$@"; do
+    case $word in
+      --plan) mode=plan ;;
+      --json) start_reports ;;
+      --take-over) taking_over=yes ;;
+      --help | -h) prepare_usage && return ;;
+      *)
+        [[ -n $taking_over && $word != -* ]] || die "$could_not_run" "unknown option $word; see --help"
+        services+=("$word")
+        ;;
+    esac
+  done
+  find_host
+  if [[ $mode == up && $EUID != 0 ]]; then
+    die "$could_not_run" "run this script as root"
+  fi
+  if [[ -n $taking_over ]]; then prepare_owner "${services[@]}"; else prepare_host; fi
   [[ -z $quiet ]] || log keep
-  [[ $mode == up ]] || return 0
+  [[ $mode == up ]] || result=$converged
+  ((${#changes[@]} == 0)) || action=update
+  ((result != waiting)) || report_string waiting "a manual step is required"
+  report_string action "$action"
+  report_list changes "${changes[@]}"
+  report_list notes "${notes[@]}"
+  print_report setup "$group"
   return "$result"
 }

@@ -109,12 +109,17 @@ require_own_member() {
 
 is_gated() { ((${#gate[@]} > 0)) && [[ $live_state == running ]]; }
 
+log_postponed() { # REASON
+  log_error "update postponed: $1"
+  report_waiting "$1"
+}
+
 # Passes the gate and takes the rolling-update lock before a running container is stopped. Returns 3 if the gate
 # refuses.
 enter_gate() {
   local reason code=0
   if [[ -n $require_peers && -z $force && $live_state == running ]] && ! is_gated && some_host_is_missing; then
-    log_error "update postponed: port $ready_port is unreachable on ${missing[*]}"
+    log_postponed "port $ready_port is unreachable on ${missing[*]}"
     return "$waiting"
   fi
   is_gated || return 0
@@ -123,12 +128,12 @@ enter_gate() {
     return 0
   fi
   if ! write_roll_state waits; then
-    log_error "update postponed: cannot write to $roll_state_dir"
+    log_postponed "cannot write to $roll_state_dir"
     return "$waiting"
   fi
   reason=$(run_gate take "$service" "$host" "$roll_digest" "${gate_seconds:-$wait_seconds}") || code=$?
   ((code != 0)) || return 0
-  log_error "update postponed: ${reason:-${gate[0]} exited with status $code}"
+  log_postponed "${reason:-${gate[0]} exited with status $code}"
   log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"
   update_container_hosts
   return "$waiting"
@@ -142,6 +147,7 @@ may_join() {
   reason=$(run_gate join "$service" "$host" "$roll_digest" 0) || code=$?
   ((code != 0)) || return 0
   log_error "not started: ${reason:-the gate exited with status $code}; use --force to start it anyway"
+  report_waiting "${reason:-the gate exited with status $code}"
   return "$waiting"
 }
 
@@ -156,6 +162,7 @@ may_leave() {
   reason=$(run_gate leave "$2" "$host" - 0) || code=$? # also with --force, so that the gate deletes this host's record
   ((code != 0)) && [[ -z $force ]] || return 0
   log_error "$1 was not removed: ${reason:-the gate exited with status $code}; use --force to remove it anyway"
+  report_waiting "${reason:-the gate exited with status $code}" "$2"
   return "$waiting"
 }
 
@@ -174,6 +181,7 @@ leave_gate() {
     [[ -z $state ]] || write_roll_state "$state" || log_error "cannot write to $roll_state_dir: the next run will report this outcome again"
   elif [[ $state == waits ]]; then
     log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $code}; run this script again"
+    report_waiting "still holding the rolling-update lock: $reason"
     return "$waiting"
   fi
 }

@@ -3,7 +3,7 @@
 
 calendar=() # the OnCalendar values of a scheduled job
 
-timer_name() { printf 'herd-%s-job-%s' "$cluster" "$1"; } # JOB
+timer_name() { printf 'herd-%s-job-%s' "$first_name" "$1"; } # JOB
 timer_path() { printf '/etc/systemd/system/%s.%s' "$(timer_name "$1")" "$2"; } # JOB TYPE
 
 require_timers() {
@@ -13,14 +13,14 @@ require_timers() {
     die "$could_not_run" "systemd rejects the schedule of job $service; check its time zone with \`timedatectl list-timezones\`: ${output%%$'\n'*}"
 }
 
-# Prints a path of this script that stays valid across deployments. The Ansible playbook links each job to the release
-# that deployed it. Without the playbook, prepare.sh links the generated directory.
+# Prints a path of this script that stays valid across deployments. machines/deploy.sh links each job to the release
+# that deployed it. Without it, prepare.sh links the generated directory.
 installed_script() {
-  local links=$state_root/releases/$cluster/services
+  local links=$state_root/releases/$deployment/services
   if [[ -n ${HERD_RELEASE-} || $tree/../services -ef $links ]]; then
     printf '%s' "$links/$service/core/$service.sh"
   else
-    printf '%s' "$state_root/tree/$cluster/core/$service.sh"
+    printf '%s' "$state_root/tree/$deployment/core/$service.sh"
   fi
 }
 

@@ -6,16 +6,20 @@
 # has marked.
 
 readonly volume_index=/var/lib/herd/volumes
+declare -A declared_volumes=() # the name of each writable volume, by host path; `-` if it holds no data
+allowed_volumes=()             # set by --allow-data-change
+abandoned=()                   # the volumes whose data the new container would not have
 
-# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...]: checks a volume,
-# and creates its directory if it is missing. The owner and mode of an existing directory are never changed.
+# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [volume=NAME]: checks
+# a volume, and creates its directory if it is missing. The owner and mode of an existing directory are never changed.
 directory() {
-  local path=$1 word writers=$service marked=yes
+  local path=$1 word writers=$service marked=yes name=-
   for word in "${@:4}"; do
     case $word in
       file) [[ -f $path ]] || die "$could_not_run" "the file $path does not exist on this host; nothing was changed" ;;
       mounted=*) require_mounted "$path" "${word#*=}" ;;
       shared=*) writers=${word#*=} ;;
+      volume=*) name=${word#*=} ;;
       read-only) marked='' ;;
     esac
   done
@@ -23,7 +27,11 @@ directory() {
   if [[ ! -d $path && (-e $path || -L $path) ]]; then
     die "$could_not_run" "$path exists and is not a directory"
   fi
-  [[ -z $marked ]] || require_own_data "$path" "$writers,$service"
+  if [[ -n $marked ]]; then
+    declared_volumes[$path]=$name
+    require_own_path "$path"
+    require_own_data "$path" "$writers,$service"
+  fi
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
     create_or_report "$@"
@@ -81,9 +89,9 @@ require_own_data() { # PATH WRITERS
   local file marker_cluster='' marker_service='' marker_host=''
   file=$(marker_path "$1")
   if [[ -e $file ]]; then
-    [[ -s $file ]] || die "$could_not_run" "marker file $file is empty, possibly after a power failure, so the owner of the data in $1 is unknown; nothing was changed. If the data belongs to $service on $host, write \`$cluster $service $host\` to the file"
+    [[ -s $file ]] || die "$could_not_run" "marker file $file is empty, possibly after a power failure, so the owner of the data in $1 is unknown; nothing was changed. If the data belongs to $service on $host, write \`$deployment $service $host\` to the file"
     read -r marker_cluster marker_service marker_host <"$file" || true
-    if [[ $marker_cluster != "$cluster" || $marker_host != "$host" || ",$2," != *",$marker_service,"* ]]; then
+    if [[ " ${history[*]}" != *" $marker_cluster $marker_host "* || ",$2," != *",$marker_service,"* ]]; then
       die "$could_not_run" "$1 contains data of service $marker_service on $marker_host in cluster $marker_cluster, according to $file; nothing was changed. Mount the correct disk, or remove the marker file if the data is meant for $service on $host"
     fi
     [[ -d $1 || -n $init_volume ]] || die "$could_not_run" "the data directory $1 of $service no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
@@ -92,13 +100,15 @@ require_own_data() { # PATH WRITERS
   fi
 }
 
-# Writes the marker file unless it exists. The marker of a shared volume names the first service that used it. A job
-# passes the volume's main writer as OWNER, so that the marker stays valid when the job is deleted.
+# Writes the marker file, or updates it after a take-over. The marker of a shared volume names the first service that used
+# it. A job passes the volume's main writer as OWNER, so that the marker stays valid when the job is deleted.
 write_marker() { # PATH OWNER
-  local file
+  local file name known_as writer=${2:-$service}
   file=$(marker_path "$1")
-  if [[ ! -e $file ]]; then
-    printf '%s %s %s\n' "$cluster" "${2:-$service}" "$host" >"$file.new"
+  read -r name known_as _ <<<"${history[-1]}"
+  [[ ! -e $file ]] || read -r _ writer _ <"$file" || true
+  if ! has_contents "$file" "$name $writer $known_as"; then
+    printf '%s\n' "$name $writer $known_as" >"$file.new"
     sync -- "$file.new" # otherwise a power failure can leave an empty file
     mv -T -- "$file.new" "$file"
   fi
@@ -106,4 +116,72 @@ write_marker() { # PATH OWNER
     mkdir -p -- "$volume_index"
     printf '%s\n' "$1" >>"$volume_index/$service"
   fi
+}
+
+# --- Protecting data ---
+
+# Exits if a directory that is new to the service overlaps with one of another deployment.
+require_own_path() { # PATH
+  local file path ours theirs
+  read_volume_names "$service"
+  [[ -z ${volume_names[$1]-} ]] || return 0
+  for file in "$owners"/*/volumes/*; do
+    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+    ours=$(realpath --canonicalize-missing -- "$1")
+    while read -r _ path; do
+      theirs=$(realpath --canonicalize-missing -- "$path")
+      [[ ($ours/ == "$theirs"/* || $theirs/ == "$ours"/*) && -e $(marker_path "$path") ]] || continue
+      file=${file#"$owners"/}
+      die "$could_not_run" "$1 overlaps with the data of service ${file##*/} of ${file%%/*} in $path; nothing was changed. Use another path, or remove $(marker_path "$path") if that data is no longer used"
+    done <"$file"
+  done
+}
+
+# record_volumes [rename]: records the declared volumes. Known paths keep their names until no rollback is possible.
+record_volumes() {
+  local path changed=''
+  local -a lines=()
+  read_volume_names "$service"
+  for path in "${!declared_volumes[@]}"; do
+    [[ ${volume_names[$path]-} != "${declared_volumes[$path]}" && (-n ${1-} || -z ${volume_names[$path]-}) ]] || continue
+    volume_names[$path]=${declared_volumes[$path]} changed=yes
+  done
+  for path in "${!volume_names[@]}"; do lines+=("${volume_names[$path]} $path"); done
+  [[ -z $changed ]] || write_record "$deployment/volumes/$service" "${lines[@]}"
+}
+
+# Checks the volumes without changing anything, and sets `abandoned`. The containers must have been listed.
+check_volumes() {
+  local i ours volume
+  mode=plan directories >/dev/null
+  abandoned=()
+  inspect_replaced || return 0
+  read_volume_names "$service"
+  for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
+    ours=$(mount_source "${live_mounts[i + 1]}")
+    [[ ! ${live_mounts[i]} -ef $ours ]] && find_data "${live_mounts[i]}" "${ours:+${declared_volumes[$ours]-}}" || continue
+    [[ " ${allowed_volumes[*]} ${abandoned[*]} " == *" $volume "* ]] || abandoned+=("$volume")
+  done
+}
+
+# Inspects the managed container that a run would replace. Fails if there is none, or if its change was already allowed.
+inspect_replaced() {
+  if exists "$service"; then
+    inspect "$service"
+    is_managed && [[ $live_digest != "$desired_digest" ]] && ! has_deployed_mounts || return 1
+    exists "$service.prev" || return 0
+  fi
+  exists "$service.prev" && inspect "$service.prev" && is_managed # `repair` restores it first
+}
+
+# Refuses to abandon data. Then records the owner and creates the directories, or lists them in a dry run.
+prepare_volumes() {
+  check_volumes
+  ((${#abandoned[@]} == 0)) ||
+    die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed. Stop it and move the data, or use ${abandoned[*]/#/--allow-data-change=}"
+  if [[ $mode == up ]]; then
+    claim "$service"
+    record_volumes
+  fi
+  directories
 }
