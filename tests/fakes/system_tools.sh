@@ -109,7 +109,11 @@ case ${0##*/} in
   dpkg-query)
     if [[ ${*: -1} == apt ]]; then printf '2.6.1'; fi
     while read -r name version; do
-      if [[ $name == "${*: -1}" ]]; then printf 'ii  %s\n' "$version"; fi
+      if [[ $* == *'{Package}'* ]]; then
+        printf '%s ii\n' "$name"
+      elif [[ $name == "${*: -1}" ]]; then
+        printf 'ii  %s\n' "$version"
+      fi
     done <"$STATE/installed"
     ;;
 esac

@@ -107,7 +107,7 @@ reaches stranger "$(address_of db herd-net)" 5432 db
 reaches stranger "$(address_of api bridge)" 8080 api
 reaches stranger fd80::1 9100 agent
 run 1 "out of date (update in place)" db --status
-run 0 "change firewall: rules missing or changed" api --porcelain
+run 0 '"changes":["firewall: rules missing or changed' api --plan --json
 run 0 "update in place" api
 check_isolation
 

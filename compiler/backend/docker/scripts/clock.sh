@@ -2,11 +2,12 @@
 # --- Time synchronization ---
 
 readonly max_skew=1 # seconds
+readonly clock_packages=(chrony ntp ntpsec openntpd systemd-timesyncd)
 
 # Installs chrony unless another NTP client is installed. Certificates, logs and leases depend on synchronized clocks.
 prepare_clock() {
   local package kept=''
-  for package in chrony ntp ntpsec openntpd systemd-timesyncd; do
+  for package in "${clock_packages[@]}"; do
     ! is_installed "$package" || kept=$package
   done
   if [[ -z $kept ]] && begin_change "add: the package chrony"; then

@@ -149,9 +149,20 @@ prepare_directories() {
 
 # --- Docker ---
 
-is_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?i* ]]; } # includes held packages
+readonly docker_packages=(docker.io docker-cli docker-ce containerd containerd.io runc)
 
-is_half_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?[HUFWt]* ]]; }
+# dpkg's abbreviated status of each package, such as `hi` for held and installed. Each query reads the whole database.
+declare -A package_status=()
+read_packages() {
+  local package status
+  while read -r package status; do
+    package_status[$package]=$status
+  done < <(dpkg-query --show --showformat='${Package} ${db:Status-Abbrev}\n' "${docker_packages[@]}" "${clock_packages[@]}" 2>/dev/null)
+}
+
+is_installed() { [[ ${package_status[$1]-} == ?i* ]]; }
+
+is_half_installed() { [[ ${package_status[$1]-} == ?[HUFWt]* ]]; }
 
 # install_package NAME [OPTIONAL...]: installs a package, and those of the OPTIONAL ones that apt has. It waits for
 # dpkg's lock, because a new host often runs unattended upgrades.
@@ -172,18 +183,19 @@ install_docker() {
 }
 
 prepare_docker() {
-  local package held
+  local package
+  read_packages
   if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_half_installed docker.io; then
     [[ $mode == up ]] || docker_version >/dev/null || report_flag needs_docker
     if begin_change "add: the package docker.io"; then
       install_docker ||
         die "$failed" "failed to install docker.io (see the error above); fix the problem and run this script again"
+      read_packages
     fi
   fi
   # Hold the packages, because an unattended upgrade would reach all hosts at once.
-  held=$(apt-mark showhold)
-  for package in docker.io docker-cli docker-ce containerd containerd.io runc; do
-    if is_installed "$package" && ! grep -qxF "$package" <<<"$held" && begin_change "update in place: hold the package $package"; then
+  for package in "${docker_packages[@]}"; do
+    if is_installed "$package" && [[ ${package_status[$package]} != h* ]] && begin_change "update in place: hold the package $package"; then
       apt-mark hold "$package" >/dev/null || die "$failed" "failed to hold the package $package"
     fi
   done

@@ -1,0 +1,53 @@
+# shellcheck shell=bash
+# Starts Docker on the virtual host of ownership.sh, and plays the caller of machines/deploy.sh.
+WORK=$1
+# shellcheck source=tests/integration/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+trap 'exit 143' TERM
+
+start dockerd dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
+dockerd=$started
+trap '"$docker" ps --all --quiet | xargs -r "$docker" rm --force >/dev/null || true; stop "$dockerd"' EXIT
+wait_for 60 "dockerd" "$docker" version
+
+# import_image NAME [OPTION…]
+import_image() { tar -C /usr/bin -c busybox | "$docker" import "${@:2}" - "$1" >/dev/null; }
+import_image tiny --change 'LABEL org.herdc.built-for=shop org.herdc.gate=evil org.herdc.job=evil'
+
+host=box1 token=first project=1 release='' sent=/run/sent
+holder='{"user":"ada","machine":"desk","pid":"7","since":"today"}'
+
+# compile ENVIRONMENT [SED]: compiles an edited copy of the source, and sends the result to $sent.
+compile() {
+  rm -rf /tmp/project "$sent"
+  mkdir -p /tmp/project "$sent/secrets"
+  sed -E "${2-}" "$here/ownership/cluster.herd" >/tmp/project/cluster.herd
+  jq --arg id "$(printf %032d "$project")" '.project_id = $id' "$root/examples/factual/herd.lock" >/tmp/project/herd.lock
+  "$WORK/herdc" build --env "$1" /tmp/project/cluster.herd >/tmp/log 2>&1 || fail "$(</tmp/log)"
+  cp -r /tmp/project/generated/*/ "$sent/tree"
+  cp "$sent/tree/machines/deploy.sh" "$sent/"
+  printf '%s\n' keep service 'hunter2' >"$sent/secrets/password"
+  (cd "$sent/tree" && sha256sum core/*.sh >SHA256SUMS)
+  release=$(sha256sum <"$sent/tree/SHA256SUMS" | cut -c -16)
+  "$docker" tag tiny "$(sed -n 's/^image=\([a-z]\)/\1/p' "$sent"/tree/core/*.sh | sort -u)"
+}
+
+# expect STATUS COMMAND…: writes the output to /tmp/reports and /tmp/log.
+expect() {
+  local code=0
+  "${@:2}" >/tmp/reports 2>/tmp/log || code=$?
+  [[ $code == "$1" ]] || fail "${*:2}: exit status $code, expected $1: $(cat /tmp/reports /tmp/log)"
+}
+
+call() { expect "$1" bash "$sent/deploy.sh" "$host" "$token" "${@:2}"; } # STATUS OPERATION [ARG…]
+
+reported() { jq -es "any($1)" /tmp/reports >/dev/null || fail "no report has $1: $(cat /tmp/reports /tmp/log)"; }
+
+deploy() { # SERVICE…
+  local name
+  call 0 identify "$@"
+  call 0 lock "$holder" ''
+  call 0 deliver "$release"
+  for name in "$@"; do call 0 update "$release" "$name"; done
+  call 0 unlock
+}
