@@ -1,6 +1,7 @@
 """Tests nomad/keys.sh, and what `herdc plan` shows for Nomad clients. The real programs run in the scenario
 deploy-nomad."""
 import json
+import re
 import subprocess
 
 from herdc import ROOT, main
@@ -25,11 +26,12 @@ class Nomad(Plan):
         return self.run_here("openssl", "verify", "-CAfile", "secrets/nomad/ca.pem", *options, f"secrets/nomad/{file}").returncode == 0
 
     def test_keys_are_created_once(self):
-        sources = json.loads((self.directory / "generated/farm/ansible/cluster.json").read_text())["secrets"]
-        self.assertIn("nomad/keys.sh secrets/nomad", self.run_here(*sources["nomad-ca"]["command"]).stderr)
+        model = self.herdc("build", "--print=model").out
+        command = json.loads(re.search(r'command = (\[.*/ca\.pem"\])', model)[1])
+        self.assertIn("nomad/keys.sh secrets/nomad", self.run_here(*command).stderr)
         first = self.keys()
         self.assertEqual(sorted(first), KEYS)
-        self.assertEqual(self.run_here(*sources["nomad-ca"]["command"]).stdout.encode(), first["ca.pem"])
+        self.assertEqual(self.run_here(*command).stdout.encode(), first["ca.pem"])
         self.assertEqual({(self.directory / "secrets/nomad" / name).stat().st_mode & 0o777 for name in KEYS}, {0o600})
         self.assertEqual(self.run_here("git", "status", "--porcelain").stdout, "")
         self.assertEqual(self.keys(), first)

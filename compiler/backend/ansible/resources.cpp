@@ -108,7 +108,7 @@ Document describe_resources(const backend::Input& input, const artifact::Tree& t
   const auto& model = input.model;
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
-  root.put("name", Document::string(model[model.cluster].name, span));
+  root.put("name", Document::string(deployment.name, span));
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
   for (const auto& declaration : model.declarations)

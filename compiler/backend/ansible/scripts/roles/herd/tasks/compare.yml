@@ -25,7 +25,7 @@
 
 - name: Take the deployment lock, by force with herd_break_lock
   ansible.builtin.command:
-    argv: "{{ herd_call + ['lock', herd_owner | to_json, 'any' if herd_break_lock | bool else ''] }}"
+    argv: "{{ herd_call + ['lock'] + herd_claim + [herd_owner | to_json, 'any' if herd_break_lock | bool else ''] }}"
   vars:
     herd_host: "{{ item }}"
     herd_owner:
