@@ -1,14 +1,13 @@
 #include "compiler/backend/chronos/backend.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_api_client.h>
 #include <herdc/embedded_chronos_scripts.h>
 
 #include <algorithm>
 #include <set>
 
 #include "compiler/backend/chronos/definition.h"
-#include "compiler/backend/image/quoting.h"
+#include "compiler/backend/launcher/script.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/launchers.h"
@@ -54,8 +53,8 @@ std::vector<DeclId> launch_order(const model::Model& model, std::map<DeclId, Par
   return order;
 }
 
-/// Adds the row of a Chronos. Marathon chooses its hosts and ports, so the script looks them up there.
-void add_scheduler(artifact::Lines& lines, const model::Model& model, model::AppView app) {
+/// Returns the row of a Chronos. Marathon chooses its hosts and ports, so the script looks them up there.
+launcher::Row scheduler_row(const model::Model& model, model::AppView app) {
   const auto ports = app.ports().in_written_order();
   const auto http = std::ranges::find_if(ports, [](const auto& port) { return port.first == "http"; });
   std::vector words = {app->name, model::app_id(app),
@@ -77,42 +76,25 @@ void add_scheduler(artifact::Lines& lines, const model::Model& model, model::App
   } else {
     std::ranges::copy(topology::provides_origins(model), std::back_inserter(origins));
   }
-  lines.add("  " + image::posix_word(join(words, " ")), origins);
-}
-
-/// Appends a script without its first line, which is a shellcheck directive.
-void add_script(artifact::Lines& lines, std::string_view text) {
-  text.remove_prefix(text.find('\n') + 1);
-  lines.add("").add(text.substr(0, text.size() - 1));
+  return {join(words, " "), origins};
 }
 
 artifact::Artifact launch_script(const backend::Input& input, const std::vector<DeclId>& order) {
   const auto& model = input.model;
-  const auto& cluster = model[model.cluster];
-  artifact::Lines lines(cluster.span);
-  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
-  lines.add(fmt::format("# Launches the jobs of cluster {} on Chronos. See --help.", cluster.name));
-  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared code below");
-  lines.add("set -euo pipefail").add("");
-  lines.add("cluster=" + image::posix_word(cluster.name), cluster.span).add("");
-  lines.add("# Chronos apps: name, ID, index of the API port, and the URLs of Marathon.").add("schedulers=(");
+  launcher::Script script{.engine = "chronos",
+                          .marker = model[model.cluster].name,
+                          .scheduler_columns = "ID in Marathon, index of the API port, URLs of Marathon"};
   for (const auto app : model::all<model::AppView>(model))
-    if (is_chronos(*app)) add_scheduler(lines, model, app);
-  lines.add(")").add("").add("# Jobs, each after its parents: name and Chronos app.").add("jobs=(");
+    if (is_chronos(*app)) script.schedulers.push_back(scheduler_row(model, app));
   for (const auto id : order) {
     const model::JobView job(model[id]);
     const model::AppView app(model[model::scheduler_of(*job)]);
     auto origins = input.graph.order_origins_for(id);
     origins.insert(origins.begin(), {job->span, job.name().span(), job.on().span(), app.name().span()});
-    lines.add("  " + image::posix_word(job->name + " " + app->name), origins);
+    script.workloads.push_back({job->name + " " + app->name + " job", origins});
   }
-  lines.add(")");
-  image::add_missing_pins(lines, image::blocked(model, input.images.missing_pins, BlockType::job));
-  for (const auto& file : embedded::api_client) add_script(lines, file.bytes);
-  for (const auto& file : embedded::chronos_scripts) add_script(lines, file.bytes);
-  image::add_require_pins(lines);
-  lines.add("").add("launch_main \"$@\"");
-  return std::move(lines).finish("chronos/launch.sh", "cluster " + cluster.name, true);
+  for (const auto& file : embedded::chronos_scripts) script.code.push_back(file.bytes);
+  return launcher::generate(script, model, input.tree, input.images.missing_pins);
 }
 
 /// Appends a property for each scalar. An entry of a list is named by its key if it has one: "env TZ".

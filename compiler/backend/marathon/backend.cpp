@@ -26,7 +26,7 @@ bool are_agents_valid(const model::Model& model) {
 struct BuiltApp {
   const model::Declaration& app;
   artifact::Artifact file;
-  LaunchPlan::App launch;
+  launcher::Row launch;
   std::vector<ServicePortClaim> claims;
   std::vector<VolumeClaim> volumes;
 };
@@ -56,11 +56,11 @@ class AppEmitter {
       for (auto& found : sinks[i].take_since(0)) sink_.add(std::move(found));
       cross_check_.add(apps[i]->app, apps[i]->claims);
       cross_check_.add_volumes(apps[i]->volumes);
-      launch_.apps.push_back(std::move(apps[i]->launch));
+      rows_.push_back(std::move(apps[i]->launch));
       tree_.add(std::move(apps[i]->file));
     }
     cross_check_.check_groups();
-    tree_.add(launch_file());
+    tree_.add(launch_script(input_, std::move(rows_), sink_));
   }
 
  private:
@@ -76,14 +76,13 @@ class AppEmitter {
   /// App names are unique, and launch.sh has another extension, so the paths cannot collide.
   static std::string path_of(const model::Declaration& app) { return "marathon/" + app.name + ".json"; }
 
-  LaunchPlan::App launch_of(model::DeclId id, DiagnosticSink& sink) const {
+  launcher::Row launch_of(model::DeclId id, DiagnosticSink& sink) const {
     const model::AppView app(model_[id]);
     const auto marathon = topology::marathon_of(model_, marathons_, id);
     check_dependencies(model_, marathons_, id, sink);
-    LaunchPlan::App launch{app->name,
-                           app_id(app),
-                           marathon.valid() ? model_[marathon].name : "-",
-                           {app->span, app.group().span(), app.on().span()}};
+    launcher::Row launch{
+        app->name + " " + (marathon.valid() ? model_[marathon].name : external_marathon) + " app",
+        {app->span, app.group().span(), app.on().span()}};
     if (marathon.valid()) {
       const model::ServiceView service(model_[marathon]);
       launch.origins.insert(launch.origins.end(), {service.name().span(), service.provides().span()});
@@ -95,15 +94,6 @@ class AppEmitter {
     return launch;
   }
 
-  artifact::Artifact launch_file() {
-    const auto& cluster = model_[model_.cluster];
-    launch_.cluster = cluster.name;
-    launch_.span = cluster.span;
-    launch_.blocked = image::blocked(model_, input_.images.missing_pins, schema::BlockType::app);
-    for (const auto id : marathons_) launch_.marathons.push_back(marathon_endpoints(model_, id, sink_));
-    return launch_script(launch_).finish("marathon/launch.sh", "cluster " + cluster.name, true);
-  }
-
   const backend::Input& input_;
   const model::Model& model_;
   const ClusterContext cluster_;
@@ -112,7 +102,7 @@ class AppEmitter {
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
   CrossAppCheck cross_check_;
-  LaunchPlan launch_;
+  std::vector<launcher::Row> rows_;
   mutable std::atomic<std::size_t> json_size_ = 0;  ///< bytes of the app definitions generated so far
 };
 

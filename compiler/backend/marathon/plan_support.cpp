@@ -184,16 +184,6 @@ void add_port_references(const AppBuilder& builder, const std::vector<Property>&
   properties.insert(properties.end(), routes.begin(), routes.end());
 }
 
-/// launch.sh cannot distinguish a new `instances` from manual scaling, and keeps the running count by
-/// default. The step does not name the app, so that the plan can group several apps.
-void complete_app_step(const backend::Transition&, const backend::Resource*, backend::Step& step) {
-  if (step.action != backend::Action::refuse &&
-      std::ranges::count(step.changes, "instances", &backend::Change::name) > 0)
-    step.manual_steps.emplace_back(
-        "marathon/launch.sh --instances=set APP…, listing only these apps: otherwise the number of running "
-        "instances does not change");
-}
-
 bool is_app_step(const backend::Step& step, backend::Action action) {
   return step.kind == resource_kinds.data() && step.action == action;
 }
@@ -212,8 +202,7 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
      .declared_by = {schema::BlockType::app},
      .directories = {"marathon/"},
      .shared_file = "marathon/launch.sh",
-     .always_counted = true,
-     .complete_step = &complete_app_step},
+     .always_counted = true},
 }};
 
 void check_persistent_volumes(const backend::PlanContext& context) {

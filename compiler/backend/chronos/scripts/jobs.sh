@@ -1,18 +1,19 @@
 # shellcheck shell=bash
-# --- Deploying jobs ---
+# --- Chronos ---
 # The sources of these behaviours are cited in herdc's tests/fakes/chronos.py.
 
-readonly api=/v1/scheduler owner="herdc cluster $cluster"
-directory=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
-
-name='' scheduler='' # the current job and its Chronos app
-action='' changes='' # keep, add or update, and the differences
-
-log() { print_line "$name: $*"; }
+server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances force' wait_seconds=60
+options+=(
+  'chronos=URL Use this Chronos address (default: $HERD_CHRONOS, or the tasks that Marathon lists)'
+  'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
+  'credentials=FILE Read user:password for Chronos from FILE, which must be accessible only to its owner'
+  'marathon-credentials=FILE Read user:password for Marathon from FILE'
+)
+readonly api=/v1/scheduler
+loading_seconds=5 # the time in which a new leader loads its jobs
 
 # Chronos keeps a schedule's start in the local time of the job, so these definitions ignore offsets.
-# shellcheck disable=SC2016 # the variables are jq's
-readonly jq_definitions='
+definitions+='
 def seconds: .[:19] + "Z" | fromdate;
 def start: .schedule | split("/")[1] | seconds;
 def period: .schedule | split("/")[2];
@@ -47,41 +48,80 @@ def differences($desired): (if follows($desired) then .schedule = $desired.sched
   | $old + $new | keys[] | select($old[.] != $new[.]) | "\(.): \($old[.] | tojson) -> \($new[.] | tojson)";
 '
 
-# with_live FILTER [OPTION...]: runs jq on the current job as Chronos has it, or on null. $desired is its definition.
-with_live() {
-  TZ=UTC jq -r --arg name "$name" --slurpfile file "$directory/$name.json" "${@:2}" \
-    "$jq_definitions \$file[0] as \$desired | map(select(.name == \$name))[0] | $1" "$work/jobs" ||
-    die "$failed" "cannot compare $name"
+# A launch selects the ancestors of the selected jobs too. With their old parents, the new ones could form a cycle.
+engine_prepare() {
+  local i parent
+  given_address=${given[chronos]-${HERD_CHRONOS-}}
+  [[ $mode == launch ]] || return 0
+  for ((i = ${#workloads[@]} - 1; i >= 0; i--)); do
+    select_workload "${workloads[i]}"
+    is_listed "${selected[@]}" || continue
+    for parent in $(jq -r '.parents[]?' "$directory/$name.json"); do selected+=("$parent"); done
+  done
 }
 
+engine_connect() {
+  local app port_index marathons tasks=''
+  read -r app port_index marathons <<<"$1"
+  if [[ -z $given_address ]]; then
+    server=Marathon leader_path=/v2/deployments
+    use_credentials marathon-credentials
+    use_addresses "${given[marathon]-${HERD_MARATHON-}}" "$marathons"
+    fetch app "/v2/apps$app" '.app.id | type == "string"'
+    tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | "http://\(.host):\(.ports[$i])"] | join(" ")')
+    [[ -n $tasks ]] || die "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
+  fi
+  server=Chronos leader_path=$api/jobs
+  use_credentials credentials
+  use_addresses "$given_address" "$tasks"
+  : >"$work/jobs"
+  fetch_jobs
+}
+
+engine_select() { id=$name; }
+
+# A new leader lists no jobs at first, and adding one again would erase its counters. So a list that has become empty is
+# read a second time.
 fetch_jobs() {
-  api_get "$api/jobs" 'type == "array" and all(.[]; .name | type == "string")'
+  local before
+  before=$(<"$work/jobs")
+  fetch jobs "$api/jobs" 'type == "array" and all(.[]; .name | type == "string")'
   [[ $status == 200 ]] || die "$could_not_run" "${addresses[0]} is not Chronos 3: $api/jobs was not found"
-  cp -- "$work/response" "$work/jobs"
+  [[ $(<"$work/jobs") == '[]' && $before != '[]' ]] || return 0
+  sleep "$loading_seconds"
+  fetch_jobs
 }
 
-# Sets `action` and `changes` from the last list of jobs.
-decide() {
-  action=add changes=''
-  [[ $(with_live '. != null') == true ]] || return 0
-  # shellcheck disable=SC2016
-  changes=$(with_live 'differences($desired)')
-  if [[ -n $changes ]]; then action=update; else action=keep; fi
+# Reads the job from the last list. Its description holds the record.
+engine_fetch() {
+  query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live"
+  load live --arg cluster "$cluster" '(.description | parse_record | record_variables) + {exists: (. != null),
+    marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)}'
 }
 
-require_managed() {
-  local actual
-  actual=$(with_live '.ownerName // ""')
-  if [[ $action == add || $actual == "$owner" ]]; then return 0; fi
-  [[ $actual != 'herdc cluster '* ]] || die "$could_not_run" "$name belongs to ${actual#herdc }"
-  $adopt || $planning || die "$could_not_run" "$name is not managed by this script; use --adopt to take it over"
+refresh() {
+  fetch_jobs
+  engine_fetch
 }
 
-# Sets `zone`. Exits if Chronos would silently use UTC, or would move the job when daylight saving time starts.
-# shellcheck disable=SC2016
+engine_read() {
+  cp -- "$directory/$name.json" "$work/desired" || die "$could_not_run" "cannot read $directory/$name.json"
+  digest=$(digest_of desired .)
+}
+
+# with_live FILTER [OPTION...]: runs jq on the live job, or on null. $desired is its definition.
+with_live() { query live --slurpfile file "$work/desired" "${@:2}" "\$file[0] as \$desired | $1"; }
+
+engine_compare() {
+  method=keep
+  with_live 'values | differences($desired)' >"$work/changes"
+  zone=$(query desired '.scheduleTimeZone // "UTC"')
+  if [[ $mode == launch && (-s $work/changes || $recorded_digest != "$digest") ]]; then check_time_zone; fi
+}
+
+# Exits if Chronos would silently use UTC, or would move the job when daylight saving time starts.
 check_time_zone() {
   local times
-  zone=$(with_live '$desired.scheduleTimeZone // "UTC"')
   [[ $zone != UTC ]] || return 0
   [[ -f ${TZDIR:-/usr/share/zoneinfo}/$zone ]] || die "$could_not_run" "$name: unknown time zone $zone; is tzdata installed?"
   times=$(with_live '$desired | select(period | startswith("PT") | not) | . as $job
@@ -90,114 +130,61 @@ check_time_zone() {
     die "$could_not_run" "$name: $zone skips its time ($(head -n 1 "$work/stderr")), and Chronos would stay an hour late afterwards; choose another time"
 }
 
-# Writes the request. A start in the past would run the job at once, and omitted counters would be reset.
+# Sends the definition. A start in the past would run the job at once, and omitted counters would be reset.
 # The live start is a lower limit, so that a run is not repeated if this machine's clock is behind.
-# shellcheck disable=SC2016
-write_request() {
-  with_live '. as $live | $desired + (if $live then state else {} end)
+post() {
+  with_live '. as $live | $desired + {$description} + (if $live then state else {} end)
     | if .schedule then
         ([($now | seconds) + 5, ($live | select(follows($desired)) | start)] | max) as $earliest
         | .schedule = "R/\(next($earliest) | todate)/\(period)"
-      else . end' --arg now "$(TZ=$zone date +%FT%T)" >"$work/request"
+      else . end' --arg description "$record" --arg now "$(TZ=$zone date +%FT%T)" >"$work/request" || exit "$failed"
+  request POST "$api/$(query desired 'if .parents then "dependency" else "iso8601" end')" request
 }
 
-# Sends the definition, and waits until Chronos lists it: a child whose parent is not listed yet would be dropped.
-post() {
-  local deadline=$((SECONDS + wait_seconds)) path accepted=false
-  # shellcheck disable=SC2016
-  path=$(with_live 'if $desired.parents then "dependency" else "iso8601" end')
-  while :; do
-    if ! $accepted; then
-      write_request
-      if api_write POST "$api/$path" "$work/request"; then
-        [[ $status == 204 ]] || die "$failed" "Chronos rejected $name: $(reason | head -n 1)"
-        accepted=true
-      fi
-    fi
-    fetch_jobs
-    decide
-    [[ $action != keep ]] || return 0
-    ((SECONDS < deadline)) || die "$waiting" "timed out waiting for Chronos to list the new definition of $name"
-    sleep 0.5
-  done
+is_posted() {
+  refresh
+  [[ $(with_live '.description == $record and isempty(differences($desired))' --arg record "$record") == true ]]
 }
 
-launch() {
-  local change
-  decide
-  require_managed
-  log "$action"
-  while IFS= read -r change; do
-    [[ -z $change ]] || print_line "    $change"
-  done <<<"$changes"
-  [[ $action != keep ]] || return 0
-  check_time_zone
-  $planning || post
+engine_apply() {
+  if [[ $method == keep ]] || { retry is_posted post && [[ $status == 2?? ]]; }; then return 0; fi
+  die "$failed" "Chronos rejected $name: $reason"
 }
 
-status_of() {
-  local summary drift='out of date'
-  decide
-  if [[ $action == add ]]; then
-    log absent
-    return "$failed"
-  fi
-  [[ $action != keep ]] || drift='up to date'
-  # shellcheck disable=SC2016
-  summary=$(with_live '(if .errorsSinceLastSuccess > 0 then "failed" elif .lastSuccess != "" then "succeeded"
-      elif is_manual then "manual" else "scheduled" end) + ", \($drift)"
-    + ([.lastSuccess, .lastError] | max | if . == "" then "" else "; last run \(.)" end)
-    + (if .schedule and (is_manual | not) then "; next run \(.schedule | split("/")[1][:19]) \(.scheduleTimeZone)" else "" end)' \
-    --arg drift "$drift")
-  log "$summary"
-  [[ $action == keep && $summary != failed* ]]
+# Chronos would drop a child whose parent is not listed yet.
+engine_wait() {
+  until [[ $method == keep ]] || is_posted; do pause "Chronos does not list the new definition of $name"; done
 }
 
-run_now() {
-  decide
-  [[ $action == keep ]] || die "$could_not_run" "this version of $name is not deployed; run ${0##*/} $name first"
-  api_write PUT "$api/job/$name" || die "$failed" "no response from Chronos ($(reason)); $name may have been queued"
-  [[ $status == 204 ]] || die "$failed" "Chronos did not queue $name: $(reason | head -n 1)"
+engine_health() {
+  load live '{last_run: ([.lastSuccess, .lastError] | max),
+    health: (if .errorsSinceLastSuccess > 0 then "failed" elif .lastSuccess != "" then "succeeded"
+      elif is_manual then "manual" else "scheduled" end),
+    next_run: (if .schedule and (is_manual | not) then "\(.schedule | split("/")[1][:19]) \(.scheduleTimeZone)" else "" end)}'
+}
+
+engine_run() {
+  start_once PUT "$api/job/$name"
   log "queued; --status shows the result"
 }
 
-# --- Removing jobs ---
-
-# Prints the names of this cluster's jobs that are no longer declared, children first. Chronos would turn the
-# children of a deleted job into jobs without a container, so a job that another one still needs is marked with `!`.
-find_undeclared() {
-  # shellcheck disable=SC2016
-  jq -r --arg owner "$owner" --arg scheduler "$scheduler" '
-    def is_undeclared: .ownerName == $owner and ("\(.name) \($scheduler)" | IN($ARGS.positional[]) | not);
-    def order: [.[].parents[]?] as $needed | map(select(is_undeclared) | .name) as $all | ($all - $needed) as $leaves
-      | if $leaves == [] then "!" + $all[] else $leaves[], (map(select(.name | IN($leaves[]) | not)) | order) end;
-    order' "$work/jobs" --args "${jobs[@]}"
+engine_list() {
+  query jobs --arg owner "herdc cluster $cluster" '
+    def children_first: [.[].parents[]?] as $needed | map(select(.name | IN($needed[]))) as $parents
+      | if $parents == . then .[] else (. - $parents)[], ($parents | children_first) end;
+    map(select(.ownerName == $owner)) | "\(children_first.name) job"'
 }
 
-remove_undeclared() {
-  local listed
-  listed=$(find_undeclared)
-  for name in $listed; do
-    [[ ${#removed[@]} == 0 || " ${removed[*]} " == *" ${name#!} "* ]] || continue
-    if $planning || ! $prune; then
-      name=${name#!}
-      log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
-    elif [[ $name == '!'* ]]; then
-      die "$failed" "cannot remove ${name#!}: it is the parent of another job in Chronos"
-    else
-      remove
-    fi
-  done
-}
+engine_has_data() { false; }
 
-remove() {
-  local deadline=$((SECONDS + wait_seconds))
-  log remove
-  # Chronos responds with 400 both to an unknown job and to other errors, so only its list shows the result.
-  while api_write DELETE "$api/job/$name" || true; do
-    fetch_jobs
-    [[ $(jq --arg name "$name" 'any(.[]; .name == $name)' "$work/jobs") == true ]] || return 0
-    ((SECONDS < deadline)) || die "$waiting" "timed out waiting for Chronos to remove $name"
-    sleep 1
+# Chronos would turn the children of a deleted job into jobs without a container. It responds with 400 both to an unknown
+# job and to other errors, so only its list shows the result.
+engine_remove() {
+  ! holds jobs --arg name "$name" 'any(.[].parents[]?; . == $name)' ||
+    die "$failed" "cannot remove $name: it is the parent of another job in Chronos"
+  while request DELETE "$api/job/$name" || true; do
+    refresh
+    $exists || return 0
+    pause "Chronos has not removed $name"
   done
 }

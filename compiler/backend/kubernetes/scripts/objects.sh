@@ -1,56 +1,66 @@
 # shellcheck shell=bash disable=SC2016 # the variables in single quotes are jq's
-# --- Desired and live objects ---
+# --- Kubernetes: desired and live objects ---
 
-directory=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
+server=Kubernetes client=kubectl unsupported=force
+environment_help='
+Environment:
+  KUBECONFIG    Configuration of kubectl, which must have the declared contexts
+  HERD_SECRETS  Directory with one file for each secret
+'
 
-scheduler='' folder='' name='' id='' # the current app or job; `folder` is apps or jobs
-instance=''                          # the name of its objects
-keys=''                              # the keys of its Secret
-action=''                            # keep, add, update in place, replace, run
-secret=''                            # its Secret as JSON, if that must be applied
+context='' namespace='' # of the current scheduler
+instance=''             # the name of the objects of the current app or job
+manifest='' keys=''     # its file, and the keys of its Secret
+live_secret=''          # its Secret as JSON; no value is written to a file
+secret=''               # the new Secret, if that must be applied
 
 readonly kinds=deployments,statefulsets,cronjobs,jobs,services,ingresses,poddisruptionbudgets,configmaps,secrets
 
 # Each file in $work holds an array of objects.
-readonly definitions='
+definitions+='
 def reference: "\(.kind | ascii_downcase)/\(.metadata.name)";
 def has_pods: .kind | IN("Deployment", "StatefulSet", "Job", "CronJob");
 def workload: first(.[] | select(has_pods)) // {};
 def is_app: .kind | IN("Deployment", "StatefulSet");
-def owner: .metadata.labels | select(.["app.kubernetes.io/managed-by"] == "herdc") | .["app.kubernetes.io/part-of"];
+def marker: (.metadata.labels | select(.["app.kubernetes.io/managed-by"] == "herdc") | .["app.kubernetes.io/part-of"]) // "";
+def declared_name: .metadata.labels["app.kubernetes.io/name"];
+# Earlier launchers recorded only the count.
+def record: .metadata.annotations | {instances: .["herdc/instances"]} + (.["herdc/record"] | parse_record);
 def has_condition($type): any(.status.conditions[]?; .type == $type and .status == "True");
 def job_state: if has_condition("Complete") then "succeeded" elif has_condition("Failed") then "failed" else "running" end;
 def leaves: del(.status, .metadata.generation, .metadata.resourceVersion)
+  | .metadata.annotations += {"herdc/record": "", "herdc/instances": ""}
   | walk(if type == "array" and all(type == "object" and has("name")) and (map(.name) | unique | length) == length
     then INDEX(.name) | map_values(del(.name)) else . end)
   | [tostream | select(length == 2) | {key: (.[0] | map(tostring) | join(".")), value: (.[1] | tojson)}] | from_entries;
 def shown: if . == null then "(none)" elif length > 100 then .[:97] + "..." else . end;
 '
 
-log() { print_line "$id: $*"; }
+kube_once() { kubectl --context "$context" --namespace "$namespace" "$@"; }
 
-require_kubectl() {
-  if ! command -v kubectl >/dev/null || ! command -v jq >/dev/null; then
-    die "$could_not_run" "this script requires kubectl and jq"
+# attempt INPUT ARGUMENT...: runs kubectl with the string INPUT as its input. Prints its output, or sets `reason`.
+attempt() {
+  local output
+  if ! output=$(kube_once "${@:2}" 2>"$work/stderr" < <(printf '%s' "$1")); then
+    reason=$(<"$work/stderr")
+    return 1
   fi
+  printf '%s' "$output"
+  cat "$work/stderr" >&2
 }
 
-make_work_directory() {
-  umask 077
-  work=$(mktemp -d) || die "$could_not_run" "cannot create a temporary directory"
-  trap 'rm -rf -- "$work"' EXIT
-  trap 'exit 130' INT
-  trap 'exit 143' TERM HUP
+ping_server() { attempt '' get --raw /readyz --request-timeout 10s >/dev/null; }
+
+# kube ARGUMENT...: runs an idempotent command of kubectl, or exits. If the last argument is `-`, it reads standard input.
+kube() {
+  local input=''
+  [[ ${*: -1} != - ]] || input=$(cat)
+  retry false attempt "$input" "$@" || die "$failed" "$reason"
 }
-
-kube() { kubectl --context "${contexts[$scheduler]}" --namespace "${namespaces[$scheduler]}" "$@"; }
-
-# query FILE [OPTION]... FILTER: prints the result of a jq filter on $work/FILE.
-query() { jq -r "${@:2:$#-2}" "$definitions ${*: -1}" "$work/$1"; }
 
 # fetch FILE ARGUMENT...: runs kubectl, and writes the objects that it prints to $work/FILE. Secrets lose their values.
 fetch() {
-  kube "${@:2}" --output json | jq -s '[.[] | (.items // [.])[] | select(.kind == "Secret").data = {}]' >"$work/$1"
+  kube "$2" --output json "${@:3}" | jq -s '[.[] | (.items // [.])[] | select(.kind == "Secret").data = {}]' >"$work/$1"
 }
 
 pod_selector() { printf 'app.kubernetes.io/managed-by=herdc,app.kubernetes.io/instance=%s' "$instance"; }
@@ -58,41 +68,52 @@ pod_selector() { printf 'app.kubernetes.io/managed-by=herdc,app.kubernetes.io/in
 # The source decides, so the fields that others have changed are taken back.
 readonly apply=(apply --server-side --field-manager herdc --force-conflicts --validate=strict --filename)
 
-# Lists the objects of this cluster in $work/owned.SCHEDULER, once. Those with an owner are the runs of CronJobs.
-connect() {
-  [[ ! -e $work/owned.$scheduler ]] || return 0
-  fetch listed get "$kinds" --selector "app.kubernetes.io/managed-by=herdc,app.kubernetes.io/part-of=$cluster" ||
-    die "$could_not_run" "cannot list the objects of $scheduler with the context ${contexts[$scheduler]}"
-  query listed 'map(select(.metadata.ownerReferences == null)
-    | {reference: reference, name: .metadata.labels["app.kubernetes.io/name"]})' >"$work/owned.$scheduler"
+engine_prepare() { :; }
+
+# Lists the objects of this cluster in $work/owned. Those with an owner reference are the runs of CronJobs.
+engine_connect() {
+  namespace=${1%% *} context=${1#* } addresses=("the context ${1#* }")
+  if ! kubectl config get-contexts -- "$context" >/dev/null ||
+    ! fetch owned get "$kinds" --selector "app.kubernetes.io/managed-by=herdc,app.kubernetes.io/part-of=$cluster"; then
+    die "$could_not_run" "cannot list the objects of $scheduler with the context $context"
+  fi
+  edit owned 'map(select(.metadata.ownerReferences == null) | {kind, metadata})'
+}
+
+engine_select() {
+  id=$scheduler/$name instance=${name//[._]/-} keys=$details manifest=$directory/$scheduler/${kind}s/$name.yaml
 }
 
 # An existing namespace may be shared, so it is never changed. A user who may not read it cannot create it either.
 create_namespace() {
   local found
   [[ ! -e $work/namespace.$scheduler ]] || return 0
-  if found=$(kube get namespace "${namespaces[$scheduler]}" --ignore-not-found --output name 2>/dev/null) && [[ -z $found ]]; then
-    kube "${apply[@]}" "$directory/$scheduler/namespace.yaml" >/dev/null ||
-      die "$failed" "cannot create the namespace ${namespaces[$scheduler]}"
+  if found=$(kube_once get namespace "$namespace" --ignore-not-found --output name 2>/dev/null) && [[ -z $found ]]; then
+    kube "${apply[@]}" "$directory/$scheduler/namespace.yaml" >/dev/null
   fi
   : >"$work/namespace.$scheduler"
 }
 
-# Writes the objects of the manifest to $work/declared, and those of them that exist to $work/live.
-read_objects() {
-  local file=$directory/$scheduler/$folder/$name.yaml
-  fetch declared patch --local --type merge --patch '{}' --filename "$file" || die "$could_not_run" "cannot read $file"
-  fetch live get --ignore-not-found --filename "$file" || die "$could_not_run" "cannot read the objects of $id"
+# Writes those objects of the manifest that exist to $work/live. Each object that a launch would change or delete counts for
+# the marker. The record is an annotation of the object with the pods, whose name changes with the definition of a Job.
+engine_fetch() {
+  live_secret=''
+  echo '[]' >"$work/live"
+  if [[ -n ${is_declared[$id]-} ]]; then
+    fetch live get --ignore-not-found --filename "$manifest" || die "$could_not_run" "cannot read the objects of $id"
+  fi
+  if [[ -n $keys && $mode == launch ]]; then
+    live_secret=$(kube get secret "$instance" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"
+  fi
+  load live --arg cluster "$cluster" --arg name "$name" --slurpfile owned "$work/owned" --slurpfile secret <(printf '%s' "$live_secret") '
+    {exists: (workload != {}), live_count: workload.spec.replicas, marker: ((. + $secret | map(marker) - [$cluster] | max) // $cluster)}
+    + (. + ($owned[0] | map(select(declared_name == $name))) | workload | record | record_variables)'
 }
 
-exists() { [[ $(query live 'workload != {}') == true ]]; }
-
-# require_managed: reads objects from stdin, and exits unless all of them belong to this cluster.
-require_managed() {
-  local foreign
-  foreign=$(jq -r --arg cluster "$cluster" "$definitions"'first(.[] | select((owner // "") != $cluster))
-    | reference + (" belongs to cluster " + owner // " is not managed by this script")')
-  [[ -z $foreign || $mode != launch ]] || $adopt || die "$could_not_run" "$id: $foreign; use --adopt to take it over"
+engine_read() {
+  fetch declared patch --local --type merge --patch '{}' --filename "$manifest" || die "$could_not_run" "cannot read $manifest"
+  declared_count=$(query declared 'workload.spec.replicas // ""')
+  digest=$(digest_of declared 'map(del(.spec.replicas))')
 }
 
 # Prints `KEY BASE64` for each key of the Secret. A key that ends in .env is the value of a variable.
@@ -116,7 +137,7 @@ encode_secrets() {
 # Sets `revision`, which identifies the values of the secrets in the pod template, and `secret` if they have changed. The
 # revision is a time instead of a digest, because everyone who can read a pod could use a digest to guess the values.
 compare_secrets() {
-  local data live
+  local data
   secret='' revision=''
   [[ -n $keys ]] || return 0
   if [[ $mode != launch ]]; then
@@ -124,9 +145,7 @@ compare_secrets() {
     return 0
   fi
   data=$(encode_secrets | jq -cSRn '[inputs | split(" ") | {key: .[0], value: .[1]}] | from_entries') || exit "$could_not_run"
-  live=$(kube get secret "$instance" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"
-  require_managed < <(printf '%s' "$live" | jq -s .)
-  revision=$(printf '%s\n' "$data" "$live" | jq -rs '.[0] as $data | .[1] | select(.data == $data).metadata.annotations["herdc/secrets"] // ""')
+  revision=$(printf '%s\n' "$data" "$live_secret" | jq -rs '.[0] as $data | .[1] | select(.data == $data).metadata.annotations["herdc/secrets"] // ""')
   [[ -z $revision ]] || return 0
   revision=$(date -u +%FT%T.%NZ)
   secret=$(printf '%s' "$data" | jq --slurpfile declared "$work/declared" --arg revision "$revision" --arg name "$instance" \
@@ -134,58 +153,37 @@ compare_secrets() {
       metadata: {$name, labels: $declared[0][-1].metadata.labels, annotations: {"herdc/secrets": $revision}}}')
 }
 
-# Writes $work/desired. An annotation records the declared count, to tell a change of the source from scaling.
 compute_desired() {
-  query declared --slurpfile live "$work/live" --arg revision "$revision" --arg instances "$instances" '
-    ($live[0] | workload) as $old | map(if is_app | not then . else
-      .metadata.annotations["herdc/instances"] = (.spec.replicas | tostring)
-      | if $revision == "" then . else .spec.template.metadata.annotations["herdc/secrets"] = $revision end
-      | if $instances == "keep" and $old.metadata.annotations["herdc/instances"] == (.spec.replicas | tostring)
-        then .spec.replicas = $old.spec.replicas else . end
-    end)' >"$work/desired"
+  compare_secrets
+  query declared --arg revision "$revision" --arg record "$record" --arg count "$count" '
+    map(if has_pods then .metadata.annotations["herdc/record"] = $record else . end
+      | if is_app then .spec.replicas = ($count | tonumber) else . end
+      | if is_app and $revision != "" then .spec.template.metadata.annotations["herdc/secrets"] = $revision else . end)' >"$work/desired"
 }
 
-# Writes the differences between the live objects and the result of a dry run to $work/changes, and the objects that the
-# manifest no longer has to $work/stale.
+# Writes the result of a dry run to $work/result, and its differences from the live objects to $work/changes.
 find_changes() {
   echo '[]' >"$work/result"
-  if [[ $(query live length) != 0 ]]; then
-    query desired '.[]' | fetch result "${apply[@]}" - --dry-run=server || die "$failed" "Kubernetes rejected $id"
+  if holds live 'length > 0'; then
+    query desired '.[]' | fetch result apply --dry-run=server "${apply[@]:1}" - || die "$failed" "Kubernetes rejected $id"
   fi
-  query "owned.$scheduler" --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
-    'map(select(.name == $name).reference) - ($desired[0] | map(reference)) - [$secret] | .[]' >"$work/stale"
-  {
-    query result --slurpfile live "$work/live" '($live[0] | INDEX(reference)) as $old | .[] | reference as $object
-      | if $old[$object] == null then "\($object): add" else ($old[$object] | leaves) as $before | leaves as $after
-        | ($before + $after | keys[]) | select($before[.] != $after[.] and (endswith("herdc/instances") | not))
-        | "\($object) \(.): \($before[.] | shown) -> \($after[.] | shown)" end'
-    sed 's/$/: remove/' "$work/stale"
-    [[ -z $secret ]] || ! exists || echo "secret/$instance: changed"
-  } >"$work/changes"
+  query result --slurpfile live "$work/live" '($live[0] | INDEX(reference)) as $old | .[] | reference as $object
+    | if $old[$object] == null then "\($object): add" else ($old[$object] | leaves) as $before | leaves as $after
+      | ($before + $after | keys[]) | select($before[.] != $after[.])
+      | "\($object) \(.): \($before[.] | shown) -> \($after[.] | shown)" end' >"$work/changes"
 }
 
-decide() {
-  read_objects
-  require_managed <"$work/live"
-  compare_secrets
+# Also writes the objects that the manifest no longer has to $work/stale.
+engine_compare() {
   compute_desired
   find_changes
-  if [[ $(query desired workload.kind) == Job && $(query live 'workload | job_state') != succeeded ]]; then
-    action=run
-  elif ! exists; then
-    action=add
-  elif [[ ! -s $work/changes ]]; then
-    action=keep
-  elif grep -q '^[^ ]* spec\.template\.' "$work/changes"; then
-    action=replace
-  else
-    action='update in place'
-  fi
-}
-
-print_details() {
-  local line
-  while IFS= read -r line; do print_line "    $line"; done
+  query owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
+    'map(select(declared_name == $name) | reference) - ($desired[0] | map(reference)) - [$secret] | .[]' >"$work/stale"
+  sed 's/$/: remove/' "$work/stale" >>"$work/changes"
+  [[ -z $secret ]] || add_change "secret/$instance: changed"
+  method=$(query live --slurpfile desired "$work/desired" --slurpfile result "$work/result" --arg mode "$mode" 'workload
+    | if $mode == "launch" and ($desired[0] | workload.kind) == "Job" and job_state != "succeeded" then "run"
+      elif .spec.template != ($result[0] | workload.spec.template) then "replace" else "keep" end')
 }
 
 apply_desired() {
@@ -194,7 +192,12 @@ apply_desired() {
 
 # delete REFERENCE...: deletes objects, and waits until their pods are gone.
 delete() {
+  local remaining deadline=$((SECONDS + wait_seconds))
   (($#)) || return 0
-  kube delete --ignore-not-found --cascade=foreground --timeout "$((wait_seconds + 1))s" "$@" >/dev/null ||
-    die "$failed" "cannot remove the objects of $id"
+  kube delete --ignore-not-found --cascade=foreground --wait=false "$@" >/dev/null
+  while :; do
+    remaining=$(kube get --ignore-not-found --output name "$@")
+    [[ -n $remaining ]] || return 0
+    pause "the objects of $id are still being removed"
+  done
 }

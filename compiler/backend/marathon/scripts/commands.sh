@@ -1,113 +1,139 @@
 # shellcheck shell=bash
-# --- Commands ---
+# --- Marathon: changing apps ---
 
-launch() {
-  deadline=$((SECONDS + wait_seconds))
-  deployment=''
-  decide
-  report
-  [[ $action == keep ]] || put "$work/desired"
-  if needs_restart; then restart; fi
-  await
+# Succeeds if deployments lock the app, and describes them in `locks`.
+is_locked() {
+  fetch deployments /v2/deployments 'type == "array" and all(.[]; type == "object")'
+  locks=$(query deployments --arg id "$id" '[.[] | select(any(.affectedApps[]?; . == $id))
+    | "deployment \(.id) of \(.affectedApps | join(", ")) (step \(.currentStep // "?") of \(.totalSteps // "?"))"] | join("; ")')
+  [[ -n $locks ]]
 }
 
-plan() {
-  decide
-  report
-  if needs_restart; then log restart; fi
-}
-
-status_of() {
+# Succeeds if the launcher started the deployment in progress, and its version has failed or is being rolled back.
+is_abandoned() {
   fetch_live
-  if ! exists; then
-    log absent
-    return "$failed"
-  fi
-  compute_desired
-  local written='up to date'
-  [[ -z $(find_changes) ]] || written='out of date'
-  log "$(progress), $written$(live 'if (.deployments // []) == [] then "" else ", deployment in progress" end')"
-  [[ $written == 'up to date' ]] || return "$failed"
-  is_healthy || return "$waiting"
+  $exists && holds record --slurpfile live "$work/live" --arg mode "$mode" '$live[0].app as $app | .version == $app.version
+    and ($mode == "rollback" or .timed_out == .version or $app.lastTaskFailure.version == .version
+      or any($app.tasks[]? | select(.version == $app.version).healthCheckResults[]?; .alive == false))'
 }
 
-# Sets `previous_version` to the newest older version with a different configuration. Scaling also creates versions.
-find_previous_version() {
-  local version now other
-  fetch_live
-  exists || die "$could_not_run" "cannot roll back $id: the app is not deployed"
-  require_managed
-  now=$(run_jq -S 'normal | del(.instances)' "$work/live")
-  api_get "/v2/apps$id/versions" '.versions | type == "array"'
-  # Since 1.4, Marathon lists the versions in ZooKeeper's order, which is arbitrary.
-  for version in $(query_response '.versions | sort | reverse | .[]'); do
-    api_get "/v2/apps$id/versions/$version" 'type == "object"'
-    [[ $status == 200 ]] || continue
-    other=$(run_jq -S 'normal | del(.instances)' "$work/response")
-    if [[ $other != "$now" && $version < $(live .version) ]]; then
-      previous_version=$version
+# Waits for the deployments that lock the app. A version that never becomes healthy keeps its lock, so this sets `force`
+# for an abandoned one. Source for the exception: Marathon 1.11, TaskReplaceActor.scala.
+await_unlocked() {
+  local logged=''
+  while is_locked; do
+    if ! $force && is_abandoned; then
+      ! holds live '.app | .tasksHealthy > 0 and any(.healthChecks[]?; is_marathon_check)' ||
+        die "$failed" "$id is locked by the failed $locks; --force overrides it, but with HTTP or TCP health checks," \
+          "Marathon then stops the healthy tasks first"
+      log "overriding the failed $locks"
+      force=true
       return 0
     fi
+    [[ -n $logged ]] || log "locked by $locks; waiting"
+    logged=yes
+    pause "$id is still locked by $locks; try again later, or use --force"
   done
-  die "$could_not_run" "Marathon has no previous version of $id"
+  [[ -n $logged ]] || pause "Marathon has not accepted the change of $id"
 }
 
-rollback() {
-  deadline=$((SECONDS + wait_seconds))
-  deployment='' previous_version=''
-  find_previous_version
-  run_jq --argjson live "$(live '{instances}')" --arg keep "$instances" \
-    'normal | if $keep == "keep" then .instances = $live.instances else . end' "$work/response" >"$work/desired"
-  action=replace changes=$(find_changes)
-  log "roll back to version $previous_version"
-  while IFS= read -r logged; do
-    print_line "    $logged"
-  done <<<"$changes"
-  if $planning; then return 0; fi
-  put "$work/desired"
-  await
+# change CHECK SEND: runs the request SEND as soon as the app is not locked. CHECK is that of `retry`.
+change() {
+  local force=$force old_version
+  while :; do
+    old_version=$version
+    retry "$1" "$2" || die "$failed" "Marathon rejected $id: $reason"
+    [[ $status == 409 ]] || break
+    await_unlocked
+    fetch_live
+    [[ $method == remove ]] || choose_count # the other deployment may have scaled the app
+  done
+  [[ $status == 2?? || $method/$status == remove/404 ]] || die "$failed" "Marathon rejected $id: $reason"
+  fetch_live
 }
 
-# Prints the IDs of this cluster's apps that are no longer declared.
-find_undeclared() {
-  local row known=' '
-  for row in "${apps[@]}"; do
-    read -r _ id other <<<"$row"
-    [[ $other != "$marathon" ]] || known+="$id "
-  done
-  api_get /v2/apps '.apps | type == "array" and all(.[]; .id | type == "string")'
-  query_response --arg cluster "$cluster" --arg known "$known" '.apps[]
-    | select(.labels["org.herdc.cluster"] == $cluster) | .id | select(. as $id | $known | contains(" " + $id + " ") | not)'
+send_definition() {
+  edit desired --argjson count "$count" '.instances = $count'
+  request PUT "/v2/apps$id?partialUpdate=false&force=$force" desired
 }
 
-# Marathon destroys the persistent volumes of an app that is deleted. Source: mesosphere/marathon 9ee9f3c,
-# docs/docs/persistent-volumes.md.
-remove_undeclared() {
-  local listed resident
-  listed=$(find_undeclared)
-  resident=$(query_response '[.apps[] | select(any(.container.volumes[]?; .persistent)) | .id] | join(" ")')
-  for id in $listed; do
-    [[ ${#removed[@]} == 0 || " ${removed[*]} " == *" $id "* ]] || continue
-    if [[ " $resident " == *" $id "* && " ${destroyed[*]} " != *" $id "* ]]; then
-      log "keep: no longer declared, but has persistent volumes (--prune --destroy=$id deletes it and its data)"
-    elif $planning || ! $prune; then
-      log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
-    else
-      remove
-    fi
-  done
+send_instances() {
+  jq -n --argjson instances "$count" '{$instances}' >"$work/request"
+  request PUT "/v2/apps$id?force=$force" request
 }
 
-remove() {
-  deadline=$((SECONDS + wait_seconds))
-  log remove
-  until api_write DELETE "/v2/apps$id?force=$force" && [[ $status == 200 || $status == 404 ]]; do
-    ((SECONDS < deadline)) || die "$waiting" "timed out waiting for Marathon to remove $id"
-    if [[ $status == 409 ]]; then await_unlocked; else sleep 1; fi
-  done
-  deployment=$(query_response '.deploymentId? // ""')
-  while deployment_in_progress; do
-    ((SECONDS < deadline)) || die "$waiting" "timed out: deployment $deployment is still removing $id"
-    sleep 1
-  done
+send_restart() { request POST "/v2/apps$id/restart?force=$force"; }
+send_removal() { request DELETE "/v2/apps$id?force=$force"; }
+
+has_new_version() {
+  log_error "no response to the update of $id; checking its state"
+  fetch_live
+  $exists && [[ $version != "$old_version" ]]
+}
+
+is_updated() { has_new_version && [[ $live_count == "$count" && -z $(find_changes) ]]; }
+
+# Submits `update`. The owner is recorded first, so that an interruption leaves no app without one. A new count is pending
+# until the app is healthy, because cancelling the deployment restores the old count.
+submit() {
+  local pending=.
+  [[ ${live_count:-$count} == "$count" ]] || pending='.instances = "pending"'
+  save_record '.owner = $new.owner'
+  change is_updated "send_$update"
+  # Marathon 1.4 introduced both `killSelection` and updates that replace the definition.
+  holds live --slurpfile desired "$work/desired" '($desired[0] | normal) as $desired
+    | .app | .killSelection or (compared($desired) | keys) - ($desired | keys) == []' ||
+    die "$failed" "$id is out of date, because Marathon is older than 1.4 and cannot remove a field"
+  save_record '. + $new + {$fingerprint, $version} | '"$pending"
+}
+
+engine_apply() {
+  if [[ -n $update ]]; then submit; else save_record '$new + . + ($new | {owner, digest}) + {$fingerprint}'; fi
+  [[ $method == restart ]] || return 0
+  change has_new_version send_restart
+  save_record '. + {$version}'
+}
+
+# poll_app FINGERPRINT: rereads the app, and exits unless it is still as submitted.
+poll_app() {
+  fetch_live
+  $exists || die "$failed" "$id was removed during the deployment"
+  [[ $fingerprint == "$1" && ($update != instances || $live_count == "$count") ]] ||
+    die "$failed" "$id is out of date: its deployment was cancelled, or the app was changed"
+}
+
+engine_wait() {
+  await_healthy poll_app "$fingerprint"
+  save_record '.instances = $new.instances'
+}
+
+engine_explain() {
+  causes=$(query live '.app.deployments[]? | "deployment \(.id) is still in progress"')
+  save_record '.timed_out = $version'
+}
+
+# Marathon's own list of versions includes those that it refused and those that never became healthy. The stored
+# definition is sent unchanged, because Marathon would add a port in place of an omitted empty list.
+engine_previous() {
+  local previous=''
+  load record --arg live "$fingerprint" '[.healthy[]? | select(.fingerprint != $live)][0] | {previous: .version, digest}'
+  [[ -n $previous ]] || die "$could_not_run" "no previous version of $id is recorded as healthy"
+  fetch desired "/v2/apps$id/versions/$previous" '.id | type == "string"'
+  [[ $status != 404 ]] || die "$could_not_run" "Marathon no longer has version $previous of $id"
+  choose_count # puts that digest into the record
+  edit desired 'del(.version, .versionInfo)'
+  add_change "version: $version -> $previous"
+  find_changes >>"$work/changes"
+}
+
+engine_restore() {
+  update=definition
+  submit
+  engine_wait
+}
+
+engine_remove() {
+  change false send_removal
+  api DELETE "/v2/apps$records$id?force=true"
+  while is_locked; do pause "$locks is still removing $id"; done
 }

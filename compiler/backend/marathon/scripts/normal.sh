@@ -2,9 +2,8 @@
 # --- Comparing app definitions ---
 
 # Marathon returns more than it received: defaults, assigned ports, counters and legacy fields. These jq definitions
-# normalize both sides before a comparison.
-# shellcheck disable=SC2016 # jq expands these
-normal_program='
+# normalize both sides, to describe a change and to examine an app that was edited or has no record.
+definitions+='
 def is_empty: . == null or . == [] or . == {};
 def without_empty: walk(if type == "object" then with_entries(select(.value | is_empty | not)) else . end);
 
@@ -17,17 +16,27 @@ def current_fields:
   | (if .container.docker.portMappings? then
        .container.portMappings = .container.docker.portMappings | del(.container.docker.portMappings)
      else . end)
-  | .networks = (.networks // [{mode: "host"}])
+  | (if .ipAddress then .networks = [.ipAddress | {name: .networkName, labels}] else . end)
+  | .networks = (.networks // [{mode: "host"}] | map({mode: "container"} + .))
   | (if .networks[0].mode == "host" then .portDefinitions = (.portDefinitions // [.ports[]? | {port: .}])
      else del(.portDefinitions, .requirePorts) end)
-  | (if .uris? then .fetch = (.fetch // [.uris[] | {uri: .}]) else . end)
+  | (if .uris? then .fetch = (.fetch // [.uris[] | {uri: ., extract: test("[.](t[gx]z|tbz2|tar[.](gz|bz2|xz)|zip)$")}])
+     else . end)
   | (if .constraints? then .constraints |= (map(if .[-1] == "" then .[:-1] else . end) | sort) else . end)
-  | del(.ports, .uris);
+  | del(.ports, .uris, .ipAddress);
+
+def is_marathon_check: .protocol // "HTTP" | IN("HTTP", "HTTPS", "TCP");
+
+# Marathon reorders sets, and discards some fields.
+def as_stored:
+  ((.dependencies, .acceptedResourceRoles, (.readinessChecks | arrays)[].httpStatusCodesForReady) | arrays) |= sort
+  | (.healthChecks | arrays)[] |= (if is_marathon_check then del(.delaySeconds) else del(.ignoreHttp1xx) end)
+  | del(.executorResources);
 
 def normal:
   del(.version, .versionInfo, .tasks, .tasksStaged, .tasksRunning, .tasksHealthy, .tasksUnhealthy, .deployments,
       .lastTaskFailure, .readinessCheckResults, .taskStats, .residency)
-  | without_empty | current_fields | without_empty;
+  | without_empty | current_fields | as_stored | without_empty;
 
 # Matches the paths whose value Marathon assigns if it is absent or 0.
 def assigned: . == ".portDefinitions[].port" or . == ".container.portMappings[].servicePort";
@@ -37,11 +46,11 @@ def defaults: {
   ".instances": [1], ".cpus": [1], ".mem": [128], ".disk": [0], ".gpus": [0], ".executor": [""], ".tty": [false],
   ".backoffFactor": [1.15], ".backoffSeconds": [1], ".maxLaunchDelaySeconds": [300, 3600], ".requirePorts": [false],
   ".killSelection": ["YOUNGEST_FIRST"], ".acceptedResourceRoles": [["*"]],
-  ".executorResources": [{cpus: 0.1, mem: 32, disk: 10}],
   ".upgradeStrategy": [{minimumHealthCapacity: 1, maximumOverCapacity: 1}, {minimumHealthCapacity: 1}],
   ".unreachableStrategy": [{inactiveAfterSeconds: 0, expungeAfterSeconds: 0},
     {inactiveAfterSeconds: 300, expungeAfterSeconds: 600}, {inactiveAfterSeconds: 900, expungeAfterSeconds: 604800}],
-  ".container.type": ["DOCKER"],
+  ".unreachableStrategy.inactiveAfterSeconds": [0, 300, 900], ".unreachableStrategy.expungeAfterSeconds": [0, 600, 604800],
+  ".container.type": ["DOCKER"], ".container.linuxInfo.seccomp.unconfined": [false],
   ".container.docker.forcePullImage": [false], ".container.docker.privileged": [false],
   ".container.portMappings[].containerPort": [0], ".container.portMappings[].hostPort": [0],
   ".container.portMappings[].protocol": ["tcp"], ".portDefinitions[].protocol": ["tcp"],
@@ -51,7 +60,7 @@ def defaults: {
   ".healthChecks[].protocol": ["HTTP"], ".healthChecks[].path": ["/"], ".healthChecks[].portIndex": [0],
   ".healthChecks[].delaySeconds": [15, 2], ".healthChecks[].ipProtocol": ["IPv4"],
   ".healthChecks[].ignoreHttp1xx": [false],
-  ".check.intervalSeconds": [60], ".check.timeoutSeconds": [20], ".check.delaySeconds": [15],
+  ".check.intervalSeconds": [60], ".check.timeoutSeconds": [20], ".check.delaySeconds": [15], ".check.http.scheme": ["HTTP"],
   ".fetch[].extract": [true], ".fetch[].executable": [false], ".fetch[].cache": [false],
   ".readinessChecks[].name": ["readinessCheck"], ".readinessChecks[].protocol": ["HTTP"],
   ".readinessChecks[].path": ["/"], ".readinessChecks[].portName": ["http-api"],

@@ -6,9 +6,7 @@
 
 # Prints a digest of the fields that make a run-once job run again if they change.
 definition_digest() {
-  query desired -cS '.Job.TaskGroups[0].Tasks[0] | {Env, Templates, User,
-    Config: (.Config | {image, entrypoint, args, work_dir, mount})}' |
-    sha256sum | cut -c 1-32
+  digest_of desired '.Job.TaskGroups[0].Tasks[0] | {Env, Templates, User, Config: (.Config | {image, entrypoint, args, work_dir, mount})}'
 }
 
 # Writes the runs of the current job to $work/runs, oldest first, each with its `State`.
@@ -19,27 +17,27 @@ fetch_runs() {
 }
 
 has_succeeded() {
-  fetch record "/v1/var/herdc/runs/$job"
-  holds record --slurpfile desired "$work/desired" '.Items[$desired[0].Job.Meta["org.herdc.definition"]] != null'
+  fetch successes "/v1/var/herdc/runs/$job"
+  holds successes --slurpfile desired "$work/desired" '.Items[$desired[0].Job.Meta["org.herdc.definition"]] != null'
 }
 
 record_success() {
   if has_succeeded; then return 0; fi
-  edit record --slurpfile desired "$work/desired" --arg now "$(timestamp)" \
+  edit successes --slurpfile desired "$work/desired" --arg now "$(timestamp)" \
     '{Items: (.Items + {($desired[0].Job.Meta["org.herdc.definition"]): $now})}'
-  api PUT "/v1/var/herdc/runs/$job" "$work/record"
+  api PUT "/v1/var/herdc/runs/$job" successes
 }
 
 run='' # the ID of the child job
 
 start_run() {
-  if [[ $kind == scheduled ]]; then
-    api POST "/v1/job/$job/periodic/force"
+  if [[ $trigger == scheduled ]]; then
+    start_once POST "/v1/job/$job/periodic/force"
     fetch evaluation "/v1/evaluation/$(query response .EvalID)"
     run=$(query evaluation .JobID)
   else
     echo '{}' >"$work/request"
-    api POST "/v1/job/$job/dispatch?idempotency_token=$(timestamp)" "$work/request"
+    api POST "/v1/job/$job/dispatch?idempotency_token=$(timestamp)" request
     run=$(query response .DispatchedJobID)
   fi
 }
@@ -47,41 +45,28 @@ start_run() {
 # Waits until `run` has ended. If it failed, prints the causes and the end of its output, and exits.
 await_run() {
   while fetch_runs && holds runs --arg run "$run" 'any(.ID == $run and .State == "running")'; do
-    ((SECONDS < deadline)) || log_causes "$(placement_failures "$run")"
+    ((SECONDS < deadline)) || log_error "$(placement_failures "$run")"
     pause "$run has not ended, and keeps running"
   done
   fetch allocations "/v1/job/$run/allocations"
   if holds runs --arg run "$run" 'any(.ID == $run and .State == "succeeded")'; then
-    [[ $kind != once ]] || record_success
+    [[ $trigger != once ]] || record_success
     [[ $mode != run ]] || print_logs
     log succeeded
     return 0
   fi
-  if [[ $mode == run ]]; then print_logs; else tail_lines=20 print_logs >&2; fi
-  log_error "$scheduler/$name failed"
-  log_causes "$(task_failures "$(query allocations '.[0].JobVersion // 0')")"
-  exit "$failed"
+  if [[ $mode == run ]]; then print_logs; else print_logs 20 >&2; fi
+  die "$failed" "$id failed"$'\n'"$(task_failures "$(query allocations '.[0].JobVersion // 0')" | print_lines '  ')"
 }
 
 await_idle() {
   while fetch_runs && holds runs 'any(.State == "running")'; do
-    pause "an earlier run of $scheduler/$name has not ended"
+    pause "an earlier run of $id has not ended"
   done
 }
 
-launch_job() {
-  local is_due=false has_changed=true
-  decide
-  [[ $action != keep ]] || has_changed=false
-  if [[ $kind == once ]] && ! has_succeeded; then is_due=true action=run; fi
-  report
-  if $planning; then return 0; fi
-  if $has_changed; then
-    store_secrets
-    register
-  fi
-  $is_due || return 0
-  # An interrupted launch may have left a run of this definition behind.
+# An interrupted launch may have left a run of this definition behind.
+run_once() {
   await_idle
   run=$(query runs --slurpfile desired "$work/desired" 'map(select(.State == "succeeded"
     and .Meta["org.herdc.definition"] == $desired[0].Job.Meta["org.herdc.definition"]))[-1].ID // ""')
@@ -89,24 +74,15 @@ launch_job() {
   await_run
 }
 
-run_job() {
-  [[ $kind != app ]] || die "$could_not_run" "$name is an app, and --run requires a job"
-  decide
-  [[ $action == keep ]] || die "$could_not_run" "this version of $scheduler/$name is not deployed"
+engine_run() {
   await_idle
-  log run
   start_run
   await_run
 }
 
-# job_status FRESHNESS: prints the status of a job, and raises `exit_status` if its last run failed.
-job_status() {
-  local state
+job_health() {
   fetch_runs
-  state=$(query runs --arg kind "$kind" '.[-1].State // $kind')
-  if [[ $state == once ]]; then
-    if has_succeeded; then state=succeeded; else state=failed; fi
-  fi
-  [[ $state != failed ]] || raise "$failed"
-  log "$state, $1$(query runs '.[-1] // empty | "; last run \(.SubmitTime / 1e9 | floor | todate)"')"
+  load runs --arg trigger "$trigger" '.[-1] | {health: (.State // $trigger), last_run: ((values.SubmitTime / 1e9 | floor | todate) // "")}'
+  [[ $health == once ]] || return 0
+  if has_succeeded; then health=succeeded; else health=failed; fi
 }

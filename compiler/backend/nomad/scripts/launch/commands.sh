@@ -1,51 +1,32 @@
 # shellcheck shell=bash
 # --- Other commands ---
 
-status_of() {
-  local freshness='up to date'
-  decide
-  if [[ $action == add ]]; then
-    log absent
-    raise "$failed"
-    return
-  fi
-  if [[ $action != keep ]]; then
-    freshness='out of date'
-    raise "$failed"
-  fi
-  if [[ $kind == app ]]; then app_status "$freshness"; else job_status "$freshness"; fi
-}
-
-# Registers the newest older version that has another configuration and, for an app, was healthy.
-rollback() {
-  fetch_live
-  exists || die "$could_not_run" "cannot roll back $scheduler/$name: it is not deployed"
-  require_managed
+# Selects the newest older version that has another configuration and, for an app, was healthy.
+engine_previous() {
   fetch desired "/v1/job/$job/versions"
   edit desired 'def configuration: {Meta, TaskGroups, Constraints, Priority, Periodic, Datacenters, NodePool}
       | del(.Meta["org.herdc.restarted"], .TaskGroups[].Count, .TaskGroups[].Update.Canary);
     .Versions | (.[0] | configuration) as $now
     | {Job: map(select((.Stable or .Type == "batch") and (.Stop | not) and configuration != $now))[0]}'
-  holds desired '.Job != null' || die "$could_not_run" "Nomad has no previous version of $scheduler/$name"
+  holds desired '.Job != null' || die "$could_not_run" "Nomad has no previous version of $id"
   fetch variable "/v1/var/nomad/jobs/$job"
   holds desired --slurpfile variable "$work/variable" \
     '.Job.Meta["org.herdc.secrets"] | . == null or IN($variable[0].Items // {} | keys[] | split("/")[0])' ||
-    die "$could_not_run" "the secrets of the previous version of $scheduler/$name are no longer stored"
-  log "roll back to version $(query desired .Job.Version)"
+    die "$could_not_run" "the secrets of the previous version of $id are no longer stored"
+  query desired --slurpfile live "$work/live" '.Job | "version: \($live[0].Version) -> \(.Version)",
+    (.Meta["org.herdc.secrets"] | select(. != $live[0].Meta["org.herdc.secrets"]) | "secrets: revision \(. // "(none)")")' >"$work/changes"
   edit desired 'del(.Job.SubmitTime, .Job.VersionTag)'
-  [[ $instances != keep ]] || keep_count
-  changes=$(query desired --slurpfile live "$work/live" \
-    '.Job.Meta["org.herdc.secrets"] | select(. != $live[0].Meta["org.herdc.secrets"]) | "secrets: revision \(. // "(none)")"')$'\n'
   compare
-  print_details "$changes"
-  if $planning; then return 0; fi
+}
+
+engine_restore() {
   register
-  [[ $kind != app ]] || await
+  engine_wait
 }
 
 # stream_log ALLOCATION TYPE QUERY: prints stdout or stderr of the generated task.
 stream_log() {
-  send "${addresses[0]}" "/v1/client/fs/logs/$1?task=$(query live '.TaskGroups[0].Tasks[0].Name')&type=$2&plain=true&$3" \
+  send "/v1/client/fs/logs/$1?task=$(query live '.TaskGroups[0].Tasks[0].Name')&type=$2&plain=true&$3" \
     --fail --no-buffer
 }
 
@@ -59,14 +40,14 @@ print_log() {
   fi
 }
 
-# Prints the logs of the running tasks in $work/allocations, or else those of the last one that started. If there are
-# several, each line starts with the ID of its task.
+# print_logs [LINES]: prints the logs of the running tasks in $work/allocations, or else those of the last one that started.
+# If there are several, each line starts with the ID of its task.
 print_logs() {
-  local allocation type
+  local allocation type tail_lines=${1-${given[tail]-}}
   local -a allocations filter=(cat)
   read -ra allocations <<<"$(query allocations 'map(select(any(.TaskStates[]?; .StartedAt != null and (.StartedAt | startswith("0001") | not))))
     | sort_by(.CreateIndex) | (map(select(.ClientStatus == "running")) | select(length > 0)) // .[-1:] | map(.ID) | join(" ")')"
-  if $follow; then set -m; fi # gives each stream a process group, which `clean_up` ends
+  if $follow; then set -m; fi # gives each stream a process group, which `finish` ends
   for allocation in "${allocations[@]}"; do
     ((${#allocations[@]} == 1)) || filter=(sed -u "s/^/${allocation:0:8} | /")
     for type in stdout stderr; do
@@ -81,30 +62,27 @@ print_logs() {
   wait
 }
 
-logs_of() {
-  local owner=$job
-  fetch_live
-  exists || die "$could_not_run" "$scheduler/$name is not deployed"
+engine_logs() {
+  local run=$job
+  $exists || die "$could_not_run" "$id is not deployed"
   if [[ $kind != app ]]; then
     fetch_runs
-    owner=$(query runs --arg job "$job" '.[-1].ID // $job')
+    run=$(query runs --arg job "$job" '.[-1].ID // $job')
   fi
-  fetch allocations "/v1/job/$owner/allocations"
+  fetch allocations "/v1/job/$run/allocations"
   print_logs
 }
 
 # Stops the job and its runs before it deletes anything, and purges the job last, so that a retry finds it again.
-remove() {
+engine_remove() {
   local one runs
-  deadline=$((SECONDS + wait_seconds))
-  log remove
   api DELETE "/v1/job/$job"
   fetch_runs
   runs=$(query runs '.[].ID')
   for one in $runs; do api DELETE "/v1/job/$one"; done
   for one in "$job" $runs; do
     while fetch allocations "/v1/job/$one/allocations" && holds allocations 'any(.[]?; .ClientStatus | IN("pending", "running"))'; do
-      pause "the tasks of $scheduler/$name are still stopping"
+      pause "the tasks of $id are still stopping"
     done
   done
   for one in $(query volumes '.[].ID'); do api DELETE "/v1/volume/host/$one"; done
@@ -112,23 +90,13 @@ remove() {
   for one in $runs "$job"; do api DELETE "/v1/job/$one?purge=true"; done
 }
 
-# Reports or removes the jobs of this cluster on the current Nomad service that are no longer declared there.
-remove_undeclared() {
-  local listed one
+engine_list() {
   fetch jobs '/v1/jobs?meta=true'
-  listed=$(query jobs --arg cluster "$cluster" '.[]? | select(.ParentID == "" and .Meta["org.herdc.cluster"] == $cluster)
-    | .ID | select(test("^[a-z0-9_~-]+$"))')
-  for one in $listed; do
-    select_workload "${one//\~/.}"
-    [[ ${scheduler_of[$name]-} != "$scheduler" ]] || continue
-    ((${#removed[@]} == 0)) || [[ -n ${removed[$name]-}${removed[$scheduler/$name]-} ]] || continue
-    fetch_volumes
-    if holds volumes 'length > 0' && [[ -z ${destroyed[$name]-}${destroyed[$scheduler/$name]-} ]]; then
-      log "keep: no longer declared, but has persistent volumes (--prune --destroy=$name deletes it and its data)"
-    elif $planning || ! $prune; then
-      log "remove: no longer declared$($prune || echo ' (--prune removes it)')"
-    else
-      remove
-    fi
-  done
+  query jobs --arg cluster "$cluster" '.[]? | select(.ParentID == "" and .Meta["org.herdc.cluster"] == $cluster)
+    | select(.ID | test("^[a-z0-9_~-]+$")) | "\(.ID | gsub("~"; ".")) \(if .Type == "batch" then "job" else "app" end)"'
+}
+
+engine_has_data() {
+  fetch_volumes
+  holds volumes 'length > 0'
 }

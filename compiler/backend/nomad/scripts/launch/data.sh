@@ -14,7 +14,7 @@ read_secrets() {
     secret=${use#*:}
     path=${secret_files[$secret]-${HERD_SECRETS:+$HERD_SECRETS/$secret}}
     [[ -f $path && -r $path ]] ||
-      die "$could_not_run" "cannot read the secret $secret of $scheduler/$name from ${path:-\$HERD_SECRETS/$secret}"
+      die "$could_not_run" "cannot read the secret $secret of $id from ${path:-\$HERD_SECRETS/$secret}"
     base64 -w 0 <"$path" >"$work/value"
     # jq replaces invalid UTF-8, which changes the encoding.
     [[ $use == file:* ]] || holds value -n --rawfile value "$work/value" \
@@ -31,10 +31,10 @@ compare_secrets() {
   ((${#secrets[@]})) && [[ $mode == launch ]] || return 0
   read_secrets
   fetch variable "/v1/var/nomad/jobs/$job"
-  changes=$(query values --slurpfile variable "$work/variable" --arg live "$(query live '.Meta["org.herdc.secrets"]')" \
-    'to_entries[] | select(.value != $variable[0].Items["\($live)/\(.key)"]) | "secret \(.key): changed"')
-  [[ -n $changes ]] || return 0
-  changes+=$'\n' new_revision=$(timestamp)
+  query values --slurpfile variable "$work/variable" --arg live "$(query live '.Meta["org.herdc.secrets"]')" \
+    'to_entries[] | select(.value != $variable[0].Items["\($live)/\(.key)"]) | "secret \(.key): changed"' >"$work/changes"
+  [[ -s $work/changes ]] || return 0
+  new_revision=$(timestamp)
   set_meta secrets "$new_revision"
 }
 
@@ -46,7 +46,7 @@ store_secrets() {
     ($versions[0].Versions // [] | [.[0], first(.[] | select(.Stable))] | map(.Meta["org.herdc.secrets"])) as $kept
     | {Items: ((.Items // {} | with_entries(select(.key | split("/")[0] | IN($kept[]))))
       + ($values[0] | with_entries(.key = "\($new)/\(.key)")))}' >"$work/request"
-  api PUT "/v1/var/nomad/jobs/$job" "$work/request"
+  api PUT "/v1/var/nomad/jobs/$job" request
 }
 
 # Writes the persistent volumes of the current app, which are named ID.VOLUME, to $work/volumes.
@@ -63,17 +63,24 @@ create_volume() {
       RequestedCapabilities: [{AccessMode: "single-node-single-writer", AttachmentMode: "file-system"}],
       Parameters: (if $owner then $owner | split(":") | {uid: .[0], gid: .[-1], mode: "0755"} else {mode: "0777"} end)}}' \
     >"$work/request"
-  api PUT /v1/volume/host/create "$work/request"
-  print_details "volume $1: created on client $(query response '.Volume.NodeID[:8]')"
+  known_volumes=$(query volumes length)
+  if ! retry has_new_volume request PUT /v1/volume/host/create request || [[ $status != 2?? ]]; then
+    die "$failed" "Nomad did not create the volume $1: $reason"
+  fi
+  log "created the volume $1"
   fetch_volumes
+}
+
+has_new_volume() {
+  fetch_volumes
+  holds volumes "length > $known_volumes"
 }
 
 # Creates the missing volumes. A task needs all of its volumes on one client, and no other task can use them.
 create_volumes() {
-  local sources source node count
+  local sources source node
   sources=$(query desired --arg prefix "$job." '.Job.TaskGroups[0].Volumes[]?.Source | select(startswith($prefix))')
   [[ -n $sources ]] || return 0
-  count=$(query desired '.Job.TaskGroups[0].Count')
   fetch_volumes
   for source in $sources; do
     for node in $(query volumes --arg name "$source" '(map(.NodeID) | unique) - map(select(.Name == $name).NodeID) | .[]'); do
@@ -84,7 +91,7 @@ create_volumes() {
     done
   done
   while holds volumes 'any(.State == "pending")'; do
-    pause "the volumes of $scheduler/$name are not ready"
+    pause "the volumes of $id are not ready"
     fetch_volumes
   done
 }

@@ -1,0 +1,72 @@
+#include "compiler/backend/launcher/script.h"
+
+#include <fmt/format.h>
+#include <herdc/embedded_launcher_scripts.h>
+
+#include "compiler/backend/image/contexts.h"
+#include "compiler/backend/image/quoting.h"
+#include "compiler/model/schedulers.h"
+
+namespace herdc::launcher {
+namespace {
+
+using image::posix_word;
+
+void add_table(artifact::Lines& lines, const std::string& comment, const std::string& name,
+               const std::vector<Row>& rows) {
+  lines.add("").add("# " + comment).add(name + "=(");
+  for (const auto& row : rows) lines.add("  " + posix_word(row.text), row.origins);
+  lines.add(")");
+}
+
+void add_tables(artifact::Lines& lines, const Script& script) {
+  add_table(lines, fmt::format("Schedulers: name, {}.", script.scheduler_columns), "schedulers",
+            script.schedulers);
+  add_table(lines,
+            fmt::format("Apps and jobs in launch order: name, scheduler, kind{}{}.",
+                        script.workload_columns.empty() ? "" : ", ", script.workload_columns),
+            "workloads", script.workloads);
+  lines.add("").add("# The paths of the secrets that are not read from $HERD_SECRETS.");
+  lines.add("declare -A secret_files=(");
+  for (const auto& [name, file] : script.secret_files)
+    lines.add(fmt::format("  [{}]={}", posix_word(name), posix_word(file.text)), file.origins);
+  lines.add(")");
+}
+
+/// Appends a shell file without its first line.
+void add_code(artifact::Lines& lines, std::string_view text) {
+  text.remove_prefix(text.find('\n') + 1);
+  lines.add("").add(text.substr(0, text.size() - 1));
+}
+
+}  // namespace
+
+artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,
+                            const image::MissingPins& pins) {
+  const auto& cluster = model[model.cluster];
+  artifact::Lines lines(cluster.span);
+  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
+  lines.add(
+      fmt::format("# Launches the apps and jobs of cluster {} in this directory. See --help.", cluster.name));
+  lines.add(
+      "# jq has its own variables, no engine uses all of the shared code, and functions are called by name.");
+  lines.add("# shellcheck disable=SC2016,SC2034,SC2317").add("set -euo pipefail").add("");
+  lines.add("cluster=" + posix_word(script.marker)).add("deployment_name=" + posix_word(tree));
+  lines.add(
+      "identity=" + posix_word(fmt::format("{}/{}/{}", cluster.name, model.environment, model.project_id)) +
+      " # cluster, environment and project");
+  add_tables(lines, script);
+  std::vector<image::Blocked> blocked;
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
+    for (const auto id : model::of_kind_on(model, kind, script.engine))
+      if (pins.contains(id)) blocked.push_back({model[id].name, pins.at(id), model[id].span});
+  image::add_missing_pins(lines, blocked);
+  image::add_require_pins(lines);
+  for (const auto& file : embedded::launcher_scripts)
+    if (script.uses_http || file.path != "http.sh") add_code(lines, file.bytes);
+  for (const auto text : script.code) add_code(lines, text);
+  lines.add("").add("launch_main \"$@\"");
+  return std::move(lines).finish(script.engine + "/launch.sh", "cluster " + cluster.name, true);
+}
+
+}  // namespace herdc::launcher

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/backend/image/missing_pins.h"
+#include "compiler/formats/artifact/tree.h"
+#include "compiler/model/model.h"
+
+/// The frame of every ENGINE/launch.sh: options, retries, ownership, reports and pruning. scripts/frame.sh
+/// lists the shell functions that an engine supplies.
+namespace herdc::launcher {
+
+/// A row of a table in the script.
+struct Row {
+  std::string text;
+  std::vector<Span> origins;
+};
+
+/// An engine's part of its launcher.
+struct Script {
+  std::string engine;                  ///< the name of the script's directory
+  std::string marker;                  ///< the name by which the generated definitions refer to their cluster
+  std::string_view scheduler_columns;  ///< describes the words that follow the name in `schedulers`
+  std::string_view workload_columns = {};  ///< describes the words that follow the kind in `workloads`
+  bool uses_http = true;
+  std::vector<Row> schedulers = {};              ///< "NAME WORD..."
+  std::vector<Row> workloads = {};               ///< "NAME SCHEDULER app|job WORD...", in launch order
+  std::map<std::string, Row> secret_files = {};  ///< the path of each secret that has a `file`, by name
+  std::vector<std::string_view> code = {};       ///< shell files whose first line is a shellcheck directive
+};
+
+/// Generates ENGINE/launch.sh for the generated directory named `tree`. The script skips the apps and jobs in
+/// `pins`.
+artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,
+                            const image::MissingPins& pins);
+
+}  // namespace herdc::launcher

@@ -1,0 +1,120 @@
+# shellcheck shell=bash
+# --- Command line ---
+
+# Each row is NAME[=VALUE] and the help. Engines append their own rows, and list those that they lack in `unsupported`.
+options=(
+  'plan Show what would be done (dry run)'
+  'status Print the status of each app and job'
+  'json Print the report as JSON lines, and the log on standard error'
+  'rollback Restore the previous version of each NAME'
+  'run Run the given jobs now'
+  'logs Print the logs of an app or a job'
+  'follow Keep printing new lines of the logs'
+  'tail=LINES Print only the last lines of each log'
+  'prune Remove the apps and jobs that are no longer declared, unless they have persistent volumes'
+  'remove=ID Launch nothing, and prune only ID'
+  'destroy=ID Let --prune or --remove remove the app ID, which deletes the data in its persistent volumes'
+  'restart=APP Replace the tasks of APP even if it has not changed'
+  'instances=keep|set Keep the count of a scaled app until its declared count changes (default), or reset it'
+  'wait=SECONDS Timeout for each app or job'
+  'force Override a deployment that is in progress'
+  'adopt Claim declared apps and jobs that were created manually'
+  'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
+  'scheduler=NAME Act only on this scheduler'
+  'help Show this help and exit'
+)
+environment_help=''
+
+mode=launch wait_seconds=600
+plan=false json=false follow=false prune=false force=false adopt=false take_over=false
+selected=() restarted=() removed=() destroyed=() # names or IDs
+declare -A given=([instances]=keep)              # the values of the other options
+given_address=''                                 # overrides the addresses of one scheduler
+
+is_supported() { [[ " $unsupported " != *" ${1%%[= ]*} "* ]]; }
+
+usage() {
+  local row
+  cat <<END
+Usage: ${0##*/} [OPTION]... [NAME]...
+
+Deploy $deployment_name to $server in dependency order, from the files next to this script. If NAMEs are given, only
+those apps and jobs are deployed. The script is idempotent.
+
+Options:
+END
+  for row in "${options[@]}"; do
+    if is_supported "$row"; then printf '  --%-26s %s\n' "${row%% *}" "${row#* }"; fi
+  done
+  cat <<END
+$environment_help
+Names: ${workloads[*]%% *}
+Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $wait_seconds seconds).
+END
+}
+
+usage_error() { die "$could_not_run" "$*; see --help"; }
+
+# set_option NAME [VALUE]
+set_option() {
+  case $1 in
+    help) usage && exit 0 ;;
+    status | rollback | run | logs | remove)
+      [[ $mode == launch || $mode == "$1" ]] || usage_error "--$mode and --$1 are mutually exclusive"
+      mode=$1
+      [[ $1 != remove ]] || removed+=("$2") prune=true
+      ;;
+    restart) restarted+=("$2") ;;
+    destroy) destroyed+=("$2") ;;
+    wait) wait_seconds=$2 ;;
+    *) if (($# > 1)); then given[$1]=$2; else printf -v "${1//-/_}" true; fi ;;
+  esac
+}
+
+parse_options() {
+  local row option
+  local -A takes_value=()
+  for row in "${options[@]%% *}"; do
+    if is_supported "$row"; then takes_value[--${row%%=*}]=${row//[^=]/}; fi
+  done
+  while (($# > 0)); do
+    case $1 in
+      -h) set_option help ;;
+      --dry-run) set_option plan ;;
+      -*)
+        option=${1%%=*}
+        case ${takes_value[$option]-unknown}:$1 in
+          :"$option") set_option "${option#--}" ;;
+          =:*=*) set_option "${option#--}" "${1#*=}" ;;
+          =:*)
+            shift
+            (($# > 0)) || usage_error "$option requires a value"
+            set_option "${option#--}" "$1"
+            ;;
+          *) usage_error "unknown option $1" ;;
+        esac
+        ;;
+      *) selected+=("$1") ;;
+    esac
+    shift
+  done
+}
+
+check_options() {
+  local one row only=${given[scheduler]-}
+  [[ $wait_seconds =~ ^[0-9]{1,9}$ ]] || usage_error "--wait requires a number of seconds, got $wait_seconds"
+  wait_seconds=$((10#$wait_seconds))
+  [[ ${given[tail]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--tail requires a number of lines, got ${given[tail]}"
+  [[ ${given[instances]} == @(keep|set) ]] || usage_error "--instances requires keep or set"
+  [[ $mode != @(rollback|run|logs) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
+  [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
+  [[ $mode == logs ]] || ! $follow || usage_error "--follow requires --logs"
+  [[ -z $only || " ${schedulers[*]%% *} " == *" $only "* ]] || usage_error "unknown scheduler $only"
+  for one in "${selected[@]}" "${restarted[@]}"; do
+    for row in "${workloads[@]}"; do
+      select_workload "$row"
+      if is_listed "$one" && [[ ${only:-$scheduler} == "$scheduler" ]]; then continue 2; fi
+    done
+    usage_error "unknown app or job $one${only:+ on $only}"
+  done
+}
