@@ -15,6 +15,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/random.h"
 #include "herdc/embedded_starter_app.h"
 #include "herdc/embedded_starter_source.h"
 
@@ -64,13 +65,6 @@ std::string starter_source(const Options& options, const std::vector<NewHost>& h
   const auto formatted = format::format(sources, sources.add(default_entry, text), sink, cache);
   HERDC_ASSERT(formatted.has_value(), "the template must parse");
   return formatted->text;
-}
-
-Result<std::string> random_password() {
-  std::array<unsigned char, 24> bytes;
-  if (::getentropy(bytes.data(), bytes.size()) != 0)
-    return platform::system_failure("generate", "a password");
-  return fmt::format("{:02x}\n", fmt::join(bytes, ""));
 }
 
 Result<std::vector<NewHost>> starter_hosts(const Options& options, Environment& environment) {
@@ -136,10 +130,8 @@ void show_first_steps(const Options& options, const std::vector<NewHost>& hosts,
 int run_init(const Options& options, Environment& environment) {
   const auto hosts = starter_hosts(options, environment);
   if (!hosts) return report_fatal(hosts.failure().message, environment);
-  const auto password = random_password();
-  if (!password) return report_fatal(password.failure().message, environment);
   std::map<std::string, std::string> files{{default_entry, starter_source(options, *hosts)},
-                                           {std::string(password_file), *password},
+                                           {std::string(password_file), platform::random_hex(48) + "\n"},
                                            {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
   if (const auto written = write_starter(files, options.directory, environment); !written)
