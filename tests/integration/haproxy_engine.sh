@@ -9,7 +9,7 @@ source "$here/engine/lib.sh"
 
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables openssl curl
-require pebble pebble-challtestsrv ansible-playbook
+require pebble pebble-challtestsrv
 isolate "$@"
 
 cluster=$WORK/cluster
@@ -42,6 +42,11 @@ grep -q second "$WORK/route/haproxy/edge.cfg" || fail "the route was not added"
 
 log "images/build.sh builds the images"
 "$WORK/first/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
+for variant in first acme; do # recorded images are not built again by `herdc deploy`
+  cp "$WORK/first/images/built.json" "$WORK/$variant-source/generated/proxy-engine/images/"
+  "$HERDC" lock --built "$WORK/$variant-source/cluster.herd"
+done
+cp "$HERDC" "$WORK/herdc"
 stop "$dockerd"
 stop "$registry_pid"
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # machine.sh and lib.sh set the variables
-# The last part of machine.sh: the playbooks of `herdc deploy` and `herdc status` report certificates, and the image
+# The last part of machine.sh: `herdc deploy` and `herdc status` report certificates, and the image
 # obtains one from pebble. Only systemd and apt are fakes.
 
 mkdir "$WORK/tools" "$WORK/state"
@@ -9,22 +9,21 @@ ln -s /bin/true "$WORK/tools/update-grub"
 printf 'chrony 4.3\ndocker.io 20.10\n' >"$WORK/state/installed"
 account_key=$(openssl ecparam -name secp384r1 -genkey -noout)
 
-playbook() { # STATUS VARIANT NAME
+herdc() { # STATUS VARIANT WORD...
   local code=0
-  (cd "$WORK/$2/ansible" && PATH=$WORK/tools:$PATH STATE=$WORK/state ACCOUNT_KEY=$account_key ANSIBLE_STDOUT_CALLBACK=herd \
-    ansible-playbook "$3.yml" --connection local --extra-vars ansible_become=false) >"$WORK/script.log" 2>&1 </dev/null || code=$?
+  (cd "$WORK/$2-source" && PATH=$WORK/tools:$PATH STATE=$WORK/state ACCOUNT_KEY=$account_key "$WORK/herdc" "${@:3}") >"$WORK/script.log" 2>&1 </dev/null || code=$?
   sed 's/^/          | /' "$WORK/script.log"
-  [[ $code == "$1" ]] || fail "$3.yml: exit status $code, expected $1"
+  [[ $code == "$1" ]] || fail "herdc $3: exit status $code, expected $1"
 }
 
 log "a certificate that does not cover a route is reported after a change, without a change, and by the status"
 # The certificate of machine.sh has only a common name.
 for changes in 1 0; do
-  playbook 0 first site
-  [[ $(grep -c '^Deploy edge' "$WORK/script.log") == "$changes" ]] || fail "expected $changes changes of the proxy"
+  herdc 0 first deploy --yes
+  [[ $(grep -c '^[+~] edge: ' "$WORK/script.log") == "$changes" ]] || fail "expected $changes changes of the proxy"
   assert_output 'edge7: proxy edge: no certificate covers wiki.test.example.com'
 done
-playbook 2 first status
+herdc 1 first status
 assert_output 'edge (certificate) *unhealthy .*no certificate covers wiki.test.example.com'
 
 log "a deployment waits for the first ACME certificate"
@@ -37,10 +36,10 @@ END
 start dns pebble-challtestsrv -defaultIPv4 "$address" -defaultIPv6 '' -http01 '' -https01 '' -tlsalpn01 ''
 start pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config "$WORK/pebble.json" -dnsserver 127.0.0.1:8053
 wait_for 60 pebble curl --fail --cacert /etc/herd/pebble.pem --output "$WORK/root.pem" "https://$address:15000/roots/0"
-playbook 0 acme site
+herdc 0 acme deploy --yes
 ! grep 'proxy edge: ' "$WORK/script.log" || fail "a problem was reported"
 [[ $(curl --silent --cacert "$WORK/root.pem" --resolve "wiki.test.example.com:443:$address" https://wiki.test.example.com/) == wiki ]] ||
   fail "the certificate is not trusted"
-playbook 2 acme status # the host setup stays incomplete without systemd
+herdc 1 acme status # the host setup stays incomplete without systemd
 assert_output 'edge  *healthy'
 ! grep certificate "$WORK/script.log" || fail "the status reports a problem"

@@ -109,7 +109,7 @@ def test_drain(proxy, _):
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)
 
     def call(command):
-        subprocess.run(["bash", "-euc", f"""cluster=routes work={tree}; source {tree}/ansible/files/proxy.sh
+        subprocess.run(["bash", "-euc", f"""source <(sed '/^deploy_main /d' {tree}/machines/deploy.sh); work={tree}
             docker() {{ echo running; }}
             haproxy_command() {{ socat -t 5 - UNIX-CONNECT:{proxy.run}/admin.sock <<<"$2"; }}
             {command}"""], check=True)

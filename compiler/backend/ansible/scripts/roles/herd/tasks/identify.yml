@@ -19,6 +19,7 @@
   run_once: true
   register: herd_excluded
   ignore_unreachable: true
+  ignore_errors: true # otherwise an unreachable host would still end the play
   failed_when: false
   changed_when: false
 
