@@ -37,11 +37,15 @@ herdc_layer(backend/output INCLUDES artifact diagnostics platform)
 herdc_layer(pipeline INCLUDES lower checks backend)
 
 herdc_layer(deploy/plan INCLUDES backend)
+herdc_layer(deploy/planner INCLUDES plan pipeline)
+herdc_layer(deploy/secrets INCLUDES backend platform FENCE ${NETTLE} yaml-cpp)
+herdc_layer(deploy/transport INCLUDES backend platform FENCE libarchive)
+herdc_layer(deploy/executor INCLUDES planner secrets transport)
 
 herdc_layer(tools/diagram INCLUDES topology)
 herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
 
-herdc_layer(cli FOLDERS commands INCLUDES tools format diagram plan local FENCE CLI11::CLI11)
+herdc_layer(cli FOLDERS commands INCLUDES tools format diagram executor local FENCE CLI11::CLI11)
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 

@@ -106,7 +106,8 @@ class DeploymentBuilder {
     for (const auto image : {view.image(), view.rolling_update().image()}) {
       if (!image) continue;
       const auto built = model::as<model::ImageView>(model_[*image]);
-      if (built) service.bundles.insert(built->name);
+      if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end())
+        service.images.push_back({built->name, found->second.reference, found->second.build.value_or(model::Build{}).id});
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
@@ -117,9 +118,10 @@ class DeploymentBuilder {
 
     using enum model::Replication::Mode;
     const auto replication = model::replication_of(model_, *view).mode;
+    service.volumes = writable_volumes(view);
     service.is_replicated = service.is_ensemble || replication == replicated;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
-                         !writable_volumes(view).empty();
+                         !service.volumes.empty();
 
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);

@@ -33,6 +33,12 @@ struct Deployment {
     std::string server_prefix;  ///< "PROXY/BACKEND/" or "PROXY/BACKEND/TARGET:"; a host's name completes it
   };
 
+  /// An image that herdc builds.
+  struct Image {
+    std::string name, reference;
+    std::string id;  ///< empty unless herd.lock records a build
+  };
+
   /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
   struct Service {
     std::string name;
@@ -40,6 +46,8 @@ struct Deployment {
     model::DeclId id = {};
     std::vector<std::string> files = {};  ///< its generated files
     Names secrets = {};
+    Names volumes = {};  ///< those that it writes to
+    std::vector<Image> images = {};  ///< of the service and its gate
     std::vector<Route> routes = {};
     std::optional<model::JobMode> job = {};
     std::vector<std::string> before = {};  ///< the services and jobs that wait for this job to succeed
@@ -47,7 +55,6 @@ struct Deployment {
     bool is_proxy = false, is_gated = false, is_ensemble = false;
     bool is_replicated = false;  ///< a new host receives the data from the others
     bool keeps_data = false;     ///< it writes data that exists nowhere else
-    Names bundles = {};          ///< the images that the project builds for it and for its gate
     std::vector<Span> origins = {};
 
     bool runs_on(const std::string& host) const;

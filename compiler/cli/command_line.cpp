@@ -7,6 +7,7 @@
 
 #include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
+#include "compiler/cli/old_arguments.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 
@@ -62,14 +63,17 @@ int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<
   return exit_fatal;
 }
 
-/// Moves the arguments after `--` to `options` if the command forwards them. Returns the other arguments.
-std::vector<std::string> take_forwarded(const std::vector<std::string>& words, Options& options) {
+/// Reports the arguments after `--` of a command that contacts hosts. Returns whether there are any.
+bool reject_old_arguments(const std::vector<std::string>& words, Environment& environment) {
   const auto commands = all_commands();
   const auto command = std::ranges::find(commands, words.front(), &Command::name);
   const auto separator = std::ranges::find(words, "--");
-  if (command == commands.end() || command->forwards_to.empty() || separator == words.end()) return words;
-  options.remote.forwarded.assign(separator + 1, words.end());
-  return {words.begin(), separator};
+  if (command == commands.end() || !command->contacts_hosts || words.end() - separator < 2) return false;
+  environment.err << fmt::format("herdc: `herdc {}` no longer takes arguments after `--`\n", command->name);
+  for (const auto& hint : replacements_of({separator + 1, words.end()}))
+    environment.err << fmt::format("  help: {}\n", printable(hint));
+  environment.err << fmt::format("  help: run `herdc {} --help` for usage\n", command->name);
+  return true;
 }
 
 OptionUsage usage_of(const CLI::Option& option) {
@@ -134,20 +138,19 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   for (const auto& command : all_commands()) {
     auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
     command.add_options(*subcommand, options);
-    if (!command.forwards_to.empty())
+    if (command.contacts_hosts)
       subcommand->footer(
-          fmt::format("Arguments after `--` are passed to {}.\n\nExit status:\n  0    success\n"
-                      "  1    a host failed or has a problem, or a deployment was declined\n"
-                      "  2    the command could not start, and no host was changed\n  130  interrupted",
-                      command.forwards_to));
+          "Exit status:\n  0    success\n"
+          "  1    a host failed or has a problem, or a deployment was refused or declined\n"
+          "  2    the command could not start, and no host was changed\n  130  interrupted");
     subcommand->callback([&selected, &command] { selected = &command; });
   }
   if (words.empty()) {
     environment.err << app.help();
     return exit_fatal;
   }
-  const auto own = take_forwarded(words, options);
-  std::vector<std::string> reversed(own.rbegin(), own.rend());
+  if (reject_old_arguments(words, environment)) return exit_fatal;
+  std::vector<std::string> reversed(words.rbegin(), words.rend());
   try {
     app.parse(reversed);
   } catch (const CLI::CallForVersion& version_text) {
@@ -158,7 +161,7 @@ int run(const std::vector<std::string>& words, Environment& environment) {
     environment.out << (chosen.empty() ? app.help() : chosen.front()->help("herdc"));
     return exit_success;
   } catch (const CLI::ParseError& error) {
-    return usage_error(app, error, own, environment);
+    return usage_error(app, error, words, environment);
   }
   const int status = selected->run(options, environment);
   if (const auto step = next_step(selected->name, options);

@@ -16,7 +16,7 @@ struct Command {
   std::string_view summary;
   void (*add_options)(CLI::App& app, Options& options);
   int (*run)(const Options& options, Environment& environment);
-  std::string_view forwards_to = "";  ///< the program that receives the arguments after `--`, if any
+  bool contacts_hosts = false;
 };
 
 /// Returns all commands, sorted by name.

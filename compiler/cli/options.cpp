@@ -9,6 +9,7 @@
 
 #include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
+#include "compiler/cli/option_sets.h"
 #include "compiler/cli/picture_output.h"
 #include "compiler/model/validation/string_types.h"
 #include "compiler/pipeline/compile.h"
@@ -18,30 +19,9 @@
 namespace herdc::cli {
 namespace {
 
-/// Accepts only the given values.
-CLI::Validator one_of(const std::vector<std::string>& words) {
-  const auto check = [words](const std::string& word) {
-    const bool known = std::find(words.begin(), words.end(), word) != words.end();
-    return known ? ""
-                 : fmt::format("invalid value `{}`; {}", word,
-                               suggest(word, words, "possible values are").text);
-  };
-  return {check, fmt::format("{{{}}}", fmt::join(words, ","))};
-}
-
 constexpr std::array colors = {std::pair{std::string_view("auto"), Color::automatic},
                                std::pair{std::string_view("always"), Color::always},
                                std::pair{std::string_view("never"), Color::never}};
-
-void add_color(CLI::App& app, Options& options) {
-  const auto set = [&options](const std::string& name) {
-    for (const auto& [word, color] : colors)
-      if (word == name) options.color = color;
-  };
-  app.add_option_function<std::string>("--color", set, "When to use color in diagnostics")
-      ->check(one_of({"auto", "always", "never"}))
-      ->type_name("WHEN");
-}
 
 std::string is_date(const std::string& text) {
   return sema::validate_string_type(schema::Scalar::date, text);
@@ -68,46 +48,6 @@ const LimitInfo& find_limit(const std::string& name) {
   const auto names = limit_names();
   throw CLI::ValidationError(
       "--limit", fmt::format("unknown limit `{}`; {}", name, suggest(name, names, "the limits are").text));
-}
-
-void set_limit(const std::string& word, Limits& limits) {
-  const auto equals = word.find('=');
-  const auto value = equals == std::string::npos ? std::nullopt : parse_integer(word.substr(equals + 1));
-  if (!value) throw CLI::ValidationError("--limit", "expected NAME=N, found `" + word + "`");
-  const auto& limit = find_limit(word.substr(0, equals));
-  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most)
-    throw CLI::ValidationError("--limit",
-                               fmt::format("`{}` must be between 1 and {}", limit.name, limit.most));
-  limits.*limit.member = static_cast<std::size_t>(*value);
-}
-
-void add_limits(CLI::App& app, Options& options) {
-  app.add_option_function<std::vector<std::string>>(
-         "--limit",
-         [&options](const std::vector<std::string>& words) {
-           for (const auto& word : words) set_limit(word, options.limits);
-         },
-         "Override a resource limit: " + join(limit_names(), ", "))
-      ->type_name("NAME=N")
-      ->allow_extra_args(false);
-}
-
-void add_choices(CLI::App& app, Options& options) {
-  app.add_option("--env", options.choices.environment, "Environment to compile for")->type_name("NAME");
-  const auto add = [&options](const std::string& word) {
-    const auto equals = word.find('=');
-    if (equals == std::string::npos)
-      throw CLI::ValidationError("--param", "expected NAME=VALUE, found `" + word + "`");
-    options.choices.params.emplace_back(word.substr(0, equals), word.substr(equals + 1));
-  };
-  app.add_option_function<std::vector<std::string>>(
-         "--param",
-         [add](const std::vector<std::string>& words) {
-           for (const auto& word : words) add(word);
-         },
-         "Set a project parameter, overriding its value in the source")
-      ->type_name("NAME=VALUE")
-      ->allow_extra_args(false);
 }
 
 void add_build_config(CLI::App& app, Options& options) {
@@ -264,6 +204,7 @@ void add_plan(CLI::App& app, Options& options) {
       ->capture_default_str()
       ->type_name("FORMAT");
   app.add_flag("--exit-code", options.exit_code, "Exit with status 1 if the plan contains changes");
+  add_data_changes(app, options);
   add_build_config(app, options);
   add_color(app, options);
 }
@@ -393,106 +334,6 @@ void add_verify(CLI::App& app, Options& options) {
   app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
 }
 
-/// Adds the options of the commands that contact hosts.
-void add_remote(CLI::App& app, Options& options) {
-  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
-  add_choices(app, options);
-  app.add_option("--cluster", options.remote.cluster, "Cluster to use, if the project has several")
-      ->type_name("NAME");
-  add_color(app, options);
-}
-
-/// Adds a repeatable option that takes comma-separated names.
-CLI::Option* add_names(CLI::App& app, const char* name, const char* value, std::vector<std::string>& names,
-                       const char* help) {
-  return app.add_option(name, names, help)->type_name(value)->delimiter(',')->allow_extra_args(false);
-}
-
-void add_host_limit(CLI::App& app, Options& options) {
-  const auto add = [&options](const std::vector<std::string>& words) {
-    for (const auto& word : words)
-      if (word.find('=') != std::string::npos)
-        set_limit(word, options.limits);
-      else
-        options.remote.hosts.push_back(word);
-  };
-  app.add_option_function<std::vector<std::string>>(
-         "--limit", add, "Select hosts by name, group or Ansible pattern; NAME=N overrides a resource limit")
-      ->type_name("HOSTS")
-      ->delimiter(',')
-      ->allow_extra_args(false);
-}
-
-void add_deploy(CLI::App& app, Options& options) {
-  auto& remote = options.remote;
-  add_remote(app, options);
-  add_host_limit(app, options);
-  add_names(app, "--only", "NAME", remote.only,
-            "Deploy only these services, jobs, proxies, agent pools or apps");
-  auto* dry_run =
-      app.add_flag("--dry-run", options.dry_run, "Show the changes; change no host, image or project file");
-  auto* locked =
-      app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
-  app.add_flag("-y,--yes", remote.yes, "Do not ask for confirmation");
-  app.add_flag("--prune", remote.prune,
-               "Remove services, apps, jobs and members that are no longer declared");
-  app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
-  add_names(app, "--accept-new-host", "NAME", remote.new_hosts,
-            "Replace the known SSH host key of these newly installed hosts or groups")
-      ->excludes(dry_run);
-  add_names(app, "--rebuild", "IMAGE", remote.rebuild, "Rebuild these images even if they are up to date")
-      ->excludes(locked);
-  app.add_option("--wait", remote.wait, "Time limit for a service to become healthy on a host")
-      ->check(CLI::Range(1, 86400).description(""))
-      ->type_name("SECONDS");
-  app.add_option("--build-network", remote.build_network, "Network for image builds, such as host")
-      ->type_name("MODE");
-}
-
-void add_status(CLI::App& app, Options& options) {
-  add_remote(app, options);
-  add_host_limit(app, options);
-  app.add_option("--format", options.format, "Output format")
-      ->check(one_of({"text", "json"}))
-      ->capture_default_str()
-      ->type_name("FORMAT");
-}
-
-void add_logs(CLI::App& app, Options& options) {
-  auto& remote = options.remote;
-  app.add_option("SERVICE", remote.service, "Service, app, job or proxy")->type_name("")->required();
-  add_remote(app, options);
-  app.add_option("--host", remote.host, "Show only the logs of this host or group")->type_name("HOST");
-  app.add_flag("-f,--follow", remote.follow, "Keep printing new lines");
-  app.add_option("-n,--tail", remote.tail, "Show only the last N lines of each host")
-      ->check(CLI::Range(0, 1'000'000'000).description(""))
-      ->type_name("N");
-  add_limits(app, options);
-}
-
-void add_run(CLI::App& app, Options& options) {
-  app.add_option("JOB", options.remote.service, "Job to run")->type_name("")->required();
-  add_remote(app, options);
-  add_limits(app, options);
-}
-
-void add_up(CLI::App& app, Options& options) {
-  add_remote(app, options);
-  app.add_option("--port", options.local.port, "Port of the proxy on 127.0.0.1; 0 selects a free one")
-      ->check(CLI::Range(0, 65535).description(""))
-      ->capture_default_str()
-      ->type_name("PORT");
-  app.add_flag("--print", options.local.print, "Dry run: print compose.yaml, and start nothing");
-  app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
-      ->type_name("MODE");
-  add_limits(app, options);
-}
-
-void add_down(CLI::App& app, Options& options) {
-  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
-  app.add_flag("--volumes", options.local.volumes, "Also delete the data in the volumes");
-}
-
 constexpr std::array commands = {
     Command{"audit", "Check that built images come from their Dockerfiles and from herd.lock", add_audit,
             run_audit},
@@ -501,7 +342,7 @@ constexpr std::array commands = {
     Command{"check", "Report errors and warnings without generating files", add_check, run_check},
     Command{"completion", "Print a completion script for bash, zsh or fish", add_completion, run_completion},
     Command{"deploy", "Build the images and deploy the cluster to its hosts over SSH", add_deploy, run_deploy,
-            "ansible-playbook"},
+            true},
     Command{"down", "Stop and remove the containers of `herdc up`", add_down, run_down},
     Command{"explain", "Explain a diagnostic code, or search the explanations by keyword", add_explain,
             run_explain},
@@ -512,13 +353,13 @@ constexpr std::array commands = {
             run_lineage},
     Command{"lock", "Pin third-party images and packages in herd.lock (uses the network)", add_lock,
             run_lock},
-    Command{"logs", "Show the logs of a service, an app or a job", add_logs, run_logs, "ssh"},
+    Command{"logs", "Show the logs of a service, an app or a job", add_logs, run_logs, true},
     Command{"man", "Print the man page in roff format", add_man, run_man},
     Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
     Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},
-    Command{"run", "Run a deployed job now and print its output", add_run, run_job, "ansible-playbook"},
+    Command{"run", "Run a deployed job now and print its output", add_run, run_job, true},
     Command{"status", "Show the health, version and drift of each service on each host", add_status,
-            run_status, "ansible-playbook"},
+            run_status, true},
     Command{"test", "Run the project's tests", add_test, run_test},
     Command{"up", "Run the cluster on this machine with Docker Compose", add_up, run_up},
     Command{"verify", "Check generated files against their manifest, without the sources", add_verify,
@@ -526,6 +367,76 @@ constexpr std::array commands = {
 };
 
 }  // namespace
+
+CLI::Validator one_of(const std::vector<std::string>& words) {
+  const auto check = [words](const std::string& word) {
+    const bool known = std::find(words.begin(), words.end(), word) != words.end();
+    return known ? ""
+                 : fmt::format("invalid value `{}`; {}", word,
+                               suggest(word, words, "possible values are").text);
+  };
+  return {check, fmt::format("{{{}}}", fmt::join(words, ","))};
+}
+
+void add_color(CLI::App& app, Options& options) {
+  const auto set = [&options](const std::string& name) {
+    for (const auto& [word, color] : colors)
+      if (word == name) options.color = color;
+  };
+  app.add_option_function<std::string>("--color", set, "When to use color in diagnostics")
+      ->check(one_of({"auto", "always", "never"}))
+      ->type_name("WHEN");
+}
+
+void set_limit(const std::string& word, Limits& limits) {
+  const auto equals = word.find('=');
+  const auto value = equals == std::string::npos ? std::nullopt : parse_integer(word.substr(equals + 1));
+  if (!value) throw CLI::ValidationError("--limit", "expected NAME=N, found `" + word + "`");
+  const auto& limit = find_limit(word.substr(0, equals));
+  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most)
+    throw CLI::ValidationError("--limit",
+                               fmt::format("`{}` must be between 1 and {}", limit.name, limit.most));
+  limits.*limit.member = static_cast<std::size_t>(*value);
+}
+
+void add_limits(CLI::App& app, Options& options) {
+  app.add_option_function<std::vector<std::string>>(
+         "--limit",
+         [&options](const std::vector<std::string>& words) {
+           for (const auto& word : words) set_limit(word, options.limits);
+         },
+         "Override a resource limit: " + join(limit_names(), ", "))
+      ->type_name("NAME=N")
+      ->allow_extra_args(false);
+}
+
+void add_choices(CLI::App& app, Options& options) {
+  app.add_option("--env", options.choices.environment, "Environment to compile for")->type_name("NAME");
+  const auto add = [&options](const std::string& word) {
+    const auto equals = word.find('=');
+    if (equals == std::string::npos)
+      throw CLI::ValidationError("--param", "expected NAME=VALUE, found `" + word + "`");
+    options.choices.params.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+  };
+  app.add_option_function<std::vector<std::string>>(
+         "--param",
+         [add](const std::vector<std::string>& words) {
+           for (const auto& word : words) add(word);
+         },
+         "Set a project parameter, overriding its value in the source")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+}
+
+CLI::Option* add_names(CLI::App& app, const char* name, const char* value, std::vector<std::string>& names,
+                       const char* help) {
+  return app.add_option(name, names, help)->type_name(value)->delimiter(',')->allow_extra_args(false);
+}
+
+void add_data_changes(CLI::App& app, Options& options) {
+  add_names(app, "--allow-data-change", "VOLUME", options.changeable_volumes,
+            "Let the users of these volumes continue with other data, or with none");
+}
 
 std::span<const Command> all_commands() {
   return commands;

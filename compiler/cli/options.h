@@ -26,16 +26,25 @@ struct AuditOptions {
   bool running = false;
 };
 
-/// The options of `herdc deploy`, `herdc status` and `herdc logs`.
+/// The options of `herdc deploy`, `herdc status`, `herdc run` and `herdc logs`.
 struct RemoteOptions {
-  std::string cluster;                 ///< "" selects the only cluster
-  std::vector<std::string> hosts;      ///< --limit
-  std::vector<std::string> forwarded;  ///< the arguments after `--`
+  std::string cluster;             ///< "" selects the only cluster
+  std::vector<std::string> hosts;  ///< --limit
   std::vector<std::string> only;
   std::vector<std::string> rebuild;
   std::vector<std::string> new_hosts;  ///< --accept-new-host
+  std::vector<std::string> take_over;
+  std::vector<std::string> skipped_checks;
+  std::vector<std::string> ssh_options;  ///< as arguments of ssh
+  std::string sudo_password_file;        ///< "prompt" asks for the password, here and below
+  std::vector<std::string> vault_password_files;
+  std::string secrets_directory;
+  std::vector<std::string> service_options, provision_options, launch_options;
+  std::string launch_host;
   std::string build_network;
-  std::optional<int> wait;  ///< in seconds
+  std::size_t parallel = 32;
+  int wait = 120;  ///< in seconds
+  bool verbose = false;
   bool yes = false;
   bool prune = false;
   bool break_lock = false;
@@ -94,6 +103,7 @@ struct Options {
   bool compare = false;                                  ///< build --check
   bool update = false;                                   ///< lock
   bool built = false;                                    ///< lock
+  std::vector<std::string> changeable_volumes;           ///< plan, deploy: --allow-data-change
   AuditOptions audit;
   RemoteOptions remote;
   LocalOptions local;

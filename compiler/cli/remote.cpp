@@ -2,57 +2,34 @@
 
 #include <fmt/format.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <ostream>
-
 #include "compiler/backend/image/source_context.h"
-#include "compiler/backend/output/write.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/streams.h"
 
 namespace herdc::cli {
 namespace {
 
-/// The exit status of ansible-playbook after Ctrl-C. Source: ansible-core 2.14,
-/// `lib/ansible/cli/__init__.py`.
-constexpr int ansible_interrupted = 99;
+/// Splits "NAME=VALUE". The value is empty if there is no `=`.
+std::pair<std::string, std::string> split_assignment(const std::string& word) {
+  const auto equals = word.find('=');
+  return {word.substr(0, equals), equals == std::string::npos ? "" : word.substr(equals + 1)};
+}
 
-std::string absolute_path(const std::string& path) {
-  return std::filesystem::canonical(path).string();
+deploy::Renderer::Style output_style(const Options& options, const Environment& environment) {
+  const bool is_json = options.format == "json";
+  const bool is_terminal =
+      !is_json && platform::output_is_terminal() && environment.variable("TERM") != "dumb";
+  return {.is_json = is_json,
+          .is_verbose = options.remote.verbose,
+          .has_color = use_color(options, environment) && (is_terminal || options.color == Color::always),
+          .is_live = is_terminal};
 }
 
 }  // namespace
-
-GeneratedTree::~GeneratedTree() {
-  std::error_code ignored;
-  if (!temporary_.empty()) std::filesystem::remove_all(temporary_, ignored);
-}
-
-Result<std::string> GeneratedTree::open(const Project& project, const pipeline::Cluster& cluster,
-                                        const Options& options) {
-  const auto tree_in = [&](const std::string& trees) {
-    return absolute_path(trees) + "/" + cluster.tree.name;
-  };
-  if (is_generated(project, cluster, options)) return tree_in(output_directory(project, options));
-  auto name = (std::filesystem::temp_directory_path() / "herdc-XXXXXX").string();
-  if (::mkdtemp(name.data()) == nullptr) return platform::system_failure("create", name);
-  temporary_ = name;
-  DiagnosticSink no_conflicts;  // the directory is empty
-  const auto written = output::write_tree(cluster.tree, facts_of(project, cluster), temporary_, no_conflicts);
-  if (!written) return written.failure();
-  return tree_in(temporary_);
-}
-
-Status require_program(const std::string& program, const std::string& package,
-                       const Environment& environment) {
-  if (platform::is_installed(program, environment.variable("PATH").value_or("/usr/bin:/bin")))
-    return success();
-  return Failure{fmt::format("`{}` was not found; install it with `apt-get install {}`", program, package)};
-}
 
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options) {
   const auto& wanted = options.remote.cluster;
@@ -69,67 +46,6 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
       fmt::format("unknown cluster `{}`; {}", wanted, suggest(wanted, names, "the clusters are").text)};
 }
 
-std::vector<model::HostId> all_hosts(const model::Model& model) {
-  std::vector<model::HostId> all;
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-    for (const auto group : model.of_kind(kind))
-      std::ranges::copy(model.hosts_of(group), std::back_inserter(all));
-  return all;
-}
-
-int with_ansible_cluster(const Options& options, Environment& environment,
-                         const std::function<int(const Project&, pipeline::Cluster&)>& command) {
-  if (const auto found = require_program("ansible-playbook", "ansible-core", environment); !found)
-    return report_fatal(found.failure().message, environment);
-  const auto project = open_project(options.file, environment);
-  if (!project) return exit_fatal;
-  const auto run = compile_project(*project, options, environment);
-  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
-  const auto cluster = select_cluster(run->compilation, options);
-  if (!cluster) return report_fatal(cluster.failure().message, environment);
-  return command(*project, **cluster);
-}
-
-Result<std::vector<model::HostId>> select_hosts(const model::Model& model,
-                                                const std::vector<model::HostId>& candidates,
-                                                const std::string& name) {
-  std::vector<model::HostId> selected;
-  std::vector<std::string> names;
-  for (const auto id : candidates) {
-    const auto& host = model.hosts[id];
-    const auto& group = model[host.machines].name;
-    if (host.name == name) return std::vector{id};
-    if (group == name || host.name.substr(0, host.name.find('.')) == name) selected.push_back(id);
-    if (std::ranges::find(names, group) == names.end()) names.push_back(group);
-  }
-  if (!selected.empty()) return selected;
-  for (const auto id : candidates) names.push_back(model.hosts[id].name);
-  return Failure{suggest(name, names, "possible values are").text};
-}
-
-Result<std::vector<std::string>> limit_arguments(const model::Model& model, const Options& options) {
-  if (options.remote.hosts.empty()) return std::vector<std::string>{};
-  const auto all = all_hosts(model);
-  const auto launchers = topology::launchers_of(model);
-  std::vector<std::string> patterns;
-  for (const auto& name : options.remote.hosts) {
-    if (name.find_first_of("*?[!&:~@") != std::string::npos) {
-      patterns.push_back(name);
-      continue;
-    }
-    if (const auto launcher = std::ranges::find(launchers, name, &topology::Launcher::name);
-        launcher != launchers.end() && launcher->is_local) {
-      patterns.push_back(launcher->hosts.front());
-      continue;
-    }
-    const auto hosts = select_hosts(model, all, name);
-    if (!hosts)
-      return Failure{fmt::format("`--limit`: unknown host or group `{}`; {}", name, hosts.failure().message)};
-    for (const auto id : *hosts) patterns.push_back(model.hosts[id].name);
-  }
-  return std::vector{"--limit=" + join(patterns, ",")};
-}
-
 Result<std::vector<std::string>> outdated_images(const Project& project, pipeline::Cluster& cluster) {
   if (const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
       !hashed)
@@ -143,45 +59,122 @@ Result<std::vector<std::string>> outdated_images(const Project& project, pipelin
   return names;
 }
 
-bool is_generated(const Project& project, const pipeline::Cluster& cluster, const Options& options) {
-  DiagnosticSink conflicts;
-  auto report = output::plan_tree(cluster.tree, facts_of(project, cluster),
-                                  output_directory(project, options), conflicts);
-  if (!report || report->interrupted || conflicts.has_errors()) return false;
-  report->changes.modes.clear();  // git does not track them, and they depend on the umask
-  return report->changes.nothing();
+deploy::SecretSettings secret_settings(const Project& project, const Options& options) {
+  const auto& directory = options.remote.secrets_directory;
+  return {directory.empty() ? project.root : directory, options.remote.vault_password_files};
 }
 
-json::Value untemplated(std::string text) {
-  return json::Value::Object{{"__ansible_unsafe", std::move(text)}};
+Remote::Remote(const Options& options, Environment& environment)
+    : output(environment.out, environment.err, output_style(options, environment)),
+      options_(options.remote),
+      environment_(environment),
+      settings_{options_.parallel, options_.wait, options_.break_lock, options_.service_options,
+                options_.provision_options},
+      ssh_{options_.ssh_options} {
+  for (const auto& word : options_.launch_options) {
+    const auto [engine, option] = split_assignment(word);
+    settings_.launch_options[engine].push_back(option);
+  }
+  scope_.only = {options_.only.begin(), options_.only.end()};
+  scope_.prune = options_.prune;
+  scope_.changeable_volumes = {options.changeable_volumes.begin(), options.changeable_volumes.end()};
 }
 
-int run_playbook(Playbook playbook, const Project& project, const pipeline::Cluster& cluster,
-                 const Options& options, Environment& environment) {
-  if (!topology::is_deployable(cluster.model))
-    return report_fatal("the cluster has no hosts; declare them in a `machines` block", environment);
-  GeneratedTree generated;
-  const auto tree = generated.open(project, cluster, options);
-  if (!tree) return report_fatal(tree.failure().message, environment);
-  const auto directory = *tree + "/ansible";
-  playbook.variables["herd_project"] = untemplated(absolute_path(project.root));
+Result<deploy::Names> Remote::find_hosts(const std::vector<std::string>& patterns,
+                                         std::string_view option) const {
+  std::vector<std::string> expanded;
+  for (const auto& pattern : patterns) {
+    const auto lines = pattern.starts_with('@') ? platform::read_file(pattern.substr(1)) : pattern;
+    if (!lines) return lines.failure();
+    std::ranges::move(split(trim(*lines, "\n"), "\n"), std::back_inserter(expanded));
+  }
+  const auto hosts = deploy::select_hosts(cluster_, expanded);
+  return hosts || patterns.empty() ? hosts
+                                   : Failure{fmt::format("`{}`: {}", option, hosts.failure().message)};
+}
 
-  // The user's own ANSIBLE_INVENTORY would take precedence over ansible.cfg.
-  std::vector<std::string> words = {"env", "ANSIBLE_CONFIG=" + directory + "/ansible.cfg",
-                                    "ANSIBLE_INVENTORY=" + directory + "/inventory.yml",
-                                    "ANSIBLE_STDOUT_CALLBACK=herd", "PYTHONDONTWRITEBYTECODE=1"};
-  if (options.color != Color::automatic)
-    words.push_back(options.color == Color::always ? "ANSIBLE_FORCE_COLOR=1" : "ANSIBLE_NOCOLOR=1");
-  words.insert(words.end(), {"ansible-playbook", directory + "/" + playbook.name, "--extra-vars",
-                             json::write(playbook.variables)});
-  words.insert(words.end(), playbook.arguments.begin(), playbook.arguments.end());
-  words.insert(words.end(), options.remote.forwarded.begin(), options.remote.forwarded.end());
-  environment.out.flush();
-  const auto status = platform::run_attached(words);
-  if (!status) return report_fatal(status.failure().message, environment);
-  if (*status == ansible_interrupted || *status == platform::interrupted_status)
-    return platform::interrupted_status;
-  return *status == 0 ? exit_success : exit_findings;
+Status Remote::select(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster) {
+  tree_ = &cluster.tree;
+  cluster_ = backend::describe_deployment({cluster.model, cluster.graph, cluster.images, compilation.sources},
+                                          cluster.tree);
+  Status status = success();
+  const auto hosts_of = [&](const std::vector<std::string>& patterns, std::string_view option) {
+    const auto hosts = find_hosts(patterns, option);
+    if (!hosts && status) status = hosts.failure();
+    return hosts ? *hosts : deploy::Names{};
+  };
+  scope_.hosts = hosts_of(options_.hosts, "--limit");
+  if (!options_.take_over.empty()) scope_.take_over = hosts_of(options_.take_over, "--take-over");
+  for (const auto& word : options_.new_hosts) {
+    const auto [pattern, fingerprint] = split_assignment(word);
+    for (const auto& host : hosts_of({pattern}, "--accept-new-host")) new_hosts_[host] = fingerprint;
+  }
+  if (!options_.launch_host.empty()) {
+    const auto hosts = hosts_of({options_.launch_host}, "--launch-host");
+    for (auto& launcher : cluster_.launchers)
+      if (topology::uses_mesos(launcher.engine)) launcher.hosts.assign(hosts.begin(), hosts.end());
+  }
+  return status;
+}
+
+Status Remote::open() {
+  const bool uses_ssh =
+      std::ranges::any_of(cluster_.hosts, [](const auto& host) { return !host.ssh.is_local; });
+  if (uses_ssh && !platform::is_installed("ssh", environment_.variable("PATH").value_or("/usr/bin:/bin")))
+    return Failure{"`ssh` was not found; install it with `apt-get install openssh-client`"};
+  interrupts_.emplace();
+  if (!options_.sudo_password_file.empty()) {
+    const auto password = deploy::read_password(options_.sudo_password_file, "Sudo");
+    if (!password) return password.failure();
+    ssh_.sudo_password = split(*password, "\n").front();
+  }
+  transport_.emplace(ssh_);
+  return success();
+}
+
+Status Remote::accept_host_keys() {
+  for (const auto& host : cluster_.hosts) {
+    if (!new_hosts_.contains(host.name) || host.ssh.is_local) continue;
+    const auto key = deploy::fetch_host_key(host.ssh, ssh_);
+    if (!key) return Failure{host.name + ": " + key.failure().message};
+    const auto fact = fmt::format("{} presents the {} host key {}", host.name, key->type, key->fingerprint);
+    if (const auto& expected = new_hosts_.at(host.name); !expected.empty()) {
+      if (expected != key->fingerprint) return Failure{fmt::format("{}, and not {}", fact, expected)};
+    } else if (!platform::input_is_terminal()) {
+      return Failure{fmt::format("{}; verify it on that machine, and pass `--accept-new-host {}=FINGERPRINT`",
+                                 fact, host.name)};
+    } else if (!confirm(fact + ". Trust it?")) {
+      return Failure{fmt::format("the host key of {} was not accepted", host.name)};
+    }
+    if (auto trusted = deploy::trust_host_key(host.ssh, ssh_, *key); !trusted) return trusted;
+    emit({deploy::Event::Type::output, host.name, "", fact + ", which is now trusted"});
+  }
+  return success();
+}
+
+bool Remote::confirm(const std::string& question) {
+  output.flush();
+  const auto answer = to_lower(trim(platform::prompt(printable(question) + " [y/N]: ")));
+  return answer == "y" || answer == "yes";
+}
+
+int Remote::exit_status(bool succeeded) {
+  if (succeeded) return exit_success;
+  return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : exit_findings;
+}
+
+int with_remote(const Options& options, Environment& environment,
+                const std::function<int(const Project&, pipeline::Cluster&, Remote&)>& command) {
+  const auto project = open_project(options.file, environment);
+  if (!project) return exit_fatal;
+  const auto run = compile_project(*project, options, environment);
+  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
+  const auto cluster = select_cluster(run->compilation, options);
+  if (!cluster) return report_fatal(cluster.failure().message, environment);
+  Remote remote(options, environment);
+  auto status = remote.select(run->compilation, **cluster);
+  if (status) status = remote.open();
+  return status ? command(*project, **cluster, remote) : report_fatal(status.failure().message, environment);
 }
 
 }  // namespace herdc::cli

@@ -55,13 +55,15 @@ std::string missing_pins(const Deployment& deployment, const std::string& name) 
 void add_service(const Deployment::Service& service, const std::string& pins, Document& resources) {
   Words routes;
   for (const auto& route : service.routes) routes.push_back(route.server_prefix);
+  Deployment::Names images;
+  for (const auto& image : service.images) images.insert(image.name);
   Resource resource("service", service.name, service.origins);
   if (!service.before.empty()) resource.list("before", service.before);
   resource.list("hosts", service.hosts)
       .list("files", backend::service_paths(service))
       .list("command", {fmt::format("core/{}.sh", service.name)})
       .list("secrets", service.secrets)
-      .list("images", service.bundles)
+      .list("images", images)
       .list("routes", routes)
       .text("claim", service.name)
       .text("unpinned", pins)

@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 
+#include "compiler/backend/data_changes.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
@@ -49,7 +50,6 @@ struct MountOnHost {
   const HostMount& now;
 
   const std::string& service() const { return after.model[now.service].name; }
-  bool is_same_service(const HostMount& other) const { return before.model[other.service].name == service(); }
 };
 
 /// Reports a directory that none of its previous owners mounts any longer. Returns whether it did.
@@ -79,23 +79,28 @@ std::string empty_directory(const std::string& directory) {
 }
 
 /// Reports a mount point whose host directory changed. Returns whether it did.
-bool check_path(const MountOnHost& mount, DiagnosticSink& sink) {
+bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
+  const auto& old_name = context.service_renames.old_name(mount.service());
   const HostMount* old_mount = nullptr;
   for (const auto& other : mount.old)
-    if (mount.is_same_service(other) && other.container == mount.now.container) old_mount = &other;
+    if (mount.before.model[other.service].name == old_name && other.container == mount.now.container)
+      old_mount = &other;
   if (old_mount == nullptr || old_mount->path == mount.now.path) return false;
+  const std::set volumes = {mount.before.model[old_mount->volume].name};
+  if (!protects_data(context.scope, mount.service(), volumes)) return false;
   const model::VolumeView volume(mount.after.model[mount.now.volume]);
   const auto previous_user = std::find_if(mount.old.begin(), mount.old.end(), [&](const HostMount& other) {
     return other.path == mount.now.path;
   });
-  sink.report(catalog::data_left_behind, volume.host_path().span(), mount.service(),
+  context.sink
+      .report(catalog::data_left_behind, volume.host_path().span(), mount.service(),
               previous_user == mount.old.end()
                   ? empty_directory(mount.now.path)
                   : fmt::format("the data of `{}` in `{}`", mount.before.model[previous_user->service].name,
                                 mount.now.path),
               fmt::format("in `{}`", old_mount->path))
-      .with_hint(
-          "to keep the data, stop the service on each host and move the directory before you run its script");
+      .with_hint("to keep the data, stop the service on each host and move the directory")
+      .with_hint(backend::data_change_hint(volumes));
   return true;
 }
 
@@ -113,36 +118,43 @@ std::map<std::string, model::DeclId> services_on(const model::Model& model, mode
 /// host.
 class UnmountCheck {
  public:
-  UnmountCheck(const backend::Revision& before, const backend::Revision& after, DiagnosticSink& sink)
-      : before_(before), after_(after), sink_(sink), now_(model::mounts_by_host(after.model)) {}
+  explicit UnmountCheck(const backend::PlanContext& context)
+      : before_(context.before),
+        after_(context.after),
+        scope_(context.scope),
+        sink_(context.sink),
+        now_(model::mounts_by_host(after_.model)) {}
 
   void check(model::HostId host, const std::vector<HostMount>& old) {
     const auto services = services_on(after_.model, host);
     for (const auto& old_mount : old) {
       const auto service = services.find(before_.model[old_mount.service].name);
       if (service == services.end() || is_mounted(old_mount, service->second, now_[host.index])) continue;
+      const std::set volumes = {before_.model[old_mount.volume].name};
+      if (!protects_data(scope_, service->first, volumes)) continue;
       if (!reported_.emplace(service->second, old_mount.container).second)
         continue;  // report once for all hosts
       sink_
           .report(catalog::data_left_behind, after_.model[service->second].span, service->first,
                   empty_directory(old_mount.container), fmt::format("in `{}`", old_mount.path))
-          .with_hint(fmt::format("mount it again with `mounts {{ \"{}\" = … }}`, or remove the directory on "
-                                 "each host if it is not needed",
-                                 old_mount.container));
+          .with_hint(fmt::format("mount it again with `mounts {{ \"{}\" = … }}`", old_mount.container))
+          .with_hint(backend::data_change_hint(volumes));
     }
   }
 
  private:
-  static bool is_mounted(const HostMount& old_mount, model::DeclId service,
-                         const std::vector<HostMount>& now) {
+  /// Returns whether the mount point keeps its directory, or gets one that `check_path` examines.
+  bool is_mounted(const HostMount& old_mount, model::DeclId service,
+                  const std::vector<HostMount>& now) const {
     return std::any_of(now.begin(), now.end(), [&](const HostMount& other) {
-      return other.service == service &&
-             (other.container == old_mount.container || other.path == old_mount.path);
+      return other.service == service && other.container == old_mount.container &&
+             (other.path == old_mount.path || holds_data(after_.model, other));
     });
   }
 
   const backend::Revision& before_;
   const backend::Revision& after_;
+  const backend::PlanScope& scope_;
   DiagnosticSink& sink_;
   const std::vector<std::vector<HostMount>> now_;  ///< indexed by host
   std::set<std::pair<model::DeclId, std::string>> reported_;
@@ -153,6 +165,9 @@ class UnmountCheck {
 bool replicates_data(const model::Model& model, model::ServiceView service, const MembershipChange& hosts) {
   const auto ensemble = topology::ensemble_of(model, service);
   if (ensemble && (ensemble->quorum_env.empty() || hosts.loses_quorum())) return true;
+  if (model::replication_of(model, *service).mode == model::Replication::Mode::replicated &&
+      !hosts.kept.empty())
+    return true;
   return service.rolling_update() && hosts.kept.size() > hosts.removed.size();
 }
 
@@ -168,6 +183,7 @@ std::span<const HostMount> mounts_on(const DataMounts& new_mounts, const std::st
 /// The host paths of one mount point on the old and on the new host.
 struct DirectoryMove {
   std::string from, to;
+  std::string volume;  ///< its name in the old revision
 };
 
 struct ServiceRename {
@@ -179,18 +195,18 @@ struct ServiceRename {
 std::vector<DirectoryMove> moved_directories(const backend::Revision& before, const backend::Revision& after,
                                              const DataMountsDiff& mounts, const ServiceRename& service,
                                              const MembershipChange& hosts) {
-  std::map<std::string, std::string> old_paths;  // host paths by mount point
+  std::map<std::string, HostMount> old_mounts;  // by mount point
   std::set<std::string> taken;
   for (const auto& mounted : mounts_on(mounts.old, hosts.removed.front()))
     if (before.model[mounted.service].name == service.old_name)
-      old_paths.emplace(mounted.container, mounted.path);
+      old_mounts.emplace(mounted.container, mounted);
   for (const auto& mounted : mounts_on(mounts.old, hosts.added.front())) taken.insert(mounted.path);
   std::vector<DirectoryMove> directories;
   for (const auto& mounted : mounts_on(mounts.now, hosts.added.front()))
-    if (const auto old = old_paths.find(mounted.container);
-        after.model[mounted.service].name == service.now && old != old_paths.end() &&
+    if (const auto old = old_mounts.find(mounted.container);
+        after.model[mounted.service].name == service.now && old != old_mounts.end() &&
         !taken.contains(mounted.path))
-      directories.push_back({old->second, mounted.path});
+      directories.push_back({old->second.path, mounted.path, before.model[old->second.volume].name});
   return directories;
 }
 
@@ -205,19 +221,21 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
     if (hosts.added.empty() || hosts.removed.empty() || replicates_data(after.model, service, hosts))
       continue;
     const auto directories = moved_directories(before, after, mounts, {service->name, old_name}, hosts);
-    if (directories.empty()) continue;
+    std::set<std::string> volumes;
     std::vector<std::string> empty, copies;
-    for (const auto& [from, to] : directories) {
+    for (const auto& [from, to, volume] : directories) {
+      volumes.insert(volume);
       empty.push_back(empty_directory(to));
       copies.push_back(fmt::format("`{}` to `{}`", from, to));
     }
+    if (!protects_data(context.scope, service->name, volumes)) continue;
     const auto added = describe_hosts(hosts.added), removed = describe_hosts(hosts.removed);
     context.sink
         .report(catalog::data_left_behind, service.on().span(), service->name,
                 fmt::format("{} on {}", enumerate(empty), added), "on " + removed)
-        .with_hint(fmt::format(
-            "to keep the data, stop `{}` on {} and copy {} on {} before you run `core/{}.sh` there", old_name,
-            removed, enumerate(copies), added, service->name));
+        .with_hint(fmt::format("to keep the data, stop `{}` on {} and copy {} on {}", old_name, removed,
+                               enumerate(copies), added))
+        .with_hint(backend::data_change_hint(volumes));
   }
 }
 
@@ -242,8 +260,7 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
     return;
   }
   warning.with_hint(
-      "keep the old name; if it is the same host, remove the marker files that the scripts name, one for "
-      "each service with data");
+      "keep the old name; if it is the same host, claim it with `herdc deploy --take-over HOST`");
   for (const auto& service : hosts.ensembles)
     warning.with_hint(fmt::format(
         "on the same host, `{0}` also finds the old member ID on disk: remove its container, directories and "
@@ -282,7 +299,7 @@ void check_data_changes(const backend::PlanContext& context) {
   const auto old = data_mounts_by_host(before.model);
   std::set<model::DeclId> misplaced;  // report once for all hosts
   std::set<std::pair<model::DeclId, std::string>> moved;
-  UnmountCheck unmounted(before, after, sink);
+  UnmountCheck unmounted(context);
   for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i)
     if (const auto known = old.find(after.model.hosts[model::HostId{i}].name); known != old.end())
       unmounted.check(model::HostId{i}, known->second);
@@ -295,7 +312,7 @@ void check_data_changes(const backend::PlanContext& context) {
       const MountOnHost mount{before, after, known->second, now};
       if (!misplaced.contains(now.service) && check_owner(mount, mounts, sink)) misplaced.insert(now.service);
       const std::pair key(now.service, now.container);
-      if (!moved.contains(key) && check_path(mount, sink)) moved.insert(key);
+      if (!moved.contains(key) && check_path(mount, context)) moved.insert(key);
     }
   }
 }

@@ -134,7 +134,9 @@ const std::array<backend::ResourceKind, 2> resource_kinds = {{
 
 void check_claim_changes(const backend::PlanContext& context) {
   for (const auto& step : context.steps) {
-    if (step.kind != resource_kinds.data() || step.action != backend::Action::refuse) continue;
+    if (step.kind != resource_kinds.data() || step.action != backend::Action::refuse ||
+        !context.scope.includes(step.name))
+      continue;
     const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, step.name));
     context.sink.report(catalog::claim_template_changed, app.mounts().span(), app->path)
         .with_hint(

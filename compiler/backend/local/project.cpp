@@ -296,8 +296,10 @@ class Generator {
     if (secret.from_env()) words.insert(words.end(), {"from_env", *secret.from_env()});
     if (secret.file()) words.insert(words.end(), {"from_file", *secret.file()});
     if (secret.marathon()) words.emplace_back("from_marathon");
-    if (const auto vault = secret.vault())
-      words.insert(words.end(), {"from_vault", vault.file()->path, vault.key().value_or("")});
+    if (const auto vault = secret.vault()) {
+      words.insert(words.end(), {"from_vault", secret->name});
+      result_.vault_secrets[secret->name] = {"", {}, vault.file()->path, vault.key().optional()};
+    }
     if (secret.command()) words.emplace_back("from_command");
     for (const auto word : secret.command()) words.push_back(*word);
     reads_ += command(words);

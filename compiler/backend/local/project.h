@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/deployment.h"
 
 /// Translates a cluster to a Docker Compose project that runs on one machine, for `herdc up`.
 namespace herdc::local {
@@ -16,6 +16,8 @@ struct Project {
   artifact::Tree files;                  ///< They contain no secret.
   std::vector<std::string> differences;  ///< One sentence for each difference from production.
   std::size_t containers = 0;
+  /// The secrets that the caller must decrypt into secrets/.vault-NAME for run.sh.
+  std::map<std::string, backend::Deployment::Secret> vault_secrets;
 };
 
 /// Returns whether `generate` would leave out a container because herd.lock has no pin for its image.

@@ -207,7 +207,7 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
 
 void check_persistent_volumes(const backend::PlanContext& context) {
   for (const auto& step : context.steps) {
-    if (is_app_step(step, backend::Action::refuse)) {
+    if (is_app_step(step, backend::Action::refuse) && context.scope.includes(step.name)) {
       std::vector<std::string> names;
       for (const auto& change : step.changes)
         if (change.refused) names.push_back(change.name);

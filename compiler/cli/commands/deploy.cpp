@@ -5,14 +5,18 @@
 #include <sstream>
 
 #include "compiler/backend/output/paths.h"
+#include "compiler/backend/output/write.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/executor/deploy.h"
+#include "compiler/deploy/executor/images.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/random.h"
 
 namespace herdc::cli {
 namespace {
@@ -32,6 +36,22 @@ std::map<std::string, std::string> read_tracked_files(const Project& project, co
     if (auto manifest = (*files)->read(join_path(tree, output::manifest_name), output::max_file_bytes))
       contents[fmt::format("{}/{}/", directory, tree)] = std::move(*manifest);
   return contents;
+}
+
+/// Returns whether the generated directory of `cluster` has the files that `herdc build` would write.
+bool is_generated(const Project& project, const pipeline::Cluster& cluster, const Options& options) {
+  DiagnosticSink conflicts;
+  auto report = output::plan_tree(cluster.tree, facts_of(project, cluster),
+                                  output_directory(project, options), conflicts);
+  if (!report || report->interrupted || conflicts.has_errors()) return false;
+  report->changes.modes.clear();  // git does not track them, and they depend on the umask
+  return report->changes.nothing();
+}
+
+/// Returns a copy of `environment` that prints everything to `stream`.
+Environment redirected(const Environment& environment, std::ostream& stream) {
+  return {stream,           stream,          environment.terminal, environment.variable,
+          environment.open, environment.run, environment.seconds};
 }
 
 /// Returns whether a pin is missing, even if the error is suppressed.
@@ -58,11 +78,12 @@ Status check_names(const model::Model& model, const std::vector<std::string>& na
   return success();
 }
 
-/// The steps of a deployment. Each step before the playbook prints its errors and returns false on failure.
-class Deployment {
+/// Brings herd.lock, the generated files and the images up to date, and deploys them. Each step prints its
+/// errors and returns false on failure.
+class DeployCommand {
  public:
-  Deployment(Project& project, const Options& options, Environment& environment)
-      : project_(project), options_(options), environment_(environment) {
+  DeployCommand(Project& project, Remote& remote, const Options& options, Environment& environment)
+      : project_(project), remote_(remote), options_(options), environment_(environment) {
     if (!options.dry_run) return;
     auto overlay = std::make_unique<OverlayFileSystem>(std::move(project.files));
     overlay_ = overlay.get();
@@ -70,17 +91,36 @@ class Deployment {
   }
 
   int run() {
-    if (!compile_with_pins() || !check_options() || !force_rebuilds() || !find_outdated_images())
+    if (!compile_with_pins() || !check_options() || !force_rebuilds() || !ensure_project_id() ||
+        !find_outdated_images())
       return exit_fatal;
     show_diagnostics(*run_, options_, environment_);  // the only step that prints warnings
-    if (options_.locked && !check_locked()) return exit_fatal;
-    if (!(options_.dry_run ? preview_images() : generate() && provide_images()))
-      return interrupted_ ? platform::interrupted_status : exit_fatal;
-    return run_playbook(playbook(), project_, *cluster_, options_, environment_);
+    if ((options_.locked && !check_locked()) || !check(remote_.open())) return exit_fatal;
+    if (!reach_hosts()) return stop(exit_findings);  // before the build, which may take minutes
+    if (!(options_.dry_run ? preview_images() : generate() && provide_images()) || !find_outdated_images())
+      return stop(exit_fatal);
+
+    const auto& skipped = options_.remote.skipped_checks;
+    const auto sources = collector_->finish(cluster_->model, project_.entry, options_.choices);
+    const deploy::Target target{
+        run_->compilation,   *cluster_, sources, options_.limits, {skipped.begin(), skipped.end()},
+        {.root = run_->root}};
+    const auto confirm = [&] {
+      return options_.remote.yes || remote_.confirm("Apply these changes to " + cluster_->tree.name + "?");
+    };
+    return Remote::exit_status(deploy::deploy(
+        remote_.hosts(secrets_), {identities_, &target, tree(), options_.dry_run, confirm}, remote_.emit));
   }
 
  private:
-  bool fail(const std::string& message) { return report_fatal(message, environment_), false; }
+  using Type = deploy::Event::Type;
+
+  int stop(int status) {
+    remote_.emit({Type::summary, "", "", "No host was changed."});
+    return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : status;
+  }
+
+  bool fail(const std::string& message) { return remote_.emit({Type::error, "", "", message}), false; }
   bool check(const Status& status) { return status || fail(status.failure().message); }
 
   /// Prints the errors of the last compilation, or else selects its cluster.
@@ -89,11 +129,19 @@ class Deployment {
     const auto cluster = select_cluster(run_->compilation, options_);
     if (!cluster) return fail(cluster.failure().message);
     cluster_ = *cluster;
-    return true;
+    return check(remote_.select(run_->compilation, *cluster_));
+  }
+
+  /// Compiles through a new collector, so that the deployment record has the inputs of the last compilation.
+  void run_compiler() {
+    auto collector = std::make_unique<deploy::SourceCollector>(*project_.files);
+    collector_ = collector.get();
+    collected_ = {project_.root, project_.entry, std::move(collector)};
+    run_ = compile_project(collected_, options_, environment_);
   }
 
   bool compile() {
-    run_ = compile_project(project_, options_, environment_);
+    run_compiler();
     return accept_compilation();
   }
 
@@ -113,7 +161,7 @@ class Deployment {
   }
 
   bool compile_with_pins() {
-    run_ = compile_project(project_, options_, environment_);
+    run_compiler();
     if (!lacks_pins(*run_)) return accept_compilation();
     if (options_.locked)
       return accept_compilation() && fail("`--locked`: herd.lock is missing pins; run `herdc lock`");
@@ -126,16 +174,6 @@ class Deployment {
 
   bool check_options() {
     const auto& model = cluster_->model;
-    const auto limit = limit_arguments(model, options_);
-    if (!limit) return fail(limit.failure().message);
-    limit_ = *limit;
-    for (const auto& name : options_.remote.new_hosts) {
-      const auto hosts = select_hosts(model, all_hosts(model), name);
-      if (!hosts)
-        return fail(fmt::format("`--accept-new-host`: unknown host or group `{}`; {}", name,
-                                hosts.failure().message));
-      for (const auto id : *hosts) new_hosts_.push_back(model.hosts[id].name);
-    }
     // --prune may name a service that is no longer declared. A proxy runs as a service of the same name.
     const auto only = options_.remote.prune ? std::vector<std::string>{} : options_.remote.only;
     return check(check_names(model, only,
@@ -146,6 +184,28 @@ class Deployment {
 
   bool force_rebuilds() {
     return options_.remote.rebuild.empty() || (lock(options_.remote.rebuild) && compile());
+  }
+
+  bool ensure_project_id() {
+    auto lock = run_->compilation.lock;
+    if (!lock.project_id.empty()) return true;
+    if (options_.locked)
+      return fail(
+          "`--locked`: herd.lock has no project ID; run `herdc lock` and `herdc build`, and commit the "
+          "changes");
+    lock.project_id = platform::random_hex(32);
+    return write_lock(lock, run_->compilation.lock) == exit_success && compile();
+  }
+
+  bool reach_hosts() {
+    auto secrets = deploy::resolve_secrets(deploy::needed_secrets(remote_.scope()),
+                                           secret_settings(project_, options_), environment_);
+    if (!secrets) return fail(secrets.failure().message);
+    secrets_ = std::move(*secrets);
+    if (!check(remote_.accept_host_keys())) return false;
+    auto identities = deploy::identify_hosts(remote_.hosts(), remote_.emit);
+    if (identities) identities_ = std::move(*identities);
+    return identities.has_value();
   }
 
   bool find_outdated_images() {
@@ -172,7 +232,7 @@ class Deployment {
   bool preview_images() {
     if (outdated_.empty()) return true;
     auto lock = run_->compilation.lowered.lock;
-    for (const auto& image : outdated_) environment_.out << fmt::format("would build image {}\n", image);
+    for (const auto& image : outdated_) remote_.emit({Type::output, "", image, "would build image " + image});
     for (const auto& [id, context] : cluster_->images.contexts)
       if (const auto& name = cluster_->model[id].name; std::ranges::count(outdated_, name) > 0)
         lock.builds[cluster_->tree.name][name] = {context.reference, "sha256:" + std::string(64, '0'), "",
@@ -190,8 +250,7 @@ class Deployment {
   bool generate() {
     if (is_lock_current() && is_generated(project_, *cluster_, options_)) return true;
     std::ostringstream messages;
-    Environment captured{messages,          messages,         environment_.terminal, environment_.variable,
-                         environment_.open, environment_.run, environment_.seconds};
+    auto captured = redirected(environment_, messages);
     if (run_build(quiet_options(), captured) == exit_success) return compile();
     environment_.err << messages.str();
     return false;
@@ -202,21 +261,20 @@ class Deployment {
   }
 
   bool build_images() {
-    std::vector<std::string> words = {tree() + "/images/build.sh", "--outdated",
-                                      "--project=" + project_.root};
+    std::vector<std::string> words = {"--outdated", "--project=" + project_.root};
     if (model::ClusterView(cluster_->model[cluster_->model.cluster]).registry()) words.push_back("--push");
     if (const auto& network = options_.remote.build_network; !network.empty())
       words.push_back("--network=" + network);
-    environment_.out << fmt::format("Building {}: {}\n", count_noun(outdated_.size(), "image"),
-                                    join(outdated_, ", "))
-                     << std::flush;
-    const auto status = platform::run_attached(words);
-    if (!status) return fail(status.failure().message);
-    interrupted_ = *status == platform::interrupted_status;
-    return *status == 0 || fail("the images were not built, so no host was changed");
+    remote_.emit(
+        {Type::phase, "", "",
+         fmt::format("Build {} ({})", count_noun(outdated_.size(), "image"), join(outdated_, ", "))});
+    const bool is_built = deploy::build_images(cluster_->tree, tree(), words, remote_.emit);
+    remote_.output.flush();
+    return is_built;
   }
 
   bool record_images() {
+    remote_.emit({Type::phase, "", "", "Audit the images, and record them in herd.lock"});
     if (!find_outdated_images()) return false;  // hashes the contexts of the latest compilation
     run_->sink.take_since(0);                   // the warnings have been printed
     auto lock = run_->compilation.lowered.lock;
@@ -226,55 +284,43 @@ class Deployment {
     return accept_compilation() && write_lock(lock, run_->compilation.lock) == exit_success;
   }
 
-  Playbook playbook() const {
-    const auto& remote = options_.remote;
-    const auto list = [](const std::vector<std::string>& names) {
-      json::Value::Array items;
-      for (const auto& name : names) items.push_back(untemplated(name));
-      return items;
-    };
-    Playbook playbook{"site.yml",
-                      {{"herd_only", list(remote.only)},
-                       {"herd_prune", remote.prune},
-                       {"herd_confirm", !remote.yes && !options_.dry_run},
-                       {"herd_break_lock", remote.break_lock}},
-                      limit_};
-    if (!new_hosts_.empty()) playbook.variables["herd_new_hosts"] = list(new_hosts_);
-    if (remote.wait) playbook.variables["herd_wait"] = *remote.wait;
-    if (options_.dry_run) playbook.arguments.insert(playbook.arguments.end(), {"--check", "--diff"});
-    return playbook;
-  }
-
   Project& project_;
+  Remote& remote_;
   const Options& options_;
   Environment& environment_;
   OverlayFileSystem* overlay_ = nullptr;  ///< set for a dry run
+  Project collected_;
+  deploy::SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
   std::unique_ptr<CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
-  std::vector<std::string> limit_;
-  std::vector<std::string> new_hosts_;
   std::vector<std::string> outdated_;
-  bool interrupted_ = false;
+  deploy::Secrets secrets_;
+  deploy::HostReports identities_;
 };
 
 }  // namespace
 
 int run_deploy(const Options& options, Environment& environment) {
-  if (const auto found = require_program("ansible-playbook", "ansible-core", environment); !found)
-    return report_fatal(found.failure().message, environment);
   if (!options.remote.yes && !options.dry_run && !platform::input_is_terminal())
     return report_fatal("cannot ask for confirmation without a terminal; use `--yes` or `--dry-run`",
                         environment);
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
-  if (options.dry_run || options.locked) return Deployment(*project, options, environment).run();
+  Remote remote(options, environment);
+  auto as_text = options;  // with `--format json`, only the events are JSON and go to standard output
+  as_text.format = "text";
+  auto to_stderr = redirected(environment, environment.err);
+  DeployCommand command(*project, remote, as_text, options.format == "json" ? to_stderr : environment);
+  if (options.dry_run || options.locked) return command.run();
 
   auto before = read_tracked_files(*project, options, environment);
-  const int status = Deployment(*project, options, environment).run();
-  std::string changed;
+  const int status = command.run();
+  std::vector<std::string> changed;
   for (const auto& [path, contents] : read_tracked_files(*project, options, environment))
-    if (before[path] != contents) changed += fmt::format("  {}\n", printable(path));
-  if (!changed.empty()) environment.out << "\nThese files changed and should be committed:\n" << changed;
+    if (before[path] != contents) changed.push_back(path);
+  if (!changed.empty())
+    remote.emit(
+        {deploy::Event::Type::summary, "", "", "These files changed and should be committed:", changed});
   return status;
 }
 

@@ -3,192 +3,155 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/backend/image/quoting.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
 #include "compiler/model/topology/launchers.h"
-#include "compiler/model/topology/ssh.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
-#include "compiler/support/base/text.h"
-#include "compiler/support/platform/process.h"
 
 namespace herdc::cli {
 namespace {
 
-/// The exit status of ssh for its own errors. Source: OpenSSH 9.2, ssh(1).
-constexpr int ssh_failed = 255;
-
 /// A command that prints logs.
 struct LogSource {
-  std::string name;  ///< of the host or the scheduler
-  std::vector<std::string> command;
+  std::string host;
+  deploy::Command command;
 };
 
-/// Returns the command that runs `program`, a shell command, on a host. It runs as root unless the test
-/// `is_permitted` succeeds.
-std::vector<std::string> ssh_command(const topology::SshTarget& target, std::string_view is_permitted,
-                                     const std::string& program, const RemoteOptions& options) {
-  // ssh uses the first value of each setting, so the user's options come first.
-  std::vector<std::string> words = {"ssh"};
-  words.insert(words.end(), options.forwarded.begin(), options.forwarded.end());
-  words.insert(words.end(),
-               {"-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR"});
-  // Without a remote terminal, `docker logs --follow` would keep running after the connection is closed.
-  words.push_back(options.follow ? "-tt" : "-T");
-  if (!target.user.empty()) words.insert(words.end(), {"-l", target.user});
-  if (target.port) words.insert(words.end(), {"-p", std::to_string(*target.port)});
-  if (!target.jump_host.empty()) words.insert(words.end(), {"-o", "ProxyJump=" + target.jump_host});
-  // The user may come from the SSH configuration, so only the host knows whether it is root.
-  const auto script = "sh -c " + image::posix_word(fmt::format(R"({} || set -- sudo -n; exec "$@" {} 2>&1)",
-                                                               is_permitted, program));
-  if (target.is_local) return {"sh", "-c", "exec " + script};
-  words.insert(words.end(), {"--", target.host, script});
-  return words;
-}
+/// Finds the sources of the logs of a service, an app or a job.
+class LogFinder {
+ public:
+  LogFinder(const Project& project, const model::Model& model, const Remote& remote, const Options& options,
+            Environment& environment)
+      : project_(project), model_(model), remote_(remote), options_(options), environment_(environment) {}
 
-/// Returns a source for each host of a service. A proxy runs as a service of the same name.
-Result<std::vector<LogSource>> service_logs(const model::Model& model, model::DeclId id,
-                                            const RemoteOptions& options) {
-  const auto& name = options.service;
-  if (model::ServiceView(model[id]).log().driver() == "none")
-    return Failure{fmt::format("`{}` has no logs, because its logging driver is `none`", name)};
-  const auto hosts =
-      options.host.empty() ? model.hosts_of(id) : select_hosts(model, model.hosts_of(id), options.host);
-  if (!hosts)
-    return Failure{fmt::format("`{}` does not run on `{}`; {}", name, options.host, hosts.failure().message)};
-  const auto program =
-      fmt::format("docker logs{}{} {}", options.follow ? " --follow" : "",
-                  options.tail ? fmt::format(" --tail={}", *options.tail) : "", image::posix_word(name));
-  std::vector<LogSource> sources;
-  for (const auto host : *hosts)
-    sources.push_back(
-        {model.hosts[host].name,
-         ssh_command(topology::ssh_target(model, host),
-                     R"sh([ "$(id -u)" = 0 ] || id -Gn | grep -qw docker)sh", program, options)});
-  return sources;
-}
-
-/// Returns the source that runs `launcher` on the first host of its scheduler, or on the one in --host. If it
-/// is local, it is taken from the generated directory `tree`.
-Result<LogSource> launcher_logs(const model::Model& model, const topology::Launcher& launcher,
-                                const std::string& name, const std::string& tree,
-                                const RemoteOptions& options) {
-  const auto directory = launcher.is_local ? tree : "/var/lib/herd/tree/" + model[model.cluster].name;
-  std::vector words = {fmt::format("{}/{}/launch.sh", directory, launcher.engine)};
-  words.insert(words.end(), launcher.arguments.begin(), launcher.arguments.end());
-  words.insert(words.end(), {"--logs", name});
-  if (options.follow) words.emplace_back("--follow");
-  if (options.tail) words.insert(words.end(), {"--tail", std::to_string(*options.tail)});
-  if (launcher.is_local) return LogSource{launcher.name, words};
-  const auto all = model.hosts_of(launcher.scheduler);
-  const auto hosts = options.host.empty() ? all : select_hosts(model, all, options.host);
-  if (!hosts)
-    return Failure{
-        fmt::format("`--host` selects the host of `{}` that reads the logs, and `{}` is not one; {}",
-                    launcher.name, options.host, hosts.failure().message)};
-  for (auto& word : words) word = image::posix_word(word);
-  return LogSource{model.hosts[hosts->front()].name,
-                   ssh_command(topology::ssh_target(model, hosts->front()), R"sh([ "$(id -u)" = 0 ])sh",
-                               join(words, " "), options)};
-}
-
-/// Returns the sources of the logs of a service, an app or a job. Calls `open_tree` if a launcher runs on
-/// this machine.
-Result<std::vector<LogSource>> find_logs(const model::Model& model, const RemoteOptions& options,
-                                         const std::function<Result<std::string>()>& open_tree,
-                                         std::ostream& notes) {
-  const auto& name = options.service;
-  std::vector<std::string> names;
-  for (const auto id : model.of_kind(schema::BlockType::service)) {
-    if (model[id].name == name) return service_logs(model, id, options);
-    names.push_back(model[id].name);
-  }
-  std::vector<LogSource> sources;
-  std::string on_mesos;
-  for (const auto& launcher : topology::launchers_of(model))
-    for (const auto id : launcher.workloads) {
-      names.push_back(model[id].name);
-      if (model[id].name != name && model[id].path != name) continue;
-      if (topology::uses_mesos(launcher.engine)) {
-        on_mesos = fmt::format(
-            "the logs of `{}` on `{}` are the files `stdout` and `stderr` in the Mesos sandbox of each task, "
-            "which "
-            "the web interface of Mesos links to",
-            name, launcher.name);
-        continue;
-      }
-      const auto tree = launcher.is_local ? open_tree() : std::string();
-      if (!tree) return tree.failure();
-      const auto source = launcher_logs(model, launcher, model[id].name, *tree, options);
-      if (!source) return source.failure();
-      sources.push_back(*source);
+  Result<std::vector<LogSource>> find() && {
+    std::vector<std::string> names;
+    for (const auto& service : remote_.scope().cluster.services) {
+      if (service.name == name_) return of_service(service);
+      names.push_back(service.name);
     }
-  if (sources.empty() && on_mesos.empty())
-    return Failure{fmt::format("unknown service, app or job `{}`; {}", name,
-                               suggest(name, names, "possible values are").text)};
-  if (sources.empty()) return Failure{on_mesos};
-  if (!on_mesos.empty()) notes << "note: " << on_mesos << "\n";
-  return sources;
-}
+    std::vector<LogSource> sources;
+    std::string on_mesos;
+    for (const auto& launcher : topology::launchers_of(model_))
+      for (const auto id : launcher.workloads) {
+        names.push_back(model_[id].name);
+        if (model_[id].name != name_ && model_[id].path != name_) continue;
+        if (topology::uses_mesos(launcher.engine)) {
+          on_mesos = fmt::format(
+              "the logs of `{}` on `{}` are the files `stdout` and `stderr` in the Mesos sandbox of each "
+              "task, which the web interface of Mesos links to",
+              name_, launcher.name);
+          continue;
+        }
+        const auto source = of_launcher(launcher, model_[id].name);
+        if (!source) return source.failure();
+        sources.push_back(*source);
+      }
+    if (sources.empty() && on_mesos.empty())
+      return Failure{fmt::format("unknown service, app or job `{}`; {}", name_,
+                                 suggest(name_, names, "possible values are").text)};
+    if (sources.empty()) return Failure{on_mesos};
+    if (!on_mesos.empty()) environment_.err << "note: " << on_mesos << "\n";
+    return sources;
+  }
 
-/// Escapes the control characters of a log line, except for tabs. Removes carriage returns at the end, one of
-/// which the remote terminal adds.
-std::string printable_line(std::string_view line) {
-  while (line.ends_with('\r')) line.remove_suffix(1);
-  auto columns = split(line, "\t");
-  for (auto& column : columns) column = printable(column);
-  return join(columns, "\t");
-}
+ private:
+  /// Applies --host to the hosts of `owner`.
+  Result<deploy::Words> narrow(deploy::Words hosts, const std::string& owner) const {
+    const auto& wanted = options_.remote.host;
+    if (wanted.empty()) return hosts;
+    const auto selected = remote_.find_hosts({wanted}, "--host");
+    if (!selected) return selected.failure();
+    const Failure elsewhere{
+        fmt::format("`{}` does not run on `{}`, but on {}", owner, wanted, deploy::list_hosts(hosts))};
+    std::erase_if(hosts, [&](const auto& host) { return !selected->contains(host); });
+    if (hosts.empty()) return elsewhere;
+    return hosts;
+  }
 
-int show_logs(const std::vector<LogSource>& sources, Environment& environment) {
-  std::vector<std::vector<std::string>> commands;
+  deploy::Words log_options() const {
+    deploy::Words words;
+    if (options_.remote.follow) words.emplace_back("--follow");
+    if (options_.remote.tail) words.push_back(fmt::format("--tail={}", *options_.remote.tail));
+    return words;
+  }
+
+  Result<std::vector<LogSource>> of_service(const deploy::Deployment::Service& service) const {
+    if (model::ServiceView(model_[service.id]).log().driver() == "none")
+      return Failure{fmt::format("`{}` has no logs, because its logging driver is `none`", name_)};
+    const auto hosts = narrow(service.hosts, name_);
+    if (!hosts) return hosts.failure();
+    std::vector<LogSource> sources;
+    for (const auto& host : *hosts)
+      sources.push_back({host,
+                         {.words = deploy::concat({{"docker", "logs"}, log_options(), {name_}}),
+                          .user = deploy::Command::User::docker}});
+    return sources;
+  }
+
+  /// A launcher on a host is the deployed one. Only one on this machine needs the generated files.
+  Result<LogSource> of_launcher(const topology::Launcher& launcher, const std::string& name) const {
+    const auto directory =
+        launcher.is_local ? "" : fmt::format("/var/lib/herd/tree/{}/", remote_.scope().cluster.name);
+    deploy::Command command{deploy::concat({{fmt::format("{}{}/launch.sh", directory, launcher.engine)},
+                                            launcher.arguments,
+                                            {"--logs", name},
+                                            log_options()})};
+    if (!launcher.is_local) {
+      const auto hosts = narrow(launcher.hosts, launcher.name);
+      if (!hosts) return hosts.failure();
+      return LogSource{hosts->front(), command};
+    }
+    const auto full = compile_project(project_, options_, environment_);
+    if (full->sink.has_errors()) return Failure{"the project has errors; see `herdc check`"};
+    command.files =
+        deploy::launcher_files((*select_cluster(full->compilation, options_))->tree, launcher.engine);
+    command.user = deploy::Command::User::any;
+    return LogSource{launcher.hosts.front(), command};
+  }
+
+  const Project& project_;
+  const model::Model& model_;
+  const Remote& remote_;
+  const Options& options_;
+  Environment& environment_;
+  const std::string& name_ = options_.remote.service;
+};
+
+int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
+  using Type = deploy::Event::Type;
+  const auto hosts = remote.hosts();
   std::size_t width = 0;
-  for (const auto& source : sources) {
-    commands.push_back(source.command);
-    if (commands.back().front() == "ssh")
-      if (const auto found = require_program("ssh", "openssh-client", environment); !found)
-        return report_fatal(found.failure().message, environment);
-    width = std::max(width, source.name.size());
-  }
-  const auto statuses =
-      platform::run_concurrently(commands, [&](std::size_t index, bool is_stderr, std::string_view line) {
-        const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", sources[index].name, width) : "";
-        (is_stderr ? environment.err : environment.out) << prefix + printable_line(line) + "\n" << std::flush;
+  for (const auto& source : sources) width = std::max(width, source.host.size());
+  std::atomic<bool> succeeded = true;
+  platform::for_each_concurrently(
+      sources.size(), follows ? sources.size() : hosts.settings.parallel, [&](std::size_t i) {
+        const auto& host = sources[i].host;
+        const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", host, width) : "";
+        sources[i].command.on_line = [&](bool, std::string_view line) {
+          remote.emit({Type::output, host, "", fmt::format("{}{}\n", prefix, line)});
+        };
+        const auto result = remote.transport().run(hosts[host], sources[i].command);
+        if (result && result->exit_code == 0) return;
+        succeeded = false;
+        if (platform::InterruptCounter::count() == 0)
+          remote.emit({Type::error, host, "", result ? "cannot read the logs" : result.failure().message});
       });
-  if (!statuses) return report_fatal(statuses.failure().message, environment);
-  if (std::ranges::count(*statuses, platform::interrupted_status) > 0) return platform::interrupted_status;
-  int result = exit_success;
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    if ((*statuses)[i] == 0) continue;
-    result = exit_findings;
-    environment.err << fmt::format("herdc: cannot {} {}\n",
-                                   (*statuses)[i] == ssh_failed ? "connect to" : "read the logs on",
-                                   sources[i].name);
-  }
-  return result;
+  return Remote::exit_status(succeeded);
 }
 
 }  // namespace
 
 int run_logs(const Options& options, Environment& environment) {
-  const auto project = open_project(options.file, environment);
-  if (!project) return exit_fatal;
-  auto without_files = options;
+  auto without_files = options;  // so that a missing pin does not hide the logs
   without_files.print = pipeline::Phase::graph;
-  const auto run = compile_project(*project, without_files, environment);
-  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
-  const auto cluster = select_cluster(run->compilation, options);
-  if (!cluster) return report_fatal(cluster.failure().message, environment);
-  GeneratedTree generated;
-  const auto open_tree = [&]() -> Result<std::string> {
-    const auto full = compile_project(*project, options, environment);
-    if (full->sink.has_errors()) return Failure{"the project has errors; see `herdc check`"};
-    return generated.open(*project, **select_cluster(full->compilation, options), options);
-  };
-  const auto sources = find_logs((*cluster)->model, options.remote, open_tree, environment.err);
-  if (!sources) return report_fatal(sources.failure().message, environment);
-  return show_logs(*sources, environment);
+  return with_remote(without_files, environment,
+                     [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
+                       auto sources = LogFinder(project, cluster.model, remote, options, environment).find();
+                       if (!sources) return report_fatal(sources.failure().message, environment);
+                       return show_logs(std::move(*sources), options.remote.follow, remote);
+                     });
 }
 
 }  // namespace herdc::cli

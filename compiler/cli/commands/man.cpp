@@ -16,8 +16,7 @@ constexpr std::string_view introduction = R"(.SH DESCRIPTION
 images) into Dockerfiles, \fBdocker run\fR scripts, Mesos agent configuration, Marathon app definitions and HAProxy
 configuration. The generated files are meant to be reviewed, committed and then deployed from the repository.
 .PP
-Only \fBherdc lock\fR, \fBherdc deploy\fR, \fBherdc status\fR and \fBherdc logs\fR use the network. \fBdeploy\fR and
-\fBstatus\fR pass the arguments after \fB\-\-\fR to \fBansible\-playbook\fR, and \fBlogs\fR passes them to \fBssh\fR.
+Only \fBherdc lock\fR, \fBherdc deploy\fR, \fBherdc status\fR, \fBherdc run\fR and \fBherdc logs\fR use the network.
 )";
 
 constexpr std::string_view closing_sections = R"(.SH EXIT STATUS

@@ -10,7 +10,6 @@
 #include "compiler/cli/fix.h"
 #include "compiler/cli/project.h"
 #include "compiler/deploy/plan/groups.h"
-#include "compiler/deploy/plan/moves.h"
 #include "compiler/frontend/load/paths.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_plan.h"
@@ -116,8 +115,9 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
 
 class Comparison {
  public:
-  Comparison(const Traced& before, const Traced& after)
-      : before_(before),
+  Comparison(const Traced& before, const Traced& after, const std::vector<std::string>& changeable_volumes)
+      : scope_{.changeable_volumes = {changeable_volumes.begin(), changeable_volumes.end()}},
+        before_(before),
         after_(after),
         old_names_(names_of(before.run->compilation.program)),
         names_(names_of(after.run->compilation.program)) {}
@@ -151,10 +151,7 @@ class Comparison {
 
   plan::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
     const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
-    auto steps = plan::compare(old, now);
-    auto moves = plan::extract_moves(old, now, steps, after_.run->sink);
-    plan::check(old, now, steps, after_.run->sink, before_.run->sink);
-    return {(after != nullptr ? after : before)->tree.name, std::move(steps), std::move(moves)};
+    return plan::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
   }
 
   /// Detects renamed clusters, which their machines would treat as different ones.
@@ -166,6 +163,7 @@ class Comparison {
                                 after_.run->sink);
   }
 
+  const backend::PlanScope scope_;
   const Traced& before_;
   const Traced& after_;
   const std::map<std::string, Span> old_names_, names_;
@@ -405,7 +403,7 @@ int run_plan(const Options& options, Environment& environment) {
   for (const auto& status :
        {hash_contexts(*baseline, *before.run, true), hash_contexts(*project, *now.run, false)})
     if (!status) return report_fatal(status.failure().message, environment);
-  const auto cluster_plans = Comparison(before, now).cluster_plans();
+  const auto cluster_plans = Comparison(before, now, options.changeable_volumes).cluster_plans();
   environment.out << show({cluster_plans, notes, all_findings(*before.run, *now.run)}, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_plan_diagnostics(*run, options, environment);
   const int code = exit_code_of(*now.run);

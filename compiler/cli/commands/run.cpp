@@ -2,43 +2,49 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
-#include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
-#include "compiler/support/base/text.h"
 
 /// `herdc run`: runs a deployed job on demand.
 namespace herdc::cli {
 namespace {
 
-/// Returns the hosts that can start the job `name`: its own, or those of its scheduler's launcher.
-Result<std::vector<std::string>> hosts_of_job(const model::Model& model, const std::string& name) {
+std::vector<std::string> job_names(const deploy::Deployment& cluster) {
   std::vector<std::string> jobs;
-  for (const auto id : model.of_kind(schema::BlockType::service)) {
-    if (!model.jobs.contains(id)) continue;
-    if (model[id].name == name) return std::vector{model.hosts[model.hosts_of(id).front()].name};
-    jobs.push_back(model[id].name);
-  }
-  for (const auto& launcher : topology::launchers_of(model))
-    for (const auto id : launcher.workloads) {
-      if (model[id].kind != schema::BlockType::job) continue;
-      if (model[id].name == name) return launcher.hosts;
-      jobs.push_back(model[id].name);
-    }
-  return Failure{
-      fmt::format("unknown job `{}`; {}", name,
-                  jobs.empty() ? "the cluster has none" : suggest(name, jobs, "the jobs are").text)};
+  for (const auto& service : cluster.services)
+    if (service.job) jobs.push_back(service.name);
+  for (const auto& launcher : cluster.launchers)
+    for (const auto& [name, workload] : launcher.workloads)
+      if (workload.is_job) jobs.push_back(name);
+  return jobs;
+}
+
+std::string_view describe_failure(const deploy::Answer& answer) {
+  if (answer.is_lost()) return "has no known result";
+  if (answer.status == deploy::status_waiting) return "has not finished yet";
+  return answer.status == 1 ? "failed" : "did not start";
 }
 
 }  // namespace
 
 int run_job(const Options& options, Environment& environment) {
-  return with_ansible_cluster(options, environment, [&](const Project& project, pipeline::Cluster& cluster) {
+  return with_remote(options, environment, [&](const Project&, pipeline::Cluster&, Remote& remote) {
+    using Type = deploy::Event::Type;
     const auto& job = options.remote.service;
-    const auto hosts = hosts_of_job(cluster.model, job);
-    if (!hosts) return report_fatal(hosts.failure().message, environment);
-    Playbook playbook{"run.yml", {{"herd_job", untemplated(job)}}, {}};
-    if (!hosts->empty()) playbook.arguments = {"--limit=" + join(*hosts, ",")};
-    return run_playbook(std::move(playbook), project, cluster, options, environment);
+    if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0)
+      return report_fatal(
+          fmt::format("unknown job `{}`; {}", job,
+                      jobs.empty() ? "the cluster has none" : suggest(job, jobs, "the jobs are").text),
+          environment);
+    remote.emit({Type::phase, "", "",
+                 "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
+                 "its progress."});
+    const auto answer = remote.hosts().run_job(job);
+    if (answer.ok())
+      remote.emit({Type::output, "", job, answer.log});
+    else
+      remote.emit(
+          {Type::error, "", "", fmt::format("job {} {}", job, describe_failure(answer)), {answer.reason()}});
+    return Remote::exit_status(answer.ok());
   });
 }
 

@@ -56,6 +56,19 @@ Status write_files(const artifact::Tree& files, const fs::path& directory) try {
   return Failure{fmt::format("cannot write `{}`: {}", error.path1().string(), error.code().message())};
 }
 
+/// Decrypts the secrets for which HERD_SECRETS has no local value into `directory`, which is private.
+Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> sources, const fs::path& directory, const deploy::SecretSettings& settings, const Environment& environment) {
+  const fs::path overrides = environment.variable("HERD_SECRETS").value_or("");
+  std::erase_if(sources, [&](const auto& entry) { return !overrides.empty() && fs::exists(overrides / entry.first); });
+  const platform::InterruptCounter interrupts;  // so that a prompt restores the terminal
+  const auto secrets = deploy::resolve_secrets(sources, settings, environment);
+  if (!secrets) return secrets.failure();
+  fs::create_directory(directory / "secrets", directory);
+  for (const auto& [name, value] : *secrets)
+    if (auto written = platform::replace_file(directory / "secrets" / (".vault-" + name), value); !written) return written;
+  return success();
+}
+
 backend::Input input_of(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster) {
   return {cluster.model, cluster.graph, cluster.images, compilation.sources};
 }
@@ -113,7 +126,9 @@ int run_up(const Options& options, Environment& environment) {
   const auto state = state_directory(*project, environment);
   if (!state) return report_fatal(state.failure().message, environment);
   const auto directory = *state / cluster.tree.name;
-  if (const auto written = write_files(local.files, directory); !written)
+  auto written = write_files(local.files, directory);
+  if (written) written = write_vault_secrets(local.vault_secrets, directory, secret_settings(*project, options), environment);
+  if (!written)
     return report_fatal(written.failure().message, environment);
   std::vector<std::string> words{"up", fs::canonical(project->root).string()};
   if (const auto& network = options.remote.build_network; !network.empty())

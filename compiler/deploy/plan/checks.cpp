@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/deploy/plan/plan.h"
+#include "compiler/deploy/plan/moves.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
@@ -179,10 +179,13 @@ void check_health_ports(const PlanContext& context, ServiceView service) {
 
 }  // namespace
 
-void check(const Revision& before, const Revision& after, const std::vector<Step>& steps,
-           DiagnosticSink& sink, DiagnosticSink& old_sink) {
-  const PlanContext context{{before, after}, steps, sink, old_sink};
+ClusterPlan plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
+                         DiagnosticSink& sink, DiagnosticSink& old_sink) {
+  auto steps = compare(before, after);
+  auto moves = extract_moves(before, after, scope, steps, sink);
+  const PlanContext context{{before, after}, steps, sink, old_sink, scope};
   for (const auto service : model::all<ServiceView>(after.model)) {
+    if (!scope.includes(service->name)) continue;
     const bool ordinals_changed = check_ordinals(context, service);
     if (const auto ensemble = topology::ensemble_of(after.model, service)) {
       const EnsembleCheck ensemble_check(context, service, *ensemble);
@@ -194,6 +197,7 @@ void check(const Revision& before, const Revision& after, const std::vector<Step
   }
   for (const auto& backend : backend::all())
     for (const auto backend_check : backend.plan_checks) backend_check(context);
+  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves)};
 }
 
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {
@@ -203,8 +207,7 @@ void check_successor(const Revision& removed, const Revision& added, DiagnosticS
   if (std::none_of(added.model.hosts.begin(), added.model.hosts.end(), is_old)) return;
   const auto& cluster = added.model[added.model.cluster];
   sink.report(catalog::cluster_renamed, cluster.span, cluster.name, removed.model[removed.model.cluster].name)
-      .with_hint(
-          "keep the old name, or manually remove the containers and marker files that the scripts list");
+      .with_hint("keep the old name, or claim the hosts with `herdc deploy --take-over HOST`");
 }
 
 }  // namespace herdc::plan

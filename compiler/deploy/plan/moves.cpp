@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "compiler/backend/data_changes.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
@@ -46,7 +47,8 @@ Names without(Names names, const Names& others) {
 
 /// The volumes that a task writes to.
 struct Data {
-  Names paths;                 ///< in the container, quoted
+  Names paths;  ///< in the container, quoted
+  std::set<std::string> volumes;
   bool is_persistent = false;  ///< the scheduler deletes one of them together with the app
 };
 
@@ -55,6 +57,7 @@ Data data_of(const model::Model& model, View workload) {
   Data data;
   for (const auto& [path, mount] : workload.mounts()) {
     if (mount.read_only().is_true()) continue;
+    data.volumes.insert(model[*mount.volume()].name);
     data.paths.push_back("`" + path + "`");
     if (model::as<model::VolumeView>(model, mount.volume()).size()) data.is_persistent = true;
   }
@@ -63,8 +66,9 @@ Data data_of(const model::Model& model, View workload) {
 
 class MoveFinder {
  public:
-  MoveFinder(const Revision& before, const Revision& after, DiagnosticSink& sink)
-      : before_(before), after_(after), old_(before.model), new_(after.model), sink_(sink) {}
+  MoveFinder(const Revision& before, const Revision& after, const backend::PlanScope& scope,
+             DiagnosticSink& sink)
+      : before_(before), after_(after), scope_(scope), old_(before.model), new_(after.model), sink_(sink) {}
 
   /// Records the move of an app or a job, and returns false if it only stays on the same schedulers.
   bool add(const Key& key) {
@@ -89,14 +93,15 @@ class MoveFinder {
     const auto on = app ? app.on().span() : model::JobView(now).on().span();
     const bool is_default = !now.find(app ? schema::field::app::on : schema::field::job::on);
     const auto span = is_default ? now.span : on;
-    if (!data.paths.empty())
+    if (backend::protects_data(scope_, now.name, data.volumes))
       sink_
           .report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths),
                   enumerate(move.from))
           .with_hint(fmt::format(
               "a move copies no data; unless it is a cache or on shared storage, stop the writers "
               "and copy it to {} before you shift the traffic",
-              enumerate(move.to)));
+              enumerate(move.to)))
+          .with_hint(backend::data_change_hint(data.volumes));
     record(std::move(move), now.name, after_.sources.place(span));
     return true;
   }
@@ -139,6 +144,7 @@ class MoveFinder {
   }
 
   const Revision &before_, &after_;
+  const backend::PlanScope& scope_;
   Placement old_, new_;
   DiagnosticSink& sink_;
 };
@@ -152,10 +158,11 @@ std::optional<Key> workload_of(const Step& step) {
 
 }  // namespace
 
-std::vector<Move> extract_moves(const Revision& before, const Revision& after, std::vector<Step>& steps,
+std::vector<Move> extract_moves(const Revision& before, const Revision& after,
+                                const backend::PlanScope& scope, std::vector<Step>& steps,
                                 DiagnosticSink& sink) {
   if (!before.model.cluster.valid() || !after.model.cluster.valid()) return {};
-  MoveFinder finder(before, after, sink);
+  MoveFinder finder(before, after, scope, sink);
   std::set<Key> moved;
   for (const auto& step : steps)
     if (const auto key = workload_of(step);

@@ -8,8 +8,9 @@
 namespace herdc::plan {
 
 /// Finds the apps and jobs that leave a scheduler but stay declared, and takes their removals and additions
-/// out of `steps`. Warns in `sink` about data that stays behind (HERD7052).
-std::vector<Move> extract_moves(const Revision& before, const Revision& after, std::vector<Step>& steps,
+/// out of `steps`. Reports data that stays behind (HERD7052).
+std::vector<Move> extract_moves(const Revision& before, const Revision& after,
+                                const backend::PlanScope& scope, std::vector<Step>& steps,
                                 DiagnosticSink& sink);
 
 /// Returns "app shop from nomad to k8s" or "40 apps from nomad to k8s: account, admin, archive, …".

@@ -51,12 +51,6 @@ struct Revision : backend::Revision {
 /// and host.
 std::vector<Step> compare(const Revision& before, const Revision& after);
 
-/// Runs the general plan checks and those of the backends on the result of `compare`.
-///
-/// Diagnostics go to `sink`, or to `old_sink` if their span is in the old sources.
-void check(const Revision& before, const Revision& after, const std::vector<Step>& steps,
-           DiagnosticSink& sink, DiagnosticSink& old_sink);
-
 /// Warns if the new cluster `added` uses a host of the cluster `removed`, which usually indicates a rename.
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink);
 
@@ -76,7 +70,14 @@ struct ClusterPlan {
   std::vector<Move> moves = {};
 };
 
-/// A diagnostic of `check`, formatted for a report.
+/// Compares two revisions, and runs the general plan checks and those of the backends. This is all that
+/// `herdc plan` can know, and the first part of what `herdc deploy` verifies.
+///
+/// Diagnostics go to `sink`, or to `old_sink` if their span is in the old sources.
+ClusterPlan plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
+                         DiagnosticSink& sink, DiagnosticSink& old_sink);
+
+/// A diagnostic of `plan_cluster`, formatted for a report.
 struct Finding {
   std::string code, severity;  ///< "HERD7032", "error"
   std::string place, message;

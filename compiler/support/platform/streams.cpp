@@ -91,6 +91,17 @@ Result<ByteStream> open_stream(const std::string& path) {
   return descriptor_stream(std::move(file), path);
 }
 
+Result<std::string> read_file(const std::string& path) {
+  const auto stream = open_stream(path);
+  if (!stream) return stream.failure();
+  for (std::string bytes;;) {
+    const auto chunk = (*stream)();
+    if (!chunk) return chunk.failure();
+    if (chunk->empty()) return bytes;
+    bytes += *chunk;
+  }
+}
+
 Result<ByteStream> open_stream(const Directory& directory, const std::string& path) {
   auto file = directory.open_regular(path);
   if (!file) return file.failure();

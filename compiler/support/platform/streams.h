@@ -12,6 +12,9 @@ namespace herdc::platform {
 /// Opens a file or a named pipe, or standard input if `path` is "-". Fails with EISDIR for a directory.
 Result<ByteStream> open_stream(const std::string& path);
 
+/// Reads all of `open_stream(path)`.
+Result<std::string> read_file(const std::string& path);
+
 /// Opens the regular file at the relative `path`, without following symbolic links.
 Result<ByteStream> open_stream(const Directory& directory, const std::string& path);
 

@@ -54,33 +54,7 @@ from_marathon() { printf "herdc: Marathon's secret store is not available locall
 
 from_command() { (cd -- "$sources" && "$@" </dev/null) | sed -z '$s/\n$//'; }
 
-from_vault() { # FILE KEY
-  local program
-  local -a python
-  program=$(command -v ansible-vault) || { printf 'herdc: install ansible-core to read a vault\n' >&2 && return 1; }
-  read -r -a python < <(sed -n '1s/^#!//p' "$program")
-  "${python[@]}" -B - "$sources/$1" "$2" <<'END'
-import sys
-from ansible import constants
-from ansible.cli import CLI
-from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import VaultLib, is_encrypted
-path, key = sys.argv[1:]
-loader = DataLoader()
-vault = VaultLib(CLI.setup_vault_secrets(loader, list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False))
-try:
-    content = open(path, 'rb').read()
-    content = vault.decrypt(content) if is_encrypted(content) else content
-    if key:
-        value = loader.load(content.decode(), show_content=False).get(key)
-        if value is None or isinstance(value, (bool, int, float, list, dict)):
-            sys.exit(f'herdc: {path} has no string with the key {key}')
-        content = str(value).encode()  # this decrypts an inline `!vault` value
-except Exception:  # the message of a YAML error could quote the decrypted file
-    sys.exit(f'herdc: cannot decrypt or parse {path}; set ANSIBLE_VAULT_PASSWORD_FILE')
-sys.stdout.buffer.write(content)
-END
-}
+from_vault() { cat -- "$directory/secrets/.vault-$1" && rm -- "$directory/secrets/.vault-$1"; } # herdc has decrypted it
 
 # Stores a secret, and sets HERD_DIGEST_NUMBER. Any user in a container can read the file, but on this machine the
 # directory is private.

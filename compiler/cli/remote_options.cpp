@@ -1,0 +1,203 @@
+// The options of the commands that run a cluster.
+
+#include "compiler/backend/registry.h"
+#include "compiler/cli/option_sets.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::cli {
+namespace {
+
+/// Adds the options of the commands that run one cluster.
+void add_cluster(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  add_choices(app, options);
+  app.add_option("--cluster", options.remote.cluster, "Cluster to use, if the project has several")
+      ->type_name("NAME");
+  add_color(app, options);
+}
+
+/// Adds a repeatable option whose values may contain commas.
+CLI::Option* add_words(CLI::App& app, const char* name, const char* value, std::vector<std::string>& words,
+                       const char* help) {
+  return app.add_option(name, words, help)->type_name(value)->allow_extra_args(false);
+}
+
+/// Adds the options of the commands that contact hosts.
+void add_remote(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  add_cluster(app, options);
+  const auto add_ssh = [&](const char* name, const char* flag, const char* value, const char* help) {
+    const auto add = [&remote, flag](const std::vector<std::string>& words) {
+      for (const auto& word : words) remote.ssh_options.insert(remote.ssh_options.end(), {flag, word});
+    };
+    app.add_option_function<std::vector<std::string>>(name, add, help)
+        ->type_name(value)
+        ->allow_extra_args(false);
+  };
+  const auto group = app.option_defaults()->get_group();
+  app.option_defaults()->group("Connection");
+  add_ssh("-i,--identity-file", "-i", "FILE", "SSH private key");
+  add_ssh("--ssh-config", "-F", "FILE", "SSH configuration to use instead of ~/.ssh/config");
+  add_ssh("--ssh-option", "-o", "NAME=VALUE", "SSH setting, as in ssh_config(5)");
+  auto* file = app.add_option("--sudo-password-file", remote.sudo_password_file,
+                              "File with the password for sudo, or a program that prints it")
+                   ->type_name("FILE");
+  app.add_flag_callback(
+         "-K,--ask-sudo-password", [&remote] { remote.sudo_password_file = "prompt"; },
+         "Ask for the password for sudo")
+      ->excludes(file);
+  app.add_option("--parallel", remote.parallel, "Number of hosts to contact at once")
+      ->check(CLI::Range(1, 256).description(""))
+      ->capture_default_str()
+      ->type_name("N");
+  app.option_defaults()->group(group);
+}
+
+void add_secret_options(CLI::App& app, RemoteOptions& remote) {
+  add_words(app, "--vault-password-file", "FILE", remote.vault_password_files,
+            "File with a password for Ansible Vault, or a program that prints it")
+      ->group("Secrets");
+  app.add_flag_callback(
+         "--ask-vault-password", [&remote] { remote.vault_password_files.emplace_back("prompt"); },
+         "Ask for the password for Ansible Vault")
+      ->group("Secrets");
+}
+
+std::string is_launch_option(const std::string& word) {
+  std::vector<std::string> engines;
+  for (const auto& one : backend::all())
+    if (one.engine != nullptr) engines.emplace_back(one.name);
+  const bool is_valid =
+      std::ranges::any_of(engines, [&](const auto& name) { return word.starts_with(name + "="); });
+  return is_valid ? "" : "expected ENGINE=OPTION, where ENGINE is " + enumerate(engines, "or");
+}
+
+void add_launch_options(CLI::App& app, RemoteOptions& remote) {
+  add_words(app, "--launch-option", "ENGINE=OPTION", remote.launch_options,
+            "Further option for ENGINE/launch.sh")
+      ->check(is_launch_option)
+      ->group("Scripts");
+  app.add_option("--launch-host", remote.launch_host, "Host that runs the launchers of Marathon and Chronos")
+      ->type_name("HOST")
+      ->group("Scripts");
+}
+
+void add_script_options(CLI::App& app, RemoteOptions& remote) {
+  add_words(app, "--service-option", "OPTION", remote.service_options,
+            "Further option for core/SERVICE.sh, such as --adopt")
+      ->group("Scripts");
+  add_words(app, "--provision-option", "OPTION", remote.provision_options,
+            "Further option for provision.sh, such as --drained")
+      ->group("Scripts");
+  add_launch_options(app, remote);
+}
+
+void add_host_limit(CLI::App& app, Options& options) {
+  const auto add = [&options](const std::vector<std::string>& words) {
+    for (const auto& word : words)
+      if (word.find('=') != std::string::npos)
+        set_limit(word, options.limits);
+      else
+        options.remote.hosts.push_back(word);
+  };
+  app.add_option_function<std::vector<std::string>>(
+         "--limit", add,
+         "Select hosts by name, group or pattern, such as 'web*:!web2'; NAME=N overrides a resource limit")
+      ->type_name("HOSTS")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+}
+
+}  // namespace
+
+void add_deploy(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  add_remote(app, options);
+  add_host_limit(app, options);
+  add_names(app, "--only", "NAME", remote.only,
+            "Deploy only these services, jobs, proxies, agent pools or apps");
+  auto* dry_run =
+      app.add_flag("--dry-run", options.dry_run, "Show the changes; change no host, image or project file");
+  auto* locked =
+      app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
+  app.add_flag("-y,--yes", remote.yes, "Do not ask for confirmation");
+  app.add_flag("--prune", remote.prune,
+               "Remove services, apps, jobs and members that are no longer declared");
+  app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
+  add_data_changes(app, options);
+  add_names(app, "--skip-check", "CODE", remote.skipped_checks,
+            "Deploy although these checks of `herdc plan` fail");
+  add_names(app, "--take-over", "HOST", remote.take_over,
+            "Claim hosts that have no record of this deployment, as after a rename; restarts nothing");
+  add_names(app, "--accept-new-host", "HOST[=FINGERPRINT]", remote.new_hosts,
+            "Trust the SSH host key of a newly installed host, if you confirm it or it has this fingerprint")
+      ->excludes(dry_run);
+  add_names(app, "--rebuild", "IMAGE", remote.rebuild, "Rebuild these images even if they are up to date")
+      ->excludes(locked);
+  app.add_option("--wait", remote.wait, "Time limit for a service to become healthy on a host")
+      ->check(CLI::Range(1, 86400).description(""))
+      ->capture_default_str()
+      ->type_name("SECONDS");
+  app.add_option("--build-network", remote.build_network, "Network for image builds, such as host")
+      ->type_name("MODE");
+  app.add_flag("-v,--verbose", remote.verbose, "Show the logs of the builds and the scripts");
+  app.add_option("--format", options.format, "Output format; json prints one event per line")
+      ->check(one_of({"text", "json"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+  add_secret_options(app, remote);
+  app.add_option("--secrets-directory", remote.secrets_directory,
+                 "Directory of vault files, in which secret commands run [default: that of FILE]")
+      ->type_name("DIR")
+      ->group("Secrets");
+  add_script_options(app, remote);
+}
+
+void add_status(CLI::App& app, Options& options) {
+  add_remote(app, options);
+  add_script_options(app, options.remote);
+  add_host_limit(app, options);
+  app.add_option("--format", options.format, "Output format")
+      ->check(one_of({"text", "json"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+}
+
+void add_logs(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  app.add_option("SERVICE", remote.service, "Service, app, job or proxy")->type_name("")->required();
+  add_remote(app, options);
+  app.add_option("--host", remote.host, "Show only the logs of this host or group")->type_name("HOST");
+  app.add_flag("-f,--follow", remote.follow, "Keep printing new lines");
+  app.add_option("-n,--tail", remote.tail, "Show only the last N lines of each host")
+      ->check(CLI::Range(0, 1'000'000'000).description(""))
+      ->type_name("N");
+  add_limits(app, options);
+}
+
+void add_run(CLI::App& app, Options& options) {
+  app.add_option("JOB", options.remote.service, "Job to run")->type_name("")->required();
+  add_remote(app, options);
+  add_host_limit(app, options);
+  add_launch_options(app, options.remote);
+}
+
+void add_up(CLI::App& app, Options& options) {
+  add_cluster(app, options);
+  add_secret_options(app, options.remote);
+  app.add_option("--port", options.local.port, "Port of the proxy on 127.0.0.1; 0 selects a free one")
+      ->check(CLI::Range(0, 65535).description(""))
+      ->capture_default_str()
+      ->type_name("PORT");
+  app.add_flag("--print", options.local.print, "Dry run: print compose.yaml, and start nothing");
+  app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
+      ->type_name("MODE");
+  add_limits(app, options);
+}
+
+void add_down(CLI::App& app, Options& options) {
+  app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
+  app.add_flag("--volumes", options.local.volumes, "Also delete the data in the volumes");
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,293 @@
+#include "compiler/deploy/executor/deploy.h"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include "compiler/deploy/executor/executor.h"
+#include "compiler/deploy/executor/renderer.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/platform/process.h"
+
+namespace herdc::deploy {
+namespace {
+
+bool was_interrupted() {
+  return platform::InterruptCounter::count() > 0;
+}
+
+std::string explain_failure(const std::string& host, const Answer& answer) {
+  if (const auto* lock = answer.report.find(Report::Kind::lock);
+      lock != nullptr && answer.status == status_locked)
+    return fmt::format(
+        "another deployment is in progress: {}@{} (process {}) since {}; if it is no longer running, pass "
+        "--break-lock",
+        lock->user, lock->machine, lock->pid, lock->since);
+  if (const auto* owner = answer.report.find(Report::Kind::host); owner != nullptr && owner->claimable)
+    return fmt::format("{}\nIf it is the right machine, `--take-over {}` claims it, and restarts nothing.",
+                       answer.reason(), host);
+  return answer.reason();
+}
+
+/// Appends the reports in `answers` to `reports`, and emits an error for each failure. Returns whether there
+/// was none.
+bool collect(const std::map<std::string, Answer>& answers, HostReports& reports, const EventSink& emit) {
+  for (const auto& [host, answer] : answers)
+    if (answer.ok())
+      std::ranges::copy(answer.report.lines, std::back_inserter(reports[host].lines));
+    else if (!was_interrupted())
+      emit({Event::Type::error, host, "", explain_failure(host, answer)});
+  return std::ranges::all_of(answers, [](const auto& entry) { return entry.second.ok(); });
+}
+
+class DeploymentRun {
+ public:
+  DeploymentRun(const Hosts& hosts, const Request& request, const EventSink& emit)
+      : hosts_(hosts), scope_(hosts.scope), request_(request), emit_(emit), reports_(request.identities) {}
+
+  bool run() {
+    emit_({Type::phase, "", "", "Compare the hosts with the source"});
+    const bool succeeded = lock_cluster() && probe() && read_record() && make_plan() && apply();
+    unlock();
+    summarize(succeeded);
+    return succeeded;
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  using Type = Event::Type;
+
+  // --- Locks ---
+
+  static std::string describe_owner() {
+    const auto self = platform::this_process();
+    auto line = json::write_line(
+        json::Value::Object{{"user", self.user},
+                            {"machine", self.machine},
+                            {"pid", std::to_string(self.pid)},
+                            {"since", fmt::format("{:%F %T} UTC", fmt::gmtime(std::time(nullptr)))}});
+    line.pop_back();
+    return line;
+  }
+
+  /// Runs an operation that takes the lock, given OWNER and BREAK. Takes over the lock of a dead process on
+  /// this machine.
+  Answer with_lock(const std::function<Answer(const Words&)>& operation) const {
+    const auto answer = operation({owner_, hosts_.settings.break_lock ? "any" : ""});
+    const auto* holder = answer.status == status_locked ? answer.report.find(Report::Kind::lock) : nullptr;
+    const bool is_stale = holder != nullptr && holder->machine == platform::this_process().machine &&
+                          !platform::is_running(parse_integer(holder->pid).value_or(0));
+    return is_stale ? operation({owner_, holder->token}) : answer;
+  }
+
+  /// Locks the first host, so that deployments exclude each other even if their --limit options differ.
+  bool lock_cluster() {
+    if (scope_.cluster.hosts.empty()) return true;
+    const auto& host = scope_.cluster.hosts.front().name;
+    // A host outside the scope may be down, or may not belong to this deployment yet.
+    if (!scope_.hosts.contains(host) &&
+        !hosts_.call(host, {concat({{"identify"}, hosts_.claims(host)})}).ok())
+      return true;
+    first_host_ = host;
+    if (request_.is_dry_run) return true;
+    locked_.insert(host);
+    return collect({{host, with_lock([&](const Words& lock) {
+                       return hosts_.call(host, {concat({{"lock"}, hosts_.take_over_option(host), lock})});
+                     })}},
+                   reports_, emit_);
+  }
+
+  /// A lock expires after 30 minutes without a step on its host.
+  void refresh_lock() {
+    if (first_host_.empty() || Clock::now() - refreshed_ < std::chrono::minutes(5)) return;
+    hosts_.call(first_host_, {{"lock", owner_, ""}});
+    refreshed_ = Clock::now();
+  }
+
+  void unlock() {
+    const auto record = has_applied_ && request_.target != nullptr ? next_record() : "";
+    const int interrupts = platform::InterruptCounter::count();
+    const auto unlock_host = [&](const std::string& host) {
+      Command command{.words = {"unlock"}, .tolerated_interrupts = interrupts};
+      if (!record.empty() && !record.starts_with(record_on(host) + "\n") && should_keep_record(host))
+        command.files["record"] = {record};
+      return hosts_.call(host, std::move(command));
+    };
+    const bool has_first = locked_.erase(first_host_) > 0;
+    auto answers = hosts_.on_each(locked_, unlock_host);
+    if (has_first) answers[first_host_] = unlock_host(first_host_);
+    for (const auto& [host, answer] : answers)
+      if (!answer.ok())
+        plan_.notes.push_back(host +
+                              ": the lock was not released; from another machine, deploy with --break-lock");
+  }
+
+  // --- The deployment record ---
+
+  /// Returns the first line of the record that a host had, or "".
+  std::string record_on(const std::string& host) const {
+    const auto report = request_.identities.find(host);
+    const auto* line =
+        report == request_.identities.end() ? nullptr : report->second.find(Report::Kind::host);
+    return line == nullptr ? "" : line->record;
+  }
+
+  /// Reads the latest record. That of the first host may have changed since the hosts were identified.
+  bool read_record() {
+    auto latest = first_host_;
+    for (const auto& [host, report] : request_.identities)
+      if (!hosts_[host].is_agent && serial_of(record_on(host)) > serial_of(record_on(latest))) latest = host;
+    for (const auto& host : Names{first_host_, latest}) {
+      if (host.empty()) continue;
+      const auto answer = hosts_.read(host, {concat({{"record"}, hosts_.claims(host)})});
+      if (!collect({{host, answer}}, reports_, emit_)) return false;
+      auto record = parse_record(answer.log);
+      if (!record)
+        emit_({Type::finding, host, "",
+               fmt::format("warning: {}: {}, so it is ignored", host, record.failure().message)});
+      if (record && record->serial > record_.serial) record_ = std::move(*record);
+    }
+    return true;
+  }
+
+  std::string next_record() const {
+    auto next = update_record(record_, scope_, plan_, request_.target->sources);
+    if (next != record_) ++next.serial;
+    return write_record(next);
+  }
+
+  /// Agents run other people's tasks, so they get no sources. A missing record also tells the planner that a
+  /// host has lost its data, so such a host gets none until all services with data have been deployed again.
+  bool should_keep_record(const std::string& host) const {
+    if (hosts_[host].is_agent) return false;
+    return !record_on(host).empty() || std::ranges::none_of(record_.data, [&](const auto& entry) {
+      const auto* service = scope_.cluster.find_service(entry.first);
+      return entry.second.contains(host) && service != nullptr && service->runs_on(host) &&
+             !(scope_.includes(service->name) && scope_.hosts.contains(host));
+    });
+  }
+
+  // --- Planning and applying ---
+
+  bool probe() {
+    for (const auto& host : scope_.hosts)
+      if (!request_.is_dry_run && hosts_.is_machine(host)) locked_.insert(host);
+    const auto answers = hosts_.on_each(scope_.hosts, [&](const auto& host) {
+      if (request_.is_dry_run) return hosts_.probe(host, "--plan");
+      return with_lock([&](const Words& lock) { return hosts_.probe(host, "--plan", lock); });
+    });
+    for (const auto* job : excluded_jobs(scope_))
+      std::ranges::copy(hosts_.probe_job(*job).report.lines,
+                        std::back_inserter(reports_[job->hosts.front()].lines));
+    return collect(answers, reports_, emit_);
+  }
+
+  bool make_plan() {
+    plan_ = plan_deployment(scope_, reports_, record_, request_.target);
+    for (const auto& stage : plan_.stages)
+      for (const auto& step : stage)
+        if (step.kind != Step::Kind::cleanup) emit_(event_of(Type::change, step));
+    for (const auto& finding : plan_.findings) emit_({Type::finding, "", "", finding.text});
+    for (const auto& refusal : plan_.refusals) emit_({Type::error, "", "", refusal});
+    if (!plan_.refusals.empty()) plan_.notes.clear();  // they may advise completing the refused change
+    return plan_.refusals.empty();
+  }
+
+  bool apply() {
+    if (request_.is_dry_run) return true;
+    if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
+    has_applied_ = true;
+    start_ = Clock::now();
+    ImageArchives archives(request_.directory);
+    return execute(
+        plan_, hosts_, archives, emit_, [&] { refresh_lock(); }, abandoned_);
+  }
+
+  // --- The summary ---
+
+  void say(std::string message, Words details = {}) const {
+    emit_({Type::summary, "", "", std::move(message), std::move(details)});
+  }
+
+  /// Lists the hosts on which each service, pool and scheduler has and has not been updated.
+  Words describe_state() const {
+    Words lines;
+    for (const auto& stage : plan_.stages) {
+      if (stage.front().name.empty()) continue;
+      Words done, pending, parts;
+      for (const auto& step : stage)
+        (step.is_done ? done : pending).push_back(event_of(Type::summary, step).host);
+      if (!done.empty()) parts.push_back("done on " + list_hosts(done));
+      if (!pending.empty()) parts.push_back("not done on " + list_hosts(pending));
+      lines.push_back(
+          fmt::format("{}: {}", event_of(Type::summary, stage.front()).resource, fmt::join(parts, "; ")));
+    }
+    if (!abandoned_.empty())
+      lines.push_back(fmt::format("The last step may still be running on {}.",
+                                  list_hosts({abandoned_.begin(), abandoned_.end()})));
+    return lines;
+  }
+
+  void summarize(bool succeeded) const {
+    const auto& cluster = scope_.cluster;
+    for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end()))
+      emit_({Type::note, "", "", note});
+    if (!succeeded && !has_applied_) return say("No host was changed.");
+    if (!succeeded)
+      return say(
+          fmt::format("The deployment {} again; it continues where it left off.",
+                      was_interrupted() ? "was interrupted. Run it" : "stopped. Fix the error and run it"),
+          describe_state());
+
+    Words skipped;
+    for (const auto& [name, pins] : cluster.unpinned) skipped.push_back(name + ": needs " + pins);
+    if (!skipped.empty() && scope_.only.empty())
+      say("Skipped because of missing pins; run `herdc lock` with internet access, and deploy again:",
+          skipped);
+    Names changed;
+    for (const auto& stage : plan_.stages)
+      for (const auto& step : stage) changed.insert(step.host);
+    const bool is_partial = scope_.is_limited() || !scope_.only.empty() || !skipped.empty();
+    if (changed.empty())
+      say(fmt::format("No changes. The {} match the source.",
+                      is_partial ? "selected hosts and services" : "hosts"));
+    else if (request_.is_dry_run)
+      say("This was a dry run, so no host was changed.");
+    else
+      say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"),
+                      std::chrono::duration<double>(Clock::now() - start_).count()));
+    if (!cluster.urls.empty() && !request_.is_dry_run) say("Routes:", cluster.urls);
+  }
+
+  const Hosts& hosts_;
+  const Scope& scope_;
+  const Request& request_;
+  const EventSink& emit_;
+  const std::string owner_ = describe_owner();
+  Clock::time_point start_ = Clock::now(), refreshed_ = start_;
+  std::string first_host_;  ///< empty if it does not take part
+  Names locked_, abandoned_;
+  HostReports reports_;
+  Record record_;
+  Plan plan_;
+  bool has_applied_ = false;  ///< the plan was accepted
+};
+
+}  // namespace
+
+std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit) {
+  auto machines = hosts.scope.hosts;
+  std::erase_if(machines, [&](const auto& host) { return !hosts.is_machine(host); });
+  if (!machines.empty())
+    emit({Event::Type::phase, "", "", "Connect to " + count_noun(machines.size(), "host")});
+  const auto answers = hosts.on_each(machines, [&](const auto& host) {
+    return hosts.call(host, {concat({{"identify"}, hosts.take_over_option(host), hosts.claims(host)})});
+  });
+  HostReports reports;
+  return collect(answers, reports, emit) ? std::optional(std::move(reports)) : std::nullopt;
+}
+
+bool deploy(const Hosts& hosts, const Request& request, const EventSink& emit) {
+  return DeploymentRun(hosts, request, emit).run();
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "compiler/deploy/executor/hosts.h"
+
+namespace herdc::deploy {
+
+/// Verifies SSH, sudo and the owner of each machine in the scope. Sends no secret, and changes nothing.
+///
+/// Returns their reports, or std::nullopt after an error event for each host that must not be deployed to.
+std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit);
+
+struct Request {
+  HostReports identities;          ///< the result of `identify_hosts`
+  const Target* target = nullptr;  ///< if null, the sources are neither checked nor recorded
+  std::string directory = {};      ///< the generated directory, which may have bundles of images
+  bool is_dry_run = false;
+  /// Is called after the planned changes have been reported, and before the first is made.
+  std::function<bool()> confirm = [] { return true; };
+};
+
+/// Locks and examines the hosts, plans, executes, updates the deployment record and unlocks, the last two
+/// also after a failure or an interrupt. Returns whether the hosts match the source, or could for a dry run.
+bool deploy(const Hosts& hosts, const Request& request, const EventSink& emit);
+
+}  // namespace herdc::deploy

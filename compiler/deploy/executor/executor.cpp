@@ -1,0 +1,382 @@
+#include "compiler/deploy/executor/executor.h"
+
+#include <fmt/format.h>
+
+#include <atomic>
+#include <filesystem>
+
+#include "compiler/deploy/executor/renderer.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/streams.h"
+
+namespace herdc::deploy {
+namespace {
+
+using platform::InterruptCounter;
+
+constexpr int max_stalled_rounds = 10;
+constexpr const char* acme_seconds = "30";  ///< the wait for the first certificates of a proxy
+
+struct StepWording {
+  const char* subject;   ///< null for the name of the step
+  const char* heading;   ///< `{}` is the subject
+  const char* activity;  ///< what a running step waits for
+};
+/// In the order of `Step::Kind`.
+constexpr StepWording step_wordings[] = {
+    {"ownership", "Take over the host", "recording the new owner"},
+    {"files", "Deliver the files", "sending"},
+    {"host setup", "Set up the host", "installing packages and settings"},
+    {"images", "Deliver the images", "pulling"},
+    {"proxies", "Restore the drained servers", "enabling the servers"},
+    {nullptr, "Deploy {}", "updating, and waiting until it is healthy"},
+    {nullptr, "Change the members of {}", "waiting for the ensemble"},
+    {nullptr, "Remove {}", "stopping"},
+    {nullptr, "Provision {}", "configuring, and waiting for the agent"},
+    {"apps and jobs", "Launch the {}", "submitting, and waiting until the apps are healthy"},
+    {"apps and jobs", "Remove the former {}", "stopping"},
+    {nullptr, "Prune {}", "removing unused secrets"},
+    {"cleanup", "Remove old images", "looking for old images"},
+};
+constexpr StepWording job_wording = {nullptr, "Run {}", "waiting until it has finished"};
+
+const StepWording& wording_of(const Step& step) {
+  return step.action == to_text(Report::Action::run) ? job_wording
+                                                     : step_wordings[static_cast<int>(step.kind)];
+}
+
+class Executor {
+ public:
+  Executor(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit, Names& abandoned)
+      : plan_(plan),
+        hosts_(hosts),
+        scope_(hosts.scope),
+        cluster_(scope_.cluster),
+        archives_(archives),
+        emit_(emit),
+        abandoned_(abandoned) {}
+
+  /// Repeats rounds until all steps are done. Fails if none finishes within the time limit.
+  bool run_stage(Stage& stage, const std::function<void()>& between_batches) {
+    using Clock = std::chrono::steady_clock;
+    const std::chrono::milliseconds limit = std::chrono::seconds(hosts_.settings.wait_seconds);
+    const auto count_done = [&] { return std::ranges::count_if(stage, &Step::is_done); };
+    auto last_progress = Clock::now();
+    for (int stalled = 0; count_done() < std::ssize(stage);) {
+      // The round after the first stalled one offers further steps, so only later ones mean waiting.
+      if (stalled > max_stalled_rounds || (stalled > 1 && Clock::now() - last_progress > limit))
+        return give_up(stage);
+      if (stalled > 1) platform::pause(limit / max_stalled_rounds);
+      const auto done_before = count_done();
+      for (const auto& batch : next_round(cluster_, stage, stalled > 0)) {
+        if (must_stop()) return false;
+        between_batches();
+        run_batch(batch);
+      }
+      if (must_stop()) return false;
+      stalled = count_done() == done_before ? stalled + 1 : 0;
+      if (stalled == 0) last_progress = Clock::now();
+    }
+    return true;
+  }
+
+ private:
+  using Kind = Step::Kind;
+  using Type = Event::Type;
+
+  bool must_stop() const { return has_failed_ || InterruptCounter::count() > 0; }
+
+  void tell(Type type, const Step& step, std::string message, Words details = {}) const {
+    const auto about = event_of(type, step);
+    emit_({type, about.host, about.resource, std::move(message), std::move(details)});
+  }
+
+  void fail(const std::string& host, const std::string& message, const Answer& answer) {
+    has_failed_ = true;
+    if (!answer.is_lost() || InterruptCounter::count() == 0)
+      emit_({Type::error, host, "", message, {answer.log.empty() ? answer.reason() : answer.log}});
+  }
+
+  void note(const std::string& host, const std::string& text) {
+    const std::lock_guard lock(mutex_);
+    plan_.notes.push_back(host + ": " + text);
+  }
+
+  void postpone(const Step& step, const std::string& reason) {
+    tell(Type::waiting, step, reason);
+    const std::lock_guard lock(mutex_);
+    reasons_[&step] = reason;
+  }
+
+  bool give_up(const Stage& stage) {
+    Words reasons;
+    for (const auto& step : stage)
+      if (!step.is_done) reasons.push_back(step.host + ": " + reasons_[&step]);
+    emit_({Type::error, "", "",
+           stage.front().name + " is still waiting; see `herdc status` and `herdc logs`:", reasons});
+    return false;
+  }
+
+  void run_batch(const Batch& batch) {
+    const auto& first = *batch.front();
+    Words places;
+    for (const auto* step : batch) places.push_back(event_of(Type::phase, *step).host);
+    const auto heading =
+        fmt::format(fmt::runtime(wording_of(first).heading), event_of(Type::phase, first).resource);
+    emit_({Type::phase, "", "", fmt::format("{} ({})", heading, list_hosts(places))});
+
+    if (first.kind == Kind::stop) hand_over(first);
+    if (drain(batch))
+      platform::for_each_concurrently(batch.size(), hosts_.settings.parallel, [&](std::size_t i) {
+        if (!must_stop()) run_step(*batch[i]);
+      });
+    resume(batch);
+  }
+
+  // --- Proxies ---
+
+  /// Runs an operation that outlasts the first interrupt while servers are drained, so that they can be
+  /// returned.
+  Answer call(const std::string& host, Words words, Files files = {}) const {
+    return hosts_.call(host, {.words = std::move(words),
+                              .files = std::move(files),
+                              .tolerated_interrupts = drained_.empty() ? 0 : 1});
+  }
+
+  /// Takes the hosts of a batch out of all proxies. Returns false if a proxy refuses.
+  bool drain(const Batch& batch) {
+    if (std::ranges::none_of(batch, &Step::stops)) return true;
+    const auto& service = *cluster_.find_service(batch.front()->name);
+    std::map<std::string, Words> servers;  // by the host of their proxy
+    std::map<std::string, Names> configurations;
+    for (const auto& route : service.routes)
+      for (const auto& host : cluster_.find_service(route.proxy)->hosts) {
+        if (lost_proxies_.contains(host)) continue;
+        drained_.insert(host);
+        configurations[host].insert("haproxy/" + route.proxy + ".cfg");
+        for (const auto* step : batch)
+          if (step->stops) servers[host].push_back(route.server_prefix + step->host);
+      }
+    if (drained_.empty()) return true;
+
+    for (const auto* step : batch)
+      tell(Type::progress, *step, "draining, and waiting for the requests in progress");
+    auto peers = service.hosts;
+    std::erase_if(peers, [&](const auto& host) { return !scope_.hosts.contains(host); });
+    const auto answers = hosts_.on_each(drained_, [&](const auto& host) {
+      return call(host, concat({{"drain", join(peers, ",")}, servers.at(host)}),
+                  hosts_.generated(configurations.at(host)));
+    });
+    std::string refusal;
+    for (const auto& [host, answer] : answers)
+      if (answer.is_lost() && !scope_.hosts.contains(host)) {  // it is probably excluded because it is down
+        note(host, "the proxy was not drained: " + answer.reason());
+        lost_proxies_.insert(drained_.extract(host));
+      } else if (answer.status == status_waiting) {
+        refusal = answer.reason();
+      } else if (!answer.ok()) {
+        fail(host, "cannot drain " + service.name, answer);
+      }
+    if (refusal.empty()) return true;
+    for (const auto* step : batch) postpone(*step, refusal);
+    return false;
+  }
+
+  /// Returns the drained servers to the proxies, once they pass a new health check.
+  void resume(const Batch& batch) {
+    if (drained_.empty()) return;
+    for (const auto* step : batch)
+      if (step->is_done) tell(Type::progress, *step, "waiting for the health checks of the proxies");
+    const bool waits = !must_stop();
+    const auto answers = hosts_.on_each(drained_, [&](const auto& host) {
+      const auto rechecked = call(host, {"recheck"});
+      return rechecked.is_lost() ? rechecked : call(host, {"resume", waits ? wait_seconds_ : "0"});
+    });
+    drained_.clear();
+    for (const auto& [host, answer] : answers) {
+      if (answer.is_lost()) note(host, "a server may still be drained; the next deployment restores it");
+      if (waits && !answer.ok())
+        fail(host,
+             batch.front()->name +
+                 " receives no requests from this proxy; deploy a fix or the previous commit",
+             answer);
+    }
+  }
+
+  /// Waits until no proxy uses the tasks that `step` stops.
+  void hand_over(const Step& step) {
+    tell(Type::progress, step, "waiting until the proxies no longer use them");
+    const auto answers = hosts_.on_each(scope_.hosts, [&](const auto& host) {
+      Words proxies;
+      for (const auto& service : cluster_.services)
+        if (service.is_proxy && service.runs_on(host)) proxies.push_back(service.name);
+      return proxies.empty() ? Answer{0} : call(host, concat({{"hand_over", wait_seconds_}, proxies}));
+    });
+    for (const auto& [host, answer] : answers)
+      if (!answer.ok())
+        fail(host, "a proxy still depends on the previous tasks, so they keep running on " + step.name,
+             answer);
+  }
+
+  void check_certificates(const Step& step) {
+    if (std::ranges::count(cluster_.find_service(step.name)->files, "haproxy/" + step.name + ".settings") ==
+        0)
+      return;
+    tell(Type::progress, step, "waiting for its certificates");
+    const auto answer = call(step.host, {"certificates", step.name, acme_seconds});
+    if (const auto* line = answer.report.find(Report::Kind::certificates))
+      for (const auto& problem : line->notes)
+        note(step.host, fmt::format("proxy {}: {}", step.name, problem));
+  }
+
+  // --- Steps ---
+
+  void run_step(Step& step) {
+    tell(Type::progress, step, wording_of(step).activity);
+    const auto answer = apply(step);
+    if (answer.status == status_waiting &&
+        (step.kind == Kind::service || step.kind == Kind::members || step.kind == Kind::remove)) {
+      tell(Type::log, step, answer.log);
+      return postpone(step, answer.reason());
+    }
+    Words manual_steps;
+    for (const auto& line : answer.report.lines)
+      std::ranges::copy(line.notes, std::back_inserter(manual_steps));
+    const bool awaits_operator =
+        answer.status == status_waiting && !manual_steps.empty() &&
+        (step.kind == Kind::setup || step.kind == Kind::agent || step.kind == Kind::prune);
+    // A server that is still down after `resume` has a step of its service.
+    const bool may_fail = !answer.is_lost() && (step.kind == Kind::cleanup || step.kind == Kind::resume);
+    if (!answer.ok() && !awaits_operator && !may_fail) {
+      fail(step.host, fmt::format("{}: {} failed", event_of(Type::error, step).resource, step.action),
+           answer);
+      const std::lock_guard lock(mutex_);
+      if (answer.is_lost()) abandoned_.insert(step.host);
+      return;
+    }
+    if (!answer.ok() && step.kind == Kind::cleanup)
+      manual_steps.push_back("cannot remove old images: " + answer.reason());
+    for (const auto& text : manual_steps) note(step.host, text);
+    step.is_done = true;
+    if (step.kind == Kind::service) check_certificates(step);
+    tell(Type::log, step, answer.log);
+    tell(Type::done, step, step.action);
+  }
+
+  Answer apply(const Step& step) {
+    const auto &host = step.host, &group = hosts_[host].group;
+    const auto in_release = [&](const char* operation, const Words& arguments, Files files = {}) {
+      return call(host, concat({{operation, hosts_.release(host)}, arguments}), std::move(files));
+    };
+    switch (step.kind) {
+      case Kind::take_over:
+        return call(host, concat({{"take_over"}, hosts_.claims(host)}));
+      case Kind::files:
+        return in_release("deliver", step.arguments, hosts_.release_files(host));
+      case Kind::setup:
+        return in_release("run", {"machines/" + group + "/prepare.sh"});
+      case Kind::images:
+        return deliver_images(step);
+      case Kind::resume:
+        return call(host, {"resume", "0"});
+      case Kind::service: {
+        const auto& service = *cluster_.find_service(step.name);
+        auto words =
+            concat({{step.name, "--wait=" + wait_seconds_, "--gate-wait=2"}, hosts_.service_options()});
+        if (service.is_ensemble) words.emplace_back("--require-peers");
+        return in_release("update", words, hosts_.secret_files(service.secrets));
+      }
+      case Kind::members:
+        return in_release("run", {"core/" + step.name + "-members.sh"});
+      case Kind::remove:
+        return in_release("remove", {group, step.name});
+      case Kind::agent:
+      case Kind::prune: {
+        auto words = hosts_.provision_command(host);
+        if (step.kind == Kind::prune) words.emplace_back("--prune");
+        return in_release("run", words, hosts_.secret_files(agent_secrets(scope_, hosts_[host])));
+      }
+      case Kind::launch:
+      case Kind::stop: {
+        const auto& launcher = *std::ranges::find(cluster_.launchers, step.name, &Deployment::Launcher::name);
+        auto secrets = hosts_.secret_files(launcher_secrets(scope_, launcher));
+        if (launcher.is_local) return hosts_.launch_locally(launcher, step.arguments, std::move(secrets));
+        return in_release("launch", concat({{step.name}, hosts_.launch_command(launcher, step.arguments)}),
+                          std::move(secrets));
+      }
+      case Kind::cleanup:
+        return in_release("run", {"images/gc.sh"});
+    }
+    return {};
+  }
+
+  /// Lets the host pull its images, and sends those that it cannot find. Its report only selects among its
+  /// own images.
+  Answer deliver_images(const Step& step) {
+    const auto pull = [&] {
+      return call(step.host, concat({{"pull", hosts_.release(step.host)}, step.arguments}));
+    };
+    const auto pulled = pull();
+    Names sent;
+    for (const auto& name : step.arguments)
+      for (const auto& image : cluster_.find_service(name)->images) {
+        if (pulled.report.find(Report::Kind::image, image.reference) == nullptr || sent.contains(image.id))
+          continue;
+        if (auto loaded = send_image(step, image); !loaded.ok()) return loaded;
+        sent.insert(image.id);
+      }
+    return sent.empty() ? pulled : pull();
+  }
+
+  Answer send_image(const Step& step, const Deployment::Image& image) {
+    tell(Type::progress, step, "exporting " + image.name);
+    const auto path = archives_.find(image);
+    const auto archive = path ? platform::open_stream(*path) : path.failure();
+    if (!archive) return {1, {}, archive.failure().message};
+    const auto size = std::max<std::uint64_t>(1, std::filesystem::file_size(*path));
+    const auto message = fmt::format("sending {}, {}", image.name, format_size(size));
+    std::uint64_t sent = 0, shown = 0;
+    const auto input = [&] {
+      const auto chunk = (*archive)();
+      sent += chunk ? chunk->size() : 0;
+      if (const auto percent = sent * 20 / size * 5; std::exchange(shown, percent) != percent)
+        tell(Type::progress, step, message, {fmt::format("{} %", percent)});
+      return chunk;
+    };
+    tell(Type::progress, step, message);
+    return hosts_.call(step.host, {.words = {"load", hosts_.release(step.host)}, .input = input});
+  }
+
+  Plan& plan_;
+  const Hosts& hosts_;
+  const Scope& scope_;
+  const Deployment& cluster_;
+  ImageArchives& archives_;
+  const EventSink& emit_;
+  const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
+  std::atomic<bool> has_failed_ = false;
+  Names drained_;       ///< the hosts whose proxies the current batch has drained
+  Names lost_proxies_;  ///< hosts outside the scope that could not be reached
+
+  std::mutex mutex_;  ///< guards the notes of the plan and the members below
+  Names& abandoned_;
+  std::map<const Step*, std::string> reasons_;  ///< why each step was last postponed
+};
+
+}  // namespace
+
+bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
+             const std::function<void()>& between_batches, Names& abandoned) {
+  Executor executor(plan, hosts, archives, emit, abandoned);
+  return std::ranges::all_of(plan.stages,
+                             [&](Stage& stage) { return executor.run_stage(stage, between_batches); });
+}
+
+Event event_of(Event::Type type, const Step& step) {
+  const bool is_on_scheduler = step.kind == Step::Kind::launch || step.kind == Step::Kind::stop;
+  const auto* subject = wording_of(step).subject;
+  return {type, is_on_scheduler ? step.name : step.host, subject == nullptr ? step.name : subject,
+          step.action, step.details};
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,18 @@
+#pragma once
+
+#include "compiler/deploy/executor/images.h"
+
+namespace herdc::deploy {
+
+/// Runs the stages of `plan` on hosts that are locked, marks each finished step as done, and adds manual
+/// steps to its notes. Calls `between_batches` regularly.
+///
+/// Returns false after an error event or an interrupt. No further step starts then, and drained servers are
+/// returned to their proxies. `abandoned` receives the hosts that may still be running a step.
+bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
+             const std::function<void()>& between_batches, Names& abandoned);
+
+/// Returns an event about a step, with its action as the message.
+Event event_of(Event::Type type, const Step& step);
+
+}  // namespace herdc::deploy

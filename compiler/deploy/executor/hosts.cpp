@@ -1,0 +1,282 @@
+#include "compiler/deploy/executor/hosts.h"
+
+#include <fmt/format.h>
+
+#include "compiler/backend/image/quoting.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/random.h"
+
+namespace herdc::deploy {
+namespace {
+
+Answer parse_answer(const Result<platform::ProgramResult>& result) {
+  if (!result) return {.log = result.failure().message};
+  auto report = parse_report(result->output);
+  if (!report) return {.log = report.failure().message};
+  return {result->exit_code, std::move(*report), result->errors};
+}
+
+/// Formats an argument of `probe`.
+std::string probe_entry(std::string_view kind, const std::string& resource, Words command) {
+  for (auto& word : command) word = image::posix_word(word);
+  return fmt::format("{}:{}={}", kind, resource, join(command, " "));
+}
+
+/// Replaces each line of a secret that is long enough not to occur by chance.
+std::string redact(std::string text, const Secrets& secrets) {
+  for (const auto& [name, value] : secrets)
+    for (const auto& line : split(value, "\n"))
+      if (line.size() >= 4) text = replace_all(text, line, "********");
+  return text;
+}
+
+Words launcher_words(const Deployment::Launcher& launcher, const Settings& settings) {
+  const auto options = settings.launch_options.find(launcher.engine);
+  return concat({{launcher.engine + "/launch.sh"},
+                 launcher.arguments,
+                 options == settings.launch_options.end() ? Words{} : options->second});
+}
+
+}  // namespace
+
+Words concat(std::initializer_list<Words> lists) {
+  Words all;
+  for (const auto& list : lists) all.insert(all.end(), list.begin(), list.end());
+  return all;
+}
+
+std::string Answer::reason() const {
+  for (auto line = report.lines.rbegin(); line != report.lines.rend(); ++line)
+    if (const auto& text = status == status_waiting ? line->waiting : line->error; !text.empty()) return text;
+  return log.empty() ? fmt::format("the script exited with status {}", status) : std::string(trim(log, "\n"));
+}
+
+Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
+             Secrets secrets)
+    : scope(scope),
+      settings(settings),
+      tree_(tree),
+      transport_(transport),
+      secrets_(std::move(secrets)),
+      token_(platform::random_hex(32)) {
+  for (const auto& host : scope.cluster.hosts) hosts_[host.name] = host;
+  for (const auto& launcher : scope.cluster.launchers) {
+    if (!launcher.is_local) continue;
+    auto& host = hosts_[launcher.hosts.front()];
+    host.name = launcher.hosts.front();
+    host.ssh.is_local = true;
+  }
+  for (const auto& [path, file] : tree.artifacts) digests_[path] = sha256(file.bytes);
+}
+
+std::map<std::string, Answer> Hosts::on_each(const Names& names,
+                                             const std::function<Answer(const std::string&)>& body) const {
+  const Words list(names.begin(), names.end());
+  std::map<std::string, Answer> answers;
+  for (const auto& name : list) answers[name] = {};
+  platform::for_each_concurrently(list.size(), settings.parallel,
+                                  [&](std::size_t i) { answers.at(list[i]) = body(list[i]); });
+  return answers;
+}
+
+Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
+  command.words = concat({{"deploy.sh", host, token_}, command.words});
+  command.files["deploy.sh"] = {tree_.artifacts.at(backend::host_script).bytes};
+  return transport_.run(hosts_.at(host), command);
+}
+
+Answer Hosts::call(const std::string& host, Command command) const {
+  return parse_answer(run(host, std::move(command)));
+}
+
+Answer Hosts::read(const std::string& host, Command command) const {
+  const auto result = run(host, std::move(command));
+  if (!result) return parse_answer(result);
+  return {result->exit_code, {}, result->exit_code == 0 ? result->output : result->errors};
+}
+
+Answer Hosts::launch_locally(const Deployment::Launcher& launcher, const Words& arguments,
+                             Files files) const {
+  files.merge(launcher_files(tree_, launcher.engine));
+  auto answer = parse_answer(transport_.run(
+      hosts_.at(launcher.hosts.front()), {.words = launch_command(launcher, concat({{"--json"}, arguments})),
+                                          .files = std::move(files),
+                                          .user = Command::User::any}));
+  answer.log = redact(answer.log, secrets_);
+  return answer;
+}
+
+Words Hosts::probe_commands(const std::string& host, const std::string& mode) const {
+  const auto& group = hosts_.at(host).group;
+  Words commands = {probe_entry("setup", group, {"machines/" + group + "/prepare.sh", "--plan"})};
+  for (const auto* service : scope.services_on(host)) {
+    const auto& name = service->name;
+    commands.push_back(
+        probe_entry("service", name, concat({{"core/" + name + ".sh", mode}, service_options()})));
+    if (const auto script = "core/" + name + "-members.sh";
+        mode == "--plan" && std::ranges::count(service->files, script) > 0)
+      commands.push_back(probe_entry("members", name, {script, mode}));
+  }
+  if (const auto provision = provision_command(host); !provision.empty())
+    commands.push_back(probe_entry("agent", group, concat({provision, {mode}})));
+  for (const auto& launcher : scope.cluster.launchers)
+    if (scope.host_of(launcher) == host)
+      commands.push_back(probe_entry("launcher", launcher.name, launch_command(launcher, {mode})));
+  return commands;
+}
+
+Answer Hosts::probe(const std::string& host, const std::string& mode, const Words& lock) const {
+  auto files = mode == "--plan" ? secret_files(host_secrets(scope, hosts_.at(host))) : Files{};
+  if (!is_machine(host)) {
+    for (const auto& launcher : scope.cluster.launchers)
+      if (scope.host_of(launcher) == host) return launch_locally(launcher, {mode}, std::move(files));
+    return {0};
+  }
+  files.merge(release_files(host));
+  return call(host,
+              {concat({{"probe"}, take_over_option(host), lock, {release(host)}, probe_commands(host, mode)}),
+               std::move(files)});
+}
+
+Answer Hosts::probe_job(const Deployment::Service& job) const {
+  const auto& host = job.hosts.front();
+  return call(host, {{"probe", "", "", release(host),
+                      probe_entry("service", job.name, {"core/" + job.name + ".sh", "--status"})},
+                     release_files(host)});
+}
+
+Answer Hosts::run_job(const std::string& name) const {
+  if (const auto* job = scope.cluster.find_service(name); job != nullptr && job->job)
+    return !scope.hosts.contains(job->hosts.front())
+               ? Answer{2, {}, "--limit excludes its host"}
+               : call(job->hosts.front(),
+                      {{"run_job", name},
+                       {{"SHA256SUMS", {checksums({job->files.begin(), job->files.end()})}}}});
+  for (const auto& launcher : scope.cluster.launchers) {
+    const auto host = scope.host_of(launcher);
+    if (!launcher.workloads.contains(name) || host.empty()) continue;
+    const auto words = concat({launcher_words(launcher, settings), {"--run", name}});
+    if (!launcher.is_local) return call(host, {concat({{"run_script"}, words}), release_files(host)});
+    const auto result = transport_.run(
+        hosts_.at(host),
+        {.words = words, .files = launcher_files(tree_, launcher.engine), .user = Command::User::any});
+    return result ? Answer{result->exit_code, {}, result->output + result->errors} : parse_answer(result);
+  }
+  return {2, {}, "no selected host can run the launcher of its scheduler"};
+}
+
+Words Hosts::claims(const std::string& host) const {
+  Words names;
+  for (const auto& service : scope.cluster.services)
+    if (service.runs_on(host)) names.push_back(service.name);
+  if (hosts_.at(host).is_agent) names.push_back("agent:" + hosts_.at(host).group);
+  return names;
+}
+
+std::string Hosts::checksums(const Names& paths) const {
+  std::string text;
+  for (const auto& path : paths) text += fmt::format("{}  {}\n", digests_.at(path), path);
+  return text;
+}
+
+std::string Hosts::release(const std::string& host) const {
+  return sha256(checksums(release_paths(scope.cluster, hosts_.at(host), tree_))).substr(0, 16);
+}
+
+Files Hosts::release_files(const std::string& host) const {
+  const auto paths = release_paths(scope.cluster, hosts_.at(host), tree_);
+  auto files = generated(paths, "tree/");
+  files["tree/SHA256SUMS"] = {checksums(paths)};
+  return files;
+}
+
+Files Hosts::generated(const Names& paths, const std::string& prefix) const {
+  Files files;
+  for (const auto& path : paths)
+    files[prefix + path] = {tree_.artifacts.at(path).bytes, tree_.artifacts.at(path).executable};
+  return files;
+}
+
+Files Hosts::secret_files(const Names& names) const {
+  Files files = {{"secrets/.keep", {}}};  // the directory tells the scripts that this is a deployment
+  for (const auto& name : names) files["secrets/" + name] = {secrets_.at(name)};
+  return files;
+}
+
+Words Hosts::take_over_option(const std::string& host) const {
+  return scope.take_over.contains(host) ? Words{"--take-over"} : Words{};
+}
+
+Words Hosts::service_options() const {
+  auto options = settings.service_options;
+  for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
+  return options;
+}
+
+Words Hosts::provision_command(const std::string& name) const {
+  const auto& host = hosts_.at(name);
+  const auto command = concat({{"slaves/" + host.group + "/provision.sh"}, settings.provision_options});
+  if (host.is_agent && scope.includes(host.group)) return command;
+  Words apps;  // only their secrets are installed
+  for (const auto* entry : scope.agent_secrets_on(host)) apps.insert(apps.end(), {"--app", entry->app});
+  return apps.empty() ? apps : concat({command, apps});
+}
+
+Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& arguments) const {
+  return concat({launcher_words(launcher, settings), take_over_option(scope.host_of(launcher)), arguments,
+                 scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
+}
+
+Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher) {
+  Names names;
+  for (const auto& name : scope.workloads_of(launcher))
+    names.merge(Names(launcher.workloads.at(name).secrets));
+  return names;
+}
+
+Names agent_secrets(const Scope& scope, const Deployment::Host& host) {
+  Names names;
+  for (const auto* entry : scope.agent_secrets_on(host)) names.merge(Names(entry->secrets));
+  return names;
+}
+
+Names host_secrets(const Scope& scope, const Deployment::Host& host) {
+  auto names = agent_secrets(scope, host);
+  for (const auto* service : scope.services_on(host.name)) names.merge(Names(service->secrets));
+  for (const auto& launcher : scope.cluster.launchers)
+    if (scope.host_of(launcher) == host.name) names.merge(launcher_secrets(scope, launcher));
+  return names;
+}
+
+std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope) {
+  Names names;
+  for (const auto& host : scope.cluster.hosts)
+    if (scope.hosts.contains(host.name)) names.merge(host_secrets(scope, host));
+  for (const auto& launcher : scope.cluster.launchers)
+    if (!scope.host_of(launcher).empty()) names.merge(launcher_secrets(scope, launcher));
+  auto sources = scope.cluster.secrets;
+  std::erase_if(sources, [&](const auto& entry) { return !names.contains(entry.first); });
+  return sources;
+}
+
+Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
+  Files files;
+  for (const auto& [path, file] : tree.artifacts)
+    if (path.starts_with(std::string(engine) + "/")) files[path] = {file.bytes, file.executable};
+  return files;
+}
+
+std::vector<StatusRow> query_status(const Hosts& hosts) {
+  std::vector<StatusRow> rows;
+  for (const auto& [host, answer] :
+       hosts.on_each(hosts.scope.hosts, [&](const auto& name) { return hosts.probe(name, "--status"); }))
+    if (answer.ok())
+      std::ranges::move(status_rows(hosts.scope, host, answer.report), std::back_inserter(rows));
+    else
+      rows.push_back({host, "(host)", answer.is_lost() ? "unreachable" : "unknown", {answer.reason()}});
+  std::ranges::stable_sort(rows, NaturalLess(), &StatusRow::host);
+  return rows;
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,114 @@
+#pragma once
+
+#include "compiler/deploy/executor/events.h"
+#include "compiler/deploy/planner/planner.h"
+#include "compiler/deploy/planner/status.h"
+#include "compiler/deploy/secrets/secrets.h"
+#include "compiler/deploy/transport/transport.h"
+
+namespace herdc::deploy {
+
+using Words = std::vector<std::string>;
+
+/// Concatenates lists of words.
+Words concat(std::initializer_list<Words> lists);
+
+struct Settings {
+  std::size_t parallel = 32;  ///< the number of hosts that are contacted at once
+  int wait_seconds = 120;     ///< the time that a service may take to become healthy
+  bool break_lock = false;
+  Words service_options = {}, provision_options = {};
+  std::map<std::string, Words> launch_options = {};  ///< by engine
+};
+
+/// The outcome of one call of a script.
+struct Answer {
+  int status = -1;  ///< the exit status, or -1 if there is no valid answer
+  HostReport report = {};
+  std::string log = {};  ///< or the reason why there is no answer
+
+  bool ok() const { return status == 0; }
+  bool is_lost() const { return status < 0; }
+  /// Returns the reason why the call failed or has to wait.
+  std::string reason() const;
+};
+
+/// The client of the host script and the launchers, whose interface docs/reference/reports.md describes. It
+/// alone decides which files and secrets a host receives. Several threads may use it at once.
+class Hosts {
+ public:
+  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
+        Secrets secrets = {});
+
+  const Scope& scope;
+  const Settings& settings;
+
+  /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
+  const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
+  bool is_machine(const std::string& name) const { return !hosts_.at(name).group.empty(); }
+
+  /// Calls `body` for each host, on as many at once as the settings allow. Returns the answers by host.
+  std::map<std::string, Answer> on_each(const Names& names,
+                                        const std::function<Answer(const std::string&)>& body) const;
+
+  /// Runs an operation of the host script. `command` has its name and arguments, and the files that it needs.
+  Answer call(const std::string& host, Command command) const;
+  /// Works like `call`, but the log of the answer is the standard output, which is not a report.
+  Answer read(const std::string& host, Command command) const;
+  /// Runs a launcher on this machine, with `files` in addition to its own.
+  Answer launch_locally(const Deployment::Launcher& launcher, const Words& arguments, Files files) const;
+
+  /// Examines a host with one command. `lock` is the OWNER and BREAK of the operation. Sends no secrets for
+  /// `--status`.
+  Answer probe(const std::string& host, const std::string& mode, const Words& lock = {"", ""}) const;
+  /// Examines only one job, on its host.
+  Answer probe_job(const Deployment::Service& job) const;
+  /// Runs the deployed version of a job. The log of the answer is its output.
+  Answer run_job(const std::string& name) const;
+
+  /// Returns what the deployment claims on a host, for `identify` and `take_over`.
+  Words claims(const std::string& host) const;
+  /// Returns the name of a host's release.
+  std::string release(const std::string& host) const;
+  /// Returns that release, below `tree/`.
+  Files release_files(const std::string& host) const;
+  /// Returns generated files, with `prefix` before their paths.
+  Files generated(const Names& paths, const std::string& prefix = "") const;
+  /// Returns the values of secrets, below `secrets/`.
+  Files secret_files(const Names& names) const;
+
+  Words take_over_option(const std::string& host) const;
+  Words service_options() const;
+  Words provision_command(const std::string& host) const;
+  /// Returns the call of a launcher. It names the workloads only if some are left out.
+  Words launch_command(const Deployment::Launcher& launcher, const Words& arguments) const;
+
+ private:
+  Result<platform::ProgramResult> run(const std::string& host, Command command) const;
+  std::string checksums(const Names& paths) const;
+  Words probe_commands(const std::string& host, const std::string& mode) const;
+
+  const artifact::Tree& tree_;
+  Transport& transport_;
+  const Secrets secrets_;
+  const std::string token_;
+  std::map<std::string, Deployment::Host> hosts_;
+  std::map<std::string, std::string> digests_;  ///< of the generated files, by path
+};
+
+/// Each returns the names of the secrets that a deployment sends to a launcher, to an agent, or to a host in
+/// all.
+Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher);
+Names agent_secrets(const Scope& scope, const Deployment::Host& host);
+Names host_secrets(const Scope& scope, const Deployment::Host& host);
+
+/// Returns the sources of all secrets that a deployment sends.
+std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope);
+
+/// Returns the files of a launcher that runs on this machine.
+Files launcher_files(const artifact::Tree& tree, std::string_view engine);
+
+/// Examines all hosts of the scope, and returns the rows of `herdc status`, sorted by host.
+std::vector<StatusRow> query_status(const Hosts& hosts);
+
+}  // namespace herdc::deploy

@@ -1,0 +1,69 @@
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <iosfwd>
+#include <map>
+#include <mutex>
+#include <thread>
+
+#include "compiler/deploy/executor/events.h"
+#include "compiler/deploy/planner/status.h"
+
+namespace herdc::deploy {
+
+/// Writes all output of the commands that contact hosts, and escapes the control characters in it.
+class Renderer {
+ public:
+  struct Style {
+    bool is_json = false;  ///< one JSON object per event
+    bool is_verbose = false;
+    bool has_color = false;
+    bool is_live = false;  ///< `out` is a terminal, on which work in progress has a line that is updated
+  };
+
+  Renderer(std::ostream& out, std::ostream& err, Style style);
+  ~Renderer();
+
+  /// Prints an event. Consecutive changes are held back, so that equal ones on several hosts are listed once.
+  void print(const Event& event);
+  /// Prints the changes that were held back and removes the live lines, so that others can use the terminal.
+  void flush();
+  /// Prints the table of `herdc status`, or its JSON document.
+  void print_status(const std::vector<StatusRow>& rows);
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  struct Work {
+    Event latest;
+    Clock::time_point start;
+  };
+
+  void print_text(const Event& event);
+  void print_work(const Event& event);
+  void print_changes();
+  void write(std::ostream& stream, std::string_view text, std::string_view color = {},
+             std::string_view indent = {});
+  void erase_live_lines();
+  void draw_live_lines();
+
+  std::ostream &out_, &err_;
+  const Style style_;
+  std::mutex mutex_;
+  std::vector<Event> changes_;
+  std::map<std::string, Work> work_;  ///< in progress, by host
+  std::size_t live_lines_ = 0;
+  Event::Type previous_ = Event::Type::phase;
+  std::jthread ticker_;  ///< redraws the live lines; last, because it uses the other members
+};
+
+/// Escapes the control characters of a line, except for tabs, and removes carriage returns at its end.
+std::string printable_line(std::string_view line);
+
+/// Formats a size: "12.3 MB".
+std::string format_size(std::uint64_t bytes);
+
+/// Formats hosts as "ops1, ops2", or as "ops1 and 199 more hosts".
+std::string list_hosts(const std::vector<std::string>& hosts);
+
+}  // namespace herdc::deploy

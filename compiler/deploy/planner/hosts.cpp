@@ -1,0 +1,147 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/deploy/planner/draft.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+class HostPlanner {
+ public:
+  HostPlanner(const Deployment::Host& host, Draft& draft)
+      : host_(host), draft_(draft), scope_(draft.scope), report_(draft.reports.at(host.name)) {}
+
+  void run() {
+    const auto* setup = require(Report::Kind::setup, "", "its setup");
+    const auto* files = setup == nullptr ? nullptr : require(Report::Kind::files, "", "its files");
+    if (files == nullptr) return;  // every other script would report the same cause
+
+    if (const auto* owner = report_.find(Report::Kind::host); owner != nullptr && owner->action == take_over)
+      add(Step::Kind::take_over, "", "take over", owner->changes);
+    add_script(Step::Kind::setup, "", *setup);
+    for (const auto* service : scope_.services_on(host_.name)) plan_service(*service, setup->needs_docker);
+    plan_removals();
+    plan_agent();
+
+    const auto is_linked = [&](const auto& name) { return std::ranges::count(files->linked, name) > 0; };
+    if (files->action != keep || !std::ranges::all_of(in_sync_, is_linked))
+      add(Step::Kind::files, "", "update").arguments = in_sync_;
+    if (!need_images_.empty())
+      add(Step::Kind::images, "", "deliver", {"for " + join(need_images_, ", ")}).arguments = need_images_;
+    if (!files->drained.empty())
+      add(Step::Kind::resume, "", "restore", {"still drained: " + join(files->drained, ", ")});
+    if (replaces_container_) add(Step::Kind::cleanup, "", "remove old images");
+  }
+
+ private:
+  using Action = Report::Action;
+  static constexpr auto keep = Action::keep, take_over = Action::take_over;
+
+  Step& add(Step::Kind kind, const std::string& name, std::string_view action,
+            std::vector<std::string> details = {}) {
+    return draft_.steps.emplace_back(Step{kind, host_.name, name, std::string(action), std::move(details)});
+  }
+
+  void note(const std::string& text) { draft_.plan.notes.push_back(host_.name + ": " + text); }
+
+  /// Returns a line of the report. If it is missing or has an error, refuses the deployment and returns null.
+  const Report* require(Report::Kind kind, const std::string& resource, const std::string& subject) {
+    const auto* line = report_.find(kind, resource);
+    if (line != nullptr && line->error.empty()) return line;
+    draft_.plan.refusals.push_back(host_.name + ": " +
+                                   (line != nullptr ? line->error : "the host did not report " + subject));
+    return nullptr;
+  }
+
+  /// A script that runs reports its manual steps again, so they are noted only if it does not.
+  void add_script(Step::Kind kind, const std::string& name, const Report& line) {
+    if (line.action == keep) {
+      for (const auto& text : line.notes) note(text);
+      return;
+    }
+    auto& step = add(kind, name, to_text(line.action), line.changes);
+    for (const auto& text : line.notes) step.details.push_back("manual step: " + text);
+  }
+
+  void plan_service(const Deployment::Service& service, bool needs_docker) {
+    const auto& name = service.name;
+    const Report absent{.kind = Report::Kind::service,
+                        .action = service.job == model::JobMode::once ? Action::run : Action::add,
+                        .needs_image = true};
+    const auto* line = needs_docker ? &absent : require(Report::Kind::service, name, name);
+    if (line == nullptr) return;
+    draft_.guard_data({line->abandons.begin(), line->abandons.end()},
+                      name + " would no longer have the data that it has now");
+    if (line->needs_image) need_images_.push_back(name);
+    const auto action = line->action;
+    replaces_container_ |= !line->image.empty() &&
+                           (action == Action::replace || action == Action::update || action == Action::run);
+    plan_members(name);
+
+    // The result of a job's last run is no reason to deploy it again, and a deployment never stops a run.
+    const bool is_healthy = service.job || line->is_healthy(), is_running = !service.job && line->running;
+    if (action == keep && is_healthy && !line->unfinished) {
+      in_sync_.push_back(name);
+      if (const auto* certificates = report_.find(Report::Kind::certificates, name))
+        for (const auto& problem : certificates->notes) note(fmt::format("proxy {}: {}", name, problem));
+      return;
+    }
+    const auto label = action != keep     ? to_text(action)
+                       : line->unfinished ? "finish the last update"
+                                          : "wait until healthy";
+    auto& step = add(Step::Kind::service, name, label, line->changes);
+    step.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
+    step.is_urgent = line->unfinished || !is_healthy;
+    step.is_parallel = !line->unfinished && (action == keep || !is_running);
+  }
+
+  /// One current member changes the whole ensemble. An error only means that this host is not one.
+  void plan_members(const std::string& name) {
+    const auto* line = report_.find(Report::Kind::members, name);
+    if (line == nullptr || !line->error.empty() || line->action == keep ||
+        std::ranges::count(line->joining, host_.name) > 0)
+      return;
+    const auto is_planned = [&](const Step& step) {
+      return step.kind == Step::Kind::members && step.name == name;
+    };
+    if (std::ranges::none_of(draft_.steps, is_planned))
+      add(Step::Kind::members, name, "change the members", line->changes);
+  }
+
+  void plan_removals() {
+    Names names;  // a service can have several containers
+    for (const auto& line : report_.lines)
+      if (line.kind == Report::Kind::container && !line.service.empty()) names.insert(line.service);
+    for (const auto& name : names) {
+      const auto* service = scope_.cluster.find_service(name);
+      if ((service == nullptr || !service->runs_on(host_.name)) && scope_.includes(name))
+        add(Step::Kind::remove, name, "remove", {"the data is kept"}).stops = service != nullptr;
+    }
+  }
+
+  void plan_agent() {
+    if (!host_.is_agent || (!scope_.includes(host_.group) && scope_.agent_secrets_on(host_).empty())) return;
+    const auto* line = require(Report::Kind::agent, "", "its agent");
+    if (line == nullptr) return;
+    add_script(Step::Kind::agent, host_.group, *line);
+    if (scope_.prune && scope_.only.empty() && !line->removals.empty())
+      add(Step::Kind::prune, host_.group, "prune", line->removals);
+  }
+
+  const Deployment::Host& host_;
+  Draft& draft_;
+  const Scope& scope_;
+  const HostReport& report_;
+  std::vector<std::string> in_sync_, need_images_;  ///< services
+  bool replaces_container_ = false;
+};
+
+}  // namespace
+
+void plan_host(const Deployment::Host& host, Draft& draft) {
+  HostPlanner(host, draft).run();
+}
+
+}  // namespace herdc::deploy

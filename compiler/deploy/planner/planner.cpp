@@ -1,0 +1,299 @@
+#include "compiler/deploy/planner/planner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/deploy/planner/draft.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+/// The parts of a deployment, in order. Each has one stage per service or scheduler.
+enum class Phase {
+  hosts,
+  deleted_services,  ///< first, because a successor may need their ports or volumes
+  services,
+  agents,
+  launches,
+  proxies,        ///< their new routes may need the new services and apps
+  former_hosts,   ///< of routed services, once the new hosts have the traffic
+  former_apps,    ///< once the proxies no longer use them
+  agent_pruning,  ///< until the apps have stopped, they may need their secrets and permissions
+  cleanup,
+};
+
+using StageKey = std::tuple<Phase, std::ptrdiff_t, std::string>;
+
+StageKey stage_of(const Deployment& cluster, const Step& step) {
+  const auto* service = cluster.find_service(step.name);
+  const auto of_service = [&](Phase phase) { return StageKey{phase, service - cluster.services.data(), ""}; };
+  const auto launcher = std::ranges::find(cluster.launchers, step.name, &Deployment::Launcher::name) -
+                        cluster.launchers.begin();
+  switch (step.kind) {
+    case Step::Kind::service:
+      return of_service(service->is_proxy && !step.is_urgent ? Phase::proxies : Phase::services);
+    case Step::Kind::members:
+      return of_service(Phase::services);
+    case Step::Kind::remove:
+      if (service == nullptr) return {Phase::deleted_services, 0, step.name};
+      return of_service(service->routes.empty() || service->is_gated ? Phase::services : Phase::former_hosts);
+    case Step::Kind::agent:
+      return {Phase::agents, 0, step.name};
+    case Step::Kind::launch:
+      return {Phase::launches, launcher, ""};
+    case Step::Kind::stop:
+      return {Phase::former_apps, -launcher, ""};  // a scheduler may be an app of an earlier one
+    case Step::Kind::prune:
+      return {Phase::agent_pruning, 0, step.name};
+    case Step::Kind::cleanup:
+      return {Phase::cleanup, 0, ""};
+    default:
+      return {Phase::hosts, 0, ""};
+  }
+}
+
+std::vector<Stage> order_steps(Draft& draft) {
+  std::ranges::stable_sort(draft.steps, {}, &Step::kind);
+  std::map<StageKey, Stage> by_key;
+  for (const auto& step : draft.steps)
+    if (step.kind == Step::Kind::remove && !draft.scope.prune)
+      draft.plan.notes.push_back(
+          fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name));
+    else
+      by_key[stage_of(draft.scope.cluster, step)].push_back(step);
+  std::vector<Stage> stages;
+  for (auto& [key, stage] : by_key) stages.push_back(std::move(stage));
+  return stages;
+}
+
+/// Returns the hosts of the steps of one kind and name.
+std::vector<std::string> hosts_with(const Draft& draft, Step::Kind kind, const std::string& name) {
+  std::vector<std::string> hosts;
+  for (const auto& step : draft.steps)
+    if (step.kind == kind && step.name == name) hosts.push_back(step.host);
+  return hosts;
+}
+
+/// A gate refuses to update the remaining members before the others have left, which needs --prune.
+void guard_members(const Deployment::Service& service, Draft& draft) {
+  if (!service.is_gated || draft.scope.prune) return;
+  const auto changers = hosts_with(draft, Step::Kind::members, service.name);
+  const bool shrinks = !hosts_with(draft, Step::Kind::remove, service.name).empty() ||
+                       (!changers.empty() &&
+                        !draft.find(changers.front(), Report::Kind::members, service.name)->leaving.empty());
+  if (shrinks && !(changers.empty() && hosts_with(draft, Step::Kind::service, service.name).empty()))
+    draft.plan.refusals.push_back(
+        fmt::format("this deployment removes a member of {}; pass --prune to allow that", service.name));
+}
+
+/// Refuses to start a service on a host that does not have the data which the service has written so far.
+void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
+  auto new_hosts = hosts_with(draft, Step::Kind::service, service.name);
+  std::erase_if(new_hosts, [&](const auto& host) {
+    const auto* line = draft.find(host, Report::Kind::service, service.name);
+    return line != nullptr && !line->image.empty();
+  });
+  const bool has_other_copies =
+      (service.is_replicated || service.is_gated) && new_hosts.size() < service.hosts.size();
+  if (new_hosts.empty() || has_other_copies) return;
+
+  // The record also knows the hosts that have left the source, and the reports those that only Ansible
+  // deployed.
+  const auto recorded = draft.record.data.find(service.name);
+  auto data = recorded == draft.record.data.end() ? Record::VolumesByHost{} : recorded->second;
+  for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name))
+    for (const auto& line : draft.reports.at(host).lines)
+      if (line.kind == Report::Kind::container && line.service == service.name)
+        data[host].insert(line.volumes.begin(), line.volumes.end());
+
+  for (const auto& [host, volumes] : data) {
+    const auto* identity = draft.find(host, Report::Kind::host);
+    if (!service.runs_on(host))
+      draft.guard_data(volumes, fmt::format("{} would start on {} without its data on {}", service.name,
+                                            backend::describe_hosts(new_hosts), host));
+    else if (std::ranges::count(new_hosts, host) > 0 && identity != nullptr && identity->record.empty())
+      draft.guard_data(
+          volumes,
+          fmt::format("{} would start without its data, because {} is another machine now or was reinstalled",
+                      service.name, host));
+  }
+}
+
+void guard_excluded_jobs(Draft& draft) {
+  const auto changes = [&](const auto& name) {
+    return !hosts_with(draft, Step::Kind::service, name).empty();
+  };
+  for (const auto* job : excluded_jobs(draft.scope)) {
+    const auto* line = draft.find(job->hosts.front(), Report::Kind::service, job->name);
+    const bool has_succeeded = line != nullptr && line->error.empty() && line->action != Report::Action::run;
+    if (!has_succeeded && std::ranges::any_of(waiting_for(draft.scope.cluster, job->name), changes))
+      draft.plan.refusals.push_back(
+          fmt::format("job {0} must succeed first, but --limit excludes its host {1}; add that host, or run "
+                      "`herdc deploy --only {0}` first",
+                      job->name, job->hosts.front()));
+  }
+}
+
+/// Returns the hosts that take part in deploying each service, agent pool, app and job, by its name.
+std::map<std::string, Names> hosts_by_name(const Scope& scope) {
+  std::map<std::string, Names> hosts;
+  for (const auto& service : scope.cluster.services)
+    hosts[service.name].insert(service.hosts.begin(), service.hosts.end());
+  for (const auto& host : scope.cluster.hosts)
+    if (host.is_agent) hosts[host.group].insert(host.name);
+  for (const auto& launcher : scope.cluster.launchers) {
+    const auto host = scope.host_of(launcher);
+    for (const auto& [name, workload] : launcher.workloads) hosts[name].insert(host);
+  }
+  return hosts;
+}
+
+void guard_names(Draft& draft) {
+  const auto& cluster = draft.scope.cluster;
+  const auto declared = hosts_by_name(draft.scope);
+  for (const auto& name : draft.scope.only)
+    if (cluster.unpinned.contains(name))
+      draft.plan.refusals.push_back(fmt::format(
+          "cannot deploy {}: herd.lock does not pin {}; run `herdc lock`", name, cluster.unpinned.at(name)));
+    else if (!declared.contains(name) && hosts_with(draft, Step::Kind::remove, name).empty())
+      draft.plan.refusals.push_back(name +
+                                    " is not a service, job, proxy, agent pool or app of this cluster");
+}
+
+void run_plan_checks(const Target& target, Draft& draft) {
+  Names deployed;
+  for (const auto& [name, hosts] : hosts_by_name(draft.scope))
+    if (draft.scope.includes(name) &&
+        std::ranges::any_of(hosts, [&](const auto& host) { return draft.scope.hosts.contains(host); }))
+      deployed.insert(name);
+  draft.plan.findings = check_against_record(draft.record, target, deployed, draft.scope.changeable_volumes);
+  if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error))
+    draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");
+}
+
+void add_batches(const Batch& steps, std::size_t size, std::vector<Batch>& batches) {
+  for (std::size_t i = 0; i < steps.size(); i += size)
+    batches.emplace_back(steps.begin() + i, steps.begin() + std::min(i + size, steps.size()));
+}
+
+}  // namespace
+
+const Report* Draft::find(const std::string& host, Report::Kind kind, std::string_view resource) const {
+  const auto report = reports.find(host);
+  return report == reports.end() ? nullptr : report->second.find(kind, resource);
+}
+
+void Draft::guard_data(const Names& volumes, const std::string& problem) {
+  if (std::ranges::includes(scope.changeable_volumes, volumes)) return;
+  auto refusal =
+      fmt::format("{}\nUndo the change, or put the data in place and pass `--allow-data-change {}`.", problem,
+                  fmt::join(volumes, ","));
+  if (std::ranges::count(plan.refusals, refusal) == 0) plan.refusals.push_back(std::move(refusal));
+}
+
+Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record,
+                     const Target* target) {
+  Draft draft{scope, reports, record};
+  for (const auto& host : scope.cluster.hosts)
+    if (scope.hosts.contains(host.name)) plan_host(host, draft);
+  plan_launchers(draft);
+  for (const auto& service : scope.cluster.services) {
+    guard_members(service, draft);
+    guard_new_hosts(service, draft);
+  }
+  guard_excluded_jobs(draft);
+  guard_names(draft);
+  if (target != nullptr) run_plan_checks(*target, draft);
+  draft.plan.stages = order_steps(draft);
+  return std::move(draft.plan);
+}
+
+std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
+  std::vector<const Deployment::Service*> jobs;
+  for (const auto& job : scope.cluster.services)
+    if (!job.before.empty() && scope.includes(job.name) && !scope.hosts.contains(job.hosts.front()))
+      jobs.push_back(&job);
+  return jobs;
+}
+
+std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled) {
+  using enum Step::Kind;
+  // A host that is already down goes first, so that no other one is taken down beside it.
+  enum class Turn { parallel, urgent, normal };
+  std::map<std::pair<Step::Kind, Turn>, Batch> groups;
+  bool is_updating = false;
+  for (auto& step : stage) {
+    if (step.is_done) continue;
+    groups[{step.kind, step.is_parallel ? Turn::parallel
+                       : step.is_urgent ? Turn::urgent
+                                        : Turn::normal}]
+        .push_back(&step);
+    is_updating |= step.kind == service;
+  }
+  std::vector<Batch> batches;
+  for (const auto& [key, steps] : groups) {
+    const auto [kind, turn] = key;
+    if (kind == service && turn != Turn::parallel) {
+      add_batches(steps, cluster.find_service(steps.front()->name)->batch_size, batches);
+    } else if (kind == members || kind == remove) {
+      if (is_stalled || !is_updating) add_batches(steps, 1, batches);
+    } else if (kind == agent || kind == prune) {
+      batches.push_back({steps.front()});  // a canary, followed by batches of 10 %
+      add_batches({steps.begin() + 1, steps.end()}, std::max<std::size_t>(1, steps.size() / 10), batches);
+    } else {
+      batches.push_back(steps);
+    }
+  }
+  return batches;
+}
+
+Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources) {
+  std::map<std::string, Names> unfinished;  // hosts by name
+  for (const auto& stage : plan.stages)
+    for (const auto& step : stage) {
+      if (step.is_done) continue;
+      if (step.kind != Step::Kind::launch) {
+        unfinished[step.name].insert(step.host);
+        continue;
+      }
+      const auto launcher =
+          std::ranges::find(scope.cluster.launchers, step.name, &Deployment::Launcher::name);
+      for (const auto& [name, workload] : launcher->workloads) unfinished[name].insert(step.host);
+    }
+
+  const auto declared = hosts_by_name(scope);
+  Names started, completed;
+  for (const auto& [name, hosts] : declared) {
+    if (!scope.includes(name)) continue;
+    Names updated;
+    for (const auto& host : hosts)
+      if (scope.hosts.contains(host) && !unfinished[name].contains(host)) updated.insert(host);
+    if (!updated.empty()) started.insert(name);
+    if (updated == hosts) {
+      completed.insert(name);
+      record.data.erase(name);
+    }
+    if (const auto* service = scope.cluster.find_service(name); service != nullptr && service->keeps_data)
+      for (const auto& host : updated) record.data[name][host] = service->volumes;
+  }
+
+  // A name that has left the source is kept until the others have caught up, because it may have been
+  // renamed.
+  const bool is_complete = std::ranges::all_of(declared, [&](const auto& entry) {
+    return completed.contains(entry.first) || scope.cluster.unpinned.contains(entry.first);
+  });
+  const auto is_gone = [&](const std::string& name) { return is_complete && !declared.contains(name); };
+  std::erase_if(record.data, [&](const auto& entry) { return scope.prune && is_gone(entry.first); });
+  for (auto& version : record.versions) {
+    std::erase_if(version.names, [&](const auto& name) { return completed.contains(name) || is_gone(name); });
+    if (version.sources == sources) started.merge(std::exchange(version.names, {}));
+  }
+  record.versions.push_back({sources, std::move(started)});
+  std::erase_if(record.versions, [](const auto& version) { return version.names.empty(); });
+  if (record.versions.size() > Record::max_versions) record.versions.erase(record.versions.begin());
+  return record;
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,78 @@
+#pragma once
+
+#include "compiler/deploy/planner/record.h"
+#include "compiler/deploy/planner/report.h"
+#include "compiler/deploy/planner/scope.h"
+
+/// Decides what a deployment does. Nothing in this folder performs I/O.
+namespace herdc::deploy {
+
+/// One call of a script on one host.
+struct Step {
+  /// The steps of one stage run in this order. `resume` enables servers that were left drained. `launch` adds
+  /// and updates apps, and `stop` removes them. `prune` removes their secrets from an agent. `cleanup`
+  /// removes images.
+  enum class Kind {
+    take_over,
+    files,
+    setup,
+    images,
+    resume,
+    service,
+    members,
+    remove,
+    agent,
+    launch,
+    stop,
+    prune,
+    cleanup
+  };
+
+  Kind kind;
+  std::string host;
+  std::string name;    ///< of the service, the agent pool or the scheduler, if there is one
+  std::string action;  ///< for display: "replace"
+  std::vector<std::string> details = {};  ///< for display: "memory: 64m -> 128m"
+  /// For `files`, the services that already match them. For `images`, the services that need one. For
+  /// `launch` and `stop`, the launcher's options.
+  std::vector<std::string> arguments = {};
+  bool stops = false;        ///< it stops a container, so the host is drained from the proxies first
+  bool is_urgent = false;    ///< the service is already down or unhealthy on this host
+  bool is_parallel = false;  ///< it disturbs no running container, so all hosts can run it at once
+  bool is_done = false;      ///< set by the executor
+};
+
+/// The steps that must all finish before the next stage starts.
+using Stage = std::vector<Step>;
+
+struct Plan {
+  std::vector<Stage> stages;
+  std::vector<std::string> refusals;  ///< if there is one, no step may run
+  std::vector<std::string> notes;     ///< manual steps
+  std::vector<Finding> findings;      ///< of the checks of `herdc plan`; each error also has a refusal
+};
+
+/// Plans the deployment of `scope`.
+///
+/// `reports` has an entry for each host of the scope, and for the hosts of `excluded_jobs` that could be
+/// reached. `record` describes the earlier deployments. The checks of `herdc plan` compare it with `target`,
+/// unless that is null.
+Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record = {},
+                     const Target* target = nullptr);
+
+/// Returns the jobs that other services wait for, but whose host is outside the scope.
+std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope);
+
+/// Steps that run at the same time. They have the same kind and name, and different hosts.
+using Batch = std::vector<Step*>;
+
+/// Groups the unfinished steps of a stage. `is_stalled` means that the previous round finished none.
+///
+/// The leader of an ensemble can change at any time, so no order that is planned in advance is safe. The
+/// gates enforce one instead: each round offers all steps, and the next one repeats those that were refused.
+std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled);
+
+/// Returns `record` with the effect of the steps of `plan` that are done, which deployed `sources`.
+Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources);
+
+}  // namespace herdc::deploy

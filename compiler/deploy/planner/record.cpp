@@ -1,0 +1,201 @@
+#include "compiler/deploy/planner/record.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "compiler/deploy/plan/plan.h"
+#include "compiler/formats/dockerfile/git_ignore.h"
+#include "compiler/model/views.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/hex.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/utf8.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Array = json::Value::Array;
+using Object = json::Value::Object;
+
+constexpr std::size_t max_copied_bytes = 256u << 10;
+
+Names names_at(const json::Value& object, const std::string& key) {
+  const auto texts = object.texts_at(key);
+  return {texts.begin(), texts.end()};
+}
+
+json::Value to_json(const Record::Version& version) {
+  const auto& sources = version.sources;
+  Array params, files;
+  for (const auto& [name, value] : sources.choices.params)
+    params.push_back(Object{{"name", name}, {"value", value}});
+  for (const auto& [path, bytes] : sources.files)
+    files.push_back(utf8::first_invalid(bytes) ? Object{{"path", path}, {"hex", to_hex(bytes)}}
+                                               : Object{{"path", path}, {"text", bytes}});
+  return Object{{"entry", sources.entry},
+                {"cluster", sources.cluster},
+                {"environment", sources.choices.environment},
+                {"params", std::move(params)},
+                {"files", std::move(files)},
+                {"executables", Array(sources.executables.begin(), sources.executables.end())},
+                {"names", Array(version.names.begin(), version.names.end())}};
+}
+
+Record::Version version_from(const json::Value& object) {
+  Sources sources{object.text_at("entry"), object.text_at("cluster"), {object.text_at("environment"), {}}};
+  for (const auto& param : object.items_at("params"))
+    sources.choices.params.emplace_back(param.text_at("name"), param.text_at("value"));
+  for (const auto& file : object.items_at("files"))
+    sources.files[file.text_at("path")] = file.text_at("text") + from_hex(file.text_at("hex")).value_or("");
+  sources.executables = names_at(object, "executables");
+  return {std::move(sources), names_at(object, "names")};
+}
+
+/// Compiles sources that are already deployed. They may break rules that herdc has gained since, so each
+/// error that can be suppressed is. Errors hide those of later phases, which is why this takes several
+/// attempts.
+Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
+  constexpr int max_attempts = 6;
+  std::vector<diagnostics::Suppression> suppressions;
+  for (int attempt = 1;; ++attempt) {
+    DiagnosticSink sink;
+    for (const auto& suppression : suppressions) sink.allow(suppression);
+    auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
+    if (!sink.has_errors()) return compilation;
+    for (const auto& found : sink.sorted()) {
+      if (!is_error(found.code.severity)) continue;
+      if (found.code.severity == diagnostics::Severity::error || attempt == max_attempts)
+        return Failure{compilation.sources.place(found.span) + ": " + found.message};
+      suppressions.push_back({found.code, found.span, {}});
+    }
+  }
+}
+
+void add_findings(const DiagnosticSink& sink, const SourceMap& sources, const Target& target,
+                  std::vector<Finding>& findings) {
+  for (auto& found : sink.sorted()) {
+    const auto code = code_text(found.code);
+    const bool is_about_data = found.code.number == catalog::data_left_behind.code.number ||
+                               found.code.number == catalog::data_stays_on_scheduler.code.number;
+    if (!is_about_data && target.skipped_checks.contains(code)) continue;
+    if (!is_about_data && is_error(found.code.severity))
+      found.with_hint(fmt::format("to deploy anyway, pass `--skip-check {}`", code));
+    Finding finding{diagnostics::render_text(found, sources, target.style), is_error(found.code.severity)};
+    if (std::ranges::count(findings, finding) == 0) findings.push_back(std::move(finding));
+  }
+}
+
+Status check_version(const Record::Version& version, const Target& target, const Names& deployed,
+                     const Names& changeable_volumes, std::vector<Finding>& findings) {
+  const auto& sources = version.sources;
+  MemoryFileSystem files;
+  for (const auto& [path, bytes] : sources.files) files.add(path, bytes, sources.executables.contains(path));
+  auto old =
+      compile_deployed({files, pipeline::standard_library(), sources.entry, sources.choices, target.limits});
+  if (!old) return old.failure();
+  const auto cluster = std::ranges::find(old->clusters, sources.cluster,
+                                         [](const auto& one) { return one.model[one.model.cluster].name; });
+  if (cluster == old->clusters.end()) return Failure{"it has no cluster " + sources.cluster};
+  for (auto& [id, context] : cluster->images.contexts)
+    if (context.build) context.checkout_digest = context.build->context;
+
+  // The hosts explain the changes, so these revisions need no provenance.
+  const ProvenanceGraph no_origins;
+  const std::map<std::string, Span> no_names;
+  const auto revision = [&](const pipeline::Cluster& one, const SourceMap& map) {
+    return plan::Revision{{one.model, one.graph, one.images, one.tree, map}, no_origins, no_names};
+  };
+  const topology::ServiceRenames renames(cluster->model, target.cluster.model);
+  const auto includes = [&](const std::string& name) {
+    return deployed.contains(name) && version.names.contains(renames.old_name(name));
+  };
+  DiagnosticSink sink, old_sink;
+  plan::plan_cluster(revision(*cluster, old->sources), revision(target.cluster, target.compilation.sources),
+                     {includes, changeable_volumes}, sink, old_sink);
+  add_findings(sink, target.compilation.sources, target, findings);
+  add_findings(old_sink, old->sources, target, findings);
+  return success();
+}
+
+}  // namespace
+
+FileStatus SourceCollector::status(const std::string& path) const {
+  const auto found = files_.status(path);
+  if (found.kind == FileKind::regular || found.kind == FileKind::symlink) seen_.files.try_emplace(path);
+  if (found.executable) seen_.executables.insert(path);
+  return found;
+}
+
+Result<std::string> SourceCollector::read(const std::string& path, std::uint64_t max_bytes) const {
+  auto bytes = files_.read(path, max_bytes);
+  if (bytes) seen_.files[path] = *bytes;
+  return bytes;
+}
+
+Sources SourceCollector::finish(const model::Model& model, const std::string& entry,
+                                const sema::BuildConfig& choices) const {
+  Sources sources{entry, model[model.cluster].name, choices, seen_.files, seen_.executables};
+  std::vector<std::string> copied;
+  for (const auto& file : model.files) {
+    if (!sources.files.contains(file.path)) continue;  // it is in the standard library
+    copied.push_back(file.path);
+    if (file.bytes.size() > max_copied_bytes) sources.files[file.path] = sha256(file.bytes);
+  }
+  for (const auto& path : dockerfile::git_ignored_files(files_, copied)) sources.files[path] = "";
+  for (const auto& declaration : model.declarations)  // also those of other clusters
+    if (const auto vault = model::as<model::SecretView>(declaration).vault())
+      sources.files[vault.file()->path] = "$ANSIBLE_VAULT;";
+  return sources;
+}
+
+std::string write_record(const Record& record) {
+  Array versions, data;
+  for (const auto& version : record.versions) versions.push_back(to_json(version));
+  for (const auto& [service, by_host] : record.data)
+    for (const auto& [host, volumes] : by_host)
+      data.push_back(
+          Object{{"service", service}, {"host", host}, {"volumes", Array(volumes.begin(), volumes.end())}});
+  const auto body = json::write(Object{{"versions", std::move(versions)}, {"data", std::move(data)}});
+  return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
+}
+
+Result<Record> parse_record(std::string_view text) {
+  Record record;
+  if (text.empty()) return record;
+  const auto first_line = text.substr(0, text.find('\n')), body = text.substr(text.find('\n') + 1);
+  const auto document = json::parse(body);
+  if (!document || !first_line.ends_with(sha256(body)) ||
+      document->items_at("versions").size() > Record::max_versions)
+    return Failure{"the deployment record is damaged"};
+  record.serial = serial_of(first_line);
+  for (const auto& version : document->items_at("versions")) record.versions.push_back(version_from(version));
+  for (const auto& entry : document->items_at("data"))
+    record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
+  return record;
+}
+
+std::int64_t serial_of(std::string_view first_line) {
+  std::uint32_t serial = 0;
+  std::from_chars(first_line.data(), first_line.data() + first_line.size(), serial);
+  return serial;
+}
+
+std::vector<Finding> check_against_record(const Record& record, const Target& target, const Names& deployed,
+                                          const Names& changeable_volumes) {
+  std::vector<Finding> findings;
+  for (const auto& version : record.versions) {
+    if (version.sources == target.sources) continue;
+    if (const auto checked = check_version(version, target, deployed, changeable_volumes, findings); !checked)
+      findings.push_back(
+          {"warning: the checks of `herdc plan` were skipped, because the deployed version does not "
+           "compile: " +
+           checked.failure().message + "\n"});
+  }
+  return findings;
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,93 @@
+#pragma once
+
+#include "compiler/deploy/planner/scope.h"
+#include "compiler/pipeline/compile.h"
+#include "compiler/support/diagnostics/render_text.h"
+
+/// The deployment record, in which the hosts keep what was deployed. It lets a deployment from any checkout
+/// run the checks of `herdc plan`.
+namespace herdc::deploy {
+
+/// The inputs of a compilation, reduced to what the checks of `herdc plan` need.
+struct Sources {
+  std::string entry, cluster;
+  sema::BuildConfig choices = {};
+  std::map<std::string, std::string> files = {};  ///< the contents by path
+  Names executables = {};
+
+  bool operator==(const Sources&) const = default;
+};
+
+/// A view of a project that remembers what the compiler reads. The files of build contexts are only examined
+/// in parts, so they are remembered as empty.
+class SourceCollector : public FileSystem {
+ public:
+  explicit SourceCollector(const FileSystem& files) : files_(files) {}
+
+  FileStatus status(const std::string& path) const override;
+  Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override;
+  Result<std::vector<std::string>> list(const std::string& path) const override { return files_.list(path); }
+  Result<std::string> read_part(const std::string& path, std::uint64_t offset,
+                                std::size_t size) const override {
+    return files_.read_part(path, offset, size);
+  }
+  Result<std::string> read_link(const std::string& path) const override { return files_.read_link(path); }
+
+  /// Returns the sources of `model`, which was compiled from this view. Placeholders replace vault files, and
+  /// copied files that are large or that git ignores.
+  Sources finish(const model::Model& model, const std::string& entry, const sema::BuildConfig& choices) const;
+
+ private:
+  const FileSystem& files_;
+  mutable Sources seen_;
+};
+
+struct Record {
+  struct Version {
+    Sources sources;
+    Names names;  ///< the services, agent pools, apps and jobs that have this version on some host
+
+    bool operator==(const Version&) const = default;
+  };
+  using VolumesByHost = std::map<std::string, Names>;
+  static constexpr std::size_t max_versions = 8;
+
+  std::int64_t serial = 0;                    ///< grows with each change, so the highest one is the latest
+  std::vector<Version> versions;              ///< oldest first; several only after partial deployments
+  std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
+
+  bool operator==(const Record&) const = default;
+};
+
+/// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
+std::string write_record(const Record& record);
+/// Parses the result of `write_record`, or "" as an empty record.
+Result<Record> parse_record(std::string_view text);
+/// Returns the serial number in the first line of a record, or 0 if there is none.
+std::int64_t serial_of(std::string_view first_line);
+
+/// The compilation that is being deployed, and the settings for checking it.
+struct Target {
+  const pipeline::Compilation& compilation;
+  const pipeline::Cluster& cluster;
+  const Sources& sources;
+  Limits limits = {};
+  Names skipped_checks = {};  ///< codes such as "HERD7032"; they do not apply to the checks of data
+  diagnostics::TextStyle style = {};
+};
+
+/// A rendered diagnostic.
+struct Finding {
+  std::string text;
+  bool is_error = false;
+
+  bool operator==(const Finding&) const = default;
+};
+
+/// Compiles each version in `record`, and runs the checks of `herdc plan` on the change to `target`. Reports
+/// errors only about the `deployed` names that have that version. A version that does not compile is a
+/// warning.
+std::vector<Finding> check_against_record(const Record& record, const Target& target, const Names& deployed,
+                                          const Names& changeable_volumes);
+
+}  // namespace herdc::deploy

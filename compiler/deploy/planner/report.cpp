@@ -1,0 +1,100 @@
+#include "compiler/deploy/planner/report.h"
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+// Both are in the order of their enumeration.
+constexpr std::array kind_names = {"host",      "lock",    "files",        "setup", "service",
+                                   "container", "members", "certificates", "image", "agent",
+                                   "launcher",  "app",     "job"};
+constexpr std::array action_names = {"keep",    "add", "update", "update in place", "reload",   "restart",
+                                     "replace", "run", "remove", "provision",       "take over"};
+
+constexpr std::pair<const char*, bool Report::*> flag_members[] = {
+    {"running", &Report::running},         {"unfinished", &Report::unfinished},
+    {"needs_image", &Report::needs_image}, {"needs_docker", &Report::needs_docker},
+    {"claimable", &Report::claimable},     {"has_data", &Report::has_data}};
+constexpr std::pair<const char*, std::string Report::*> string_members[] = {{"resource", &Report::resource},
+                                                                            {"health", &Report::health},
+                                                                            {"waiting", &Report::waiting},
+                                                                            {"error", &Report::error},
+                                                                            {"service", &Report::service},
+                                                                            {"image", &Report::image},
+                                                                            {"record", &Report::record},
+                                                                            {"last_run", &Report::last_run},
+                                                                            {"next_run", &Report::next_run},
+                                                                            {"scheduler", &Report::scheduler},
+                                                                            {"id", &Report::id},
+                                                                            {"summary", &Report::summary},
+                                                                            {"token", &Report::token},
+                                                                            {"user", &Report::user},
+                                                                            {"machine", &Report::machine},
+                                                                            {"pid", &Report::pid},
+                                                                            {"since", &Report::since}};
+constexpr std::pair<const char*, Report::Strings Report::*> list_members[] = {
+    {"changes", &Report::changes},   {"notes", &Report::notes},       {"linked", &Report::linked},
+    {"drained", &Report::drained},   {"abandons", &Report::abandons}, {"volumes", &Report::volumes},
+    {"joining", &Report::joining},   {"leaving", &Report::leaving},   {"removals", &Report::removals},
+    {"restarts", &Report::restarts}, {"drift", &Report::drift}};
+
+std::optional<Report> parse_line(std::string_view line) {
+  const auto object = json::parse(line);
+  if (!object) return std::nullopt;
+  const auto action_name = object->text_at("action");
+  const auto kind = std::ranges::find(kind_names, object->text_at("kind"));
+  const auto action =
+      action_name.empty() ? action_names.begin() : std::ranges::find(action_names, action_name);
+  if (kind == kind_names.end() || action == action_names.end()) return std::nullopt;
+
+  Report report{static_cast<Report::Kind>(kind - kind_names.begin())};
+  report.action = static_cast<Report::Action>(action - action_names.begin());
+  for (const auto& [key, member] : flag_members) report.*member = object->is_true_at(key);
+  for (const auto& [key, member] : string_members) report.*member = object->text_at(key);
+  for (const auto& [key, member] : list_members) report.*member = object->texts_at(key);
+  return report;
+}
+
+}  // namespace
+
+bool Report::is_healthy() const {
+  constexpr std::array good = {"healthy", "running", "succeeded", "scheduled", "manual"};
+  return std::ranges::find(good, health) != good.end();
+}
+
+const Report* HostReport::find(Report::Kind kind, std::string_view resource) const {
+  const auto found = std::find_if(lines.rbegin(), lines.rend(), [&](const Report& line) {
+    return line.kind == kind && (resource.empty() || line.resource == resource);
+  });
+  return found == lines.rend() ? nullptr : &*found;
+}
+
+std::vector<const Report*> HostReport::workloads_on(std::string_view scheduler) const {
+  std::vector<const Report*> found;
+  for (const auto& line : lines)
+    if ((line.kind == Report::Kind::app || line.kind == Report::Kind::job) && line.scheduler == scheduler)
+      found.push_back(&line);
+  return found;
+}
+
+std::string_view to_text(Report::Action action) {
+  return action_names.at(static_cast<std::size_t>(action));
+}
+
+Result<HostReport> parse_report(std::string_view text) {
+  HostReport report;
+  for (const auto& line : split(text, "\n")) {
+    if (line.empty()) continue;
+    auto parsed = parse_line(line);
+    if (!parsed) return Failure{"invalid report: " + line.substr(0, 200)};
+    report.lines.push_back(std::move(*parsed));
+  }
+  return report;
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,166 @@
+#include "compiler/deploy/planner/scope.h"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+/// A host, and the other names that select it.
+struct Selectable {
+  std::string name;
+  std::vector<std::string> aliases;
+};
+
+std::vector<Selectable> selectable_hosts(const Deployment& cluster) {
+  std::vector<Selectable> all;
+  for (const auto& host : cluster.hosts)  // the inventory spells a group with underscores
+    all.push_back({host.name, {"all", host.group, replace_all(host.group, "-", "_")}});
+  for (const auto& launcher : cluster.launchers)
+    if (launcher.is_local) all.push_back({launcher.hosts.front(), {"all", launcher.name}});
+  return all;
+}
+
+/// Splits at each colon that is outside brackets and parentheses.
+void split_pattern(std::string_view pattern, std::vector<std::string>& terms) {
+  terms.emplace_back();
+  int depth = 0;
+  for (const char c : pattern) {
+    depth += (c == '[' || c == '(') - (c == ']' || c == ')');
+    if (c == ':' && depth == 0)
+      terms.emplace_back();
+    else if (c != ' ')
+      terms.back() += c;
+  }
+}
+
+/// Applies a subscript such as "0", "-1" or "1:3", whose end is included.
+std::vector<std::string> slice(const std::vector<std::string>& hosts, const std::string& subscript) {
+  const auto ends = split(subscript, ":");
+  const auto position = [&](const std::string& text, std::int64_t otherwise) {
+    const std::int64_t number = text.empty() ? otherwise : std::stoi(text);
+    return number < 0 ? number + std::ssize(hosts) : number;
+  };
+  std::vector<std::string> selected;
+  for (std::int64_t i = 0; i < std::ssize(hosts); ++i)
+    if (i >= position(ends.front(), 0) && i <= position(ends.back(), -1)) selected.push_back(hosts[i]);
+  return selected;
+}
+
+Result<std::vector<std::string>> match_term(const std::vector<Selectable>& all, const std::string& term) {
+  if (Regex(R"([^~].*\[(-?\d{1,9}|\d{0,9}:\d{0,9})\])").matches(term)) {
+    const auto bracket = term.rfind('[');
+    const auto hosts = match_term(all, term.substr(0, bracket));
+    return hosts ? slice(*hosts, term.substr(bracket + 1, term.size() - bracket - 2)) : hosts;
+  }
+  if (std::ranges::count(all, term, &Selectable::name) > 0) return std::vector{term};
+  const bool is_regex = term.starts_with('~');
+  const Regex regex(is_regex ? "(?:" + term.substr(1) + ").*" : "");
+  if (!regex.valid()) return Failure{fmt::format("invalid regular expression `{}`", term)};
+  const auto matches = [&](const std::string& name) {
+    if (name == "all") return term == name;  // `a*` must not select everything
+    return is_regex ? regex.matches(name) : ::fnmatch(term.c_str(), name.c_str(), 0) == 0;
+  };
+  std::vector<std::string> selected;
+  Names known;
+  for (const auto& [name, aliases] : all) {
+    if (matches(name) || name.starts_with(term + ".") || std::ranges::any_of(aliases, matches))
+      selected.push_back(name);
+    known.insert({name, aliases[1]});
+  }
+  if (!selected.empty() || term.find_first_of("~*?[") != std::string::npos) return selected;
+  const std::vector<std::string> names(known.begin(), known.end());
+  return Failure{
+      fmt::format("unknown host or group `{}`; {}", term, suggest(term, names, "possible values are").text)};
+}
+
+}  // namespace
+
+bool Scope::is_limited() const {
+  return hosts.size() <
+         cluster.hosts.size() + std::ranges::count_if(cluster.launchers, &Deployment::Launcher::is_local);
+}
+
+bool Scope::includes(const std::string& name) const {
+  if (cluster.unpinned.contains(name)) return false;
+  return only.empty() || only.contains(name) ||
+         std::ranges::any_of(waiting_for(cluster, name),
+                             [&](const auto& later) { return only.contains(later); });
+}
+
+bool Scope::includes_all(const Deployment::Launcher& launcher) const {
+  return only.empty() && std::ranges::none_of(cluster.unpinned, [&](const auto& entry) {
+           return launcher.workloads.contains(entry.first);
+         });
+}
+
+std::vector<std::string> Scope::workloads_of(const Deployment::Launcher& launcher) const {
+  std::vector<std::string> names;
+  for (const auto& [name, workload] : launcher.workloads)
+    if (includes(name)) names.push_back(name);
+  return names;
+}
+
+std::string Scope::host_of(const Deployment::Launcher& launcher) const {
+  if (cluster.unpinned.contains(launcher.name) || (!includes_all(launcher) && workloads_of(launcher).empty()))
+    return "";
+  const auto found =
+      std::ranges::find_if(launcher.hosts, [&](const auto& host) { return hosts.contains(host); });
+  return found == launcher.hosts.end() ? "" : *found;
+}
+
+std::vector<const Deployment::Service*> Scope::services_on(const std::string& host) const {
+  std::vector<const Deployment::Service*> services;
+  for (const auto& service : cluster.services)
+    if (service.runs_on(host) && includes(service.name)) services.push_back(&service);
+  return services;
+}
+
+std::vector<const Deployment::AgentSecrets*> Scope::agent_secrets_on(const Deployment::Host& host) const {
+  std::vector<const Deployment::AgentSecrets*> entries;
+  for (const auto& entry : cluster.agent_secrets)
+    if (host.is_agent && entry.pool == host.group &&
+        (entry.hosts.empty() || entry.hosts.contains(host.name)) &&
+        (includes(entry.pool) || (!entry.app.empty() && includes(entry.app))))
+      entries.push_back(&entry);
+  return entries;
+}
+
+Names waiting_for(const Deployment& cluster, const std::string& name) {
+  Names waiting;
+  for (const auto& job : cluster.services)  // the start order puts each job before those that wait for it
+    if (job.name == name || waiting.contains(job.name)) waiting.insert(job.before.begin(), job.before.end());
+  return waiting;
+}
+
+Result<Names> select_hosts(const Deployment& cluster, const std::vector<std::string>& patterns) {
+  const auto all = selectable_hosts(cluster);
+  if (all.empty()) return Failure{"the cluster has no hosts; declare them in a `machines` block"};
+  std::vector<std::string> terms;
+  for (const auto& pattern : patterns) split_pattern(pattern, terms);
+  const auto adds = [](const std::string& term) { return !term.starts_with('!') && !term.starts_with('&'); };
+  if (std::ranges::none_of(terms, adds)) terms.emplace_back("all");
+  std::ranges::stable_partition(terms, adds);
+
+  Names selected;
+  for (const auto& term : terms) {
+    const auto hosts = match_term(all, adds(term) ? term : term.substr(1));
+    if (!hosts) return hosts.failure();
+    Names matched(hosts->begin(), hosts->end());
+    if (adds(term))
+      selected.merge(matched);
+    else
+      std::erase_if(selected,
+                    [&](const auto& host) { return matched.contains(host) == term.starts_with('!'); });
+  }
+  if (selected.empty()) return Failure{fmt::format("`{}` selects no host", join(patterns, ","))};
+  return selected;
+}
+
+}  // namespace herdc::deploy

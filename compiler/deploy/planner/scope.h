@@ -1,0 +1,50 @@
+#pragma once
+
+#include "compiler/backend/deployment.h"
+#include "compiler/support/base/result.h"
+
+namespace herdc::deploy {
+
+using backend::Deployment;
+using Names = Deployment::Names;
+
+/// The part of a cluster that one command covers, and what the user has permitted there.
+struct Scope {
+  const Deployment& cluster;
+  Names hosts;                    ///< see `select_hosts`
+  Names only = {};                ///< --only; empty selects everything
+  bool prune = false;             ///< --prune
+  Names changeable_volumes = {};  ///< --allow-data-change
+  Names take_over = {};           ///< the hosts of --take-over
+
+  /// Returns whether some hosts are left out.
+  bool is_limited() const;
+  /// Returns whether a service, job, agent pool or app is deployed. `only` implies the jobs that must run
+  /// first.
+  bool includes(const std::string& name) const;
+  /// Returns whether all apps and jobs of a launcher are deployed. Only then does it look for undeclared
+  /// ones.
+  bool includes_all(const Deployment::Launcher& launcher) const;
+  /// Returns the included apps and jobs of a launcher.
+  std::vector<std::string> workloads_of(const Deployment::Launcher& launcher) const;
+  /// Returns the host that runs a launcher, or "" if it does not run. One without workloads may have some to
+  /// remove.
+  std::string host_of(const Deployment::Launcher& launcher) const;
+  /// Returns the included services of a host, in start order.
+  std::vector<const Deployment::Service*> services_on(const std::string& host) const;
+  /// Returns the secrets that are installed on an agent.
+  std::vector<const Deployment::AgentSecrets*> agent_secrets_on(const Deployment::Host& host) const;
+};
+
+/// Returns the services and jobs that must not be deployed until the job `name` has succeeded.
+Names waiting_for(const Deployment& cluster, const std::string& name);
+
+/// Returns the names of the hosts that `patterns` select, or of all hosts if there are no patterns. A
+/// scheduler whose launcher runs on the deploying machine counts as a host.
+///
+/// A pattern is `all`, a group, a host, the first label of a host, a glob or `~REGEX`, with an optional
+/// `[INDEX]` or `[FIRST:LAST]`. `!` before it excludes, `&` intersects, and `:` separates several. Fails for
+/// an unknown name, or if no host remains. Source: ansible-core 2.14, "Patterns: targeting hosts and groups".
+Result<Names> select_hosts(const Deployment& cluster, const std::vector<std::string>& patterns);
+
+}  // namespace herdc::deploy

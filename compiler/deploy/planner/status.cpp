@@ -1,0 +1,135 @@
+#include "compiler/deploy/planner/status.h"
+
+#include <algorithm>
+
+namespace herdc::deploy {
+namespace {
+
+/// Returns the differences from the source, of which there is at least one unless the action is `keep`.
+std::vector<std::string> drift_of(const Report& line) {
+  using enum Report::Action;
+  if (!line.error.empty()) return {line.error};
+  if (line.action == add) return {"not deployed"};
+  auto drift = line.action == keep ? Report::Strings{} : line.changes;
+  if (line.action != keep && drift.empty())
+    drift.emplace_back(line.action == run ? "has not run yet" : "out of date");
+  if (line.unfinished) drift.emplace_back("the last update is unfinished");
+  drift.insert(drift.end(), line.drift.begin(), line.drift.end());
+  return drift;
+}
+
+class StatusTable {
+ public:
+  StatusTable(const Scope& scope, const std::string& host, const HostReport& report)
+      : scope_(scope), cluster_(scope.cluster), host_(host), report_(report) {}
+
+  std::vector<StatusRow> build() && {
+    if (const auto host = std::ranges::find(cluster_.hosts, host_, &Deployment::Host::name);
+        host != cluster_.hosts.end()) {
+      for (const auto& service : cluster_.services)
+        if (service.runs_on(host_) && !add_if_skipped(service.name)) add_service(service);
+      add_strays();
+      if (host->is_agent && !add_if_skipped(host->group)) add_agent(host->group);
+      add_host();
+    }
+    for (const auto& launcher : cluster_.launchers)
+      if (scope_.host_of(launcher) == host_) add_workloads(launcher);
+    return std::move(rows_);
+  }
+
+ private:
+  using Kind = Report::Kind;
+
+  StatusRow& add_problem(const std::string& name, const std::string& health, const std::string& problem) {
+    return rows_.emplace_back(StatusRow{host_, name, health, {problem}});
+  }
+
+  StatusRow& add(const std::string& name, const Report* line) {
+    if (line == nullptr || !line->error.empty())
+      return add_problem(name, "unknown", line == nullptr ? "not reported" : line->error);
+    constexpr std::string_view prefix = "sha256:";
+    return rows_.emplace_back(
+        StatusRow{.host = host_,
+                  .service = name,
+                  .health = line->summary.empty() ? line->health : line->summary,
+                  .drift = drift_of(*line),
+                  .version = line->image.starts_with(prefix) ? line->image.substr(prefix.size(), 12) : "",
+                  .last_run = line->last_run,
+                  .next_run = line->next_run,
+                  .is_healthy = line->is_healthy()});
+  }
+
+  bool add_if_skipped(const std::string& name) {
+    const auto pins = cluster_.unpinned.find(name);
+    if (pins != cluster_.unpinned.end())
+      add_problem(name, "skipped", "herd.lock does not pin " + pins->second);
+    return pins != cluster_.unpinned.end();
+  }
+
+  void add_service(const Deployment::Service& service) {
+    if (const auto* setup = report_.find(Kind::setup); setup != nullptr && setup->needs_docker)
+      add_problem(service.name, "absent", "not deployed");
+    else
+      add(service.name, report_.find(Kind::service, service.name)).is_job = service.job.has_value();
+    if (const auto* certificates = report_.find(Kind::certificates, service.name))
+      for (const auto& problem : certificates->notes)
+        add_problem(service.name + " (certificate)", "unhealthy", problem);
+  }
+
+  void add_strays() {
+    for (const auto& line : report_.lines) {
+      if (line.kind != Kind::container) continue;
+      const auto* service = cluster_.find_service(line.service);
+      const auto* state = line.running ? "running" : "exited";
+      if (line.service.empty())
+        add_problem(line.resource, state, "not from herd.lock").version = line.image;
+      else if (service == nullptr || !service->runs_on(host_))
+        add_problem(line.resource, state, "no longer declared");
+    }
+  }
+
+  /// An agent differs from the source until its manual steps, such as a reboot, are done.
+  void add_agent(const std::string& pool) {
+    const auto* line = report_.find(Kind::agent);
+    auto& drift = add(pool, line).drift;
+    if (line != nullptr) drift.insert(drift.end(), line->notes.begin(), line->notes.end());
+  }
+
+  void add_host() {
+    const auto *setup = report_.find(Kind::setup), *files = report_.find(Kind::files);
+    if (setup == nullptr || files == nullptr) return void(add("(host)", nullptr));
+    auto drift = drift_of(*setup);
+    for (const auto& server : files->drained) drift.push_back(server + " is still drained");
+    if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
+    if (!drift.empty()) rows_.push_back({host_, "(host)", "", std::move(drift)});
+  }
+
+  void add_workloads(const Deployment::Launcher& launcher) {
+    std::map<std::string, const Report*> lines;
+    for (const auto* line : report_.workloads_on(launcher.name)) lines.emplace(line->resource, line);
+    const auto* result = report_.find(Kind::launcher, launcher.name);
+    for (const auto& name : scope_.workloads_of(launcher)) {
+      const auto* line = lines[name];
+      auto& row = line != nullptr
+                      ? add(line->id, line)
+                      : add_problem(name, "unknown",
+                                    result == nullptr ? "not launched from this host yet" : result->error);
+      row.scheduler = launcher.name;
+      row.is_job = launcher.workloads.at(name).is_job;
+    }
+  }
+
+  const Scope& scope_;
+  const Deployment& cluster_;
+  const std::string& host_;
+  const HostReport& report_;
+  std::vector<StatusRow> rows_;
+};
+
+}  // namespace
+
+std::vector<StatusRow> status_rows(const Scope& scope, const std::string& host, const HostReport& report) {
+  return StatusTable(scope, host, report).build();
+}
+
+}  // namespace herdc::deploy

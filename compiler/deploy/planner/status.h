@@ -1,0 +1,21 @@
+#pragma once
+
+#include "compiler/deploy/planner/report.h"
+#include "compiler/deploy/planner/scope.h"
+
+namespace herdc::deploy {
+
+/// One row of `herdc status`. docs/reference/deployment.md describes the members.
+struct StatusRow {
+  std::string host, service, health;
+  std::vector<std::string> drift = {};  ///< empty if it is up to date
+  std::string version = {}, scheduler = {}, last_run = {}, next_run = {};
+  bool is_job = false, is_healthy = false;
+
+  bool is_fine() const { return is_healthy && drift.empty(); }
+};
+
+/// Returns the rows for the report of one host of `scope`.
+std::vector<StatusRow> status_rows(const Scope& scope, const std::string& host, const HostReport& report);
+
+}  // namespace herdc::deploy

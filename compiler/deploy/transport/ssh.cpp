@@ -1,0 +1,241 @@
+#include "compiler/deploy/transport/ssh.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "compiler/backend/image/quoting.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/process.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Words = std::vector<std::string>;
+namespace fs = std::filesystem;
+
+/// The exit status of ssh for its own errors. Source: OpenSSH 9.2, ssh(1).
+constexpr int ssh_failed = 255;
+/// A server, such as a jump host, starts to drop connections once 10 are logging in. Source: sshd_config(5),
+/// `MaxStartups`.
+constexpr int safe_logins = 8;
+/// The line that precedes the output of a command. The login shell may print anything before it.
+constexpr std::string_view start_marker = "herd:started";
+
+/// Returns the directory in which to create that of the control sockets. Their paths are limited to 90 bytes,
+/// and ssh expands `%` and `$` in them.
+std::string socket_parent() {
+  const auto preferred = fs::temp_directory_path().string();
+  return Regex(R"([\w/.-]{1,55})").matches(preferred) ? preferred : "/tmp";
+}
+
+/// Returns an ssh command without its remote part. ssh uses the first value of each option, so the user can
+/// override all but `forced`.
+Words ssh_words(const topology::SshTarget& target, const SshSettings& settings, const Words& forced) {
+  Words words = {"ssh", "-T"};
+  words.insert(words.end(), forced.begin(), forced.end());
+  words.insert(words.end(), settings.options.begin(), settings.options.end());
+  // Unknown host keys are refused, a dead connection is detected within 30 seconds, and a host gets no access
+  // to the user's agent.
+  words.insert(words.end(),
+               {"-oStrictHostKeyChecking=yes", "-oConnectTimeout=10", "-oServerAliveInterval=10",
+                "-oServerAliveCountMax=3", "-oForwardAgent=no", "-oForwardX11=no", "-oRemoteCommand=none",
+                "-oPasswordAuthentication=no", "-oKbdInteractiveAuthentication=no"});
+  if (!target.user.empty()) words.push_back("-oUser=" + target.user);
+  if (target.port) words.push_back(fmt::format("-oPort={}", *target.port));
+  if (!target.jump_host.empty()) words.push_back("-oProxyJump=" + target.jump_host);
+  words.insert(words.end(), {"--", target.host});
+  return words;
+}
+
+/// Returns the script that runs its arguments as `user`. Only the host knows who has logged in.
+std::string privilege_script(Command::User user, bool sends_password) {
+  if (user == Command::User::any) return R"(exec "$@")";
+  if (sends_password) return R"(exec sudo -k -S -p "" "$@")";  // with -k, sudo always consumes the password
+  return fmt::format(R"sh([ "$(id -u)" = 0 ] {}|| set -- sudo -n "$@"; exec "$@")sh",
+                     user == Command::User::docker ? "|| id -Gn | grep -qw docker " : "");
+}
+
+/// Returns the script that runs the words of `command`. Its input starts with `archive_size` bytes of files.
+std::string command_script(const Command& command, std::size_t archive_size) {
+  const auto start = fmt::format("echo {}; ", start_marker);
+  // Without a terminal, a closed connection sends no signal, so the end of the input does.
+  if (command.files.empty() && command.on_line)
+    return start + R"(exec 3<&0; { cat <&3; kill $$; } >/dev/null 2>&1 & exec "$@" 2>&1 </dev/null)";
+  if (command.files.empty()) return start + R"(exec "$@")";
+  // The signals are caught so that the secrets are always deleted. dd reads nothing beyond the archive.
+  return start +
+         fmt::format(
+             R"(umask 022; d=$(mktemp -d {}/herd-deploy.XXXXXX) || exit; trap "rm -rf $d" EXIT; trap : HUP INT PIPE TERM; )"
+             R"({}tar -xmzf - -C "$d" || exit; unset HERD_SECRETS; if [ -d "$d/secrets" ]; then export HERD_SECRETS="$d/secrets"; fi; )"
+             R"(script=$d/$1; shift; bash "$script" "$@")",
+             command.user == Command::User::root ? "/run" : "/dev/shm",
+             command.input ? fmt::format("dd bs={} count=1 iflag=fullblock status=none | ", archive_size)
+                           : "");
+}
+
+std::string last_line(std::string_view text) {
+  text = trim(text, " \r\n");
+  return std::string(text.substr(text.rfind('\n') + 1));
+}
+
+/// Explains an error of ssh. Its messages only select the hint.
+std::string explain_ssh_error(const backend::Deployment::Host& host, const std::string& errors) {
+  const auto says = [&](std::string_view text) { return errors.find(text) != std::string::npos; };
+  const auto address = host.ssh.host + (host.ssh.jump_host.empty() ? "" : " (or its jump host)");
+  if (says("HOST IDENTIFICATION HAS CHANGED"))
+    return fmt::format(
+        "the host key of {} has changed; find out why, and pass `--accept-new-host {}` if the host was "
+        "reinstalled",
+        address, host.name);
+  if (says("Host key verification failed"))
+    return fmt::format(
+        "the host key of {} is unknown; pass `--accept-new-host {}` to `herdc deploy`, or connect once with "
+        "ssh",
+        address, host.name);
+  if (says("Permission denied"))
+    return address + " rejected the SSH key; check `ssh.user`, and use ssh-add or --identity-file";
+  return "unreachable: " + (errors.empty() ? "the connection was lost" : last_line(errors));
+}
+
+}  // namespace
+
+SshTransport::SshTransport(SshSettings settings)
+    : settings_(std::move(settings)), sockets_(socket_parent()), retries_(safe_logins) {}
+
+SshTransport::~SshTransport() {
+  Words paths;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(sockets_.path(), ignored)) paths.push_back(entry.path());
+  const int interrupts = platform::InterruptCounter::count();
+  platform::for_each_concurrently(paths.size(), safe_logins, [&](std::size_t i) {
+    platform::run({.words = {"ssh", "-F", "/dev/null", "-S", paths[i], "-O", "exit", "unused"},
+                   .tolerated_interrupts = interrupts});
+  });
+}
+
+SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
+                                            bool sends_password) {
+  const auto password = sends_password ? *settings_.sudo_password + "\n" : "";
+  const auto archive = command.files.empty() ? "" : pack(command.files);
+  Words words = {"sh", "-c", privilege_script(command.user, sends_password), "herd",
+                 "sh", "-c", command_script(command, archive.size()),        "herd"};
+  words.insert(words.end(), command.words.begin(), command.words.end());
+  if (!host.ssh.is_local) {
+    std::string line = "exec";
+    for (const auto& word : words) line += " " + image::posix_word(word);
+    // The socket is named after the host, because two hosts behind different jump hosts can have one address.
+    words = ssh_words(host.ssh, settings_,
+                      {"-oControlMaster=auto", "-oControlPersist=300",
+                       fmt::format("-oControlPath={}/{:.16}", sockets_.path(), sha256(host.name))});
+    words.push_back(line);
+  }
+  platform::Subprocess program{.words = words,
+                               .input = {stream_of(password), stream_of(archive)},
+                               .keeps_input_open = command.on_line && command.files.empty(),
+                               .blocks_sigint = command.user != Command::User::any,
+                               .tolerated_interrupts = command.tolerated_interrupts};
+  if (command.input) program.input.push_back(command.input);
+
+  Attempt attempt;
+  std::string early_errors;
+  if (command.on_line)
+    program.on_line = [&](bool is_stderr, std::string_view line) {
+      if (attempt.has_started) return command.on_line(is_stderr, line);
+      attempt.has_started = !is_stderr && line.ends_with(start_marker);
+      if (is_stderr && early_errors.size() < 65536) early_errors.append(line).append("\n");
+    };
+  attempt.result = platform::run(std::move(program));
+  attempt.result.errors += early_errors;
+  if (const auto marker = attempt.result.output.find(start_marker); marker != std::string::npos) {
+    attempt.has_started = true;
+    attempt.result.output.erase(0, marker + start_marker.size() + 1);
+  }
+  return attempt;
+}
+
+Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Host& host,
+                                                  const Command& command) {
+  std::unique_lock lock(mutex_);
+  const bool sends_password = need_password_.contains(host.name);
+  lock.unlock();
+
+  const bool was_crowded = ++running_ > safe_logins;
+  auto last = attempt(host, command, sends_password);
+  const bool is_crowded = running_-- > safe_logins;
+  const auto can_repeat = [&] { return !last.has_started && !command.input; };
+  for (int retry = 1;
+       retry <= 2 && can_repeat() && last.result.exit_code == ssh_failed && (was_crowded || is_crowded);
+       ++retry) {
+    platform::pause(std::chrono::seconds(retry));
+    retries_.acquire();
+    last = attempt(host, command, sends_password);
+    retries_.release();
+  }
+  if (can_repeat() && last.result.exit_code != ssh_failed && !sends_password && settings_.sudo_password) {
+    // The password is tried alone, because sudo would take the lines after a wrong one for further attempts.
+    last = attempt(host, {{"true"}}, true);
+    if (last.has_started) {
+      lock.lock();
+      need_password_.insert(host.name);
+      lock.unlock();
+      last = attempt(host, command, true);
+    }
+  }
+
+  const auto& [status, output, errors] = last.result;
+  if (platform::InterruptCounter::count() > command.tolerated_interrupts) return Failure{"interrupted"};
+  if (status == ssh_failed)
+    return Failure{last.has_started ? "the connection was lost" : explain_ssh_error(host, errors)};
+  if (last.has_started) return std::move(last.result);
+  return Failure{fmt::format(
+      "cannot become root: {}; allow sudo for this user, {}, or set `ssh.user` to \"root\"",
+      last_line(errors), settings_.sudo_password ? "check the password" : "pass --ask-sudo-password")};
+}
+
+// ssh-keyscan knows neither jump hosts nor the user's configuration. ssh records the key before it logs in.
+Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSettings& settings) {
+  const platform::TemporaryDirectory directory(socket_parent());
+  const auto path = directory.path() + "/known_hosts";
+  auto words = ssh_words(target, settings,
+                         {"-oUserKnownHostsFile=" + path, "-oGlobalKnownHostsFile=/dev/null",
+                          "-oStrictHostKeyChecking=accept-new", "-oUpdateHostKeys=no", "-oControlPath=none",
+                          "-oPreferredAuthentications=none"});
+  words.emplace_back("true");
+  const auto login = platform::run({words});
+  // The output is "BITS FINGERPRINT HOST (TYPE)".
+  const auto fields = split(last_line(platform::run({{"ssh-keygen", "-l", "-f", path}}).output), " ");
+  if (fields.size() < 4) return Failure{"cannot get the host key: " + last_line(login.errors)};
+  std::ifstream file(path);
+  return HostKey{
+      {std::istreambuf_iterator<char>(file), {}}, fields[1], std::string(trim(fields.back(), "()"))};
+}
+
+Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key) {
+  std::map<std::string, std::string> config;
+  for (const auto& line : split(platform::run({ssh_words(target, settings, {"-G"})}).output, "\n"))
+    config[line.substr(0, line.find(' '))] = line.substr(line.find(' ') + 1);
+  config.try_emplace("hostkeyalias", config["port"] == "22"
+                                         ? config["hostname"]
+                                         : fmt::format("[{}]:{}", config["hostname"], config["port"]));
+
+  const auto paths = split(config["userknownhostsfile"], " ");
+  std::error_code ignored;
+  for (const auto& path : paths) {
+    if (!fs::is_regular_file(path, ignored)) continue;
+    if (const auto removal = platform::run({{"ssh-keygen", "-R", config["hostkeyalias"], "-f", path}});
+        removal.exit_code != 0)
+      return Failure{
+          fmt::format("cannot remove the old host key from {}: {}", path, last_line(removal.errors))};
+  }
+  if (const auto parent = fs::path(paths.front()).parent_path(); fs::create_directory(parent, ignored))
+    fs::permissions(parent, fs::perms::owner_all, ignored);
+  std::ofstream file(paths.front(), std::ios::app);
+  return file << key.entries << std::flush ? success() : platform::system_failure("write", paths.front());
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,55 @@
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <optional>
+#include <semaphore>
+#include <set>
+
+#include "compiler/deploy/transport/transport.h"
+
+namespace herdc::deploy {
+
+struct SshSettings {
+  std::vector<std::string> options = {};  ///< for ssh; they take precedence over herdc's and the source's
+  std::optional<std::string> sudo_password = {};
+};
+
+/// Runs commands through the system's OpenSSH, with the user's configuration, or directly if the host is this
+/// machine. Each host has one connection, which no other host or run shares, and which ends with this object.
+class SshTransport : public Transport {
+ public:
+  explicit SshTransport(SshSettings settings);
+  ~SshTransport() override;
+
+  Result<platform::ProgramResult> run(const backend::Deployment::Host& host, const Command& command) override;
+
+ private:
+  struct Attempt {
+    platform::ProgramResult result;
+    bool has_started = false;  ///< SSH and sudo have worked
+  };
+  Attempt attempt(const backend::Deployment::Host& host, const Command& command, bool sends_password);
+
+  SshSettings settings_;
+  platform::TemporaryDirectory sockets_;
+  std::atomic<int> running_ = 0;
+  std::counting_semaphore<> retries_;
+  std::mutex mutex_;
+  std::set<std::string> need_password_;  ///< hosts; the others never receive it
+};
+
+/// The key that a host presents.
+struct HostKey {
+  std::string entries;      ///< in the format of known_hosts
+  std::string fingerprint;  ///< "SHA256:…"
+  std::string type;         ///< "ED25519"
+};
+
+/// Fetches the key of a host, without logging in and without changing known_hosts.
+Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSettings& settings);
+
+/// Replaces the entries of a host in the user's known_hosts with `key`.
+Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key);
+
+}  // namespace herdc::deploy

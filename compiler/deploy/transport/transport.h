@@ -1,0 +1,55 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "compiler/backend/deployment.h"
+#include "compiler/support/platform/subprocess.h"
+
+namespace herdc::deploy {
+
+struct File {
+  std::string bytes;
+  bool is_executable = false;
+};
+/// Files by their relative path.
+using Files = std::map<std::string, File>;
+
+/// A program to run on a host.
+struct Command {
+  enum class User {
+    root,
+    docker,  ///< root, or a member of the group `docker`
+    any,
+  };
+
+  /// The program and its arguments. If there are `files`, the program is the Bash script among them with this
+  /// path.
+  std::vector<std::string> words;
+  /// These exist in a private directory in memory while the program runs. HERD_SECRETS names its `secrets/`.
+  Files files = {};
+  ByteStream input = {};
+  /// If set, receives the output as it arrives. A program without `files` then also ends with its connection.
+  platform::LineHandler on_line = {};
+  User user = User::root;
+  int tolerated_interrupts = 0;  ///< see `platform::Subprocess`
+};
+
+/// The way to the hosts. Tests substitute a fake.
+class Transport {
+ public:
+  virtual ~Transport() = default;
+
+  /// Runs a command and waits for it. Several threads may call this at once.
+  ///
+  /// Fails if the host cannot be reached, the user cannot become root, or the connection is lost or
+  /// interrupted. In the last two cases, the program may still be running.
+  virtual Result<platform::ProgramResult> run(const backend::Deployment::Host& host,
+                                              const Command& command) = 0;
+};
+
+/// Returns `files` as a gzip-compressed tar archive. Those in `secrets/` are readable only by their owner.
+std::string pack(const Files& files);
+
+}  // namespace herdc::deploy

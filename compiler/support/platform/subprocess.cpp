@@ -1,0 +1,230 @@
+#include "compiler/support/platform/subprocess.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <filesystem>
+#include <future>
+#include <iostream>
+#include <thread>
+
+#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/process.h"
+
+namespace herdc::platform {
+namespace {
+
+constexpr std::size_t max_line_bytes = 1u << 20, max_collected_bytes = 256u << 20;
+constexpr int could_not_run = 127;
+/// A signal wakes only one thread, so the others look for interrupts at this interval.
+constexpr std::chrono::milliseconds tick{50};
+
+std::atomic<int> interrupts;
+
+class PipedChild {
+ public:
+  explicit PipedChild(Subprocess program) : program_(std::move(program)) {}
+
+  ProgramResult run() && {
+    auto status = is_interrupted() ? success() : start();
+    if (status && pid_ != 0) status = communicate();
+    if (pid_ != 0) terminate();
+    for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) pass_lines(stream, true);
+    if (!status) result_ = {could_not_run, "", status.failure().message};
+    if (is_interrupted()) result_.exit_code = interrupted_status;
+    return std::move(result_);
+  }
+
+ private:
+  bool is_interrupted() const { return interrupts > program_.tolerated_interrupts; }
+  std::string& buffer_of(int stream) { return stream == STDOUT_FILENO ? result_.output : result_.errors; }
+
+  Status start() {
+    std::vector<Descriptor> child_ends;
+    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+      int ends[2];
+      if (::pipe2(ends, O_CLOEXEC) != 0) return system_failure("run", program_.words.front());
+      if (stream == STDIN_FILENO) std::swap(ends[0], ends[1]);
+      ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
+      pipes_.emplace_back(ends[0]);
+      child_ends.emplace_back(ends[1]);
+    }
+    posix_spawn_file_actions_t actions;
+    posix_spawn_file_actions_init(&actions);
+    for (int stream = 0; stream < 3; ++stream)
+      posix_spawn_file_actions_adddup2(&actions, child_ends[stream].get(), stream);
+    if (!program_.directory.empty())
+      posix_spawn_file_actions_addchdir_np(&actions, program_.directory.c_str());
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    if (program_.blocks_sigint) sigaddset(&blocked, SIGINT);
+    posix_spawnattr_t attributes;
+    posix_spawnattr_init(&attributes);
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+    posix_spawnattr_setsigmask(&attributes, &blocked);
+
+    std::vector<char*> arguments;
+    for (auto& word : program_.words) arguments.push_back(word.data());
+    arguments.push_back(nullptr);
+    const int error = ::posix_spawnp(&pid_, arguments[0], &actions, &attributes, arguments.data(), ::environ);
+    posix_spawn_file_actions_destroy(&actions);
+    posix_spawnattr_destroy(&attributes);
+    errno = error;
+    return error == 0 ? success() : system_failure("run", program_.words.front());
+  }
+
+  /// Transfers data until the program has exited. A daemon that it has started may keep the pipes open.
+  Status communicate() {
+    while (!is_interrupted()) {
+      const bool has_exited = reap();  // first, so that the poll sees all that the program wrote
+      const bool has_output = pipes_[1].get() >= 0 || pipes_[2].get() >= 0;
+      pollfd ends[] = {{has_input_ && !has_exited ? pipes_[0].get() : -1, POLLOUT, 0},
+                       {pipes_[1].get(), POLLIN, 0},
+                       {pipes_[2].get(), POLLIN, 0}};
+      if (::poll(ends, 3, has_exited ? 0 : has_output ? tick.count() : 1) == 0 && has_exited) break;
+      if (ends[0].revents != 0)
+        if (auto sent = send(); !sent) return sent;
+      for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
+        if (ends[stream].revents != 0) receive(stream);
+      if (result_.output.size() + result_.errors.size() > max_collected_bytes)
+        return Failure{"the output is too large"};
+    }
+    return success();
+  }
+
+  Status send() {
+    while (unsent_.empty() && next_input_ < program_.input.size()) {
+      const auto chunk = program_.input[next_input_]();
+      if (!chunk) return chunk.failure();
+      unsent_ = *chunk;
+      if (unsent_.empty()) ++next_input_;
+    }
+    const auto size = unsent_.empty() ? 0 : ::write(pipes_[0].get(), unsent_.data(), unsent_.size());
+    if (size > 0) unsent_.remove_prefix(size);
+    has_input_ = size > 0 || (size < 0 && errno != EPIPE);
+    if (!has_input_ && !program_.keeps_input_open) pipes_[0] = Descriptor(-1);
+    return success();
+  }
+
+  void receive(int stream) {
+    char bytes[65536];
+    const auto size = ::read(pipes_[stream].get(), bytes, sizeof bytes);
+    if (size == 0) pipes_[stream] = Descriptor(-1);
+    if (size > 0) buffer_of(stream).append(bytes, size);
+    pass_lines(stream, buffer_of(stream).size() >= max_line_bytes);
+  }
+
+  void pass_lines(int stream, bool also_incomplete) {
+    if (!program_.on_line) return;
+    std::string_view rest = buffer_of(stream);
+    for (auto end = rest.find('\n'); end != rest.npos; rest.remove_prefix(end + 1), end = rest.find('\n'))
+      program_.on_line(stream == STDERR_FILENO, rest.substr(0, end));
+    if (also_incomplete && !rest.empty()) program_.on_line(stream == STDERR_FILENO, std::exchange(rest, {}));
+    buffer_of(stream) = std::string(rest);
+  }
+
+  /// Returns whether the program has exited, and records its status.
+  bool reap() {
+    int status = 0;
+    if (pid_ != 0 && ::waitpid(pid_, &status, WNOHANG) == pid_) {
+      result_.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+      pid_ = 0;
+    }
+    return pid_ == 0;
+  }
+
+  /// A program that takes longer than a second to stop is finishing its work, and is left running.
+  void terminate() {
+    ::kill(pid_, SIGTERM);
+    for (auto waited = tick; !reap() && waited < std::chrono::seconds(1); waited += tick)
+      std::this_thread::sleep_for(tick);
+  }
+
+  Subprocess program_;
+  pid_t pid_ = 0;                  ///< 0 unless the program is running
+  std::vector<Descriptor> pipes_;  ///< indexed by the program's descriptor
+  bool has_input_ = true;
+  std::size_t next_input_ = 0;
+  std::string_view unsent_;
+  ProgramResult result_;
+};
+
+}  // namespace
+
+InterruptCounter::InterruptCounter() {
+  ::signal(SIGCHLD, SIG_DFL);  // if it were inherited as ignored, the exit statuses would be lost
+  struct sigaction action {};
+  action.sa_flags = SA_RESTART;
+  // SIGPIPE gets a handler too, because subprocesses would inherit SIG_IGN.
+  action.sa_handler = [](int signal) { interrupts += signal != SIGPIPE; };
+  for (std::size_t i = 0; i < signals.size(); ++i) {
+    ::sigaction(signals[i], nullptr, &previous_[i]);
+    if (previous_[i].sa_handler != SIG_IGN) ::sigaction(signals[i], &action, nullptr);  // as under nohup
+  }
+}
+
+InterruptCounter::~InterruptCounter() {
+  for (std::size_t i = 0; i < signals.size(); ++i) ::sigaction(signals[i], &previous_[i], nullptr);
+  interrupts = 0;
+}
+
+int InterruptCounter::count() {
+  return interrupts;
+}
+
+ProgramResult run(Subprocess program) {
+  return PipedChild(std::move(program)).run();
+}
+
+void for_each_concurrently(std::size_t count, std::size_t limit,
+                           const std::function<void(std::size_t)>& body) {
+  std::atomic<std::size_t> next = 0;
+  const auto work = [&] {
+    for (auto i = next++; i < count; i = next++) body(i);
+  };
+  std::vector<std::future<void>> others;
+  while (others.size() + 1 < std::min(count, limit)) others.push_back(std::async(std::launch::async, work));
+  work();
+  for (auto& other : others) other.get();
+}
+
+void pause(std::chrono::milliseconds duration) {
+  for (; duration.count() > 0 && interrupts == 0; duration -= tick) std::this_thread::sleep_for(tick);
+}
+
+std::string prompt(std::string_view question, bool is_secret) {
+  termios original{};
+  ::tcgetattr(STDIN_FILENO, &original);
+  auto settings = original;
+  if (is_secret) settings.c_lflag &= ~ECHO;
+  ::tcsetattr(STDIN_FILENO, TCSANOW, &settings);
+  std::cerr << question << std::flush;
+  std::string answer;
+  char last = 0;
+  while (interrupts == 0) {
+    if (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, tick.count()) <= 0) continue;
+    if (::read(STDIN_FILENO, &last, 1) != 1 || last == '\n') break;
+    answer += last;
+  }
+  ::tcsetattr(STDIN_FILENO, TCSANOW, &original);
+  if (is_secret || last != '\n') std::cerr << '\n';
+  return last == '\n' ? answer : "";
+}
+
+TemporaryDirectory::TemporaryDirectory(const std::string& parent)
+    : path_((parent.empty() ? std::filesystem::temp_directory_path().string() : parent) + "/herdc-XXXXXX") {
+  if (::mkdtemp(path_.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), "cannot create " + path_);
+}
+
+TemporaryDirectory::~TemporaryDirectory() {
+  std::error_code ignored;
+  std::filesystem::remove_all(path_, ignored);
+}
+
+}  // namespace herdc::platform
