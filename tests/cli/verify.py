@@ -1,5 +1,7 @@
 """Tests the CI checks: `herdc verify` compares the generated directory with its manifest, and `herdc build --check`
 compares it with the sources."""
+import hashlib
+import json
 import shutil
 import subprocess
 
@@ -72,6 +74,9 @@ class Verify(Tree):
     def test_what_scripts_write(self):
         self.write("generated/demo/images/built.json", "{}")
         self.write("generated/demo/images/bundle/a.tar", "x")
+        self.write("generated/demo/images/bundle/a.tar.sha256", "x")
+        self.write("generated/demo/images/bundle/.gitignore", "*")
+        self.assert_code(self.herdc("build", "--check"), 0)
         self.assert_code(self.herdc("verify"), 0)
 
     def test_several_trees_and_what_is_beside_them(self):
@@ -126,6 +131,26 @@ class BuildCheck(Tree):
     def test_edited_by_hand(self):
         self.write("generated/demo/core/web.sh", "x")
         self.assert_one(self.herdc("build", "--check"), "HERD7022")
+
+    def test_foreign_files(self):
+        files = [".env", "core/.hidden", "images/bundle/x.py"]
+        directories = ["ansible/vars_plugins/", ".herdc-abcdef/", "images/bundle/a.tar/"]
+        links = ["core/link", "images/built.json"]
+        for name in files + [name + "x.py" for name in directories]:
+            self.write(f"generated/demo/{name}", "x")
+        for name in links:
+            (self.tree / name).symlink_to("nowhere")
+        for _ in "fills the cache", "uses the cache":
+            self.assert_code(self.herdc("build"), 0)
+            self.assert_stale(*(f"foreign  generated/demo/{name}" for name in files + directories + links))
+
+    def test_a_foreign_file_that_the_manifest_lists(self):
+        self.write("generated/demo/ansible/vars_plugins/x.py", "x")
+        manifest = json.loads((self.tree / "herd.manifest.json").read_text())
+        files = manifest["files"]["cluster demo"]
+        files["ansible/vars_plugins/x.py"] = dict(files["RUNBOOK.md"], sha256=hashlib.sha256(b"x").hexdigest())
+        self.write("generated/demo/herd.manifest.json", json.dumps(manifest))
+        self.assert_stale("removed  generated/demo/ansible/vars_plugins/x.py")
 
     def test_a_clone(self):
         """Verifies a fresh clone, as in CI."""

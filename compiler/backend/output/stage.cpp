@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,7 +14,6 @@
 
 #include "compiler/backend/output/paths.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/random.h"
 
 namespace herdc::output {
 namespace {
@@ -111,6 +111,16 @@ Result<LockedOutput> LockedOutput::for_reading(const std::string& named, LockWai
 
 namespace {
 
+Result<std::string> random_name() {
+  constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+  unsigned char bytes[6];
+  if (platform::uninterrupted([&] { return ::getrandom(bytes, sizeof bytes, 0); }) != sizeof bytes)
+    return platform::system_failure("generate a name for", ".herdc-XXXXXX");
+  std::string name = ".herdc-";
+  for (const unsigned char byte : bytes) name += alphabet[byte % alphabet.size()];
+  return name;
+}
+
 bool is_left_over(const std::string& name, const Entry& entry) {
   return is_stage_name(name) && entry.kind == FileKind::directory && entry.mode == 0700 &&
          entry.owner == ::geteuid();
@@ -120,15 +130,16 @@ bool is_left_over(const std::string& name, const Entry& entry) {
 
 Result<Stage> Stage::create(const Directory& parent) {
   for (;;) {
-    const auto name = ".herdc-" + platform::random_hex(6);
-    if (const auto status = parent.create_directory(name, 0700); !status) {
+    const auto name = random_name();
+    if (!name) return name.failure();
+    if (const auto status = parent.create_directory(*name, 0700); !status) {
       if (status.failure().error_number == EEXIST) continue;
-      (void)parent.remove_directory(name);  // it may have been created before opening it failed
+      (void)parent.remove_directory(*name);  // it may have been created before opening it failed
       return status.failure();
     }
-    auto directory = parent.open_below(name);
-    if (directory) return Stage(parent, name, std::move(*directory));
-    (void)parent.remove_directory(name);
+    auto directory = parent.open_below(*name);
+    if (directory) return Stage(parent, *name, std::move(*directory));
+    (void)parent.remove_directory(*name);
     return directory.failure();
   }
 }

@@ -58,10 +58,10 @@ bool matches_disk(const Fingerprint& fingerprint, const std::string& output_dire
 
 namespace {
 
-/// Returns true for paths that generated scripts write.
+/// Returns true for the files that images/build.sh writes.
 bool is_script_output(const std::string& path) {
-  return path == builds_name || path == bundle_directory ||
-         path.starts_with(std::string(bundle_directory) + "/");
+  if (parent_path(path) != bundle_directory) return path == builds_name;
+  return path.ends_with(".tar") || path.ends_with(".tar.sha256") || base_name(path) == ".gitignore";
 }
 
 std::string kind_problem(FileKind kind) {
@@ -110,11 +110,8 @@ class Verifier {
   }
 
   void other(const std::string& path, const Entry& entry) {
-    if (manifest_.files.contains(path) || path == manifest_name || is_script_output(path)) return;
-    const bool directory = entry.kind == FileKind::directory;
-    if (!directory) return found_.push_back({"foreign", path});
-    // Git does not track empty directories.
-    if (snapshot_.full_foreign_directories.contains(path)) found_.push_back({"foreign", path + "/"});
+    if (manifest_.files.contains(path) || path == manifest_name || !is_unexpected(path, snapshot_)) return;
+    found_.push_back({"foreign", entry.kind == FileKind::directory ? path + "/" : path});
   }
 
   FileReader reader_;
@@ -164,6 +161,12 @@ Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink
   if (const auto status = check_text(tree, **manifest, *found); !status) return status.failure();
   summarize_conversions(*found);
   return std::optional(Verification{files, std::move(*found)});
+}
+
+bool is_unexpected(const std::string& path, const Snapshot& snapshot) {
+  const auto kind = snapshot.entries.at(path).kind;
+  if (kind == FileKind::directory) return snapshot.full_foreign_directories.contains(path);
+  return kind != FileKind::regular || !is_script_output(path);
 }
 
 bool has_manifest(const Directory& tree) {

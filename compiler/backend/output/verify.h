@@ -6,6 +6,7 @@
 
 #include "compiler/backend/output/content.h"
 #include "compiler/backend/output/paths.h"
+#include "compiler/backend/output/snapshot.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::output {
@@ -42,6 +43,10 @@ struct Verification {
 /// Of the mode, only the executable bit is compared, because git stores nothing else. Reports an error and
 /// returns std::nullopt if the manifest is invalid.
 Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink& sink);
+
+/// Returns whether an entry of `snapshot` that herdc did not generate must be reported. The exceptions are
+/// the records and bundles of built images, and empty directories, which git does not track.
+bool is_unexpected(const std::string& path, const Snapshot& snapshot);
 
 /// Returns true if `tree` contains `herd.manifest.json`.
 bool has_manifest(const Directory& tree);

@@ -100,6 +100,9 @@ Result<Report> plan_locked(const Directory& output, const std::string& name, con
   if (!comparison) return comparison.failure();
   Report report{std::move(comparison->changes), false, "", "", false};
   if (sink.errors() > errors) return report;
+  for (const auto& path : report.changes.foreign)
+    if (is_unexpected(path.substr(0, path.size() - path.ends_with('/')), comparison->snapshot))
+      report.unexpected.push_back(path);
   report.reason = *tree ? obstacle(**tree, comparison->snapshot) : "";
   report.method = report.changes.nothing() ? "nothing to do" : report.reason.empty() ? "exchange" : "journal";
   return report;

@@ -22,6 +22,8 @@ struct Report {
   /// Set by `plan_tree` if an interrupted build must be completed before the changes can be computed.
   bool interrupted = false;
   Fingerprint fingerprint = {};  ///< set by `write_tree`
+  /// Set by `plan_tree`: the entries of `changes.foreign` for which `is_unexpected` holds.
+  std::vector<std::string> unexpected = {};
 };
 
 /// Updates `<output_directory>/<tree.name>/` to contain `tree` and its manifest, preserving unmanaged files.

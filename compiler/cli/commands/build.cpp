@@ -214,17 +214,18 @@ int write(const Project& project, CompiledProject& run, const std::string& direc
   return write_trees(project, run, directory, files, options, environment);
 }
 
-/// Prints the result of `--check` for one cluster. Returns true if it is up to date.
+/// Prints the result of `--check` for one cluster. Returns true if its generated files are up to date.
 bool is_current(output::Report& report, const std::string& tree, const Options& options,
                 Environment& environment) {
   auto& changes = report.changes;
   if (report.interrupted)
     return environment.out << fmt::format("{}: the previous build was interrupted\n", tree), false;
   changes.modes.clear();  // git does not track them, and they depend on the umask
-  if (changes.nothing())
+  list_changes(changes, tree, environment.out);
+  for (const auto& path : report.unexpected)
+    environment.out << fmt::format("foreign  {}/{}\n", tree, printable(path));
+  if (changes.nothing() && report.unexpected.empty())
     show_up_to_date(tree, changes.unchanged.size(), options, environment);
-  else
-    list_changes(changes, tree, environment.out);
   return changes.nothing();
 }
 
@@ -248,7 +249,10 @@ int compare_with_output(const Project& project, CompiledProject& run, const std:
   if (!current)
     environment.out
         << "run `herdc build` to update the files, or `herdc plan` to preview the effect on the hosts\n";
-  return current ? exit_success : exit_findings;
+  const bool clean =
+      std::ranges::all_of(reports, [](const auto& tree) { return tree.second.unexpected.empty(); });
+  if (!clean) environment.out << "move or delete the foreign files, which herdc did not generate\n";
+  return current && clean ? exit_success : exit_findings;
 }
 
 }  // namespace
