@@ -10,6 +10,9 @@ namespace herdc::cli {
 /// Stores the new contents of herd.lock. Returns an exit status.
 using LockWriter = std::function<int(const sema::Lock& lock, const sema::Lock& previous)>;
 
+/// Returns `lock` with a random project ID, unless it already has one.
+sema::Lock with_project_id(sema::Lock lock);
+
 /// Adds the missing pins and ordinals, applies `--refresh` and `--update`, and passes the result to `write`,
 /// even if only some images could be pinned. Prints each change. Returns the exit status.
 int update_lock(const Project& project, const Options& options, Environment& environment,

@@ -1,7 +1,41 @@
 """Tests herd.lock: entries that a build adds, errors that stop a build, and stable host ordinals."""
 import json
 
-from herdc import Case, main
+from herdc import ROOT, Case, main
+
+
+class ProjectId(Case):
+    def after(self, *words):
+        self.assert_code(self.herdc(*words), 0)
+        return json.loads((self.directory / "herd.lock").read_text()).get("project_id")
+
+    def test_it_is_written_once(self):
+        self.write("cluster.herd", "cluster demo {}\n")
+        first = self.after("lock")
+        self.assertRegex(first, "^[0-9a-f]{32}$")
+        for options in [], ["--update"], ["--refresh=all"]:
+            self.assertEqual(self.after("lock", *options), first)
+        self.cluster(more='allow HERD7001 because "offline"\n')
+        self.assertEqual(self.after("build"), first)
+        self.assertTrue(self.ordinals())
+
+    def test_a_build_does_not_write_one(self):
+        self.cluster()
+        self.assertIsNone(self.after("build"))
+
+    def test_merge_conflicts(self):
+        self.write("cluster.herd", "cluster demo {}\n")
+        conflict = '{\n<<<<<<< HEAD\n%s=======\n%s>>>>>>> other\n"version": 1\n}\n'
+        ours, theirs = (f'"project_id": "{digit * 32}",\n' for digit in "ab")
+        self.write("herd.lock", conflict % (ours, theirs))
+        self.assert_one(self.herdc("lock"), "HERD7014")
+        self.write("herd.lock", conflict % ("", theirs))
+        self.assertEqual(self.after("lock"), "b" * 32)
+
+    def test_the_examples_have_none(self):
+        """Users copy them, and the copies must be different projects."""
+        for path in ROOT.glob("examples/*/herd.lock"):
+            self.assertNotIn("project_id", json.loads(path.read_text()), path)
 
 
 class Ordinals(Case):

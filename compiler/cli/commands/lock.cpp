@@ -12,6 +12,7 @@
 #include "compiler/cli/pin_packages.h"
 #include "compiler/pipeline/node_ports.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/random.h"
 
 namespace herdc::cli {
 namespace {
@@ -153,6 +154,11 @@ int report_provenance(const Project& project, const Options& options, Environmen
 
 }  // namespace
 
+sema::Lock with_project_id(sema::Lock lock) {
+  if (lock.project_id.empty()) lock.project_id = platform::random_hex(32);
+  return lock;
+}
+
 int update_lock(const Project& project, const Options& options, Environment& environment,
                 const LockWriter& write) {
   auto compile_only = options;
@@ -186,7 +192,7 @@ int run_lock(const Options& options, Environment& environment) {
   if (options.built) return run_lock_built(options, environment);
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
-  bool has_new_pins = false;
+  bool has_new_pins = false, has_new_id = false;
   const int status = update_lock(*project, options, environment, [&](const auto& lock, const auto& previous) {
     for (const auto& [image, count] : lock.rebuilds)
       if (refresh_names(options, image) && !options.quiet)
@@ -195,11 +201,13 @@ int run_lock(const Options& options, Environment& environment) {
             image);
     has_new_pins =
         lock.bases != previous.bases || lock.debs != previous.debs || lock.installers != previous.installers;
-    const int saved = save_lock(*project, lock, previous, options, environment);
+    has_new_id = previous.project_id.empty();
+    const int saved = save_lock(*project, with_project_id(lock), previous, options, environment);
     return saved != exit_success ? saved : report_provenance(*project, options, environment);
   });
-  if (status == exit_success && has_new_pins && !options.quiet)
-    environment.out << "run `herdc build` to use the new pins\n";
+  if (status == exit_success && (has_new_pins || has_new_id) && !options.quiet)
+    environment.out << fmt::format("run `herdc build` to use the new {}\n",
+                                   has_new_pins ? "pins" : "project ID");
   return status;
 }
 

@@ -200,7 +200,7 @@ int run_lock_built(const Options& options, Environment& environment) {
         !hashed)
       return report_fatal(hashed.failure().message, environment);
   const auto& c = run->compilation;
-  auto lock = c.lowered.lock;
+  auto lock = with_project_id(c.lowered.lock);
   const auto directory = output_directory(*project, options);
   const auto trees = environment.open(directory);
   if (!trees) return report_fatal(trees.failure().message, environment);

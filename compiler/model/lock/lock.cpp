@@ -213,8 +213,8 @@ std::optional<json::Value> parse_sides(const ConflictSides& sides, FileId file, 
   }
   sink.report(catalog::lock_conflict, marker, enumerate(disputed))
       .with_hint(
-          "keep the entries of both sides; where they differ, keep the ordinal that was deployed, or the "
-          "newer digest; then delete the conflict markers and run `herdc build`");
+          "keep the entries of both sides; where they differ, keep the ordinal or project ID that was "
+          "deployed, or the newer digest; then delete the conflict markers and run `herdc build`");
   return std::nullopt;
 }
 
