@@ -1,4 +1,5 @@
 """`herdc init`, and the next step that commands print. tests/scenarios/cases/deploy-quickstart.sh deploys the project."""
+import json
 import os
 import subprocess
 
@@ -34,7 +35,7 @@ class Init(Case):
         result = self.init("My_Shop")
         self.assert_code(result, 0)
         self.assertIn("box (10.0.2.15)", result.out)
-        self.assertRegex(result.out, r"next: apt-get install ansible-core docker.io skopeo\nnext: cd My_Shop\nnext: .*herdc deploy\n$")
+        self.assertRegex(result.out, r"next: apt-get install docker.io skopeo\nnext: cd My_Shop\nnext: .*herdc deploy\n$")
         self.directory /= "My_Shop"
         self.assertEqual(self.inventory("my-shop")["hosts"], {"box": {"ansible_connection": "local"}})
 
@@ -75,6 +76,21 @@ class Init(Case):
         self.assertEqual(one.stat().st_mode & 0o777, 0o600)
         subprocess.run("git init --quiet && git check-ignore --quiet one/secrets/db-password", shell=True,
                        cwd=self.directory, check=True)
+
+    def test_each_project_has_its_own_id(self):
+        self.init("one"), self.init("two")
+        one, two = (json.loads((self.directory / name / "herd.lock").read_text())["project_id"] for name in ("one", "two"))
+        self.assertRegex(one, "^[0-9a-f]{32}$")
+        self.assertNotEqual(one, two)
+
+    def test_a_new_host_does_not_move_the_database(self):
+        self.init("shop", "--hosts=web1=10.0.0.1,web2=10.0.0.2")
+        self.directory /= "shop"
+        source = (self.directory / "cluster.herd").read_text()
+        self.write("cluster.herd", source.replace('    "web2"', '    "app3" = { address = "10.0.0.3" }\n    "web2"'))
+        self.assertIn("app3", self.inventory("shop")["hosts"])
+        usage = subprocess.check_output([self.directory / "generated/shop/core/db.sh", "--help"], text=True)
+        self.assertIn("Hosts: web1\n", usage)
 
     def test_it_overwrites_nothing(self):
         self.write("shop/cluster.herd", "mine\n")

@@ -8,6 +8,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/init_hosts.h"
+#include "compiler/cli/lock_steps.h"
 #include "compiler/cli/project.h"
 #include "compiler/frontend/format/format.h"
 #include "compiler/model/validation/declared_names.h"
@@ -57,6 +58,7 @@ std::string starter_source(const Options& options, const std::vector<NewHost>& h
   std::string text(embedded::starter_source.front().bytes);
   text = replace_all(text, "@INVENTORY@", starter_inventory(hosts, options.new_hosts.empty()));
   text = replace_all(text, "@NAME@", starter_cluster_name(options.directory));
+  text = replace_all(text, "@DB_HOST@", hosts.front().name);
   text = replace_all(text, "@ACCESS@", access);
   if (hosts.size() == 1) text += "\nallow HERD4101 because \"this cluster has one host\"\n";
   SourceMap sources;
@@ -116,7 +118,6 @@ void show_first_steps(const Options& options, const std::vector<NewHost>& hosts,
     if (!platform::is_installed(program, environment.variable("PATH").value_or("")))
       missing.push_back(package);
   };
-  need("ansible-playbook", "ansible-core");
   need("docker", "docker.io");
   need("skopeo", "skopeo");
   if (!is_local) need("ssh", "openssh-client");
@@ -130,9 +131,11 @@ void show_first_steps(const Options& options, const std::vector<NewHost>& hosts,
 int run_init(const Options& options, Environment& environment) {
   const auto hosts = starter_hosts(options, environment);
   if (!hosts) return report_fatal(hosts.failure().message, environment);
-  std::map<std::string, std::string> files{{default_entry, starter_source(options, *hosts)},
-                                           {std::string(password_file), platform::random_hex(48) + "\n"},
-                                           {"secrets/.gitignore", "*\n"}};
+  std::map<std::string, std::string> files{
+      {default_entry, starter_source(options, *hosts)},
+      {std::string(pipeline::lock_file), sema::write_lock(with_project_id({}))},
+      {std::string(password_file), platform::random_hex(48) + "\n"},
+      {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
   if (const auto written = write_starter(files, options.directory, environment); !written)
     return report_fatal(written.failure().message, environment);
