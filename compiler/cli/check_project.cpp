@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "compiler/checks/shared_hosts.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
 
@@ -105,6 +106,39 @@ class DiagnosticMerger {
   std::vector<Row> found_;
 };
 
+using Runs = std::vector<std::unique_ptr<CompiledProject>>;
+
+/// Compiles the models of the environments other than the one that `options` selects, if it selects one.
+Runs compile_unselected(const Project& project, const sema::Program& program, Options options,
+                        Environment& environment) {
+  Runs runs;
+  const auto selected = options.choices.environment;
+  if (selected.empty()) return runs;
+  options.print = pipeline::Phase::graph;
+  options.timings = false;
+  for (const auto& name : environments_of(program)) {
+    options.choices = {name, {}};  // `--param` belongs to the selected environment
+    if (name != selected) runs.push_back(compile_project(project, options, environment));
+  }
+  return runs;
+}
+
+/// Reports to each of `runs` its conflicts with all other environments. Skips those that have errors.
+void compare_environments(const Runs& runs, const Runs& unselected) {
+  std::vector<const model::Model*> models;
+  for (const auto* list : {&runs, &unselected})
+    for (const auto& run : *list)
+      if (!run->sink.has_errors())
+        for (const auto& cluster : run->compilation.clusters) models.push_back(&cluster.model);
+  for (const auto& run : runs) {
+    if (run->sink.has_errors()) continue;
+    for (const auto& cluster : run->compilation.clusters)
+      for (const auto* other : models)
+        if (other->environment != cluster.model.environment)
+          checks::check_shared_hosts(cluster.model, *other, run->sink);
+  }
+}
+
 }  // namespace
 
 ProjectCheck check_project(const Project& project, const Options& options, Environment& environment) {
@@ -120,6 +154,9 @@ ProjectCheck check_project(const Project& project, const Options& options, Envir
       result.runs.push_back(compile_project(project, chosen, environment));
     }
   }
+  if (!options.print)
+    compare_environments(result.runs, compile_unselected(project, result.runs.front()->compilation.program,
+                                                         options, environment));
   DiagnosticMerger merger;
   for (std::size_t i = 0; i < names.size(); ++i) {
     merger.add(*result.runs[i], names[i]);

@@ -16,6 +16,7 @@ struct ProjectCheck {
   std::size_t suppressed = 0;
 };
 /// Compiles `project`. If it has environments and `options` selects none, compiles each of them.
+/// Also reports conflicts between environments, unless `options.print` stops the compilation early.
 ProjectCheck check_project(const Project& project, const Options& options, Environment& environment);
 
 /// Infers the environment from the path of a generated file: "staging" for `generated/shop-staging/x`.

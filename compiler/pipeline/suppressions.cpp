@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/support/diagnostics/catalog_network.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::pipeline {
@@ -98,10 +99,12 @@ void report_unused_suppressions(const SourceMap& sources, DiagnosticSink& sink) 
   };
   if (sink.unused_suppressions().empty()) return;
   const auto reported = sink.sorted();
-  // An opt-in rule may not have run, and the suppression of a missing pin must survive `herdc lock`.
+  // An opt-in rule may not have run, environments are compared later, and the suppression of a missing pin
+  // must survive `herdc lock`.
   for (const auto& suppression : sink.unused_suppressions())
     if (!diagnostics::is_optional(suppression.code) && !allows_this(suppression) &&
-        suppression.code.number != catalog::missing_pin.code.number)
+        suppression.code.number != catalog::missing_pin.code.number &&
+        suppression.code.number != catalog::environments_conflict.code.number)
       report_unused_suppression(suppression, reported, sources, sink);
   // Only now is it known whether `allow HERD4102` is used.
   for (const auto& suppression : sink.unused_suppressions())

@@ -75,6 +75,7 @@ set(subjects
     safe_fixes
     secrets
     settings
+    shared_hosts
     sizes
     survive
     tests

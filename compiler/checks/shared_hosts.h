@@ -1,0 +1,12 @@
+#pragma once
+
+#include "compiler/model/model.h"
+#include "compiler/support/diagnostics/sink.h"
+
+namespace herdc::checks {
+
+/// Reports the first host of each group of `model` that it cannot share with `other`, a cluster of another
+/// environment. Both models must be valid. The message does not depend on the order of the two.
+void check_shared_hosts(const model::Model& model, const model::Model& other, DiagnosticSink& sink);
+
+}  // namespace herdc::checks

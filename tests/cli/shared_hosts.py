@@ -1,0 +1,92 @@
+"""`herdc check` reports environments that conflict on a host."""
+import re
+
+from herdc import ROOT, Case, main
+
+ENVIRONMENT = """
+environment {env} {{
+  machines ops {{ hosts = "{host}", address = "{address}", {group} }}
+  volume data {{ host_path = "{path}" }}
+  service {name} {{
+    image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1, replication = "single"
+    ports {{ http = {{ listen = {port}, allow_from = "cluster" }} }}
+    mounts {{ "/data" = {{ volume = data, read_only = {read_only} }} }}
+  }}
+}}
+"""
+LIVE = dict(env="live", host="ops1", address="10.0.0.1", group="", path="/srv/web", name="web", port=80, read_only="false")
+TRIAL = dict(LIVE, env="trial", path="/srv/web2", name="web2", port=81)
+HEAD = 'cluster demo { domain = "example.com" }\n'
+
+
+class SharedHosts(Case):
+    def project(self, live={}, **trial):
+        self.lock()
+        self.write("cluster.herd", HEAD + ENVIRONMENT.format(**LIVE | live) + ENVIRONMENT.format(**TRIAL | trial))
+
+    def assert_conflict(self, reason, *options):
+        result = self.herdc("check", *options)
+        self.assert_code(result, 1)
+        self.assertEqual(set(re.findall(r"error\[(\w+)", result.err)), {"HERD4208"}, result.err)
+        self.assertIn(reason, result.err)
+
+    def assert_clean(self, command="check", *options):
+        result = self.herdc(command, *options)
+        self.assert_code(result, 0)
+        self.assertNotIn("[HERD", result.err)
+
+    def test_disjoint_environments_share_a_host(self):
+        for trial in {}, dict(path="/srv/web", read_only="true"), dict(port='80, protocol = "udp"'):
+            self.project(**trial)
+            self.assert_clean()
+
+    def test_conflicts(self):
+        for reason, trial in {"container named `web`": dict(name="web"), "port 80/tcp": dict(port="79, last = 82"),
+                              "write to `/srv/web/a`": dict(path="/srv/web/a"), "`ops1` and `try1`": dict(host="try1")}.items():
+            self.project(**trial)
+            for options in [], ["--env=live"], ["--env=trial"]:
+                self.assert_conflict(reason, *options)
+
+    def test_the_identity_of_a_machine(self):
+        for is_same, addresses, settings in (
+                (False, ("10.0.0.1", "10.0.1.1"), ("", "")),
+                (False, ("10.0.0.1", "10.0.0.1"), ('jump_host = "a"', 'jump_host = "b"')),
+                (True, ("10.0.0.1", "10.0.0.1"), ('jump_host = "a"', 'jump_host = "me@a"')),
+                (True, ("203.0.113.1", "203.0.113.1"), ('jump_host = "a"', 'jump_host = "b"')),
+                (True, ("10.0.0.1", "10.0.1.1"), ('host = "box"', 'host = "box", port = 22')),
+                (False, ("10.0.0.1", "10.0.1.1"), ('host = "box"', 'host = "box", port = 2222'))):
+            with self.subTest(addresses=addresses, settings=settings):
+                live, trial = (dict(address=address, group=f"ssh {{ {ssh} }}") for address, ssh in zip(addresses, settings))
+                self.project(live, name="web", **trial)
+                self.assert_conflict("`web`") if is_same else self.assert_clean()
+
+    def test_an_agent(self):
+        self.lock()
+        self.write("cluster.herd", (ROOT / "tests/golden/nomad/clients/cluster.herd").read_text() +
+                   'environment live {}\nenvironment trial { change ops { address = "10.0.2.\\(host.number)" } }\n')
+        self.assert_conflict("both provision it as an agent")
+
+    def test_a_suppression_is_not_reported_as_unused(self):
+        allow = 'allow HERD4208 because "the networks are separate"'
+        self.project(dict(group=allow), name="web", group=allow)
+        self.assert_clean()
+        self.assert_clean("build", "--env=live")
+
+    def test_errors_of_an_unselected_environment_are_not_reported(self):
+        self.project(address="invalid")
+        self.assert_clean("check", "--env=live")
+
+    def test_the_page(self):
+        source, bad, fixed = re.findall(r"```herd\n(.*?)```", (ROOT / "docs/diagnostics/HERD4208.md").read_text(), re.DOTALL)
+        self.lock()
+        self.write("cluster.herd", source + bad)
+        self.assert_one(self.herdc("check"), "HERD4208")
+        self.write("cluster.herd", source + fixed)
+        self.assert_clean()
+
+    def test_the_examples(self):
+        for name in "apps", "environments":
+            self.assert_clean("check", str(ROOT / "examples" / name))
+
+
+main()
