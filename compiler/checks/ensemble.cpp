@@ -296,6 +296,30 @@ void check_single_instance(const Model& model, DiagnosticSink& sink) {
   }
 }
 
+/// Only a stateless service may be replaced on several hosts at once.
+void check_batched_state(const Model& model, DiagnosticSink& sink) {
+  using enum model::Replication::Mode;
+  for (const auto service : all<ServiceView>(model)) {
+    if (!service.batch_size()) continue;
+    const auto report = [&](std::string_view reason) -> auto& {
+      return sink.report(catalog::stateful_batch, service.batch_size().span(), service->path, reason)
+          .with_hint("remove `batch_size`, so that one host is updated at a time");
+    };
+    const auto replication = model::replication_of(model, *service);
+    bool writes = false;
+    for (const auto& [target, mount] : service.mounts()) writes |= !mount.read_only().is_true();
+    if (topology::ensemble_of(model, *service))
+      report("it is an ensemble");
+    else if (service.rolling_update())
+      report("it has a rolling-update gate");
+    else if (replication.mode != unknown && replication.mode != stateless)
+      report("it is not stateless").with_note(replication.span, "its `replication` is set here");
+    else if (replication.mode == unknown && writes)
+      report("it writes to a volume")
+          .with_hint("or set `replication = \"stateless\"` if the data is disposable");
+  }
+}
+
 /// The hosts of a rack share a switch and a power supply. Reports nothing if there is no other rack.
 void check_single_rack(const Model& model, DiagnosticSink& sink) {
   const auto racks = rack_count(model);

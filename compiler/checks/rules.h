@@ -52,6 +52,7 @@ RuleFunction check_balanced_state;
 // ensemble.cpp
 RuleFunction check_single_host;
 RuleFunction check_single_instance;
+RuleFunction check_batched_state;
 RuleFunction check_single_rack;
 RuleFunction check_even_ensembles;
 RuleFunction check_quorum_racks;

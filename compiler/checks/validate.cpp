@@ -165,6 +165,17 @@ void validate_hosts(std::string_view field, model::ListView<model::Typed<HostId>
     sink.report(catalog::out_of_range, hosts.span(), field, "at least one host", "none");
 }
 
+void validate_batch_size(AnyView size, DiagnosticSink& sink) {
+  if (!size || size.as<std::int64_t>().value_or(0) > 0) return;
+  const auto text = model::scalar_text(*size.raw()).value_or("");
+  const auto percent = text.ends_with('%') ? parse_integer(text.substr(0, text.size() - 1)).value_or(0) : 0;
+  if (percent >= 1 && percent <= 100) return;
+  sink.report(catalog::out_of_range, size.span(), "batch_size",
+              R"(a positive integer or a percentage from "1%" to "100%")",
+              size.as_string() ? fmt::format("\"{}\"", printable(text)) : text)
+      .with_hint(R"(write a number of hosts such as `2`, or a share of them such as `"25%"`)");
+}
+
 void validate_service(ServiceView service, DiagnosticSink& sink) {
   validate_cpus(service.cpus(), sink);
   if (const auto memory = service.memory(); memory && memory->count < 6 << 20)
@@ -172,6 +183,7 @@ void validate_service(ServiceView service, DiagnosticSink& sink) {
                 format_amount(*memory));
   if (const auto pids = service.pids(); pids && *pids < 1)
     sink.report(catalog::out_of_range, pids.span(), "pids", "at least 1", std::to_string(*pids));
+  validate_batch_size(service.batch_size(), sink);
   validate_health(service.health(), sink);
   validate_hosts("on", service.on(), sink);
 }

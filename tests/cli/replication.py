@@ -27,6 +27,27 @@ class Replication(Case):
         self.assertEqual(self.codes(REGISTRY.format('"ops1"', "")), [])
         self.assertEqual(self.codes(REGISTRY.format("ops", "")), ["HERD4108"])
 
+    def batched(self, size, more=""):
+        return self.findings(f"service one {{ image = debian, on = ops, memory = 64MiB, cpus = 0.1, batch_size = {size}, {more} }}")
+
+    def test_values_of_batch_size(self):
+        for size in 1, 50, '"1%"', '"100%"':
+            self.assertEqual(self.batched(size), [], size)
+        for size in 0, -1, 1.5, "true", "2s", '"2"', '""', '"%"', '"0%"', '"101%"', '"2.5%"', '"+5%"':
+            [finding] = self.batched(size)
+            self.assertIn("a positive integer or a percentage", finding["message"])
+
+    def test_only_a_stateless_service_has_a_batch_size(self):
+        mount = 'volume data { host_path = "/srv/data" }, mounts { "/data" = { volume = data, read_only = %s } }'
+        stateless = ', replication = "stateless"'
+        for more in mount % "true", mount % "false" + stateless:
+            self.assertEqual(self.batched(2, more), [])
+        for more, reason in {mount % "false": "volume", 'replication = "replicated"': "not stateless",
+                             "ensemble {}" + stateless: "ensemble",
+                             'ports { http = 80 }, rolling_update { gate = ["true"] }' + stateless: "gate"}.items():
+            findings = self.batched(2, more)
+            self.assertTrue(any(each["code"] == "HERD4173" and reason in each["message"] for each in findings), findings)
+
     def test_override_and_suppression(self):
         self.assertEqual(self.codes(REGISTRY.format("ops", 'replication = "stateless"')), [])
         self.assertEqual(self.codes(REGISTRY.format("ops", 'allow HERD4108 because "one mirror for each host"')), [])
