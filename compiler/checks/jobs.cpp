@@ -15,8 +15,8 @@ namespace {
 void validate_job_host(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
   if (job.on().size() < 2) return;
   sink.report(catalog::job_on_several_hosts, job.on().span(), job->path, job.on().size())
-      .with_hint(fmt::format("choose one of them, such as `on = {}.hosts[0]`",
-                             model[model.hosts[*job.on().front()].machines].path));
+      .with_hint(
+          fmt::format("choose one of them, such as `on = \"{}\"`", model.hosts[*job.on().front()].name));
 }
 
 void report_scheduler_fields(model::JobView job, DiagnosticSink& sink) {

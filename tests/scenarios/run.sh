@@ -40,6 +40,7 @@ disks=$WORK/disks
 copy_example() {
   tar -C "$root/examples/$scenario" --exclude=./generated -c . | tar -C "$source" -x
   sed -Ei 's/^cluster [a-z-]+/cluster e2e/
+    s/"node11", "node12"/"ops100", "ops110"/
     /^machines /s/hosts = "[^"]*", address = "[0-9.]*/hosts = "ops[100..120 step 10]", address = "'"$network./" "$source/cluster.herd"
 }
 

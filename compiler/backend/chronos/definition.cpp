@@ -22,7 +22,7 @@ using artifact::Document;
 using image::RunOption;
 namespace field = schema::field;
 
-constexpr std::string_view use_a_host = "remove the field, or run the job on a host: `on = GROUP.hosts[0]`";
+constexpr std::string_view use_a_host = "remove the field, or run the job on a host: `on = \"HOST\"`";
 
 using backend::Fidelity;
 constexpr backend::FieldSupport supported_fields[] = {

@@ -13,7 +13,7 @@ using backend::FieldSupport;
 using enum backend::Fidelity;
 namespace field = schema::field;
 
-constexpr std::string_view on_a_host = "remove the field, or run the job on a host: `on = GROUP.hosts[0]`";
+constexpr std::string_view on_a_host = "remove the field, or run the job on a host: `on = \"HOST\"`";
 constexpr std::string_view only_services = "remove the field, or run the program as a `service`";
 constexpr std::string_view only_mesos = "remove the field, which applies only to Mesos";
 constexpr std::string_view cpu_shares =
