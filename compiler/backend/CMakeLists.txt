@@ -25,6 +25,8 @@ target_link_libraries(herdc_backend PUBLIC herdc_image herdc_topology PRIVATE he
 
 herdc_backend(docker)
 herdc_backend(mesos)
+set(docker ${CMAKE_CURRENT_SOURCE_DIR}/docker/scripts)
+herdc_embed(herdc_backend_mesos mesos_report ${docker} ${docker}/report.sh)
 herdc_backend(marathon)
 herdc_backend(chronos)
 # The launchers of Marathon and Chronos share their logging and their HTTP client.
@@ -32,6 +34,7 @@ set(shared ${CMAKE_CURRENT_SOURCE_DIR}/marathon/scripts)
 herdc_embed(herdc_backend_chronos api_client ${shared} ${shared}/log.sh ${shared}/api.sh)
 herdc_backend(nomad)
 # Mesos agents and Nomad clients share the parts of provision.sh that do not depend on the program.
+herdc_embed(herdc_backend_nomad client_report ${docker} ${docker}/report.sh)
 set(agent ${CMAKE_CURRENT_SOURCE_DIR}/mesos/scripts)
 herdc_embed(herdc_backend_nomad agent_scripts ${agent} ${agent}/log.sh ${agent}/host.sh ${agent}/private.sh)
 herdc_embed(herdc_backend_nomad nomad_log ${shared} ${shared}/log.sh)

@@ -6,7 +6,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
-require "$docker" dockerd docker-registry skopeo ip ldd
+require "$docker" dockerd docker-registry skopeo ip jq ldd
 isolate "$@"
 
 mkdir -p "$WORK/here" "$WORK/there"

@@ -51,6 +51,14 @@ expect() {
 }
 assert_output() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
 
+# build_with_steps ACTIONS OPTION…: runs `images/build.sh --json`, and asserts the steps that it reports for `tool`.
+build_with_steps() {
+  "$tree/images/build.sh" --json "${@:2}" >"$WORK/report" 2>"$WORK/out" || fail "build.sh failed: $(cat "$WORK/out")"
+  jq --exit-status --slurp --arg actions "$1" 'map(select(.kind == "build" and .resource == "tool"))
+    | (map(.action) | join(" ")) == $actions and (last.bytes | test("^[1-9][0-9]+$"))' "$WORK/report" >/dev/null ||
+    fail "expected the steps $1 in: $(cat "$WORK/report")"
+}
+
 herdc() { expect 0 "$HERDC" "$@"; }
 compile() { herdc build "$project/cluster.herd"; }
 record_builds() { here herdc lock --built "$project/cluster.herd"; }
@@ -119,7 +127,7 @@ log "a container committed onto the tag before the first build is neither record
 pet=$(here commit_onto_tag)
 expect 0 here "$tree/images/build.sh" --plan
 assert_output "tool: build"
-expect 0 here "$tree/images/build.sh" --push
+here build_with_steps 'build push done' --push
 genuine=$(built_id)
 [[ $genuine != "$pet" && $(pushed_id) == "$genuine" ]] || fail "the commit was recorded or pushed: $(cat "$WORK/out")"
 expect 0 here "$docker" run --rm --network none "$genuine" /bin/sh -c 'test -e /built && test ! -e /pet'
@@ -165,7 +173,7 @@ expect 0 here "$tree/images/build.sh" --push # restores the tag
 
 log "on a host without the image, images/build.sh pulls it instead of rebuilding it"
 there without_image
-expect 0 there "$tree/images/build.sh"
+there build_with_steps 'fetch done'
 assert_output "tool: image: pull"
 [[ $(there "$docker" image inspect --format '{{.Id}}' "$(reference)") == "$first" ]] || fail "another image was built"
 
@@ -177,7 +185,7 @@ expect 2 there "$service"
 assert_output "local: not found"
 assert_output "registry: $registry/tool@sha256:"
 assert_output "bundle: "
-expect 0 here "$tree/images/build.sh" --bundle
+here build_with_steps 'bundle done' --bundle
 bundles=$tree/images/bundle
 cp -r "$bundles" "$WORK/bundles"
 expect 0 there "$service" --plan

@@ -6,7 +6,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
-require python3 ip curl dpkg-deb
+require python3 ip curl jq dpkg-deb
 isolate "$@"
 # shellcheck source=tests/integration/mesos_slave/variants.sh
 source "$here/mesos_slave/variants.sh"
@@ -19,6 +19,12 @@ variant other 's/level = 10/level = 11/'
 variant newer 's/1.11.0-2.0.1/1.11.0-2.0.2/'
 variant broken 's/gc_disk_headroom .*/gc_disk_headroom = 0.2/'
 variant bare '/^  package {/,/^  }/d'
+variant secret '1i secret token { from_env = "TOKEN" }
+1i app shop { image = std.debian.base, args = ["shop"], cpus = 1, memory = 64MiB, env { TOKEN = token } }'
+mkdir "$WORK/nomad"
+sed 's/worker\[/cow[/; s/10\.0\.0\./10.66.0./; s/10\.0\.1\./10.66.0.1/' "$root/tests/golden/nomad/clients/cluster.herd" >"$WORK/nomad/cluster.herd"
+jq '.debs["https://apt.releases.hashicorp.com bookworm nomad=1.11.3-1"] = first(.debs[])' "$root/tests/support/herd.lock" >"$WORK/nomad/herd.lock"
+"$HERDC" build --quiet "$WORK/nomad/cluster.herd"
 
 # ClusterD: the agents take the package and the layout from their masters.
 mkdir -p "$WORK/www" "$WORK/package/DEBIAN"
@@ -39,7 +45,8 @@ variant unpinned "$inherit; 1i allow HERD7001 because \"offline\"" 's/bookworm a
 compare shared "$WORK/first/model" cow1 "$WORK/shared"
 compare hostile "$here/mesos_slave/hostile.tsv" "$WORK"
 
-for step in lifecycle upstart first_run packages statuses power_failure defaults unmanaged corrupt_state clusterd cgroup_v2; do
+for step in lifecycle upstart first_run packages statuses power_failure defaults unmanaged corrupt_state clusterd cgroup_v2 \
+  reports nomad_reports; do
   "$here/machine.sh" --name cow1 --address 10.66.0.11/24 --work "$WORK" -- \
     "$here/mesos_slave/machine.sh" "$step" "$WORK"
 done

@@ -368,7 +368,7 @@ artifact::Lines library(Span cluster) {
 }
 
 artifact::Lines images_library(Span cluster) {
-  return shared_lines(cluster, {"log", "image", "context", "builder", "build", "gc"});
+  return shared_lines(cluster, {"log", "report", "image", "context", "builder", "build", "gc"});
 }
 
 artifact::Lines group_script(const GroupServices& group) {

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <herdc/embedded_mesos_report.h>
 #include <herdc/embedded_mesos_scripts.h>
 
 #include <algorithm>
@@ -21,9 +22,8 @@ std::string literals(const std::vector<std::string>& words) {
   return join(quoted, " ");
 }
 
-/// Appends scripts/NAME.sh without its first line, which is a shellcheck directive.
-void add_part(artifact::Lines& lines, std::string_view name) {
-  const auto& files = embedded::mesos_scripts;
+/// Appends NAME.sh of `files` without its first line, which is a shellcheck directive.
+void add_part(artifact::Lines& lines, const auto& files, std::string_view name) {
   const auto path = std::string(name) + ".sh";
   const auto file = std::find_if(files.begin(), files.end(), [&](const auto& f) { return f.path == path; });
   auto text = file->bytes.substr(file->bytes.find('\n') + 1);
@@ -114,9 +114,10 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_package(lines, agents);
   backend::add_private_entries(lines, agents.private_entries);
   add_table(lines, agents);
+  add_part(lines, embedded::mesos_report, "report");
   for (const auto* part :
        {"log", "host", "differences", "init", "package", "defaults", "versions", "private", "provision"})
-    add_part(lines, part);
+    add_part(lines, embedded::mesos_scripts, part);
   lines.add("").add("provision_main \"$@\"");
   return lines;
 }

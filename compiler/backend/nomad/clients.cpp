@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <herdc/embedded_agent_scripts.h>
+#include <herdc/embedded_client_report.h>
 #include <herdc/embedded_nomad_scripts.h>
 
 #include <algorithm>
@@ -100,6 +101,7 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
   lines.add(")");
   backend::add_private_entries(lines, clients.private_entries);
   add_client_hosts(lines, model, pool);
+  lines.add("").add(script_body(embedded::client_report, "report.sh"));
   for (const auto* part : {"log.sh", "host.sh", "private.sh"})
     lines.add("").add(script_body(embedded::agent_scripts, part));
   lines.add("").add(script_body(embedded::nomad_scripts, "provision.sh"));

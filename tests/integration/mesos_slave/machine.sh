@@ -9,6 +9,8 @@ export STATE=/tmp/state
 source "$here/mesos_slave/faults.sh"
 # shellcheck source=tests/integration/mesos_slave/clusterd.sh
 source "$here/mesos_slave/clusterd.sh"
+# shellcheck source=tests/integration/mesos_slave/reports.sh
+source "$here/mesos_slave/reports.sh"
 program=mesos-slave
 mount -t tmpfs tmpfs /sys/fs/cgroup # so that the result does not depend on the real host's version of cgroups
 

@@ -23,7 +23,7 @@ builds_changed=''
 
 build_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
+Usage: ${0##*/} [--plan] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
 Build the images of cluster $cluster in dependency order, and store them in the local Docker engine.
 
@@ -34,6 +34,7 @@ that merely carries the tag, such as the result of \`docker commit\`, is rebuilt
 
 Options:
   --plan            Show what would be done (dry run)
+  --json            Print the progress as JSON lines, and the log on standard error
   --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources [default: the parent of generated/, or the working directory]
   --builder NAME    docker (BuildKit) or buildah [default: docker, unless it is too old for an image]
@@ -49,13 +50,26 @@ END
 
 log() { print_line "$directory: $*"; }
 
+report_step() { # ACTION [RESOURCE]
+  report_string action "$1"
+  print_report build "${2:-$directory}"
+}
+
+report_done() { # IMAGE [RESOURCE]
+  [[ -n $report_fd && -z $plan ]] || return 0
+  report_string bytes "$(docker image inspect --format '{{.Size}}' "$1")"
+  report_step 'done' "${2-}"
+}
+
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
   local base
   for base in "${bases[@]}"; do
     if ! find_local_image "$base"; then
       print_line "$base: pull"
+      report_step pull "$base"
       [[ -n $plan ]] || docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
+      report_done "$base" "$base"
     fi
   done
 }
@@ -126,6 +140,7 @@ build_images() {
     provide_image
     [[ -z $push ]] || push_image
     [[ $bundle != all && $bundle != *" $directory "* ]] || bundle_image
+    report_done "$found_id"
   done
 }
 
@@ -162,6 +177,7 @@ build_image() {
     is_tag_foreign=yes
   fi
   log "build ($reference)"
+  report_step build
   [[ -n $plan ]] || build "${flags[@]}" ||
     die "$failed" "failed to build image $directory (see the builder's error above); the images before it are available"
 }
@@ -169,6 +185,7 @@ build_image() {
 fetch_image() {
   local get=get_image
   [[ -z $plan ]] || get=plan_image
+  report_step fetch
   "$get" "$reference" "$id" "$digest" ||
     die "$failed" "the build of $directory that herd.lock records is not available; run \`herdc lock --refresh $directory\` to rebuild it"
 }
@@ -187,6 +204,7 @@ push_image() {
   local -a names=("$release")
   [[ $release == "$reference" || -n ${recorded[$directory]-} ]] || names+=("$reference")
   [[ -z $plan ]] || names=("$reference") # the ID may not be known yet
+  report_step push
   for name in "${names[@]}"; do
     log "push ($name)"
     [[ -n $plan ]] || docker_quiet push "$name" || die "$failed" "failed to push $name (see Docker's error above)"
@@ -205,6 +223,7 @@ bundle_image() {
     return
   fi
   log "save to $file"
+  report_step bundle
   [[ -z $plan ]] || return 0
   mkdir -p -- "$bundles"
   [[ -e $bundles/.gitignore ]] || printf '*\n' >"$bundles/.gitignore"
@@ -273,6 +292,7 @@ build_main() {
   while (($# > 0)); do
     case $1 in
       --plan) plan=yes ;;
+      --json) start_reports ;;
       --outdated) outdated=yes ;;
       --push) push=yes ;;
       --bundle) bundle=all ;;

@@ -71,7 +71,7 @@ read_running() {
     if [[ $text =~ ^(\??[a-z0-9_-]+)=(.*)$ ]]; then running[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}; else corrupt=yes; fi
   done <"$store/running"
   if [[ -n $corrupt || -z ${running[ip]-} ]]; then
-    log "$store/running is corrupt, so the flags of the running $program are unknown"
+    log_change "$store/running is corrupt, so the flags of the running $program are unknown"
     has_running='' running=([package-version]='')
   fi
 }
@@ -111,11 +111,11 @@ report_differences() {
       package-version) continue ;; # install_package reports it
     esac
     if [[ -z ${desired[$name]+x} ]]; then
-      log "remove: $what"
+      log_change "remove: $what"
     elif [[ -z ${was[$name]+x} ]]; then
-      log "add: $what ${desired[$name]}"
+      log_change "add: $what ${desired[$name]}"
     else
-      log "update: $what from ${was[$name]} to ${desired[$name]}"
+      log_change "update: $what from ${was[$name]} to ${desired[$name]}"
     fi
   done
 }

@@ -15,6 +15,9 @@ mode=up
 result=$converged
 quiet=yes # cleared by the first message
 
+# The members of the report; see docs/reference/reports.md.
+changes=() notes=() removals=() restarts=()
+
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
   local text=$*
@@ -42,14 +45,51 @@ log() {
   if [[ $mode != status ]]; then print_line "$host: $*"; fi
 }
 
+log_change() {
+  changes+=("$*")
+  log "$*"
+}
+
 # begin_change MESSAGE...: reports a change. Returns 0 if the caller should apply it, and 1 in a dry run.
 begin_change() {
   step=$*
-  log "$*"
+  log_change "$*"
   [[ $mode == up ]]
 }
 
-manual_step() {
+# Reports a manual step that does not hold up this run.
+remind() {
+  notes+=("$*")
   log "manual step: $*"
+}
+
+manual_step() {
+  remind "$*"
   result=$waiting
+}
+
+# conclude STATUS: prints the report of a complete run, and exits. $failed means that the agent is down.
+conclude() {
+  local action=keep health=running
+  [[ -n $report_fd ]] || finish "$1"
+  ((${#changes[@]} == 0)) || action=provision
+  if (($1 == failed)) || ! is_active "$program"; then health=down; fi
+  report_string action "$action"
+  report_string health "$health"
+  report_list changes ${changes[@]+"${changes[@]}"}
+  report_list notes ${notes[@]+"${notes[@]}"}
+  report_list removals ${removals[@]+"${removals[@]}"}
+  report_list restarts ${restarts[@]+"${restarts[@]}"}
+  if [[ $mode == up ]] && (($1 == waiting)); then report_string waiting "${notes[0]}"; fi
+  print_report agent "$pool"
+  [[ $mode == up ]] || finish "$converged"
+  finish "$1"
+}
+
+# Ends --status if the agent is not running.
+status_of_stopped() {
+  if is_active "$program"; then return 0; fi
+  print_line "$host: $program is not running"
+  log_change "restart: $program"
+  conclude "$failed"
 }

@@ -31,7 +31,7 @@ add_secret() {
   local path=${1:+apps/$1/}${2:+env-}secrets/$3 source=$4 value
   [[ -n $source || -z ${HERD_SECRETS-} ]] || source=$HERD_SECRETS/$3
   if [[ ! -f ${source:=$private/$path} || ! -r $source ]]; then
-    [[ $mode != status ]] || { log "secret $3 is missing" && return 0; }
+    [[ $mode != status ]] || { log_change "secret $3 is missing" && return 0; }
     [[ $source == "$private/$path" ]] || die "$could_not_run" "secret $3 is missing: cannot read $source"
     die "$could_not_run" "secret $3 has not been delivered to this host; run \`herdc deploy\`, or set HERD_SECRETS to a directory that contains the file $3"
   fi
@@ -85,6 +85,9 @@ install_private() { # PATTERN
     ! cmp --silent <(print_private "$path" 2>/dev/null) "$private/$path" || continue # cmp may close the pipe early
     verb=add
     [[ ! -e $private/$path ]] || verb=update
+    if [[ $verb == update && $path =~ ^apps/([^/]+)/ && " ${restarts[*]-} " != *" ${BASH_REMATCH[1]} "* ]]; then
+      restarts+=("${BASH_REMATCH[1]}")
+    fi
     begin_private_change "$verb" "$path" || continue
     mkdir -p "$(dirname "$private/$path")"
     rm -rf "$private/new"
@@ -95,21 +98,25 @@ install_private() { # PATTERN
   done < <(printf '%s\n' "${!private_sources[@]}" "${!private_environments[@]}" | sort)
 }
 
+# Without --prune, the secrets of apps stay: the previous version of an app, or an undeclared app, may still need them.
 remove_unused_private() { # FILE...
   local file path
   for file in "$@"; do
     path=${file#"$private/"}
     [[ -f $file && -z ${private_sources[$path]-}${private_environments[$path]-} ]] || continue
-    if begin_private_change remove "$path"; then rm -f "$file"; fi
+    if [[ $path == apps/* && -z $prune ]]; then
+      removals+=("remove: $file")
+    elif begin_private_change remove "$path"; then
+      rm -f "$file"
+    fi
   done
 }
 
-# Without --prune, unused secrets stay: the previous version of an app, or an undeclared app, may still need them.
 install_app_secrets() {
   install_private 'apps/*'
-  [[ -n $prune && -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
+  [[ -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
   remove_unused_private "$private"/apps/*/{{,env-}secrets/*,environment}
-  [[ $mode != up ]] || find "$private/apps" -type d -empty -delete
+  [[ $mode != up || -z $prune ]] || find "$private/apps" -type d -empty -delete
 }
 
 # The init wrapper of every package sources /etc/default/$program.

@@ -7,7 +7,7 @@ drained=''
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--spread SECONDS]
+Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
@@ -18,6 +18,7 @@ require --drained. It also installs the secrets of the agent and of the apps tha
 Options:
   --plan            Show what would be done (dry run)
   --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
@@ -39,6 +40,7 @@ read_options() {
     case $1 in
       --plan) mode=plan ;;
       --status) mode=status ;;
+      --json) start_reports ;;
       --drained) drained=yes ;;
       --prune) prune=yes ;;
       --app)
@@ -108,7 +110,8 @@ delete_checkpoint() {
   if is_active "$program"; then stopped=yes && stop_service "$program"; fi
   if [[ -n $(executors "$(checkpoint)") ]]; then
     start_agent
-    die "$waiting" "a task started before $program was stopped; drain the agent first"
+    manual_step "a task started before $program was stopped; drain the agent first"
+    conclude "$waiting"
   fi
   rm -f "$(checkpoint)"
 }
@@ -207,20 +210,14 @@ apply_changes() {
   if [[ $mode == up ]]; then remove_old_versions; fi
 }
 
-status_of_stopped() {
-  if is_active "$program"; then return 0; fi
-  print_line "$host: $program is not running"
-  finish "$failed"
-}
-
 # Prints the status of a running agent. Must be called after apply_changes has reported any pending changes.
 status_of_running() {
   if [[ -z $quiet ]]; then
     print_line "$host: $program is running, but out of date (see --plan)"
-    finish "$waiting"
+    conclude "$waiting"
   fi
   print_line "$host: $program is running and up to date, with ip $ip"
-  finish "$converged"
+  conclude "$converged"
 }
 
 lock() {
@@ -269,6 +266,6 @@ provision_main() {
   fi
   if [[ $mode == status ]]; then status_of_running; fi
   [[ -z $quiet ]] || log keep
-  if [[ $mode != up ]]; then finish "$converged"; fi
-  finish "$result"
+  if [[ $mode != up ]]; then conclude "$converged"; fi
+  conclude "$result"
 }

@@ -10,7 +10,7 @@ wait_seconds=60
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--prune] [--wait SECONDS]
+Usage: ${0##*/} [--plan | --status] [--json] [--prune] [--wait SECONDS]
 
 Provision this host as a Nomad client of cluster $cluster. The script is idempotent.
 
@@ -20,6 +20,7 @@ directories that tasks mount. The client is restarted only if something changed,
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the client's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --json          Print a JSON report, and the log on standard error; --status then exits with 0
   --prune         Remove the permissions that no app needs any more, such as capabilities and host mounts
   --wait SECONDS  Timeout for the client to reach the servers' leader (default: $wait_seconds)
   --help          Show this help and exit
@@ -38,6 +39,7 @@ read_options() {
     case $1 in
       --plan) mode=plan ;;
       --status) mode=status ;;
+      --json) start_reports ;;
       --prune) prune=yes ;;
       --wait)
         [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "--wait requires a number of seconds"
@@ -133,10 +135,11 @@ print_widened() {
 
 # Without --prune, permissions stay: an app that has moved away or is no longer declared may still have to restart.
 choose_config() {
-  local widened
+  local widened removal='remove: the permissions that no app needs any more'
   widened=$(print_widened)
+  [[ -z $widened || -n $prune ]] || removals+=("$removal")
   if [[ -z $widened || -n $prune ]]; then
-    [[ -z $widened ]] || log "remove: the permissions that no app needs any more"
+    [[ -z $widened ]] || log_change "$removal"
     private_sources["config/client.json"]=$tree/client.json
   elif [[ $widened == "$(jq --sort-keys . "$private/config/client.json")" ]]; then
     private_sources["config/client.json"]=$private/config/client.json
@@ -233,7 +236,7 @@ warn_of_expiry() {
   local source=${private_sources[${certificate#"$private/"}]-}
   [[ -n $source ]] && command -v openssl >/dev/null || return 0
   openssl x509 -checkend $((60 * 86400)) -in "$source" &>/dev/null ||
-    log "manual step: the certificates of Nomad expire within 60 days; renew them with nomad/keys.sh --renew, and deploy"
+    remind "the certificates of Nomad expire within 60 days; renew them with nomad/keys.sh --renew, and deploy"
 }
 
 provision_main() {
@@ -250,9 +253,8 @@ provision_main() {
     mkdir -p /run/herd
     exec 9>/run/herd/nomad.lock
     flock -n 9 || die "$could_not_run" "another run of this script is in progress"
-  elif [[ $mode == status ]] && ! is_active nomad; then
-    print_line "$host: nomad is not running"
-    finish "$failed"
+  elif [[ $mode == status ]]; then
+    status_of_stopped
   fi
   read_private_entries
   if may_change; then
@@ -267,18 +269,19 @@ provision_main() {
   if [[ $mode == status ]]; then report_status; fi
   [[ -z $quiet ]] || log keep
   [[ -z $certificate ]] || warn_of_expiry
-  if [[ $mode != up ]]; then finish "$converged"; fi
-  finish "$result"
+  if [[ $mode != up ]]; then conclude "$converged"; fi
+  conclude "$result"
 }
 
 report_status() {
   if [[ -z $quiet ]]; then
     print_line "$host: nomad is running, but out of date (see --plan)"
-    finish "$waiting"
+    conclude "$waiting"
   elif ! reaches_leader; then
     print_line "$host: nomad is running, but does not reach the servers' leader"
-    finish "$failed"
+    notes+=("nomad does not reach the servers' leader")
+    conclude "$failed"
   fi
   print_line "$host: nomad is running and up to date, with ip $ip"
-  finish "$converged"
+  conclude "$converged"
 }
