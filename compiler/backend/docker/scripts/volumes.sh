@@ -159,7 +159,8 @@ check_volumes() {
   read_volume_names "$service"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
     ours=$(mount_source "${live_mounts[i + 1]}")
-    [[ ! ${live_mounts[i]} -ef $ours ]] && find_data "${live_mounts[i]}" "${ours:+${declared_volumes[$ours]-}}" || continue
+    [[ ! ${live_mounts[i]} -ef $ours ]] || continue
+    find_data "${live_mounts[i]}" "${ours:+${declared_volumes[$ours]-}}" || continue
     [[ " ${allowed_volumes[*]} ${abandoned[*]} " == *" $volume "* ]] || abandoned+=("$volume")
   done
 }
