@@ -83,6 +83,8 @@ nav:
       - reference/kubernetes.md
       - reference/lock.md
       - reference/reports.md
+      - reference/deployment.md
+      - reference/host-reports.md
       - reference/scripts.md
       - reference/ansible.md
       - reference/installation.md

@@ -6,7 +6,7 @@ target_link_libraries(catch_main PUBLIC Catch2::Catch2)
 # Optimizing Catch2's macros takes far longer than running the unit tests. The code under test keeps its flags.
 target_compile_options(catch_main PUBLIC -O0)
 
-foreach(layer base diagnostics syntax format schema dockerfile oci model validation lower checks graph diagram artifact image backend docker mesos marathon haproxy runbook plan output tools cli)
+foreach(layer base diagnostics syntax format schema dockerfile oci model validation lower checks graph diagram artifact image backend docker mesos marathon haproxy runbook plan executor output tools cli)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${layer}_*test.cpp)
   if(sources)
     set(library herdc_${layer})

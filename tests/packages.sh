@@ -41,7 +41,7 @@ test_set=(
   python3-jsonschema                    # validates Marathon apps and SARIF
   python3-yaml python3-ruamel.yaml      # YAML 1.1 and 1.2 parsers for the test of the YAML printer
   pre-commit                            # the hooks of .pre-commit-hooks.yaml
-  ansible-core ansible-lint             # `herdc deploy` and the generated playbooks
+  ansible-core ansible-lint             # the generated playbook, and vault files
   openssh-client                        # the test machines install openssh-server and systemd themselves
   bind9 bind9-utils bind9-dnsutils      # the consumers of dns/, and dig
   kea-dhcp4-server udhcpc               # the consumer of dhcp/, and a DHCP client

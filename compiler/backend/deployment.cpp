@@ -107,7 +107,8 @@ class DeploymentBuilder {
       if (!image) continue;
       const auto built = model::as<model::ImageView>(model_[*image]);
       if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end())
-        service.images.push_back({built->name, found->second.reference, found->second.build.value_or(model::Build{}).id});
+        service.images.push_back(
+            {built->name, found->second.reference, found->second.build.value_or(model::Build{}).id});
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
@@ -118,10 +119,13 @@ class DeploymentBuilder {
 
     using enum model::Replication::Mode;
     const auto replication = model::replication_of(model_, *view).mode;
-    service.volumes = writable_volumes(view);
+    for (const auto& [path, mount] : view.mounts())
+      if (const model::VolumeView volume(model_[*mount.volume()]);
+          !mount.read_only().is_true() && volume.host_path().is_set())
+        service.volumes.insert(volume->name);
     service.is_replicated = service.is_ensemble || replication == replicated;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
-                         !service.volumes.empty();
+                         !writable_volumes(view).empty();
 
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);

@@ -4,7 +4,7 @@
 #   tests/bench/run.sh [--apps N] [--hosts N] [--comprehension] [--runs N] [--no-peers]
 #   tests/bench/run.sh --audit      Compare `herdc audit` of a 1 GB archive with sha256sum instead
 #   tests/bench/run.sh --contexts   Measure the effect of ignored directories on `herdc check` instead
-#   tests/bench/run.sh --deploy     Compare a deployment without changes with Ansible's ping instead; requires root
+#   tests/bench/run.sh --deploy     Measure deployments to 200 hosts, and the probe of one host, instead; requires root
 #   tests/bench/run.sh --proxy      Measure the proxy with 5,000 routes and with 2,000 tasks instead; requires root
 #   tests/bench/run.sh --install    Measure a build with DNS, DHCP and PXE for 10,000 hosts instead
 #   tests/bench/run.sh --engines    Measure a build of 10,000 apps for Nomad and for Kubernetes instead
@@ -22,6 +22,11 @@ export HERDC
 [[ ${1-} != --contexts ]] || exec python3 -B tests/bench/contexts.py
 [[ ${1-} != --install ]] || exec python3 -B tests/bench/hosts.py
 [[ ${1-} != --engines ]] || exec python3 -B tests/bench/engines.py
-[[ ${1-} != --deploy ]] || exec tests/scenarios/run.sh tests/bench/deploy-unchanged.sh
+if [[ ${1-} == --deploy ]]; then
+  status=0
+  tests/scenarios/run.sh tests/bench/deploy-speed.sh || status=$?
+  tests/bench/probe.sh || status=$?
+  exit "$status"
+fi
 [[ ${1-} != --proxy ]] || exec tests/bench/proxy.sh "${@:2}"
 exec python3 tests/bench/measure.py "$@"

@@ -37,7 +37,6 @@ set(subjects
     inventory
     jobs
     large_tree
-    launchers
     layers
     limits
     kubernetes

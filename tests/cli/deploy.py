@@ -1,4 +1,4 @@
-"""Tests the steps of `herdc deploy` and `herdc status` up to the call of Ansible, with fake programs.
+"""Tests `herdc deploy` and `herdc status` with fake hosts and a fake Docker.
 
 The scenarios in tests/scenarios deploy to real machines.
 """
@@ -6,12 +6,14 @@ import fcntl
 import json
 import os
 import pty
+import shutil
 import signal
 import subprocess
 import termios
+import time
 from pathlib import Path
 
-from herdc import HERDC, Case, main
+from herdc import HERDC, ROOT, Case, main
 from pins import BUILT, SKOPEO, digest_of
 
 CLUSTER = """\
@@ -26,21 +28,6 @@ image tool { base = debian, labels { purpose = "tool" } }
 image web { base = tool, labels { version = "VERSION" } }
 image other { base = debian, labels { purpose = "other" } }
 service idle { image = other, on = edge, memory = 64MiB, cpus = 0.1, args = ["sleep", "infinity"] }
-"""
-ANSIBLE = """#!/usr/bin/python3 -S
-import json, os, signal, sys, time
-tree = os.path.dirname(os.path.dirname(sys.argv[1]))
-call = {"words": sys.argv[1:], "environment": dict(os.environ), "script": open(tree + "/core/site.sh").read(),
-        "blocking": all(os.get_blocking(fd) for fd in range(3))}
-json.dump(call, open(os.environ["STATE"] + "/ansible.json", "w"))
-def interrupted(*_):
-    time.sleep(0.3)
-    print("cleaned up")
-    sys.exit(99)
-signal.signal(signal.SIGINT, interrupted)
-print("playbook output", flush=True)
-time.sleep(float(os.environ.get("SECONDS_TO_RUN", 0)))
-sys.exit(int(os.environ.get("STATUS", 0)))
 """
 # Stores each image as STATE/images/ID, with a copy for each tag.
 DOCKER = """#!/usr/bin/python3
@@ -70,17 +57,13 @@ match words:
 COMMIT = "These files changed and should be committed:\n"
 
 
-def untemplated(text):
-    return {"__ansible_unsafe": text}
-
-
 class Remote(Case):
     """The project is in `directory`. The fake programs and their records are next to it, in `state`."""
 
     def setUp(self):
         super().setUp()
         self.state = self.directory
-        for name, text in ("ansible-playbook", ANSIBLE), ("docker", DOCKER), ("skopeo", SKOPEO):
+        for name, text in ("ssh", (ROOT / "tests/fakes/deploy_host.py").read_text()), ("docker", DOCKER), ("skopeo", SKOPEO):
             self.write(f"bin/{name}", text.replace('"registry.json"', repr(f"{self.state}/registry.json"))).chmod(0o755)
         (self.state / "tmp").mkdir()
         self.variables = {"PATH": f"{self.state}/bin:/usr/bin:/bin", "STATE": str(self.state), "TMPDIR": f"{self.state}/tmp",
@@ -88,12 +71,13 @@ class Remote(Case):
         self.directory = self.state.resolve() / "a {{ project }}"
         self.source()
         self.lock()
+        self.write("herd.lock", json.dumps({**self.locked(), "project_id": "0123456789abcdef" * 2}))
 
     def source(self, image="debian", more="", registry=""):
         self.write("cluster.herd", CLUSTER.replace("IMAGE", image).replace("REGISTRY", registry) + more)
 
     def run_command(self, *words, code=0, **variables):
-        (self.state / "ansible.json").unlink(missing_ok=True)
+        (self.state / "calls").write_text("")
         (self.state / "docker.log").write_text("")
         result = self.herdc(*words, **{**self.variables, **variables})
         self.assert_code(result, code)
@@ -103,11 +87,11 @@ class Remote(Case):
         return self.run_command("deploy", "--yes", *words, **options)
 
     def assert_refused(self, message, *words, **variables):
-        """Checks that the command fails with `message`, changes no file and does not start Ansible."""
+        """Checks that the command fails with `message`, changes no file and contacts no host."""
         before = self.files()
         self.assertIn(message, self.run_command(*words, code=2, **variables).err)
         self.assertEqual(self.files(), before)
-        self.assertFalse((self.state / "ansible.json").exists())
+        self.assertEqual(self.calls(), [])
 
     def open_terminal(self):
         ends = pty.openpty()
@@ -115,11 +99,28 @@ class Remote(Case):
             self.addCleanup(os.close, end)
         return ends
 
-    def call(self):
-        return json.loads((self.state / "ansible.json").read_text())
+    def calls(self, *operations):
+        calls = map(json.loads, (self.state / "calls").read_text().splitlines())
+        return [call for call in calls if call["operation"] in operations or not operations]
 
-    def extra_variables(self):
-        return json.loads(self.call()["words"][2])
+    def hosts(self, operation):
+        return sorted(call["host"] for call in self.calls(operation))
+
+    def script(self):
+        """Returns the script of `site` that the last command sent."""
+        return (self.state / "hosts/10.0.0.2/probed/site").read_text()
+
+    def answer(self, operation, *reports, **more):
+        """Makes ops1 answer an operation with further reports, a `log`, a `status` or a delay of `seconds`."""
+        self.write(f"{self.state}/hosts/10.0.0.1/{operation}.json", json.dumps({"reports": reports, **more}))
+
+    def assert_no_change(self):
+        self.assertLessEqual({call["operation"] for call in self.calls()}, {"identify", "lock", "probe", "record", "unlock"})
+
+    def replace(self, old, new):
+        text = (self.directory / "cluster.herd").read_text()
+        self.assertIn(old, text)
+        self.write("cluster.herd", text.replace(old, new))
 
     def docker(self, command=""):
         return [line for line in (self.state / "docker.log").read_text().splitlines() if line.startswith(command)]
@@ -129,35 +130,51 @@ class Remote(Case):
 
 
 class Arguments(Remote):
-    def test_defaults(self):
-        self.deploy()
-        call, ansible = self.call(), f"{self.directory}/generated/demo/ansible"
-        self.assertEqual(call["words"][:2] + call["words"][3:], [f"{ansible}/site.yml", "--extra-vars"])
-        self.assertEqual(self.extra_variables(), {"herd_project": untemplated(str(self.directory)), "herd_only": [],
-                                                  "herd_prune": False, "herd_confirm": False, "herd_break_lock": False})
-        self.assertEqual(call["environment"]["ANSIBLE_CONFIG"], f"{ansible}/ansible.cfg")
-        self.assertEqual(call["environment"]["ANSIBLE_INVENTORY"], f"{ansible}/inventory.yml")
-        self.assertEqual(call["environment"]["ANSIBLE_STDOUT_CALLBACK"], "herd")
-
     def test_options(self):
-        self.deploy("--only", "site", "--prune", "--break-lock", "--wait", "7", "--limit", "ops,edge1,!ops2", "cluster.herd",
-                    "--", "-vv", "--limit", "x")
-        self.assertEqual(self.call()["words"][3:], ["--limit=ops1,ops2,edge1.example.org,!ops2", "-vv", "--limit", "x"])
-        self.assertLessEqual({"herd_prune": True, "herd_break_lock": True, "herd_wait": 7}.items(), self.extra_variables().items())
-        self.assertEqual(self.extra_variables()["herd_only"], [untemplated("site")])
+        self.deploy("--only", "site", "--break-lock", "--wait", "7", "--limit", "ops,edge1,!ops2", "cluster.herd",
+                    "--service-option=--adopt", "--ssh-option", "User=me", "-i", "key", "--allow-data-change", "notes")
+        self.assertEqual(self.hosts("probe"), ["edge1.example.org", "ops1"])
+        self.assertEqual(self.calls("lock")[0]["arguments"][1], "any")
+        [update] = self.calls("update")
+        self.assertEqual(update["arguments"][1:], ["site", "--wait=7", "--gate-wait=2", "--adopt", "--allow-data-change=notes"])
+        self.assertIn("-i key -o User=me", " ".join(update["ssh"]))
+
+    def test_limit_from_a_file(self):
+        self.write("hosts.txt", "ops2\nedge\n")
+        self.deploy("--limit", "@hosts.txt")
+        self.assertEqual(self.hosts("probe"), ["edge1.example.org", "ops2"])
+        self.assertEqual(self.hosts("lock"), ["ops1"])
+
+    def test_old_forms_name_the_option(self):
+        for words, option in ((["--ask-become-pass"], "--ask-sudo-password"), (["--ask-vault-pass"], "--ask-vault-password"),
+                              (["-vv"], "--verbose"), (["-e", "herd_service_options=--adopt"], "--service-option"),
+                              (['--extra-vars={"herd_move_without_data": "a"}'], "--allow-data-change")):
+            self.assert_refused(f"use `{option}", "deploy", "--yes", "--", *words)
+            self.assertIn(option, self.run_command("deploy", "--help").out)
+        self.assert_refused("--identity-file", "logs", "site", "--", "-i", "key")
 
     def test_prune_may_name_a_removed_service(self):
-        self.deploy("--only", "removed", "--prune")
-        self.assertEqual(self.extra_variables()["herd_only"], [untemplated("removed")])
+        self.deploy()
+        self.replace("service site", "service other")
+        self.assertIn("stie is not a service", self.deploy("--only", "stie", "--prune", code=1).err)
+        self.deploy("--only", "site", "--prune")
+        self.assertEqual((self.hosts("remove"), self.hosts("update")), (["ops1", "ops2"], []))
 
     def test_confirmation_on_a_terminal(self):
-        _, terminal = self.open_terminal()
-        subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=terminal, capture_output=True, check=True)
-        self.assertTrue(self.extra_variables()["herd_confirm"])
+        keyboard, terminal = self.open_terminal()
+        for answer, status, updated in (b"\n", 1, []), (b"y\n", 0, ["ops1", "ops2"]):
+            os.write(keyboard, answer)
+            result = subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=terminal, capture_output=True)
+            self.assertEqual((result.returncode, self.hosts("update")), (status, updated))
 
-    def test_streams_become_blocking(self):
-        self.deploy(shell='python3 -c "import os; os.set_blocking(1, False)"; exec "$@"')
-        self.assertTrue(self.call()["blocking"])
+    def test_no_connection_is_shared(self):
+        def sockets():
+            self.run_command("status", code=1)
+            return {word for call in self.calls() for word in call["ssh"] if "ControlPath" in word}
+
+        self.assertEqual(len(sockets() | sockets()), 6)
+        self.assertEqual(len(self.calls()), 3)
+        self.assertEqual(list((self.state / "tmp").iterdir()), [])
 
     def test_several_clusters(self):
         self.write("cluster.herd", "".join(
@@ -167,13 +184,13 @@ class Arguments(Remote):
         self.assert_refused("select east or west with `--cluster`", "deploy", "--yes")
         self.assert_refused("did you mean `west`?", "deploy", "--yes", "--cluster", "wets")
         self.deploy("--cluster", "west")
-        self.assertTrue(self.call()["words"][0].endswith("generated/west/ansible/site.yml"))
+        self.assertEqual(self.hosts("update"), ["west1"])
 
 
 class Errors(Remote):
-    def test_missing_ansible(self):
-        for command in "deploy", "status":
-            self.assert_refused("apt-get install ansible-core", command, PATH=str(self.state))
+    def test_missing_ssh(self):
+        for command in ["deploy", "--yes"], ["status"]:
+            self.assert_refused("apt-get install openssh-client", *command, PATH=str(self.state))
 
     def test_no_terminal(self):
         self.assert_refused("use `--yes` or `--dry-run`", "deploy")
@@ -189,30 +206,42 @@ class Errors(Remote):
         self.assert_refused("error[HERD", "deploy", "--yes")
         self.assert_refused("error[HERD", "status")
 
-    def test_failed_playbook(self):
-        self.assertIn(COMMIT + "  generated/demo/\n", self.deploy(code=1, STATUS="4").out)
+    def test_failed_host_stops_the_update(self):
+        self.deploy()
+        self.replace("infinity", "1")
+        self.answer("update", status=1, log="it crashed")
+        result = self.deploy(code=1)
+        self.assertIn("it crashed", result.err)
+        self.assertIn(COMMIT + "  generated/demo/\n", result.out)
+        self.assertEqual((self.hosts("update"), len(self.calls("unlock"))), (["ops1"], 3))
 
     def interrupt(self, send):
-        """Calls `send(process, keyboard)` while the playbook runs, and checks that herdc waits for its cleanup."""
+        """Calls `send(process, keyboard)` while the first host is updated."""
+        self.deploy()
+        self.replace("infinity", "1")
+        self.answer("update", seconds=300)
+        (self.state / "calls").write_text("")
         keyboard, terminal = self.open_terminal()
 
         def attach():
             signal.signal(signal.SIGINT, signal.SIG_DFL)
             fcntl.ioctl(0, termios.TIOCSCTTY, 0)
 
-        with subprocess.Popen([HERDC, "deploy", "--yes"], cwd=self.directory, env={**self.variables, "SECONDS_TO_RUN": "60"},
+        with subprocess.Popen([HERDC, "deploy", "--yes"], cwd=self.directory, env=self.variables,
                               stdin=terminal, stdout=subprocess.PIPE, text=True, start_new_session=True,
                               preexec_fn=attach) as process:
-            self.assertEqual(process.stdout.readline(), "playbook output\n")
+            while '"update"' not in (self.state / "calls").read_text() and process.poll() is None:
+                time.sleep(0.05)
             send(process, keyboard)
-            self.assertEqual(process.stdout.read(), f"cleaned up\n\n{COMMIT}  generated/demo/\n")
+            self.assertIn("site: not done on ops1, ops2\n  The last step may still be running on ops1.", process.stdout.read())
+        self.assertEqual((self.hosts("update"), len(self.calls("unlock"))), (["ops1"], 3))
         self.assertEqual(process.returncode, 130)
 
     def test_ctrl_c(self):
         self.interrupt(lambda _, keyboard: os.write(keyboard, b"\x03"))
 
-    def test_signal_is_forwarded(self):
-        self.interrupt(lambda process, _: process.send_signal(signal.SIGINT))
+    def test_termination(self):
+        self.interrupt(lambda process, _: process.terminate())
 
 
 class Files(Remote):
@@ -230,7 +259,9 @@ class Files(Remote):
     def test_second_deployment_writes_nothing(self):
         self.deploy()
         before = self.files()
-        self.assertEqual(self.deploy().out, "playbook output\n")
+        self.assertIn("No changes.", self.deploy().out)
+        self.assert_no_change()
+        self.assertEqual([call["files"] for call in self.calls("unlock")], [["deploy.sh"]] * 3)
         self.deploy("--locked")
         self.assertEqual(self.files(), before)
         self.assertEqual(self.docker(), [])
@@ -240,7 +271,7 @@ class Files(Remote):
         self.assert_refused("[HERD7001]", "deploy", "--yes", "--locked")
         self.assertIn(COMMIT + "  generated/demo/\n  herd.lock\n", self.deploy().out)
         self.assertEqual(self.locked()["bases"]["docker.io/library/redis:7"], digest)
-        self.assertIn(digest, self.call()["script"])
+        self.assertIn(digest, self.script())
         self.assertEqual(self.docker(), [])
 
     def test_suppressed_pin_that_cannot_be_resolved(self):
@@ -253,9 +284,18 @@ service client { image = debian, on = edge, memory = 64MiB, cpus = 0.1, after = 
         self.assert_refused("cannot resolve", "deploy", "--yes")
         self.source(more=blocked.replace("ALLOW", 'allow HERD7001 because "offline"'))
         self.assert_refused("missing pins", "deploy", "--yes", "--locked")
-        self.assertIn("continuing without the missing pins", self.deploy().err)
-        data = json.loads((self.directory / "generated/demo/ansible/cluster.json").read_text())
-        self.assertEqual(data["unpinned"], dict.fromkeys(["client", "store"], "image docker.io/library/redis:7"))
+        result = self.deploy()
+        self.assertIn("continuing without the missing pins", result.err)
+        self.assertIn("client: needs image docker.io/library/redis:7", result.out)
+        self.assertEqual(self.hosts("update"), ["ops1", "ops2"])
+
+    def test_project_id_is_written_once(self):
+        self.lock()
+        self.assert_refused("no project ID", "deploy", "--yes", "--locked")
+        self.deploy()
+        first = self.locked()["project_id"]
+        self.deploy()
+        self.assertEqual(self.locked()["project_id"], first)
 
     def test_locked(self):
         self.assert_refused("generated/demo is out of date", "deploy", "--yes", "--locked")
@@ -268,22 +308,146 @@ service client { image = debian, on = edge, memory = 64MiB, cpus = 0.1, after = 
         before = self.files()
         self.run_command("deploy", "--dry-run")
         self.assertEqual(self.files(), before)
-        self.assertEqual(self.call()["words"][3:], ["--check", "--diff"])
-        self.assertIn(digest, self.call()["script"])
-        self.assertEqual(self.extra_variables()["herd_project"], untemplated(str(self.directory)))
+        self.assert_no_change()
+        self.assertIn(digest, self.script())
         self.assertEqual(list((self.state / "tmp").iterdir()), [])
 
     def test_status_uses_the_current_source(self):
         self.deploy()
         self.write("cluster.herd", (self.directory / "cluster.herd").read_text().replace("infinity", "12345"))
         before = self.files()
-        result = self.run_command("status", "--format", "json", "--limit", "ops2", "--", "-u", "me", code=1, STATUS="2")
-        self.assertEqual(result.out, "playbook output\n")
+        result = self.run_command("status", "--format", "json", "--limit", "ops2", code=1)
+        self.assertEqual(json.loads(result.out)["services"][0]["drift"], ["out of date"])
         self.assertEqual(self.files(), before)
-        self.assertIn("12345", self.call()["script"])
-        self.assertTrue(self.call()["words"][0].endswith("/demo/ansible/status.yml"))
-        self.assertEqual(self.call()["words"][3:], ["--limit=ops2", "-u", "me"])
-        self.assertEqual(self.extra_variables()["herd_format"], "json")
+        self.assertIn("12345", self.script())
+
+    def test_nothing_in_the_generated_directory_runs(self):
+        self.deploy()
+        self.write("generated/demo/ansible/vars_plugins/x.py", f"open('{self.state}/ran', 'w')")
+        self.write("generated/demo/core/site.sh", "tampered")
+        self.run_command("status")
+        self.assertFalse((self.state / "ran").exists())
+        self.assertNotIn("tampered", self.script())
+
+
+class Output(Remote):
+    def test_logs_are_shown_on_request(self):
+        self.answer("update", log="a detail")
+        self.assertNotIn("a detail", self.deploy().out)
+        self.replace("infinity", "1")
+        self.assertIn("ops1 | a detail", self.deploy("--verbose").out)
+
+    def test_json_events(self):
+        self.lock()
+        events = [json.loads(line) for line in self.deploy("--format", "json").out.splitlines()]
+        for kind in "change", "done":
+            self.assertIn({"event": kind, "host": "ops2", "resource": "site", "message": "add"}, events)
+
+    def test_hosts_cannot_print_control_characters(self):
+        evil = "\x1b]0;title\x07\rx\x9b\u202e"
+        self.answer("probe", {"kind": "setup", "action": "update", "changes": [evil]},
+                    {"kind": "container", "resource": evil, "image": evil, "health": evil})
+        self.answer("run", {"kind": "setup", "notes": [evil]}, log=evil)
+        self.answer("update", status=1, log=evil)
+        for words in ["deploy", "--yes", "-v"], ["deploy", "--yes", "--format=json"], ["status"], ["status", "--format=json"]:
+            result = self.run_command(*words, code=1)
+            self.assertIn("title", result.out)
+            self.assertTrue((result.out + result.err).replace("\n", "").isprintable(), result)
+
+    def test_incomplete_or_invalid_report_is_an_error(self):
+        self.answer("probe", {"kind": "service", "resource": "site", "action": "explode"})
+        self.assertIn("invalid report", self.deploy(code=1).err)
+        self.assert_no_change()
+
+
+class Record(Remote):
+    """The project has no git history, so only the hosts know what was deployed."""
+
+    def database(self, fields='on = ops.hosts[0]'):
+        self.source(more='volume rows { host_path = "/srv/rows" }\n'
+                         f'service db {{ image = debian, memory = 64MiB, cpus = 0.1, mounts {{ "/data" = rows }}, {fields} }}\n')
+        self.deploy()
+
+    def assert_guarded(self, message):
+        error = self.deploy("--prune", "--skip-check", "HERD7036", "--allow-data-change", "other", code=1).err
+        self.assertIn(message, error)
+        self.assertIn("--allow-data-change rows", error)
+        self.assert_no_change()
+
+    def test_new_first_host_does_not_take_the_database(self):
+        self.database()
+        self.replace("ops[1..2]", "ops[0..2]")
+        self.replace("10.0.0.\\(host.number)", '10.0.0.\\(if host.number == 0 then 9 else host.number)')
+        self.assert_guarded("HERD7036")
+        self.deploy("--only", "site")
+        self.assert_guarded("db would start on ops0 without its data on ops1")
+        self.deploy("--allow-data-change", "rows")
+        self.assertIn("No changes.", self.deploy().out)
+
+    def test_host_with_the_data_has_left_the_source(self):
+        self.database()
+        self.replace("ops[1..2]", "ops2")
+        self.assert_guarded("without its data on ops1")
+
+    def test_host_with_the_data_is_another_machine(self):
+        self.database()
+        shutil.rmtree(self.state / "hosts/10.0.0.1")
+        self.deploy("--only", "site")
+        self.assert_guarded("ops1 is another machine now")
+
+    def test_undeployed_change_can_be_undone(self):
+        self.database()
+        self.replace("/srv/rows", "/srv/other")
+        self.deploy("--only", "site")
+        self.assert_guarded("HERD7036")
+        self.replace("/srv/other", "/srv/rows")
+        self.deploy()
+
+    def test_other_plan_checks_run(self):
+        self.source(more="service ring { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n")
+        self.deploy()
+        shutil.rmtree(self.directory / "generated")
+        self.write("herd.lock", json.dumps({**self.locked(), "ordinals": {"demo": {"ring": {"ops1": 2, "ops2": 1}}}}))
+        self.assertIn("error[HERD7030]", self.deploy(code=1).err)
+        self.assert_no_change()
+        self.deploy("--skip-check", "HERD7030")
+
+
+class Secrets(Remote):
+    def ansible_vault(self, *words, text):
+        return subprocess.run(["ansible-vault", *words, "--vault-id", f"team@{self.state}/password"], input=text, check=True,
+                              capture_output=True, env={**self.variables, "HOME": str(self.state), "LC_ALL": "C.UTF-8"}).stdout.decode()
+
+    def test_vault_secrets_reach_only_their_hosts(self):
+        self.write(f"{self.state}/password", "sesame\n")
+        binary = bytes(range(256))
+        self.write("whole", self.ansible_vault("encrypt", text=binary))
+        self.write("keyed.yml", self.ansible_vault("encrypt", text=b'token: "two\\nlines"\n'))
+        self.write("inline.yml", self.ansible_vault("encrypt_string", "--stdin-name", "token", text=b"inner"))
+        self.source(more="""secret whole { vault = "whole" }
+secret keyed { vault { file = "keyed.yml", key = "token" } }
+secret inline { vault { file = "inline.yml", key = "token" } }
+service safe { image = debian, on = edge, memory = 64MiB, cpus = 0.1, secrets = [whole, keyed, inline] }
+""")
+        self.assertIn("--vault-password-file", self.deploy(code=1).err)
+        self.assertIn("the password is wrong", self.deploy("--vault-password-file", "cluster.herd", code=1).err)
+        self.answer("probe", {"kind": "service", "resource": "safe", "action": "add"})
+        self.deploy(ANSIBLE_VAULT_PASSWORD_FILE=f"{self.state}/password")
+        self.assertEqual({(call["host"], call["operation"]) for call in self.calls() if call["secrets"]},
+                         {("edge1.example.org", "probe"), ("edge1.example.org", "update")})
+        self.assertIn({"whole": binary.hex(), "keyed": b"two\nlines".hex(), "inline": b"inner".hex()},
+                      [call["secrets"] for call in self.calls("update")])
+        self.assertNotIn("AES256", (self.state / "hosts/10.0.0.1/record").read_text())
+
+        self.write(f"{self.state}/script", "#!/bin/sh\necho sesame\n").chmod(0o755)
+        self.replace("infinity", "1")
+        self.assertNotIn("were skipped", self.deploy("--vault-password-file", f"{self.state}/script").err)
+
+    def test_foreign_host_receives_no_secret(self):
+        self.source(more='secret token { from_env = "PATH" }\nchange site { secrets = [token] }\n')
+        self.answer("identify", {"kind": "host", "error": "it was renamed", "claimable": True}, status=5)
+        self.assertIn("--take-over ops1", self.deploy(code=1).err)
+        self.assertEqual([call["files"] for call in self.calls()], [["deploy.sh"]] * 3)
 
 
 class Images(Remote):
@@ -307,7 +471,7 @@ class Images(Remote):
         self.assertEqual(self.built(), ["other", "tool", "web"])
         self.assertIn("--network=host", self.docker("build")[0])
         self.assertEqual(self.docker("push") + self.docker("pull"), [])
-        self.assertIn(f"recorded_id={self.ids()['web']}", self.call()["script"])
+        self.assertIn(f"recorded_id={self.ids()['web']}", self.script())
         self.run_command("build", "--check")
         self.deploy("--locked")
         self.assertEqual(self.docker(), [])
@@ -349,7 +513,7 @@ class Images(Remote):
         self.write("web/page", "two")
         before = self.files()
         self.assertIn("would build image web", self.run_command("deploy", "--dry-run").out)
-        self.assertIn("recorded_id=sha256:" + "0" * 64, self.call()["script"])  # a tag would match the running image
+        self.assertIn("recorded_id=sha256:" + "0" * 64, self.script())  # a tag would match the running image
         self.assertEqual((self.files(), self.docker()), (before, []))
         self.assertIn("would first build 1 image: web", self.run_command("status").err)
         self.deploy()
@@ -358,9 +522,24 @@ class Images(Remote):
     def test_failed_build(self):
         self.version("1")
         result = self.deploy(code=2, BROKEN_BUILD="1")
-        self.assertIn("no host was changed", result.err)
+        self.assertIn("No host was changed", result.out)
         self.assertIn(COMMIT, result.out)
-        self.assertFalse((self.state / "ansible.json").exists())
+        self.assert_no_change()
+
+    def test_hosts_are_checked_before_the_build(self):
+        self.version("1")
+        self.answer("identify", status=255)
+        self.deploy(code=1)
+        self.assertEqual(self.docker(), [])
+
+    def test_host_receives_only_its_own_images(self):
+        self.version("1")
+        self.deploy()
+        builds = self.locked()["images"]["demo"].values()
+        self.answer("probe", *({"kind": "service", "resource": name, "action": "add", "needs_image": True} for name in ("site", "idle")))
+        self.answer("pull", *({"kind": "image", "resource": build[key]} for build in builds for key in ("reference", "id")))
+        self.deploy()
+        self.assertEqual(self.docker("save"), [f"save {self.ids()['web']}"])
 
     def test_warnings_are_printed_once(self):
         self.version("1", more="let unused = 1\n")

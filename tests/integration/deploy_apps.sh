@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests how `herdc deploy` provisions agents, launches apps and asks for confirmation. Ansible and the scripts are real.
+# Tests how `herdc deploy` provisions agents, launches apps and asks for confirmation. The scripts are real.
 # The agents are virtual hosts with fakes for systemd and apt, ssh enters their namespaces, and Marathon is a fake.
 # shellcheck disable=SC2029 # the commands for ssh are meant to be expanded here
 set -euo pipefail
@@ -7,7 +7,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
-require ansible-playbook python3 ip nsenter curl jq
+require python3 ip nsenter curl jq
 isolate "$@"
 
 mkdir -p "$WORK"/{bin,tools,project}
@@ -34,15 +34,14 @@ done
 
 cd "$WORK/project"
 cp "$here/deploy_apps/cluster.herd" "$root/examples/one-machine/herd.lock" .
-variables='{"herd_apps_host": "cow1", "herd_launch_options": ["--marathon=http://127.0.0.1:8080"], "herd_chronos_options": ["--marathon=http://127.0.0.1:8080"],
-  "herd_provision_options": ["--wait", "0"]}'
+options=(--launch-host cow1 --launch-option={marathon,chronos}=--marathon=http://127.0.0.1:8080 --provision-option={--wait,0})
 
 keys='' # typed at the confirmation prompt
 herdc() { # STATUS WORD...
   local status=0
   local -a terminal=()
   [[ -z $keys ]] || terminal=(timeout 300 "$here/deploy_apps/answer.py" "$keys")
-  "${terminal[@]}" "$HERDC" "${@:2}" --limit cattle -- --extra-vars "$variables" >"$WORK/out" 2>&1 </dev/null || status=$?
+  "${terminal[@]}" "$HERDC" "${@:2}" --limit cattle "${options[@]}" >"$WORK/out" 2>&1 </dev/null || status=$?
   [[ $status == "$1" ]] || fail "herdc ${*:2}: exit status $status, expected $1: $(<"$WORK/out")"
 }
 shows() { grep -qE -e "$1" "$WORK/out" || fail "the output lacks $1: $(<"$WORK/out")"; }
@@ -67,16 +66,21 @@ herdc 0 status
 shows '^cow3 +cattle +running +- +none'
 shows '^cow1 +/two +2 of 2 running +- +none'
 
+log "a new number of instances is applied"
+sed -i '/^app two/s/instances = 2/instances = 5/' cluster.herd
+herdc 0 deploy --yes
+[[ $(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps/two' | jq .app.instances) == 5 ]] || fail "the app was not scaled: $(<"$WORK/out")"
+
 log "a declined or interrupted deployment changes nothing, and --only selects an app"
 sed -i 's/sleep \(.\)001/sleep \1002/' cluster.herd
 keys=$'n\r' herdc 1 deploy
 shows 'No host was changed'
-keys=$'\003a' herdc 1 deploy
+keys=$'\003' herdc 130 deploy
 shows 'No host was changed'
 herdc 0 deploy --yes --only two
 marathon_runs 'sleep 1001, sleep 2002'
 herdc 1 status
-shows '^cow1 +/one +2 of 2 running +- +out of date'
+shows '^cow1 +/one +2 of 2 running +- +cmd: '
 
 log "an undeclared app is removed only with --prune"
 sed -i '/^app two/d' cluster.herd
@@ -93,7 +97,7 @@ jq -n '{apps: {"/db": {id: "/db", cmd: "exec db", labels: {"org.herdc.cluster": 
 herdc 0 deploy --yes --prune
 shows '/db on marathon is no longer declared, but has persistent volumes'
 marathon_runs 'exec db, sleep 1002'
-variables=${variables/\"--marathon/\"--destroy=/db\", \"--marathon} herdc 0 deploy --yes --prune
+herdc 0 deploy --yes --prune --launch-option marathon=--destroy=/db
 marathon_runs 'sleep 1002'
 
 log "secrets reach the agents that need them, and no other"

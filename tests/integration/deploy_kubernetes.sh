@@ -7,7 +7,6 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/kubernetes/lib.sh"
 
 require_herdc
-require ansible-playbook
 isolate_with_kubernetes "$@"
 start_kubernetes node 10.81.0.5/24
 mount -t tmpfs tmpfs /dev/shm # to see whether secrets are left there
@@ -43,7 +42,7 @@ shows 'blue/web: add'
 runs ''
 
 log "the first deployment launches everything, and the second changes nothing"
-TOKEN=$token herdc 0 deploy --yes -- -vvv
+TOKEN=$token herdc 0 deploy --yes --verbose
 ! grep -qF 'first }}' "$WORK/out" || fail "the secret was printed"
 [[ -z $(ls -A /dev/shm) ]] || fail "the secrets were not deleted"
 runs 'blue/web green/report'
@@ -54,7 +53,6 @@ log "status, logs and run need no secret"
 herdc 0 status
 shows '^blue +blue/web +1 of 1 running +- +blue .* none'
 shows '^green +green/report +manual '
-! grep -q WARNING "$WORK/out" || fail "Ansible printed a warning: $(<"$WORK/out")"
 wait_for 120 "the log line" logs_token "$token"
 herdc 0 run report
 shows '^all is well'

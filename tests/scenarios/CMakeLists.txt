@@ -14,4 +14,4 @@ foreach(file ${cases})
 endforeach()
 # HERDC_MINUTES sets the duration of this scenario.
 set_tests_properties(scenarios/chaos PROPERTIES TIMEOUT 10800)
-set_property(TEST scenarios/deploy-first APPEND PROPERTY LABELS smoke)
+set_property(TEST scenarios/deploy-lifecycle APPEND PROPERTY LABELS smoke)

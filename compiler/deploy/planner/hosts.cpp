@@ -112,8 +112,11 @@ class HostPlanner {
 
   void plan_removals() {
     Names names;  // a service can have several containers
-    for (const auto& line : report_.lines)
-      if (line.kind == Report::Kind::container && !line.service.empty()) names.insert(line.service);
+    for (const auto& line : report_.lines) {
+      if (line.kind != Report::Kind::container) continue;
+      if (!line.error.empty()) draft_.plan.refusals.push_back(host_.name + ": " + line.error);
+      if (!line.service.empty()) names.insert(line.service);
+    }
     for (const auto& name : names) {
       const auto* service = scope_.cluster.find_service(name);
       if ((service == nullptr || !service->runs_on(host_.name)) && scope_.includes(name))

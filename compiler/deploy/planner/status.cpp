@@ -80,11 +80,12 @@ class StatusTable {
     for (const auto& line : report_.lines) {
       if (line.kind != Kind::container) continue;
       const auto* service = cluster_.find_service(line.service);
-      const auto* state = line.running ? "running" : "exited";
-      if (line.service.empty())
-        add_problem(line.resource, state, "not from herd.lock").version = line.image;
+      if (!line.error.empty())
+        add(line.resource, &line);
+      else if (line.service.empty())
+        add_problem(line.resource, line.health, "not from herd.lock").version = line.image;
       else if (service == nullptr || !service->runs_on(host_))
-        add_problem(line.resource, state, "no longer declared");
+        add_problem(line.resource, line.health, "no longer declared");
     }
   }
 

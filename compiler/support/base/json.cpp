@@ -238,7 +238,8 @@ std::string quoted(const std::string& text) {
     if (utf8::is_safe_to_show(code_point))
       result += whole.substr(at, size);
     else
-      result += fmt::format("\\u{:04x}", static_cast<std::uint32_t>(code_point));
+      result += trim(nlohmann::json(whole.substr(at, size)).dump(-1, ' ', true),
+                     "\"");  // as \uXXXX, or as a surrogate pair
     at += size;
   }
   return result;

@@ -1,12 +1,11 @@
 #!/usr/bin/python3
-"""answer.py KEYS COMMAND...: runs a command on a terminal, and types KEYS one by one at its confirmation prompt.
+"""answer.py KEYS COMMAND...: runs a command on a terminal, and types KEYS at its confirmation prompt.
 
 Prints the command's output, and exits with its status.
 """
 import os
 import pty
 import sys
-import time
 
 pid, terminal = pty.fork()
 if pid == 0:
@@ -15,10 +14,9 @@ output, keys = b"", sys.argv[1]
 try:
     while chunk := os.read(terminal, 4096):
         output += chunk
-        while keys and b"[y/N]" in output:
-            time.sleep(1)  # Ansible discards input that arrives before it has set up the terminal
-            os.write(terminal, keys[0].encode())
-            keys = keys[1:]
+        if keys and b"[y/N]" in output:
+            os.write(terminal, keys.encode())
+            keys = ""
 except OSError:  # the command has closed the terminal
     pass
 sys.stdout.buffer.write(output)

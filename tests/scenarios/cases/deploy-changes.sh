@@ -50,7 +50,7 @@ on ops100 touch /srv/one/note
 workers=$(instances worker)
 change cluster.herd /srv/one /srv/two
 refused herdc deploy --yes --only worker
-assert_output "empty directory instead of its data in /srv/one"
+assert_output "--allow-data-change notes"
 assert_equal "the workers" "$workers" "$(instances worker)"
 change cluster.herd /srv/two /srv/one
 
@@ -62,3 +62,24 @@ echo wrong >"$home/from-command"
 refused herdc deploy --yes --only worker --limit 'all:!ops120' --wait 8
 on ops100 docker exec worker cat /run/secrets/from-command | cmp - "$WORK/good" || fail "the secret was not rolled back"
 assert_equal "the second host" "$untouched" "$(instances worker | grep ^ops110)"
+cp "$WORK/good" "$home/from-command"
+
+log "the service moves away from its data"
+change cluster.herd $'on      = ops\n  memory  = 64MiB' $'on      = "ops100"\n  memory  = 64MiB'
+deploy --prune
+change cluster.herd 'on      = "ops100"' 'on      = "ops110"'
+refused herdc deploy --yes --prune
+assert_output "worker would start on ops110 without its data on ops100"
+expect 0 ops100 docker exec worker test -e /data/note
+on ops110 touch /srv/one/note
+deploy --prune --allow-data-change notes
+expect 0 ops110 docker exec worker test -e /data/note
+
+log "a renamed cluster"
+containers=$(instances web worker edge)
+change cluster.herd 'cluster e2e' 'cluster shop'
+refused herdc deploy --yes
+assert_output "--take-over ops100"
+deploy --take-over ops
+assert_equal "the containers" "$containers" "$(instances web worker edge)"
+expect 0 workstation herdc status

@@ -5,13 +5,6 @@ deploy
 start_writer
 first_leader=$(leader)
 
-# Starts `herdc deploy` in a process group of its own. A background job inherits an ignored SIGINT, unlike a terminal's.
-start_deployment() {
-  start deployment on workstation setsid --wait env --default-signal sh -c 'echo $$ >/root/group; exec herdc deploy --yes'
-  deployment=$started
-}
-
-send() { on workstation bash -c 'kill -s "$1" -- "-$(</root/group)"' - "$1"; }
 has_ended() { ! kill -0 "$deployment"; }
 
 # interrupt SIGNAL|link CONDITION…: starts a deployment, and interrupts it as soon as CONDITION holds. Every member must

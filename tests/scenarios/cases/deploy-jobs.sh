@@ -64,7 +64,7 @@ assert_output "job migrate must succeed first"
 assert_equal "the version of web" first "$(deployed_version)"
 refused herdc status
 assert_matches '^ops110 +migrate +failed '
-# Outside the releases, the group's script runs the newest scripts, as on a host that is deployed without Ansible.
+# Outside the releases, the group's script runs the newest scripts, as on a host that is deployed manually.
 on ops110 cp -aL /var/lib/herd/tree/e2e /root/tree
 expect 1 ops110 env HERD_BOOT=yes /root/tree/core/ops-up.sh
 assert_output "jobs do not run at boot"

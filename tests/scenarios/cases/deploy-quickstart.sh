@@ -33,7 +33,6 @@ on "$host" install -D -m 0644 /dev/stdin /etc/docker/daemon.json <<<"{ \"registr
 awk '/^```/ { inside = $0 == "```sh quickstart"; next } inside' "$root/README.md" >"$WORK/$host/quickstart.sh"
 confirm() {
   until grep -qsF '[y/N]' "$WORK/$host/output"; do sleep 1; done
-  sleep 2 # Ansible discards earlier input
   printf 'y\r'
   sleep infinity
 }

@@ -10,7 +10,6 @@ assert_refused() {
   assert_equal "the number of errors" 1 "$(grep -ci '^error' <<<"$output")"
   assert_matches "^error.*ops120.*($1)"
   assert_equal "a server" "$before" "$(snapshot)"
-  on workstation pkill -x ssh || true # a shared connection would outlive the next change
 }
 
 disconnect ops120
@@ -30,7 +29,15 @@ on ops120 mv /home/admin/.ssh/authorized_keys{.off,}
 
 on ops120 mv /etc/sudoers.d/admin{,.off}
 assert_refused sudo
-on ops120 mv /etc/sudoers.d/admin{.off,}
+
+# From now on, one server asks for a password, and never remembers it.
+printf '%s\n' 'Defaults timestamp_timeout=0' 'admin ALL=(ALL) ALL' | on ops120 tee /etc/sudoers.d/admin >/dev/null
+echo "it's a \$ecret" >"$home/sudo-password"
+on ops120 chpasswd <<<"admin:$(<"$home/sudo-password")"
+assert_refused --ask-sudo-password
+refused herdc deploy --yes --sudo-password-file /root/vault-password
+assert_output "check the password"
+sudo=(--sudo-password-file /root/sudo-password)
 
 new_server ops9
 for host in "${machines[@]}"; do
@@ -39,7 +46,36 @@ for host in "${machines[@]}"; do
 done
 change cluster.herd 'user = "admin"' "user = \"admin\", port = 2222, jump_host = \"admin@$(address_of ops9)\""
 on workstation ssh-keygen -R "$(address_of ops120)" >/dev/null
-deploy --only web --accept-new-host ops120
+cp "$home/.ssh/known_hosts" "$WORK/known_hosts"
+fingerprint=$(on ops120 ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2)
+logins() { on ops120 journalctl --grep '^Accepted' | wc -l; }
+before=$(logins)
+refused herdc deploy --yes --accept-new-host ops120 </dev/null
+refused herdc deploy --yes --accept-new-host ops120=SHA256:other
+refused script --quiet --return --command 'herdc deploy --yes --accept-new-host ops120' /dev/null <<<n
+assert_output "$fingerprint"
+assert_equal "the logins without a trusted key" "$before" "$(logins)"
+cmp "$WORK/known_hosts" "$home/.ssh/known_hosts" || fail "a rejected key was stored"
+
+deploy --only web --accept-new-host "ops120=$fingerprint" "${sudo[@]}"
 assert_equal "the versions" "v1 v1 v1" "$(versions)"
-expect 0 workstation herdc logs web --host ops120
+expect 124 workstation timeout 15 herdc logs web --host ops120 --follow "${sudo[@]}"
 assert_output "serving v1"
+wait_for 10 "docker logs to end" on ops120 sh -c '! grep -qsx docker /proc/[0-9]*/comm'
+wait_for 10 "the connections to end" on workstation sh -c '! pgrep -x ssh'
+
+log "one address behind two jump hosts"
+for host in ops100 ops110; do
+  on "$host" sh -c 'rm /etc/ssh/sshd_config.d/jump.conf && systemctl restart ssh && ip address add 10.99.0.1 dev lo'
+  sed -i "s/^$host,/&10.99.0.1,/" "$home/.ssh/known_hosts"
+done
+printf 'ControlMaster auto\nControlPersist 60\nControlPath ~/.ssh/%%C\n' >"$home/.ssh/config"
+group() { echo "machines $1 { hosts = \"$2\", address = \"$(address_of "$2")\", ssh { user = \"admin\", host = \"10.99.0.1\", jump_host = \"admin@$(address_of "$2")\" } }"; }
+change cluster.herd "$(sed -n '/^machines ops/,/^}/p' "$source/cluster.herd")" "$(group east ops100 && group west ops110)"
+sed -i '/^service zookeeper/,/^}/d; /^volume zookeeper/d; /^proxy edge/,$d; s/= ops$/= ["ops100", "ops110"]/' "$source/cluster.herd"
+change web/server.pl "'v1'" "'v2'"
+deploy --parallel 1
+assert_equal "the versions" "v2 v2 v1" "$(versions)"
+change cluster.herd "admin@$(address_of ops110)" "admin@$(address_of ops100):22"
+refused herdc deploy --yes
+assert_output "the host is named ops100, not ops110"

@@ -69,6 +69,6 @@ assert_equal "visits after a restore" "$visits" "$(sql 'SELECT count(*) FROM vis
 
 log "the database's disk is lost"
 on ops100 sh -c 'docker rm --force db && rm -r /srv/shop/db'
-deploy --only db -- -e herd_service_options=--init-volume
+deploy --only db --service-option=--init-volume
 expect 0 workstation herdc run restore
 assert_equal "the page after a restore" "Hello from herdc! This is visit number $((visits + 1))." "$(visit ops120)"

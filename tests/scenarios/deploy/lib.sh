@@ -62,6 +62,14 @@ commit() { on workstation git add --all && on workstation git commit --quiet --m
 # deploy OPTION…: runs `herdc deploy`, which must succeed. Sets $output.
 deploy() { expect 0 workstation herdc deploy --yes "$@"; }
 
+# Starts `herdc deploy` in a process group of its own. A background job inherits an ignored SIGINT, unlike a terminal's.
+start_deployment() {
+  start deployment on workstation setsid --wait env --default-signal sh -c 'echo $$ >/root/group; exec herdc deploy --yes'
+  deployment=$started
+}
+
+send() { on workstation bash -c 'kill -s "$1" -- "-$(</root/group)"' - "$1"; }
+
 # refused COMMAND…: runs a command on the workstation, which must fail. Sets $output.
 refused() {
   run workstation "$@"

@@ -1,0 +1,71 @@
+#!/usr/bin/python3 -S
+"""A fake ssh whose hosts imitate machines/deploy.sh, as docs/reference/reports.md describes it, and can misbehave.
+
+Each call is appended to $STATE/calls. A host's state is in $STATE/hosts/ADDRESS, where OPERATION.json adds to the answer
+of an operation. A service is up to date if its script has not changed since its last update.
+"""
+import io
+import json
+import os
+import shlex
+import sys
+import tarfile
+import time
+import zlib
+from pathlib import Path
+
+words = shlex.split(sys.argv[-1])
+host, _, operation, *arguments = words[words.index("deploy.sh") + 1:]
+archive = tarfile.open(fileobj=io.BytesIO(zlib.decompressobj(31).decompress(sys.stdin.buffer.read())))
+files = {entry.name: archive.extractfile(entry).read() for entry in archive}
+state = Path(os.environ["STATE"])
+disk = state / "hosts" / sys.argv[-2]
+
+
+def read(name):
+    return (disk / name).read_text() if (disk / name).exists() else ""
+
+
+def write(name, text):
+    (disk / name).parent.mkdir(parents=True, exist_ok=True)
+    (disk / name).write_text(text)
+
+
+def report(kind, **members):
+    print(json.dumps({"kind": kind, **members}))
+
+
+def probe():
+    running = [path.name for path in disk.glob("running/*")]
+    report("files", action="keep" if read("release") == arguments[2] else "update", linked=running)
+    report("setup")
+    for name in running:
+        report("container", resource=name, service=name)
+    for name in (entry.split("=")[0].removeprefix("service:") for entry in arguments if entry.startswith("service:")):
+        write(f"probed/{name}", files[f"tree/core/{name}.sh"].decode())
+        if name in running:
+            action = "keep" if read(f"running/{name}") == read(f"probed/{name}") else "replace"
+            report("service", resource=name, action=action, running=True, health="healthy", image="sha256:1")
+        else:
+            report("service", resource=name, action="add", health="absent")
+
+
+with open(state / "calls", "a") as calls:
+    secrets = {name.removeprefix("secrets/"): value.hex() for name, value in files.items() if name.startswith("secrets/") and value}
+    calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
+                            "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
+extra = json.loads(read(f"{operation}.json") or "{}")
+print("a login banner\nherd:started", flush=True)
+time.sleep(extra.get("seconds", 0))
+match None if "status" in extra else operation:
+    case "identify": report("host", record=read("record").partition("\n")[0])
+    case "record": print(read("record"), end="")
+    case "unlock" if "record" in files: write("record", files["record"].decode())
+    case "probe": probe()
+    case "deliver": write("release", arguments[0])
+    case "update": write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))
+    case "remove": (disk / "running" / arguments[2]).unlink()
+for line in extra.get("reports", []):
+    report(**line)
+sys.stderr.buffer.write(extra.get("log", "").encode())
+sys.exit(extra.get("status", 0))

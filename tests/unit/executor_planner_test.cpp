@@ -1,0 +1,225 @@
+#include <catch2/catch.hpp>
+
+#include "compiler/support/base/text.h"
+#include "tests/unit/shop.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Catch::Contains;
+using Action = Report::Action;
+using Kind = Report::Kind;
+
+/// Formats the batches of a plan in which no step is refused: "replace web@h1; add web@h2,h3".
+std::string batches_of(const Shop& shop) {
+  auto plan = shop.plan();
+  REQUIRE(join(plan.refusals, "\n") == "");
+  std::vector<std::string> texts;
+  for (auto& stage : plan.stages)
+    while (!std::ranges::all_of(stage, &Step::is_done))
+      for (const auto& batch : next_round(shop.cluster, stage, false)) {
+        std::vector<std::string> hosts;
+        for (auto* step : batch) hosts.push_back(step->host), step->is_done = true;
+        texts.push_back(batch.front()->action + " " + batch.front()->name + "@" + join(hosts, ","));
+      }
+  return join(texts, "; ");
+}
+
+std::string refusals_of(const Shop& shop, const Record& record = {}) {
+  return join(shop.plan(record).refusals, "\n");
+}
+
+/// Adds the schedulers `old` and `new`, of which the second declares the app `api`.
+void add_schedulers(Shop& shop) {
+  shop.cluster.launchers = {{"old", "marathon", {"h1"}},
+                            {.name = "new", .engine = "nomad", .hosts = {"h1"}, .workloads = {{"api", {}}}}};
+  for (const auto* name : {"old", "new"}) shop.report("h1", {Kind::launcher, name});
+}
+
+Report& report_app(Shop& shop, const std::string& scheduler, const std::string& name, Action action) {
+  return shop.report("h1", {.kind = Kind::app,
+                            .resource = name,
+                            .action = action,
+                            .health = "healthy",
+                            .scheduler = scheduler,
+                            .id = "/" + name});
+}
+
+TEST_CASE("hosts that are up to date need no step") {
+  CHECK(batches_of(Shop()) == "");
+}
+
+TEST_CASE("services follow the start order, and running proxies come last") {
+  Shop shop(2);
+  shop.scope.prune = true;
+  shop.restart_web();
+  shop.report("h1", "edge", Action::reload);
+  shop.report("h1", "migrate", Action::run);
+  shop.report("h1", "db", Action::replace).needs_image = true;
+  shop.report("h2", {.kind = Kind::container, .service = "deleted"});
+  CHECK(batches_of(shop) ==
+        "deliver @h1; remove deleted@h2; replace db@h1; run migrate@h1; restart web@h1; restart web@h2; "
+        "reload edge@h1; remove old images @h1");
+}
+
+TEST_CASE("new containers start together, and an unhealthy host precedes the healthy ones") {
+  Shop shop(4);
+  shop.restart_web();
+  shop.report("h2", "web", Action::restart).health = "unhealthy";
+  for (const auto* host : {"h3", "h4"}) shop.report(host, "web", Action::add);
+  CHECK(batches_of(shop) == "add web@h3,h4; restart web@h2; restart web@h1");
+}
+
+TEST_CASE("an interrupted update is finished before another host is touched") {
+  Shop shop;
+  shop.report("h1",
+              {.kind = Kind::files, .linked = {"db", "migrate", "edge", "web"}, .drained = {"edge/www/h3"}});
+  shop.report("h2", "web", Action::restart);
+  shop.report("h3", "web", Action::keep).unfinished = true;
+  CHECK(batches_of(shop) == "restore @h1; finish the last update web@h3; restart web@h2");
+}
+
+TEST_CASE("200 hosts are updated in batches") {
+  Shop shop(200);
+  shop.restart_web();
+  CHECK(split(batches_of(shop), "; ").size() == 200);
+  shop.service("web").batch_size = 66;
+  CHECK(split(batches_of(shop), "; ").at(3) == "restart web@h199,h200");
+}
+
+TEST_CASE("agents are provisioned after a canary, and pruned after the apps have stopped") {
+  Shop shop(22);
+  shop.scope.prune = true;
+  add_schedulers(shop);
+  report_app(shop, "old", "gone", Action::remove);
+  for (auto& host : shop.cluster.hosts) {
+    host.is_agent = true;
+    shop.report(host.name, {Kind::agent, "ops", Action::provision});
+  }
+  shop.reports["h2"].lines.back().removals = {"a secret"};
+  CHECK_THAT(batches_of(shop), Catch::StartsWith("provision ops@h1; provision ops@h2,h3;") &&
+                                   Catch::EndsWith("remove old@h1; prune ops@h2"));
+}
+
+TEST_CASE("a service does not lose its data unless an option names the volume") {
+  Shop shop;
+  Record record;
+  SECTION("on the same host") {
+    shop.report("h1", "db", Action::replace).abandons = {"rows"};
+  }
+  SECTION("on another host") {
+    shop.service("db").hosts = {"h2"};
+    shop.report("h2", "db", Action::add);
+    SECTION("the former host reports the data") {
+      shop.report("h1", {.kind = Kind::container, .service = "db", .volumes = {"rows"}});
+    }
+    SECTION("only the record knows the former host") {
+      record.data["db"]["retired"] = {"rows"};
+    }
+  }
+  shop.scope.changeable_volumes = {"other"};
+  CHECK_THAT(refusals_of(shop, record), Contains("--allow-data-change rows"));
+  shop.scope.changeable_volumes = {"rows"};
+  CHECK(refusals_of(shop, record) == "");
+}
+
+TEST_CASE("a missing or failed report refuses the deployment") {
+  Shop shop;
+  shop.reports["h2"].lines.pop_back();
+  shop.report("h3", "web", Action::keep).error = "no disk";
+  CHECK(refusals_of(shop) == "h2: the host did not report web\nh3: no disk");
+}
+
+TEST_CASE("an ensemble loses a member only with --prune") {
+  Shop shop;
+  shop.service("web").is_gated = true;
+  for (const auto* host : {"h1", "h2"})
+    shop.report(host,
+                {.kind = Kind::members, .resource = "web", .action = Action::update, .leaving = {"h9"}});
+  CHECK_THAT(refusals_of(shop), Contains("--prune"));
+  shop.scope.prune = true;
+  CHECK(batches_of(shop) == "change the members web@h1");
+}
+
+TEST_CASE("a selection does not bypass a migration") {
+  Shop shop(2);
+  shop.restart_web();
+  shop.report("h1", "migrate", Action::run);
+  shop.scope.only = {"web"};
+  CHECK_THAT(batches_of(shop), Catch::StartsWith("run migrate@h1"));
+  shop.scope.hosts = {"h2"};
+  CHECK_THAT(refusals_of(shop), Contains("job migrate must succeed first"));
+}
+
+TEST_CASE("an app that moves stops only after its successor has the traffic") {
+  Shop shop;
+  add_schedulers(shop);
+  shop.report("h1", "edge", Action::reload);
+  report_app(shop, "new", "api", Action::keep);
+  report_app(shop, "old", "gone", Action::remove);
+  auto& former = report_app(shop, "old", "api", Action::remove);
+  CHECK(batches_of(shop) == "launch new@h1; reload edge@h1; remove old@h1");
+  CHECK(join(shop.plan().stages.back().front().arguments, " ") == "--remove=/api");
+  SECTION("not in a limited deployment") {
+    shop.scope.hosts = {"h1"};
+    CHECK(batches_of(shop) == "reload edge@h1");
+  }
+  SECTION("not without its data") {
+    shop.cluster.launchers.back().workloads["api"].volumes = {"files"};
+    CHECK_THAT(refusals_of(shop), Contains("--allow-data-change files"));
+    former.has_data = true;
+    CHECK(batches_of(shop) == "reload edge@h1");
+    CHECK_THAT(join(shop.plan().notes, "\n"), Contains("marathon=--destroy=/api"));
+  }
+}
+
+TEST_CASE("an unhealthy app is awaited, but a failed job and drift are not") {
+  Shop shop;
+  add_schedulers(shop);
+  auto& line = report_app(shop, "new", "api", Action::keep);
+  line.drift = {"instances: 5"};
+  CHECK(batches_of(shop) == "");
+  line.health = "failed";
+  CHECK(batches_of(shop) == "launch new@h1");
+  line.kind = Kind::job;
+  CHECK(batches_of(shop) == "");
+}
+
+TEST_CASE("the record keeps a version until its last host is updated") {
+  Shop shop(2);
+  const Sources first{
+      .entry = "first", .cluster = "shop", .files = {{"binary", "\xff\n"}, {"text", "\x01 \U000E0001"}}},
+      second{"second", "shop"};
+  auto record = update_record({}, shop.scope, {}, first);
+  shop.restart_web();
+  auto plan = shop.plan();
+  plan.stages.front().front().is_done = true;
+  record = update_record(record, shop.scope, plan, second);
+  REQUIRE(record.versions.size() == 2);
+  CHECK(record.versions.front().names == Names{"web"});
+  CHECK(record.versions.back().names.contains("web"));
+  CHECK((parse_record(write_record(record)).value() == record));
+  CHECK_FALSE(parse_record(write_record(record) + " ").ok());
+  CHECK(update_record(record, shop.scope, {}, second).versions.size() == 1);
+}
+
+TEST_CASE("host patterns select as in Ansible") {
+  Shop shop(4);
+  shop.cluster.hosts.push_back({"app1.example.org", "far-away"});
+  const auto selected = [&](const std::string& patterns) {
+    const auto hosts = select_hosts(shop.cluster, split(patterns, ","));
+    return hosts ? join({hosts->begin(), hosts->end()}, " ") : hosts.failure().message;
+  };
+  CHECK(selected("!h2,ops") == "h1 h3 h4");
+  CHECK(selected("all:&ops:!h1:!h4") == "h2 h3");
+  CHECK(selected("ops[1:2]") == "h2 h3");
+  CHECK(selected("ops[-1],ops[0]") == "h1 h4");
+  CHECK(selected("~h(1|3)") == "h1 h3");
+  for (const auto* pattern : {"a*", "app1", "far_away", "!h?"})
+    CHECK(selected(pattern) == "app1.example.org");
+  CHECK_THAT(selected("x*"), Contains("selects no host"));
+  CHECK_THAT(selected("all:!h9"), Contains("unknown host"));
+}
+
+}  // namespace
+}  // namespace herdc::deploy

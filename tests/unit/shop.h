@@ -1,0 +1,56 @@
+#pragma once
+
+#include "compiler/deploy/planner/planner.h"
+
+namespace herdc::deploy {
+
+/// A cluster for the tests of the planner and the executor, with the reports of hosts that are up to date.
+///
+/// `db`, the job `migrate` and the proxy `edge` run on h1, and `web` on all hosts.
+struct Shop {
+  explicit Shop(int host_count = 3) {
+    std::vector<std::string> all;
+    for (int i = 1; i <= host_count; ++i)
+      cluster.hosts.push_back({all.emplace_back("h" + std::to_string(i)), "ops"});
+    cluster.services = {{.name = "db", .hosts = {"h1"}, .volumes = {"rows"}, .keeps_data = true},
+                        {.name = "migrate", .hosts = {"h1"}, .job = model::JobMode::once, .before = {"web"}},
+                        {.name = "edge", .hosts = {"h1"}, .is_proxy = true},
+                        {.name = "web", .hosts = all, .routes = {{"edge", "edge/www/"}}}};
+    scope.hosts = {all.begin(), all.end()};
+    for (const auto& host : all)
+      reports[host].lines = {{Report::Kind::setup},
+                             {.kind = Report::Kind::files, .linked = {"db", "migrate", "edge", "web"}}};
+    for (const auto& service : cluster.services)
+      for (const auto& host : service.hosts) report(host, service.name, Report::Action::keep);
+  }
+
+  Report& report(const std::string& host, Report line) {
+    return reports[host].lines.emplace_back(std::move(line));
+  }
+
+  /// Overrides the report about a service. It is healthy unless it is to be added.
+  Report& report(const std::string& host, const std::string& service, Report::Action action) {
+    if (action == Report::Action::add) return report(host, {Report::Kind::service, service, action});
+    return report(host, {.kind = Report::Kind::service,
+                         .resource = service,
+                         .action = action,
+                         .health = "healthy",
+                         .running = true,
+                         .image = "sha256:1"});
+  }
+
+  void restart_web() {
+    for (const auto& host : cluster.hosts) report(host.name, "web", Report::Action::restart);
+  }
+
+  Deployment::Service& service(const std::string& name) {
+    return *std::ranges::find(cluster.services, name, &Deployment::Service::name);
+  }
+  Plan plan(const Record& record = {}) const { return plan_deployment(scope, reports, record); }
+
+  Deployment cluster;
+  Scope scope{cluster, {}};
+  HostReports reports;
+};
+
+}  // namespace herdc::deploy
