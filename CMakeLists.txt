@@ -31,6 +31,8 @@ find_library(ZSTD zstd REQUIRED)
 add_library(libarchive UNKNOWN IMPORTED)
 set_target_properties(libarchive PROPERTIES IMPORTED_LOCATION ${ARCHIVE})
 target_link_libraries(libarchive INTERFACE ${ZLIB} ${ZSTD} ${BZIP2} ${LZMA} ${NETTLE})
+# Its tar writer shares an object file with the table of all formats, which refers to libxml2 unless it is discarded.
+target_link_libraries(libarchive INTERFACE -Wl,--gc-sections)
 find_package(Boost REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)

@@ -30,7 +30,7 @@ list(TRANSFORM archives REPLACE "(.+)" "$<TARGET_FILE:\\1>")
 target_link_libraries(
   herdc_static PRIVATE herdc_options -Wl,--start-group ${archives} -Wl,--end-group
                        -lantlr4-runtime -luuid -larchive -lz -lzstd -lbz2 -llzma -lnettle -lyaml-cpp -lre2 -lutf8proc)
-target_link_options(herdc_static PRIVATE -static -s)
+target_link_options(herdc_static PRIVATE -static -s -Wl,--gc-sections)
 
 set(tarball ${CMAKE_BINARY_DIR}/herdc-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}.tar.gz)
 add_custom_command(

@@ -68,7 +68,7 @@ class Moves(Plan):
         volumes = 'volume files { host_path = "/srv/files" }\nvolume fonts { host_path = "/srv/fonts" }\n'
         self.start_from(("app shop { on = nomad,", volumes + 'app shop { on = nomad, mounts { "/files" = files, "/fonts" = { volume = fonts, read_only = true } },'))
         self.edit(TO_KUBERNETES)
-        self.assertIn("warning[HERD7052]: `shop` moves without its data in `/files`, which stays on nomad", self.herdc("plan").err)
+        self.assertIn("error[HERD7052]: `shop` moves without its data in `/files`, which stays on nomad", self.herdc("plan").err)
         self.assertEqual(self.workloads()[0][2][-1], "stop on nomad")
 
     def test_a_persistent_volume_is_not_deleted(self):

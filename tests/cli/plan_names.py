@@ -49,14 +49,14 @@ class Names(Plan):
 
     def test_a_volume_elsewhere(self):
         self.edit(("/srv/data", "/srv/shop"))
-        result = self.plan()
-        self.assertIn("warning[HERD7036]: `shop` will start with an empty `/srv/shop`, and its data remains in `/srv/data`", result.err)
+        result = self.plan(code=1)
+        self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/shop`, and its data remains in `/srv/data`", result.err)
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_volume_that_is_not_mounted_any_more(self):
         self.edit(('  mounts { "/data" = data }\n', ""))
-        result = self.plan()
-        self.assertIn("warning[HERD7036]: `shop` will start with an empty `/data`, and its data remains in `/srv/data`", result.err)
+        result = self.plan(code=1)
+        self.assertIn("error[HERD7036]: `shop` will start with an empty `/data`, and its data remains in `/srv/data`", result.err)
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_service_that_goes_to_another_machine(self):
@@ -64,9 +64,9 @@ class Names(Plan):
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'))
-        result = self.plan()
-        self.assertIn("warning[HERD7036]: `shop` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
-        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before you run `core/shop.sh` there", result.err)
+        result = self.plan(code=1)
+        self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
+        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2", result.err)
         self.edit(('"web2"', '["web1", "web2"]'))
         self.assertNotIn("HERD7036", self.plan().err, "one more, which the source asks for")
         self.edit(('["web1", "web2"]', '"web2"'), ("= data", "= { volume = data, read_only = true }"))
@@ -76,15 +76,15 @@ class Names(Plan):
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'), ("/srv/data", "/srv/shop"))
-        self.assertIn("copy `/srv/data` to `/srv/shop` on web2 before", self.plan().err)
+        self.assertIn("copy `/srv/data` to `/srv/shop` on web2", self.plan(code=1).err)
 
     def test_another_machine_and_another_name(self):
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'), ("service shop", "service store"))
-        result = self.plan()
-        self.assertIn("warning[HERD7036]: `store` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
-        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2 before you run `core/store.sh` there", result.err)
+        result = self.plan(code=1)
+        self.assertIn("error[HERD7036]: `store` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
+        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2", result.err)
 
     def test_a_proxy_that_goes_to_another_machine(self):
         """A proxy can rebuild the state in its directory."""
@@ -101,7 +101,7 @@ class Names(Plan):
         self.commit()
         for others, count in (('"web2", "web4"', 0), ('"web4"', 1)):
             self.edit(('"web2", "web3"', others))
-            self.assertEqual(self.plan().err.count("warning[HERD7036]"), count, others)
+            self.assertEqual(self.plan(code=count).err.count("error[HERD7036]"), count, others)
             self.edit((others, '"web2", "web3"'))
 
     def test_two_volumes_that_trade_places(self):
@@ -109,7 +109,13 @@ class Names(Plan):
                    + 'volume log { host_path = "/srv/log" }\n')
         self.commit()
         self.edit(("= data,", "= other,"), ("= log", "= data"), ("= other,", "= log,"))
-        self.assertEqual(self.plan().err.count("warning[HERD7036]"), 2)
+        self.assertEqual(self.plan(code=1).err.count("error[HERD7036]"), 2)
+        self.plan("--allow-data-change", "data", code=1)
+        self.plan("--allow-data-change", "data,log")
+
+    def test_another_mount_point(self):
+        self.edit(('"/data"', '"/other"'))
+        self.assertIn("--allow-data-change data", self.plan(code=1).err)
 
     def test_sources_that_do_not_compile(self):
         """The JSON output explains why there is no plan."""
