@@ -4,6 +4,7 @@ WORK=$1
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 trap 'exit 143' TERM
+PATH=/usr/sbin:/usr/bin # /usr/local may have another Docker client
 
 start dockerd dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
 dockerd=$started

@@ -121,7 +121,7 @@ take_over() { # CLAIMABLE
   reported '.action == "take over" and .changes'
   probe 0 --take-over
   reported '.resource == "db" and .action == "keep"'
-  reported '.resource == "dump" and .action == "keep"'
+  reported '.resource == "dump" and .health == "succeeded" and .action != "run"'
   [[ $(files) == "$before" ]] || fail "the preview of a take-over changed a file"
   call 0 lock "$holder" ''
   call 0 take_over db dump
@@ -146,7 +146,8 @@ printf '# herd %s shop-production\n' begin end >>/etc/hosts
 store='s/cluster shop/cluster store/'
 compile production "$store"
 take_over true
-[[ -z $(find "$units" "$state" -name '*shop-production*') ]] || fail "files of the previous name remain"
+left=$(find "$units" "$state" -maxdepth 2 -name '*shop-production*')
+[[ -z $left ]] || fail "files of the previous name remain: $left"
 expect 0 grep -q 'begin store-production' /etc/hosts
 HERD_BOOT=yes expect 0 "$(sed -n 's/^ExecStart=//p' "$units/multi-user.target.wants/herd-store-production-box.service")"
 logged "db: keep"

@@ -257,6 +257,7 @@ job_up() {
   fi
   decide_job
   report
+  record_volumes rename
   [[ $action != keep ]] || return 0
   update_job_inputs
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the job's image"
@@ -264,7 +265,6 @@ job_up() {
   [[ $action == run ]] || [[ $run_state != absent && $run_state != service ]] || create_job_container
   install_timer
   describe_job | write_job_file definition
-  record_volumes rename
   [[ $action != run ]] || run_job
 }
 
