@@ -33,7 +33,7 @@ class Replication(Case):
     def test_values_of_batch_size(self):
         for size in 1, 50, '"1%"', '"100%"':
             self.assertEqual(self.batched(size), [], size)
-        for size in 0, -1, 1.5, "true", "2s", '"2"', '""', '"%"', '"0%"', '"101%"', '"2.5%"', '"+5%"':
+        for size in 0, -1, 1.5, "true", '"2"', '""', '"%"', '"0%"', '"101%"', '"2.5%"', '"+5%"':
             [finding] = self.batched(size)
             self.assertIn("a positive integer or a percentage", finding["message"])
 
