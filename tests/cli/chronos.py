@@ -2,6 +2,7 @@
 import datetime
 import json
 import os
+import shutil
 import socket
 import subprocess
 import sys
@@ -107,6 +108,12 @@ class Launcher(Compiled):
         self.port = int(self.start("chronos.py", "0").stdout.readline())
         self.url = f"http://127.0.0.1:{self.port}"
 
+    def build(self, jobs):
+        """Copies the launcher, without its wait for a new leader."""
+        super().build(jobs)
+        self.script = shutil.copytree(self.directory / "generated/demo/chronos", self.directory / "copy", dirs_exist_ok=True) / "launch.sh"
+        self.script.write_text(self.script.read_text().replace("loading_seconds=5", "loading_seconds=0"))
+
     def start(self, fake, *words):
         process = self.enterContext(subprocess.Popen([sys.executable, ROOT / "tests/fakes" / fake, *words], stdout=subprocess.PIPE))
         self.addCleanup(process.kill)
@@ -121,7 +128,7 @@ class Launcher(Compiled):
         return self.api(f"/v1/scheduler/job/{name}")
 
     def launch(self, *words, code=0, chronos=True):
-        result = subprocess.run([self.directory / "generated/demo/chronos/launch.sh", *words], capture_output=True, text=True,
+        result = subprocess.run([self.script, *words], capture_output=True, text=True,
                                 env={"PATH": os.environ["PATH"], "TZ": "America/New_York", "HERD_CHRONOS": self.url * chronos})
         self.assertEqual(result.returncode, code, result.stdout + result.stderr)
         return result.stdout + result.stderr
@@ -226,6 +233,41 @@ class Launcher(Compiled):
         (self.directory / "login").chmod(0o600)
         self.launch("--credentials", self.directory / "login")
         self.assertEqual(set(self.api("/_log")), {"POST export"})
+
+    def test_a_leader_change_keeps_the_counters(self):
+        self.deploy(RESTORE)
+        self.launch("--run", "restore")
+        self.api("/_control", {"electing": 3})
+        self.assertNotIn("<html>", self.launch())
+        self.api("/_control", {"loading": 1})
+        self.assertEqual(self.launch(), "restore: keep\n")
+        self.happened("run restore")
+
+    def test_an_unconfirmed_run_is_not_repeated(self):
+        self.deploy(RESTORE)
+        self.api("/_control", {"drop": 1})
+        self.assertIn("may have been started", self.launch("--run", "restore", code=1))
+        self.happened("run restore")
+
+    def test_json(self):
+        self.deploy(EXPORT + RESTORE)
+        self.build(EXPORT.replace("csv", "tsv"))
+        export, restore, launcher = map(json.loads, self.launch("--plan", "--json").splitlines())
+        self.assertRegex(export.pop("next_run"), "T04:00:00 Europe/Berlin")
+        self.assertEqual(export, {"kind": "job", "resource": "export", "id": "export", "scheduler": "chronos", "action": "update",
+                                  "method": "update in place", "health": "scheduled", "changes": ['env FORMAT: "csv" -> "tsv"']})
+        self.assertEqual((restore["resource"], restore["action"], launcher["kind"]), ("restore", "remove", "launcher"))
+
+    def test_the_jobs_of_another_environment_are_protected(self):
+        self.deploy(EXPORT + RESTORE)
+        for name in "export", "restore":
+            live = self.live(name)
+            self.api("/v1/scheduler/iso8601", {**live, "description": live["description"].replace("demo//", "demo/staging/")})
+        self.happened("POST export", "POST restore")
+        self.build(RESTORE)
+        self.assertIn("belongs to cluster demo, environment staging", self.launch("--prune", code=2))
+        self.launch("--prune", "--take-over")
+        self.happened("POST restore")
 
     def test_chronos_is_found_through_marathon(self):
         with socket.socket() as free:

@@ -133,10 +133,8 @@ class Several(Plan):
         self.assertTrue(any("b.example.com" in line for line in shown))
         self.assertEqual([line for line in shown if line[1:].strip().startswith(("# ", "(")) or not line[1:].strip()], [])
 
-    def test_instances_are_set_only_when_asked_for(self):
-        self.assertIn("manual step: marathon/launch.sh --instances=set APP…, listing only these apps", self.plan(("instances = 2", "instances = 3")))
-        self.commit()
-        self.assertNotIn("manual step", self.plan(("sleep 1", "sleep 2")))
+    def test_instances_need_no_manual_step(self):
+        self.assertNotIn("manual step", self.plan(("instances = 2", "instances = 3")))
 
 
 if __name__ == "__main__":

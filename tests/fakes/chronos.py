@@ -10,7 +10,9 @@ src/main/scala/org/apache/mesos/chronos.
 POST /_control accepts a JSON object with these keys:
   due        Names of scheduled jobs: the clock moves to their next run
   fail       Names of jobs whose runs fail from now on
-  drop       Number of POST requests to apply without responding
+  drop       Number of POST and PUT requests to apply without responding
+  electing   Number of requests to answer with status 500, as the followers of a running Chronos did without a leader
+  loading    Number of lists of jobs to leave empty, as its new leader did
   user       "user:password" that every request must send
 GET /_log returns and clears what happened: ["POST NAME", "DELETE NAME", "run NAME"].
 """
@@ -74,7 +76,7 @@ class Chronos:
         self.lock = threading.Lock()
         self.store, self.graph = {}, {}  # ZooKeeper, and the jobs that the API sees
         self.succeeded_parents, self.log = {}, []
-        self.control = {"fail": [], "drop": 0, "user": ""}
+        self.control = {"fail": [], "drop": 0, "electing": 0, "loading": 0, "user": ""}
 
     def replace(self, job):
         self.store[job["name"]] = self.graph[job["name"]] = job
@@ -151,6 +153,11 @@ class Chronos:
                 self.replace(deserialize({**kept, "schedule": job["schedule"], "scheduleTimeZone": job["scheduleTimeZone"]}))
         del self.store[job["name"]], self.graph[job["name"]]
 
+    def consume(self, counter):
+        remaining = self.control[counter]
+        self.control[counter] = max(remaining - 1, 0)
+        return remaining > 0
+
     def respond(self, method, path, body):
         if path == "/_log":
             self.main_loop()
@@ -163,8 +170,10 @@ class Chronos:
             return 200, {}
         # scheduler/api/ChronosRestModule.scala and PathConstants.scala (7eff5e0)
         resource, _, name = path.removeprefix("/v1/scheduler/").partition("/")
+        if self.consume("electing"):
+            return 500, "<html>\n<head>\n<title>Error 500 </title>\n</head>\n<body>\n<h2>HTTP ERROR: 500</h2>"
         if (method, resource) == ("GET", "jobs"):
-            return 200, list(self.graph.values())
+            return 200, [] if self.consume("loading") else list(self.graph.values())
         if method == "POST" and resource in ("iso8601", "dependency"):
             return self.post(resource, deserialize(body))
         if resource != "job":
@@ -190,10 +199,9 @@ class Handler(BaseHTTPRequestHandler):
                 status, response = 401, {"message": "Unauthorized"}
             else:
                 status, response = chronos.respond(self.command, self.path, body)
-            if is_api and self.command == "POST" and chronos.control["drop"]:
-                chronos.control["drop"] -= 1
+            if is_api and self.command in ("POST", "PUT") and chronos.consume("drop"):
                 return
-        data = b"" if response is None else json.dumps(response).encode()
+        data = b"" if response is None else (response if isinstance(response, str) else json.dumps(response)).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(data)))
         self.end_headers()

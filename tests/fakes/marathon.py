@@ -7,6 +7,8 @@ soon as its deployment ends.
 Comments name the source of each behaviour, in mesosphere/marathon below src/main/scala/mesosphere/marathon. The
 endpoints were compared at 4dd9529 (0.8.2), 8893796 (0.15.3), d5acc5c (1.1.1), b1b5e1b (1.3.14), 8d31177 (1.4.13), 8a92920
 (1.5.15), 86475dd (1.8.222), 0513cdd (1.10.26) and 9ee9f3c (1.11.24). A comment without a commit refers to 9ee9f3c.
+"Observed" marks the behaviour of a running Marathon 1.11.24. marathon_recordings.jsonl holds exchanges with it, and a
+definition from that file is stored or rejected as it was there.
 
 POST /_control accepts a JSON object with these keys:
   electing   Number of requests to answer as during a leader election
@@ -14,7 +16,8 @@ POST /_control accepts a JSON object with these keys:
   hang       Deployments never end
   fail       Tasks of new deployments fail, the deployments never end, and the last failure is reported
   user       "user:password" that every request must send
-  drop       Number of PUT requests to apply without responding
+  drop       Number of changes of apps with instances to apply without responding
+  refuse     Number of such changes to answer with status 500 without applying them
   tasks      [{"host", "ports"}]: the tasks that every app lists
   scale      {"id": instances}: scales apps, as an operator would
   apps       {"id": app}: creates apps, as another client would
@@ -23,6 +26,7 @@ GET /_requests returns and clears the request log: [{"method", "path", "body"}].
 import base64
 import copy
 import json
+import pathlib
 import sys
 import threading
 import time
@@ -38,6 +42,20 @@ DEFAULTS = {"instances": 1, "cpus": 1, "mem": 128, "disk": 0, "gpus": 0, "backof
 OLD_DEFAULTS = {"maxLaunchDelaySeconds": 3600, "storeUrls": [], "uris": [], "ipAddress": None, "residency": None}
 HEALTH = {"gracePeriodSeconds": 300, "intervalSeconds": 60, "timeoutSeconds": 20, "maxConsecutiveFailures": 3,
           "protocol": "HTTP", "delaySeconds": 15, "ipProtocol": "IPv4", "ignoreHttp1xx": False}
+# Tests that copy only this file to a host need no recordings.
+RECORDINGS = [json.loads(line) for path in pathlib.Path(__file__).parent.glob("marathon_recordings.jsonl")
+              for line in path.read_text().splitlines()]
+
+
+def recorded(app):
+    """Returns the last exchange of the recorded case that submitted this definition under any ID, or None."""
+    cases = [one["case"] for one in RECORDINGS if one["request"] and {**one["request"], "id": ""} == {**app, "id": ""}]
+    return next((one for one in reversed(RECORDINGS) if one["case"] in cases), None)
+
+
+def configuration(app):
+    """state/AppDefinition.scala, `isUpgrade`: a change of any of these fields replaces the tasks."""
+    return {key: value for key, value in app.items() if key not in ("instances", "version", "versionInfo")}
 
 
 class Marathon:
@@ -47,7 +65,7 @@ class Marathon:
         self.lock = threading.RLock()
         self.apps, self.versions, self.running, self.failures = {}, {}, {}, {}
         self.deployments, self.requests = [], []
-        self.control = {"electing": 0, "delay": 0.2, "hang": False, "fail": False, "user": "", "drop": 0}
+        self.control = {"electing": 0, "delay": 0.2, "hang": False, "fail": False, "user": "", "drop": 0, "refuse": 0}
         self.count, self.next_port = 0, 10000
 
     # --- Normalizing app definitions (api/v2/AppNormalization.scala) ---
@@ -61,7 +79,11 @@ class Marathon:
         return self.next_port - 1
 
     def normal(self, given, earlier):
+        if exchange := recorded(given):
+            return copy.deepcopy(exchange["response"]["app"])
         app = copy.deepcopy(DEFAULTS)
+        if self.always_merges:
+            del app["killSelection"]
         if self.old:
             app.update(copy.deepcopy(OLD_DEFAULTS))
             for new in ("role", "gpus"):
@@ -126,16 +148,21 @@ class Marathon:
 
     # --- Changes ---
 
-    def store(self, identity, given):
+    def new_version(self, identity, given):
         self.count += 1
         earlier = self.apps.get(identity)
         app = self.normal(given, earlier)
         app["id"] = identity
         app["version"] = "2026-01-01T00:%02d:%02d.000Z" % divmod(self.count, 60)
         app["versionInfo"] = {"lastScalingAt": app["version"], "lastConfigChangeAt": app["version"]}
-        self.apps[identity] = app
+        if earlier and configuration(earlier) == configuration(app):
+            app["versionInfo"]["lastConfigChangeAt"] = earlier["versionInfo"]["lastConfigChangeAt"]
         self.versions.setdefault(identity, []).append(copy.deepcopy(app))
         return app
+
+    def store(self, identity, given):
+        self.apps[identity] = self.new_version(identity, given)
+        return self.apps[identity]
 
     def deploy(self, identity, version):
         deployment = {"id": "deployment-%d" % self.count, "version": version, "affectedApps": [identity],
@@ -198,6 +225,8 @@ class Marathon:
             return self.missing(identity)
         # api/v2/AppsResource.scala: `force` defaults to true only for DELETE. api/MarathonExceptionMapper.scala: 409.
         if self.locked(identity) and query.get("force", str(method == "DELETE").lower()) != "true":
+            if method == "PUT":  # observed: the refused definition becomes a version
+                self.new_version(identity, body)
             return 409, {"message": "App is locked by one or more deployments.", "deployments": self.locked(identity)}
         self.deployments = [d for d in self.deployments if identity not in d["affectedApps"]]
         return self.delete(identity) if method == "DELETE" else self.put(identity, query, body)
@@ -216,6 +245,8 @@ class Marathon:
         return (200, found[0]) if found else self.missing(identity)
 
     def put(self, identity, query, given):
+        if (exchange := recorded(given)) and exchange["method"] == "PUT":
+            return exchange["status"], exchange["response"]
         problems = self.problems(given)
         if problems:  # api/v2/Validation.scala and api/MarathonExceptionMapper.scala
             return 422, {"message": "Object is not valid", "details": problems}
@@ -235,7 +266,9 @@ class Marathon:
             return self.missing(identity)
         if self.locked(identity) and query.get("force") != "true":
             return 409, {"message": "App is locked by one or more deployments.", "deployments": self.locked(identity)}
+        self.deployments = [d for d in self.deployments if identity not in d["affectedApps"]]
         app = self.store(identity, self.apps[identity])
+        app["versionInfo"]["lastConfigChangeAt"] = app["version"]
         return 200, {"version": app["version"], "deploymentId": self.deploy(identity, app["version"])["id"]}
 
     def delete(self, identity):
@@ -265,9 +298,8 @@ class Marathon:
             self.store(identity, app)
             self.running[identity] = self.apps[identity]["instances"]
         self.control.update(settings)
-        for deployment in self.deployments:
+        for deployment in self.deployments:  # observed: one that fails keeps its lock until it is overridden
             deployment["stuck"] = deployment["stuck"] and self.control["hang"]
-            deployment["fails"] = deployment["fails"] and self.control["fail"]
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -277,7 +309,7 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
     def reply(self, status, document):
-        body = json.dumps(document).encode()
+        body = b"" if document is None else json.dumps(document).encode()
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
@@ -303,13 +335,17 @@ class Handler(BaseHTTPRequestHandler):
                 return self.reply(401, {"message": "Authentication required"})
             if marathon.control["electing"] > 0:
                 marathon.control["electing"] -= 1
-                # api/LeaderProxyFilter.scala: the servlet container's error page; 503 before Marathon 1.7.
-                return self.send_error(503 if marathon.old else 502, "Could not determine the current leader")
+                # Observed: 500 and 502 without a body. api/LeaderProxyFilter.scala: 503 before Marathon 1.7.
+                return self.reply(503 if marathon.old else (500, 502)[marathon.control["electing"] % 2], None)
+            is_change = self.command != "GET" and (document or {}).get("instances") != 0
+            if is_change and marathon.control["refuse"] > 0:
+                marathon.control["refuse"] -= 1
+                return self.reply(500, None)
             if url.path == "/ping":  # api/SystemResource.scala
                 return self.reply(200, "pong")
             query = dict(urllib.parse.parse_qsl(url.query))
             status, answer = marathon.answer(self.command, url.path, query, document)
-            if self.command == "PUT" and marathon.control["drop"] > 0:
+            if is_change and marathon.control["drop"] > 0:
                 marathon.control["drop"] -= 1
                 return self.connection.close()
         return self.reply(status, answer)

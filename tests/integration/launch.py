@@ -1,160 +1,15 @@
 #!/usr/bin/python3
 """Test cases for marathon/launch.sh, run by launch.sh. Each function whose name starts with `case_` is one case."""
 import concurrent.futures
-import http.server
-import json
 import os
 import pathlib
 import shutil
-import socket
 import subprocess
 import sys
-import threading
 import time
-import urllib.request
 
-HERE = pathlib.Path(__file__).parent
-ADDRESSES = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
-CLUSTER = """\
-cluster demo {{ domain = "example.com", registry = "registry.example.com", targets {{ marathon = "{version}" }} }}
-machines ops {{ hosts = "ops[1..3]", address = "127.0.0.\\(host.number)" }}
-service marathon {{
-  image    = std.debian.image
-  on       = ops
-  memory   = 1GiB
-  cpus     = 1
-  network  = "host"
-  provides = "marathon"
-  ports {{ http = {port} }}
-  allow HERD4110 because "a test"
-}}
-app db {{
-  image  = std.debian.image
-  cpus   = 0.5
-  memory = 256MiB
-  ports {{ sql = 5432 }}
-  {db}
-}}
-app web {{
-  image     = std.debian.image
-  instances = 3
-  cpus      = 0.25
-  memory    = 512MiB
-  after     = [db]
-  ports {{ http = {{ listen = 80, service = 10080 }}, admin = {{}} }}
-  env {{ LOG = "info" }}
-  health {{ path = "/ping", interval = 20s }}
-  upgrade {{ minimum_health_capacity = 0.5, maximum_over_capacity = 0.2 }}
-  constraints = [["hostname", "UNIQUE"]]
-  {web}
-}}
-{more}
-"""
-
-
-class Failed(Exception):
-    pass
-
-
-def check(truth, what):
-    if not truth:
-        raise Failed(what)
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
-class Fixture:
-    """A compiled cluster and its fake Marathon."""
-
-    def __init__(self, work, version="1.11", addresses=None):
-        self.work, self.version, self.port = work, version, free_port()
-        self.addresses = ADDRESSES if addresses is None else addresses
-        self.server = subprocess.Popen([HERE.parent / "fakes/marathon.py", str(self.port), *self.addresses, "--version",
-                                        version])
-        self.base = f"http://{(self.addresses or ['127.0.0.1'])[0]}:{self.port}"
-        self.wait_for_server()
-        self.compile()
-
-    def wait_for_server(self):
-        for _ in range(100):
-            try:
-                self.requests()
-                return
-            except OSError:
-                time.sleep(0.05)
-        raise Failed("the fake Marathon does not respond")
-
-    def compile(self, db="", web="", more="", source=None):
-        text = source or CLUSTER.format(version=self.version, port=self.port, db=db, web=web, more=more)
-        (self.work / "cluster.herd").write_text(text)
-        run = subprocess.run([os.environ["HERDC"], "build", "cluster.herd"], cwd=self.work, capture_output=True, text=True,
-                             check=False)
-        check(run.returncode == 0, run.stderr)
-        self.script = self.work / "generated/demo/marathon/launch.sh"
-
-    def start(self, *words, **env):
-        return subprocess.Popen([self.script, *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                env={**os.environ, **env}, start_new_session=True)
-
-    def launch(self, *words, code=0, **env):
-        process = self.start(*words, **env)
-        output, _ = process.communicate(timeout=90)
-        check(process.returncode == code, f"{words}: exit status {process.returncode}, expected {code}\n{output}")
-        return output
-
-    def call(self, path, document=None):
-        data = None if document is None else json.dumps(document).encode()
-        with urllib.request.urlopen(urllib.request.Request(self.base + path, data=data), timeout=10) as answer:
-            return json.load(answer)
-
-    def control(self, **settings):
-        self.call("/_control", settings)
-
-    def requests(self):
-        return self.call("/_requests")
-
-    def changes(self):
-        """Returns the mutating requests since the last call."""
-        return [r for r in self.requests() if r["method"] != "GET"]
-
-    def app(self, name):
-        return self.call(f"/v2/apps/{name}")["app"]
-
-    def close(self):
-        self.server.kill()
-        self.server.wait()
-
-
-class FixedResponse:
-    """A server that sends the same response to every request."""
-
-    def __init__(self, status, body):
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def answer(self):
-                self.send_response(status)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            do_GET = do_PUT = do_POST = do_DELETE = answer
-
-            def log_message(self, *_):
-                pass
-
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
-
-    def __enter__(self):
-        threading.Thread(target=self.server.serve_forever, daemon=True).start()
-        return self
-
-    def __exit__(self, *_):
-        self.server.shutdown()
-        self.server.server_close()
+import launch_records
+from launch_fixture import CLUSTER, Failed, FixedResponse, Fixture, check
 
 
 def case_first_and_second(fixture):
@@ -255,11 +110,10 @@ def case_manually_scaled(fixture):
 
 
 def case_locked(fixture):
-    """A deployment in progress is reported and waited for, and is overridden only with --force."""
+    """Another client's deployment is reported and waited for, and is overridden only with --force."""
     fixture.launch()
     fixture.control(hang=True)
-    fixture.compile(web='labels { tier = "1" }')
-    fixture.launch("--wait", "1", code=3)
+    fixture.call("/v2/apps/web/restart", {})
     fixture.compile(web='labels { tier = "2" }')
     fixture.requests()
     output = fixture.launch("--wait", "2", "web", code=3)
@@ -283,15 +137,13 @@ def case_locked(fixture):
 def case_never_healthy(fixture):
     """On a timeout, the script reports the unhealthy tasks and the last failure. --rollback restores the app."""
     fixture.launch()
-    fixture.control(fail=True)
+    fixture.control(fail=True, scale={"/web": 5})
     fixture.compile(web='env { LOG = "debug", BROKEN = "yes" }'.replace('LOG = "debug", ', ""))
     output = fixture.launch("--wait", "2", code=1)
     for words in ("is not healthy after 2 seconds", "unhealthy: connection refused", "Command exited with status 137",
                   "--rollback web"):
         check(words in output, f"{words!r} is not in\n{output}")
     fixture.control(fail=False)
-    time.sleep(0.5)
-    fixture.control(scale={"/web": 5})
     output = fixture.launch("--rollback", "web", "--plan")
     check("env.BROKEN changed" in output, output)
     check("BROKEN" in fixture.app("web")["env"], "--plan rolled back")
@@ -320,7 +172,8 @@ def case_undeclared(fixture):
     check("/old: remove" in fixture.launch("--plan", "--prune") and not fixture.changes(), "--plan --prune removed something")
     fixture.launch("--prune")
     check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/old"], "the wrong apps were removed")
-    check(set(a["id"] for a in fixture.call("/v2/apps")["apps"]) == {"/db", "/web", "/stranger", "/other"}, "others")
+    check(fixture.ids() == {"/db", "/web", "/stranger", "/other"}, "others")
+    check("/old" not in str(fixture.call("/v2/apps")), "the record remains")
 
 
 def case_undeclared_with_data(fixture):
@@ -351,7 +204,7 @@ def case_unmanaged(fixture):
 
 
 def case_electing(fixture):
-    """The script retries after a 502 during a leader election."""
+    """The script retries after a 500 or a 502 during a leader election."""
     fixture.control(electing=4)
     fixture.launch()
     fixture.control(electing=1)
@@ -420,13 +273,13 @@ def case_not_marathon(fixture):
     """Responses from a server that is not Marathon cause a clear error, without changes or raw jq errors."""
     for status, body in ((200, "<html>login</html>"), (200, "null"), (200, "[]"), (200, '"x"'), (200, '{"app": 5}'),
                          (200, '{"app": null}'), (200, '{"app": {"id": 7}}'), (200, ""), (200, '{"app": {"id": "/db"'),
-                         (200, "{} {}"), (422, '{"message": "\\u001b[31m no"}'), (302, ""), (500, "oops"),
+                         (200, "{} {}"), (422, '{"message": "\\u001b[31m no"}'), (302, ""),
                          (200, '{"app": {"id": "/db"}, "x": ["' + "a" * 3_000_000 + '"]}')):
         with FixedResponse(status, body.encode()) as other:
             for words in ["--plan"], []:
                 output = fixture.start(*words, "--marathon", other.url).communicate(timeout=60)[0]
                 strange = "not managed by this script" in output and '"/db"}' in body
-                told = any(words in output for words in ("which may not be Marathon", " responded ", "with a redirect"))
+                told = any(words in output for words in ("which may not be Marathon", " rejected ", "with a redirect"))
                 check((told or strange) and "jq:" not in output and "\x1b" not in output, f"{status} {body[:40]}: {output}")
     check(fixture.changes() == [], "something was sent")
 
@@ -465,7 +318,7 @@ def case_given_address_of_one(fixture):
     fixture.compile(db="on = marathon", web="on = marathon", more=other)
     fixture.launch("--marathon", fixture.base, "--prune")
     fixture.launch("--marathon", fixture.base, "--prune")
-    check({a["id"] for a in fixture.call("/v2/apps")["apps"]} == {"/db", "/web"}, "--prune removed what it had launched")
+    check(fixture.ids() == {"/db", "/web"}, "--prune removed what it had launched")
 
 
 def case_remove_one(fixture):
@@ -473,7 +326,7 @@ def case_remove_one(fixture):
     ours = {"labels": {"org.herdc.cluster": "demo"}, "cmd": "true"}
     fixture.control(apps={name: {"id": name, **ours} for name in ("/moved", "/old")})
     fixture.launch("--remove=/moved", "--remove=/absent")
-    check({a["id"] for a in fixture.call("/v2/apps")["apps"]} == {"/old"}, "--remove changed another app")
+    check(fixture.ids() == {"/old"}, "--remove changed another app")
     fixture.launch("--remove=/old", "web", code=2)
     fixture.launch("--scheduler=nosuch", code=2)
 
@@ -523,7 +376,7 @@ def run(work, name, case):
 
 
 def main(work, *wanted):
-    cases = {name[5:]: case for name, case in globals().items() if name.startswith("case_")}
+    cases = {name[5:]: case for name, case in {**globals(), **vars(launch_records)}.items() if name.startswith("case_")}
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         output = list(pool.map(lambda name: run(pathlib.Path(work), name, cases[name]), wanted or cases))
     wrong = [line for line in output if line.startswith("FAIL")]

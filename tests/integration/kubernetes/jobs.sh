@@ -33,6 +33,6 @@ assert_output 'restored rotated'
 launch 0 --run migrate
 assert_output 'migrated 2'
 launch 0 --status restore migrate
-assert_output 'k8s/restore: manual, up to date; last run' 'k8s/migrate: succeeded, up to date'
+assert_output 'k8s/restore: succeeded, up to date; last run' 'k8s/migrate: succeeded, up to date'
 has_ticked() { on_node generated/demo/kubernetes/launch.sh --logs tick | grep ticked; }
 wait_for 300 "the scheduled run" has_ticked

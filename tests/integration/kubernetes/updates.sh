@@ -23,11 +23,23 @@ log "scaling is kept until the declared count changes"
 kube scale deployment web --replicas 1 >/dev/null
 launch 0 web
 assert_output 'k8s/web: keep' 'instances: 1 live, 2 declared'
+launch 0 --plan --json
+same "$(jq -c '[.resource, .action, .health, (.drift | length)]' <<<"$output" | paste -sd ' ')" \
+  '["web","keep","healthy",1] ["lab_echo.v1","remove",null,0] ["k8s",null,null,0]' "the report"
 launch 0 --plan --instances=set web
 assert_output 'k8s/web: update in place' 'deployment/web spec.replicas: 1 -> 2'
 edit 'instances = 2' 'instances = 3'
 launch 0 web
 assert_output 'healthy (3 of 3 running)'
+
+log "the apps of another project are neither changed nor pruned, and --take-over keeps the pods"
+before=$(kube get replicasets --output name | wc -l)
+kube annotate --overwrite deployments web lab-echo-v1 'herdc/record={"owner": "demo//other"}' >/dev/null
+launch 2
+assert_output 'belongs to cluster demo, project other'
+launch 0 --take-over --prune
+same "$(kube get replicasets --output name | wc -l)" "$before" "the number of ReplicaSets"
+kube annotate deployment lab-echo-v1 herdc/record- >/dev/null
 
 log "an update replaces the pods, and removes the objects that the app no longer has"
 edit '"one"' '"two"'
@@ -49,5 +61,5 @@ launch 0 --rollback web
 assert_output 'k8s/web: roll back' 'healthy (1 of 1 running)'
 edit 'exit 7; ' ''
 launch 0 --restart web web
-assert_output 'k8s/web: keep' 'k8s/web: restart'
+assert_output 'k8s/web: restart'
 launch 0 --status web

@@ -41,6 +41,8 @@ HERD_SECRETS='' launch 0 --status restore
 assert_output 'nomad/restore: manual, up to date'
 HERD_SECRETS='' launch 0 --run restore
 assert_output "restored in /bin on worker with {{{ x }}} \${HOST}"
+launch 0 --status --json restore
+same "$(jq -c 'select(.kind == "job") | [.health, has("last_run")]' "$WORK/out")" '["succeeded",true]' "the report"
 wait_for 180 "the scheduled run" grep -x red /srv/results/report
 HERD_SECRETS='' launch 0 --run report
 assert_output 'nomad/report: succeeded'

@@ -46,7 +46,7 @@ before=$(tasks web)
 web bad
 launch 1
 assert_output 'Exit Code: 1'
-assert_output 'nomad/web: roll back to version 1'
+assert_output 'nomad/web: roll back'
 same "$(tasks web)" "$before" "the tasks"
 
 log "a changed secret replaces the tasks, and a rollback restores the old value"
@@ -66,6 +66,8 @@ log "manual scaling is kept, and --restart replaces the tasks"
 nomad job scale -detach web 1 >/dev/null
 launch 0
 assert_output 'instances: 1 live, 2 declared'
+launch 0 --plan --json
+same "$(jq -c 'select(.resource == "web") | [.kind, .action, .health, (.drift | length)]' "$WORK/out")" '["app","keep","healthy",1]' "the report"
 before=$(tasks web)
 launch 0 --restart web
 [[ $(tasks web) != "$before" ]] || fail "--restart kept the task"
@@ -80,6 +82,18 @@ compile
 launch 0
 assert_output 'nomad/web: healthy (1 of 1 running, 1 healthy)'
 [[ $before == *"$(tasks web)"* ]] || fail "scaling replaced the task"
+
+log "a job of an earlier launcher or of another project is claimed without replacing its tasks"
+before=$(tasks web)
+describe_web() { nomad job inspect web | jq --arg text "$1" '.Job.UI.Description = $text' | nomad job run -json -detach - >/dev/null; }
+describe_web 'Declared instances: 1'
+launch 0 --force
+assert_output 'nomad/web: update in place'
+describe_web 'herdc: {"owner": "demo//other"}'
+launch 2
+assert_output 'belongs to cluster demo, project other'
+launch 0 --take-over --force
+same "$(tasks web)" "$before" "the tasks"
 
 log "a new spread is noticed, although Nomad's plan omits it"
 sed -i 's/instances = 1/&, placement { spread = ["disk"] }/' cluster.herd

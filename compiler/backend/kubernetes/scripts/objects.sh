@@ -106,7 +106,8 @@ engine_fetch() {
     live_secret=$(kube get secret "$instance" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"
   fi
   load live --arg cluster "$cluster" --arg name "$name" --slurpfile owned "$work/owned" --slurpfile secret <(printf '%s' "$live_secret") '
-    {exists: (workload != {}), live_count: workload.spec.replicas, marker: ((. + $secret | map(marker) - [$cluster] | max) // $cluster)}
+    {exists: (workload != {}), live_count: workload.spec.replicas, marker: $cluster}
+    + (. + $secret | map({marker: marker, marked: reference} | select(.marker != $cluster)) | max_by(.marker))
     + (. + ($owned[0] | map(select(declared_name == $name))) | workload | record | record_variables)'
 }
 

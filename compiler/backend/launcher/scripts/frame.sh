@@ -32,7 +32,7 @@ raise() { ((exit_status != 0 && exit_status < $1)) || exit_status=$1; }
 # select_workload ROW: makes a row of `workloads` the current app or job.
 select_workload() {
   read -r name scheduler kind details <<<"$1"
-  exists=false marker='' # `marker` is the cluster that the live definition names
+  exists=false marker='' marked='' # the cluster that the live definition names, and in which object if it has several
   owner='' recorded_digest='' recorded_count='' digest='' declared_count='' live_count=''
   method='' # keep, add, update in place, replace, restart, run, roll back or remove
   health='' summary='' last_run='' next_run='' failures='' causes='' drift='' notes='' error='' has_data=false claimable=false
@@ -83,9 +83,10 @@ check_owner() {
   if is_ours; then
     return 0
   elif [[ -z $marker ]]; then
-    $adopt || error='not managed by this script; use --adopt to take it over'
+    $adopt || error="${marked:+$marked is }not managed by this script; use --adopt to take it over"
   elif ! $take_over; then
-    error="belongs to $(describe_owner "${owner:-$marker}")"
+    [[ $marker == "$cluster" ]] || owner='' # the record may describe another object or an earlier app
+    error="${marked:+$marked }belongs to $(describe_owner "${owner:-$marker}")"
     [[ -n $owner || $marker != "$cluster" ]] || error+=', but its environment is not recorded'
     error+='; use --take-over to claim it' claimable=true
   fi

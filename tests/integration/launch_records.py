@@ -1,0 +1,159 @@
+"""More cases for launch.py: JSON reports, records, ownership, and the observed behaviour of a real Marathon."""
+import json
+
+from launch_fixture import HERE, check
+
+
+def declare(fixture, fields="", name="one", environment=None):
+    """Compiles the cluster with one app."""
+    head = (fixture.work / "cluster.herd").read_text().partition("\napp ")[0]
+    fixture.compile(source=f'{head}\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB, {fields} }}\n', environment=environment)
+
+
+def started(fixture):
+    """Returns a value that changes whenever Marathon replaces the tasks."""
+    return fixture.app("one")["versionInfo"]["lastConfigChangeAt"]
+
+
+def submit_without_record(fixture):
+    fixture.control(apps={"/one": json.loads(fixture.script.with_name("one.json").read_text())})
+
+
+def case_changed_instances(fixture):
+    """Each new count is applied without a restart, including a return to the first one."""
+    declare(fixture, "instances = 2")
+    fixture.launch()
+    before = started(fixture)
+    for count in 5, 2:
+        declare(fixture, f"instances = {count}")
+        output = fixture.launch()
+        check(fixture.app("one")["instances"] == count and started(fixture) == before, output)
+    fixture.control(scale={"/one": 7})
+    line = fixture.report("--plan")["one"]
+    check(line["action"] == "keep" and "7 live, 2 declared" in line["drift"][0], line)
+
+
+def case_cancelled_scaling(fixture):
+    declare(fixture, "instances = 2")
+    fixture.launch()
+    declare(fixture, "instances = 5")
+    fixture.control(hang=True)
+    check("not healthy" in fixture.report("--wait=0", code=3)["marathon"]["waiting"], "the reason is missing")
+    fixture.control(hang=False, scale={"/one": 2})
+    check("instances: 2 -> 5" in fixture.launch("--plan"), "the new count is forgotten")
+
+
+def case_json(fixture):
+    declare(fixture, 'group = "/shop"')
+    common = {"kind": "app", "resource": "shop_one", "id": "/shop/one", "scheduler": "marathon"}
+    for words, expected in ((["--status"], {"action": "add", "health": "absent"}),
+                            ([], {"action": "add", "health": "healthy", "summary": "1 of 1 running"}),
+                            (["--plan"], {"action": "keep", "health": "healthy", "summary": "1 of 1 running"})):
+        lines = fixture.report(*words)
+        check(lines == {"shop_one": common | expected, "marathon": {"kind": "launcher", "resource": "marathon"}}, lines)
+    declare(fixture)
+    fixture.control(fail=True)
+    check("not healthy" in fixture.report("--wait=0", code=1)["marathon"]["error"], "the reason is missing")
+    lines = fixture.report("--plan")
+    check(lines["shop_one"] == common | {"action": "remove"} and lines["one"]["health"] == "unhealthy", lines)
+
+
+def case_without_record(fixture):
+    """An app from an earlier launcher receives a record, and keeps its tasks and its count."""
+    declare(fixture)
+    submit_without_record(fixture)
+    fixture.control(scale={"/one": 4})
+    fixture.launch("--status")
+    check("/one: update in place" in fixture.launch() and not fixture.changes(), "the app was changed")
+    check("/one: keep" in fixture.launch("--plan"), "no record was written")
+
+
+def case_recorded_definitions(fixture):
+    """Marathon's normalization is not drift, with or without a record."""
+    declare(fixture)
+    exchanges = [json.loads(line) for line in (HERE.parent / "fakes/marathon_recordings.jsonl").read_text().splitlines()]
+    definitions = {one["case"].partition("/")[2]: json.dumps(one["request"] | {"id": "/one"}) for one in exchanges if one["request"]}
+    file = fixture.script.with_name("one.json")
+    file.write_text(definitions.pop("health-raw-cmd"))
+    check("illegal protocol" in fixture.launch(code=1), "a lasting 500 is not reported")
+    for definition in definitions.values():
+        file.write_text(definition)
+        submit_without_record(fixture)
+        fixture.launch("--status")
+    file.write_text(definitions["after-five"])
+    fixture.launch()
+    fixture.launch("--status")
+
+
+def case_removed_default(fixture):
+    """A removed field is applied although its value looks like a default."""
+    declare(fixture, 'accepted_roles = ["*"]')
+    fixture.launch()
+    declare(fixture)
+    output = fixture.launch()
+    check("acceptedResourceRoles" not in fixture.app("one"), output)
+
+
+def case_rollback_to_healthy(fixture):
+    """The failed deployment is overridden. Failed and refused versions are skipped, and no port is added."""
+    declare(fixture, "env { V = 1 }")
+    fixture.launch()
+    fixture.control(fail=True)
+    for version in 2, 3:
+        declare(fixture, f"env {{ V = {version} }}")
+        fixture.launch("--wait=0", code=1)
+        check(fixture.app("one")["env"] == {"V": str(version)}, "the failed version blocks the next one")
+    fixture.control(fail=False)
+    fixture.launch("--rollback", "one")
+    app = fixture.app("one")
+    check(app["env"] == {"V": "1"} and app["portDefinitions"] == [], app)
+    declare(fixture, "env { V = 1 }")
+    fixture.launch("--status")
+
+
+def case_override_would_stop_healthy_tasks(fixture):
+    fields = 'ports { http = {} }, health { protocol = "HTTP" }'
+    declare(fixture, fields)
+    fixture.launch()
+    fixture.control(hang=True)
+    declare(fixture, fields + ", env { V = 2 }")
+    fixture.launch("--wait=0", code=3)
+    check("stops the healthy tasks" in fixture.launch("--rollback", "one", "--wait=0", code=1), "no warning")
+
+
+def case_restart_once(fixture):
+    """A restart is repeated only if it had no effect."""
+    declare(fixture)
+    fixture.launch()
+    for fault, requests in ("drop", 1), ("refuse", 2):
+        before = started(fixture)
+        fixture.requests()
+        fixture.control(**{fault: 1})
+        output = fixture.launch("--restart=one")
+        check(len(fixture.changes()) == requests and started(fixture) != before, output)
+
+
+def case_two_environments(fixture):
+    source = fixture.work / "cluster.herd"
+    source.write_text("environment production {}\nenvironment staging {}\n" + source.read_text())
+    declare(fixture, environment="production")
+    fixture.launch()
+    before = started(fixture)
+    declare(fixture, name="two", environment="staging")
+    fixture.launch("--prune")
+    fixture.launch("--remove=/one", "--take-over")
+    check(fixture.ids() == {"/one", "/two"}, "production's app was removed")
+    declare(fixture, environment="staging")
+    check("environment production" in fixture.launch("--adopt", code=2), "the owner is not named")
+    check(fixture.report("--plan")["one"]["claimable"], "the plan does not show the refusal")
+    fixture.launch("--take-over")
+    fixture.launch("--status")
+    check(started(fixture) == before, "--take-over replaced the tasks")
+
+
+def case_two_projects(fixture):
+    lock = fixture.work / "herd.lock"
+    for digit, code in ("a", 0), ("b", 2):
+        lock.write_text(json.dumps(json.loads(lock.read_text()) | {"project_id": digit * 32}))
+        declare(fixture)
+        fixture.launch(code=code)
