@@ -84,6 +84,7 @@ nav:
       - reference/lock.md
       - reference/reports.md
       - reference/scripts.md
+      - reference/launchers.md
       - reference/ansible.md
       - reference/installation.md
       - reference/proxy.md

@@ -36,3 +36,15 @@ launch 0 --status restore migrate
 assert_output 'k8s/restore: succeeded, up to date; last run' 'k8s/migrate: succeeded, up to date'
 has_ticked() { on_node generated/demo/kubernetes/launch.sh --logs tick | grep ticked; }
 wait_for 300 "the scheduled run" has_ticked
+
+log "a request whose response is lost is retried, but starts no second run"
+mkdir "$WORK/flaky"
+cat >"$WORK/flaky/kubectl" <<END
+#!/bin/bash
+"$WORK/bin/kubectl" "\$@" || exit
+[[ \$5 != @(get|apply|create) ]] || ! mkdir "$WORK/flaky/\$5" 2>/dev/null
+END
+chmod +x "$WORK/flaky/kubectl"
+PATH=$WORK/flaky:$PATH launch 0 --run restore
+[[ -d $WORK/flaky/create ]] || fail "no request has failed"
+same "$(kube get jobs --selector app.kubernetes.io/name=restore --output name | wc -l)" 2 "the number of runs"

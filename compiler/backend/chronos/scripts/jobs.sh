@@ -116,7 +116,7 @@ engine_compare() {
   method=keep
   with_live 'values | differences($desired)' >"$work/changes"
   zone=$(query desired '.scheduleTimeZone // "UTC"')
-  if [[ $mode == launch && (-s $work/changes || $recorded_digest != "$digest") ]]; then check_time_zone; fi
+  if [[ $mode == launch && (-s $work/changes || $(query live .description) != "$record") ]]; then check_time_zone; fi
 }
 
 # Exits if Chronos would silently use UTC, or would move the job when daylight saving time starts.
