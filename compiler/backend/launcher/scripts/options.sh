@@ -102,6 +102,7 @@ parse_options() {
 
 check_options() {
   local one row only=${given[scheduler]-}
+  local -A known=()
   [[ $wait_seconds =~ ^[0-9]{1,9}$ ]] || usage_error "--wait requires a number of seconds, got $wait_seconds"
   wait_seconds=$((10#$wait_seconds))
   [[ ${given[tail]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--tail requires a number of lines, got ${given[tail]}"
@@ -110,11 +111,11 @@ check_options() {
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
   [[ $mode == logs ]] || ! $follow || usage_error "--follow requires --logs"
   [[ -z $only || " ${schedulers[*]%% *} " == *" $only "* ]] || usage_error "unknown scheduler $only"
+  for row in "${workloads[@]}"; do
+    select_workload "$row"
+    [[ ${only:-$scheduler} != "$scheduler" ]] || known+=(["$name"]=yes ["$id"]=yes)
+  done
   for one in "${selected[@]}" "${restarted[@]}"; do
-    for row in "${workloads[@]}"; do
-      select_workload "$row"
-      if is_listed "$one" && [[ ${only:-$scheduler} == "$scheduler" ]]; then continue 2; fi
-    done
-    usage_error "unknown app or job $one${only:+ on $only}"
+    [[ -n $one && -n ${known[$one]-} ]] || usage_error "unknown app or job $one${only:+ on $only}"
   done
 }
