@@ -86,6 +86,7 @@ nav:
       - reference/deployment.md
       - reference/host-reports.md
       - reference/scripts.md
+      - reference/launchers.md
       - reference/ansible.md
       - reference/installation.md
       - reference/proxy.md
