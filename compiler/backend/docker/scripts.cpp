@@ -379,7 +379,7 @@ artifact::Lines library(const Identity& identity) {
 
 artifact::Lines images_library(Span cluster) {
   auto lines = library_head(cluster);
-  add_parts(lines, {"log", "image", "context", "builder", "build", "gc"});
+  add_parts(lines, {"log", "report", "image", "context", "builder", "build", "gc"});
   image::add_require_pins(lines);
   return lines;
 }
