@@ -105,7 +105,7 @@
   vars:
     herd_problems: |
       {% for report in herd_reports %}
-      {% if report.get('error') and (report.kind in ['setup', 'service', 'agent'] or not herd_is_machine) %}
+      {% if report.get('error') and (report.kind in ['setup', 'service', 'agent', 'app', 'job'] or not herd_is_machine) %}
       {{ report.get('resource', report.kind) }}: {{ report.error }}
       {% endif %}
       {% for volume in report.get('abandons', []) | difference([herd_allow_data_change] | flatten) %}
