@@ -99,8 +99,14 @@ class DeploymentBuilder {
     auto& service = result_.services.emplace_back(Deployment::Service{view->name});
     service.id = id;
     for (const auto host : view.on()) service.hosts.push_back(model_.hosts[*host].name);
-    for (const std::string kind : {"service ", "job ", "proxy "})
-      std::ranges::copy(paths_by_owner_[kind + service.name], std::back_inserter(service.files));
+    // The configuration of a `proxy` belongs to that block, and that of another server to the service's name.
+    Deployment::Names owners = {fmt::format("{} {}", model::keyword_of(model_, *view), view->path)};
+    if (const auto block = model_.runners.find(id); block != model_.runners.end()) {
+      service.is_proxy = model_[block->second].kind == BlockType::proxy;
+      owners.insert(service.is_proxy ? "proxy " + model_[block->second].path : "service " + service.name);
+    }
+    for (const auto& owner : owners)
+      std::ranges::copy(paths_by_owner_[owner], std::back_inserter(service.files));
     service.origins = origins_of(view, service);
     service.secrets = secrets_of(view, service.origins);
     for (const auto image : {view.image(), view.rolling_update().image()}) {
@@ -112,7 +118,6 @@ class DeploymentBuilder {
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
-    service.is_proxy = !paths_by_owner_["proxy " + service.name].empty();
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = batch_size_of(model_, view, service.hosts.size());

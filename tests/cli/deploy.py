@@ -140,10 +140,10 @@ class Arguments(Remote):
         self.assertIn("-i key -o User=me", " ".join(update["ssh"]))
 
     def test_limit_from_a_file(self):
-        self.write("hosts.txt", "ops2\nedge\n")
+        self.write("hosts.txt", "ops2\nops1\n")
         self.deploy("--limit", "@hosts.txt")
-        self.assertEqual(self.hosts("probe"), ["edge1.example.org", "ops2"])
-        self.assertEqual(self.hosts("lock"), ["ops1"])
+        self.assertEqual(self.hosts("probe"), ["ops1", "ops2"])
+        self.assertEqual(self.hosts("lock"), ["edge1.example.org"])
 
     def test_old_forms_name_the_option(self):
         for words, option in ((["--ask-become-pass"], "--ask-sudo-password"), (["--ask-vault-pass"], "--ask-vault-password"),
@@ -444,7 +444,8 @@ service safe { image = debian, on = edge, memory = 64MiB, cpus = 0.1, secrets = 
         self.assertNotIn("were skipped", self.deploy("--vault-password-file", f"{self.state}/script").err)
 
     def test_foreign_host_receives_no_secret(self):
-        self.source(more='secret token { from_env = "PATH" }\nchange site { secrets = [token] }\n')
+        self.source(more='secret token { from_env = "PATH" }\n')
+        self.replace("on = ops", "on = ops, secrets = [token]")
         self.answer("identify", {"kind": "host", "error": "it was renamed", "claimable": True}, status=5)
         self.assertIn("--take-over ops1", self.deploy(code=1).err)
         self.assertEqual([call["files"] for call in self.calls()], [["deploy.sh"]] * 3)

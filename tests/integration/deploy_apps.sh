@@ -47,7 +47,7 @@ herdc() { # STATUS WORD...
 shows() { grep -qE -e "$1" "$WORK/out" || fail "the output lacks $1: $(<"$WORK/out")"; }
 marathon_runs() { # COMMANDS
   local found
-  found=$(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps' | jq -r '[.apps[].cmd] | sort | join(", ")')
+  found=$(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps' | jq -r '[.apps[] | select(.instances != 0).cmd] | sort | join(", ")')
   [[ $found == "$1" ]] || fail "Marathon runs \"$found\", expected \"$1\": $(<"$WORK/out")"
 }
 has_flag() { grep -qzxF -e "$2" "$WORK/$1/agent"; } # HOST FLAG
@@ -122,7 +122,7 @@ before=$(restarts)
 ssh cow1 'curl -s 127.0.0.1:8080/_requests' >/dev/null
 TOKEN=second LOGIN='' herdc 0 deploy --yes --only vault
 holds cow2 apps/vault/environment TOKEN=second
-[[ $(ssh cow1 'curl -s 127.0.0.1:8080/_requests' | jq -r '.[] | select(.method != "GET") | .path') == '/v2/apps/vault/restart?force=false' ]] ||
+[[ $(ssh cow1 'curl -s 127.0.0.1:8080/_requests' | jq -r '.[] | select(.method != "GET").path | select(contains("herdc-records") | not)') == '/v2/apps/vault/restart?force=false' ]] ||
   fail "the app was not restarted: $(<"$WORK/out")"
 export TOKEN=second
 herdc 0 deploy --yes
