@@ -51,7 +51,6 @@ class Engine:
         self.only_images = only_images
         self.listen = listen
         self.containers = {}
-        self.count = 0
         self.lock = threading.RLock()
 
     # Images
@@ -111,8 +110,7 @@ class Engine:
         host["ShmSize"] = host.get("ShmSize") or 64 * 1024 * 1024
         log = host.get("LogConfig") or {}
         host["LogConfig"] = {"Type": log.get("Type") or "json-file", "Config": log.get("Config") or {}}
-        self.count += 1
-        identity = hashlib.sha256(f"{name} {self.count}".encode()).hexdigest()
+        identity = os.urandom(32).hex()
         mounts = [{"Type": m["Type"], "Source": m.get("Source", ""), "Destination": m["Target"], "Mode": "",
                    "RW": not m.get("ReadOnly", False), "Propagation": "rprivate"} for m in host.get("Mounts") or []]
         for bind in host.get("Binds") or []:

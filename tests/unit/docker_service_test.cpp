@@ -19,7 +19,7 @@ struct Services : Farm {
   artifact::Tree tree() {
     artifact::Tree tree;
     const auto contexts = images();
-    docker::emit({model, graph, contexts, sources}, tree, sink);
+    docker::emit({model, graph, contexts, sources, "farm"}, tree, sink);
     return tree;
   }
 };
@@ -245,7 +245,7 @@ TEST_CASE("the output has service scripts, group scripts, libraries and setup sc
   CHECK(paths == std::vector<std::string>{"core/cows-up.sh", "core/db.sh", "core/lib.sh",
                                           "images/app/Dockerfile", "images/build.sh", "images/gc.sh",
                                           "images/lib.sh", "machines/cows/herd-farm-cows.service",
-                                          "machines/cows/prepare.sh"});
+                                          "machines/cows/prepare.sh", "machines/deploy.sh"});
   CHECK(tree.artifacts.at("core/cows-up.sh").bytes.find("services=(\n  'db cow1 cow2'\n)\n") !=
         std::string::npos);
   CHECK(tree.artifacts.at("machines/cows/prepare.sh").bytes.find("  '10.0.0.2 cow2'\n") != std::string::npos);

@@ -137,8 +137,9 @@ require_ownership() {
   find_conflict "$@"
   for name in "${!rivals[@]}"; do
     # Timers and the boot unit run the previous owner's release until a deployment replaces it.
-    [[ ${BASH_SOURCE[0]%/*}/../.. -ef $state_root/releases/$name ]] && read_history "$name" &&
-      [[ " ${history[*]} " == *" $deployment $host $identity "* ]] || continue
+    [[ ${BASH_SOURCE[0]%/*}/../.. -ef $state_root/releases/$name ]] || continue
+    read_history "$name" || continue
+    [[ " ${history[*]} " == *" $deployment $host $identity "* ]] || continue
     deployment=$name successor=${history[-1]} conflict=''
   done
   [[ -z $conflict ]] ||
