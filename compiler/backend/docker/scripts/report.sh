@@ -47,6 +47,7 @@ report_list() { # NAME TEXT...
 }
 
 # report_flag NAME: adds a member with the value true.
+# shellcheck disable=SC2317 # not every script that embeds this file has a flag
 report_flag() { report_members+=",\"$1\":true"; }
 
 # print_report KIND RESOURCE: prints a line with the members that were added, if start_reports has run.
