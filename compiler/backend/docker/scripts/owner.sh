@@ -49,7 +49,7 @@ describe_identity() { # IDENTITY
 # --- Conflicts ---
 
 conflict=''          # why this deployment may not use the host; empty if it may
-claimable=''         # set if that looks like a rename or an upgrade of herdc
+claimable=''         # set if that looks like a rename, a first project ID or an upgrade of herdc
 declare -A rivals=() # the reason for the conflict with each deployment
 unrecorded=()        # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what herdc has deployed without a record
 
@@ -78,7 +78,7 @@ compare_owner() { # DEPLOYMENT SERVICE...
   if [[ -n $subject ]]; then
     rivals[$1]="$subject belongs to $(describe_identity "$owner")"
     [[ $known_as == "$host" ]] || rivals[$1]+=", where the host is named $known_as, not $host"
-    [[ ${owner#*:} != "${identity#*:}" && $owner != *:unknown ]] || claimable=yes
+    [[ ${owner#*:} != "${identity#*:}" && $owner != *:unknown && $owner != "${identity%:*}:" ]] || claimable=yes
   elif [[ $known_as != "$host" && ! -s $owners/$deployment/history ]]; then
     conflict="this host is named $known_as in $(describe_identity "$owner"), not $host"
   fi

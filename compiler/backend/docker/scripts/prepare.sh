@@ -122,7 +122,7 @@ prepare_names() {
     change=yes
   fi
   moved=$(for_each_line print_taken true | sort -u | tr '\n' ' ')
-  if [[ -n $moved ]] && begin_change "update in place: remove ${moved}from the loopback entries of /etc/hosts; the original lines are kept as comments"; then
+  if [[ -n $moved ]] && begin_change "update in place: remove the names of hosts from the loopback entries of /etc/hosts; the original lines are kept as comments"; then
     change=yes
   fi
   [[ -n $change ]] || return 0
