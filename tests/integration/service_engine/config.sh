@@ -10,7 +10,7 @@ site() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' site; }
 
 log "a service with one directory gets several mounts, whose sources do not exist yet"
 sed "s|^config_files=.*|config_files=(core/web/web.conf)|; s|^config_mounts=.*|config_directory=/etc/web|; /^config_validate=/d
-  \\|source=/var/lib/herd/config/site/|d; s|--pids-limit=.*|& --mount=type=bind,source=/var/lib/herd/config/site,target=/etc/web|" \
+  \\|source=/var/lib/herd/config/site/|d; s|--pids-limit=.*|& --mount=type=bind,source=/var/lib/herd/config/site,target=/etc/web,readonly|" \
   "$script" >"$tree/core/other.sh"
 script=$tree/core/other.sh run 0 "site: healthy"
 run 0 "replace"
