@@ -8,15 +8,13 @@
 
 - name: Start the stopped members together, because none is healthy without a quorum
   become: true
-  vars:
-    herd_host: "{{ herd_step.host }}"
-    ansible_async_dir: "{{ herd_directory }}/async" # noqa: var-naming
   block:
     - name: Start the members of {{ herd_name }}
       ansible.builtin.command:
         argv: "{{ herd_apply }}"
       vars:
         herd_step: "{{ item }}"
+        herd_host: "{{ item.host }}"
       loop: "{{ herd_pending | selectattr('ensemble', 'defined') | list }}"
       loop_control:
         label: "{{ item.host }}"
@@ -30,8 +28,6 @@
     - name: Wait for the members of {{ herd_name }}
       ansible.builtin.async_status:
         jid: "{{ item.ansible_job_id }}"
-      vars:
-        herd_step: "{{ item.item }}"
       loop: "{{ herd_started.results | reject('skipped') | list }}"
       loop_control:
         label: "{{ item.item.host }}"
