@@ -54,7 +54,7 @@ play() { # STATUS OPTION...
 }
 equals() { [[ $2 == "$3" ]] || fail "$1: \"$3\", expected \"$2\": $(<"$WORK/out")"; } # LABEL EXPECTED FOUND
 marathon() { ssh cow1 "curl -s 127.0.0.1:8080/$1" | jq -r "$2"; }                     # PATH FILTER
-instances() { marathon v2/apps '[.apps | sort_by(.id)[] | .instances] | join(" ")'; }
+instances() { marathon v2/apps '[.apps | sort_by(.id)[] | .instances | select(. > 0)] | join(" ")'; }
 headrooms() { sed -zn 's/^--gc_disk_headroom=//p' "$WORK"/cow{1..3}/agent | xargs -0; }
 token_on() { ssh "$1" 'cat /var/lib/herd/agent/apps/vault/secrets/token 2>/dev/null'; }
 
