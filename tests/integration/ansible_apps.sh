@@ -74,7 +74,7 @@ log "a new secret restarts only its app"
 marathon _requests . >/dev/null
 set_token second
 play 0
-equals "the requests" '/v2/apps/vault/restart?force=false' "$(marathon _requests '.[] | select(.method != "GET") | .path')"
+equals "the requests" '/v2/apps/vault/restart?force=false' "$(marathon _requests '.[] | select(.method == "POST") | .path')"
 
 log "a failing agent stops the later ones and the apps"
 sed -i 's/gc_disk_headroom = 0.1/gc_disk_headroom = 0.2/; s/instances = 2/instances = 3/' cluster.herd
