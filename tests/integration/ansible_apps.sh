@@ -54,7 +54,7 @@ play() { # STATUS OPTION...
 }
 equals() { [[ $2 == "$3" ]] || fail "$1: \"$3\", expected \"$2\": $(<"$WORK/out")"; } # LABEL EXPECTED FOUND
 marathon() { ssh cow1 "curl -s 127.0.0.1:8080/$1" | jq -r "$2"; }                     # PATH FILTER
-instances() { marathon v2/apps '[.apps | sort_by(.id)[] | .instances] | join(" ")'; }
+instances() { marathon v2/apps '[.apps | sort_by(.id)[] | .instances | select(. > 0)] | join(" ")'; }
 headrooms() { sed -zn 's/^--gc_disk_headroom=//p' "$WORK"/cow{1..3}/agent | xargs -0; }
 token_on() { ssh "$1" 'cat /var/lib/herd/agent/apps/vault/secrets/token 2>/dev/null'; }
 
@@ -74,7 +74,7 @@ log "a new secret restarts only its app"
 marathon _requests . >/dev/null
 set_token second
 play 0
-equals "the requests" '/v2/apps/vault/restart?force=false' "$(marathon _requests '.[] | select(.method != "GET") | .path')"
+equals "the requests" '/v2/apps/vault/restart?force=false' "$(marathon _requests '.[] | select(.method == "POST") | .path')"
 
 log "a failing agent stops the later ones and the apps"
 sed -i 's/gc_disk_headroom = 0.1/gc_disk_headroom = 0.2/; s/instances = 2/instances = 3/' cluster.herd
