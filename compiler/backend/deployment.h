@@ -13,7 +13,7 @@
 namespace herdc::backend {
 
 /// The generated script through which `herdc deploy`, the playbook and a first boot change a host.
-/// docs/reference/reports.md describes its interface.
+/// docs/reference/host-reports.md describes its interface.
 inline constexpr const char* host_script = "machines/deploy.sh";
 
 /// The facts that are needed to deploy a generated directory, as plain values. The `origins` of
@@ -46,7 +46,7 @@ struct Deployment {
     model::DeclId id = {};
     std::vector<std::string> files = {};  ///< its generated files
     Names secrets = {};
-    Names volumes = {};  ///< those that it writes to
+    Names volumes = {};              ///< those that it writes to
     std::vector<Image> images = {};  ///< of the service and its gate
     std::vector<Route> routes = {};
     std::optional<model::JobMode> job = {};

@@ -520,6 +520,13 @@ class Images(Remote):
         self.deploy()
         self.assertNotEqual(self.ids()["web"], first)
 
+    def test_renamed_cluster_keeps_its_images(self):
+        self.version("1")
+        self.deploy()
+        self.replace("cluster demo", "cluster shop")
+        self.deploy()
+        self.assertEqual(self.built(), ["web"])  # its Dockerfile names its parent, whose reference has changed
+
     def test_failed_build(self):
         self.version("1")
         result = self.deploy(code=2, BROKEN_BUILD="1")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -S
-"""A fake ssh whose hosts imitate machines/deploy.sh, as docs/reference/reports.md describes it, and can misbehave.
+"""A fake ssh whose hosts imitate machines/deploy.sh, as docs/reference/host-reports.md describes it, and can misbehave.
 
 Each call is appended to $STATE/calls. A host's state is in $STATE/hosts/ADDRESS, where OPERATION.json adds to the answer
 of an operation. A service is up to date if its script has not changed since its last update.

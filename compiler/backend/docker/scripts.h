@@ -20,7 +20,7 @@ struct Identity {
   Span span;  ///< Of the cluster.
 };
 
-/// Renders machines/deploy.sh, which docs/reference/reports.md describes.
+/// Renders machines/deploy.sh, which docs/reference/host-reports.md describes.
 artifact::Lines deploy_script(const Identity& identity);
 
 /// Renders core/lib.sh, the functions that all service scripts share.

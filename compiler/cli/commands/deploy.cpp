@@ -16,7 +16,6 @@
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
-#include "compiler/support/platform/random.h"
 
 namespace herdc::cli {
 namespace {
@@ -187,14 +186,13 @@ class DeployCommand {
   }
 
   bool ensure_project_id() {
-    auto lock = run_->compilation.lock;
+    const auto& lock = run_->compilation.lock;
     if (!lock.project_id.empty()) return true;
     if (options_.locked)
       return fail(
           "`--locked`: herd.lock has no project ID; run `herdc lock` and `herdc build`, and commit the "
           "changes");
-    lock.project_id = platform::random_hex(32);
-    return write_lock(lock, run_->compilation.lock) == exit_success && compile();
+    return write_lock(with_project_id(lock), lock) == exit_success && compile();
   }
 
   bool reach_hosts() {

@@ -33,8 +33,8 @@ struct Answer {
   std::string reason() const;
 };
 
-/// The client of the host script and the launchers, whose interface docs/reference/reports.md describes. It
-/// alone decides which files and secrets a host receives. Several threads may use it at once.
+/// The client of the host script and the launchers, whose interface docs/reference/host-reports.md describes.
+/// It alone decides which files and secrets a host receives. Several threads may use it at once.
 class Hosts {
  public:
   Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,

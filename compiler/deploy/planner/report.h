@@ -12,8 +12,8 @@ namespace herdc::deploy {
 /// The exit statuses of the host script that are not plain failures.
 inline constexpr int status_waiting = 3, status_locked = 4;
 
-/// One line of a script's report. docs/reference/reports.md describes the members and the kinds that have
-/// them. Hosts are not trusted, so each string may contain anything.
+/// One line of a script's report. docs/reference/host-reports.md describes the members and the kinds that
+/// have them. Hosts are not trusted, so each string may contain anything.
 struct Report {
   enum class Kind {
     host,

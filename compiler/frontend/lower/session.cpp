@@ -43,6 +43,25 @@ void check_packages_locked(const Program& program, const Lock& lock, DiagnosticS
           .with_hint("review the package, run `herdc lock` to record its digest, and commit both");
 }
 
+/// Gives a renamed cluster the builds of its former name, so that the rename replaces no container. `trees`
+/// are the names of all present generated directories.
+void inherit_builds(const LoweredCluster& cluster, const std::set<std::string>& trees, Lock& lock) {
+  const auto& model = cluster.model;
+  const auto suffix = tree_name("", model.environment);
+  const auto is_former = [&](const auto& entry) {
+    return !trees.contains(entry.first) && entry.first.ends_with(suffix);
+  };
+  if (!model.cluster.valid() || lock.builds.contains(cluster.tree) ||
+      std::ranges::count_if(lock.builds, is_former) != 1)
+    return;
+  auto [former, builds] = *std::ranges::find_if(lock.builds, is_former);
+  const auto name = former.substr(0, former.size() - suffix.size());
+  for (auto& [image, build] : builds)  // without a registry, the cluster's name starts the reference
+    if (build.reference.starts_with(name + "/"))
+      build.reference.replace(0, name.size(), model[model.cluster].name);
+  lock.builds[cluster.tree] = std::move(builds);
+}
+
 /// Copies what herd.lock records about `cluster` into its model, and its new ordinals into `lock`.
 void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
   auto& model = cluster.model;
@@ -95,6 +114,7 @@ Lowered Session::lower() {
   if (result.combined) declare_inline_bases(*result.combined);
   for (auto& cluster : result.clusters) {
     declare_inline_bases(cluster.model);
+    inherit_builds(cluster, result.trees, result.lock);
     exchange_with_lock(cluster, result.lock);
   }
   return result;

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # --- Reports ---
 #
-# Writes the JSON lines that docs/reference/reports.md describes. Add the members of a line with report_string,
+# Writes the JSON lines that docs/reference/host-reports.md describes. Add the members of a line with report_string,
 # report_list and report_flag, which leave out empty values, and then call print_report. No function starts a process.
 
 report_fd=''      # file descriptor for the reports; empty without --json

@@ -15,7 +15,7 @@ mode=up
 result=$converged
 quiet=yes # cleared by the first message
 
-# The members of the report; see docs/reference/reports.md.
+# The members of the report; see docs/reference/host-reports.md.
 changes=() notes=() removals=() restarts=()
 
 # Prints one line, with non-printable characters replaced by `?`.
