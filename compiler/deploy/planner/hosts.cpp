@@ -114,7 +114,8 @@ class HostPlanner {
     Names names;  // a service can have several containers
     for (const auto& line : report_.lines) {
       if (line.kind != Report::Kind::container) continue;
-      if (!line.error.empty()) draft_.plan.refusals.push_back(host_.name + ": " + line.error);
+      if (!line.error.empty() && !host_.is_agent)  // an agent may run its tasks without Docker
+        draft_.plan.refusals.push_back(host_.name + ": " + line.error);
       if (!line.service.empty()) names.insert(line.service);
     }
     for (const auto& name : names) {

@@ -28,7 +28,7 @@ class StatusTable {
         host != cluster_.hosts.end()) {
       for (const auto& service : cluster_.services)
         if (service.runs_on(host_) && !add_if_skipped(service.name)) add_service(service);
-      add_strays();
+      add_strays(host->is_agent);
       if (host->is_agent && !add_if_skipped(host->group)) add_agent(host->group);
       add_host();
     }
@@ -76,9 +76,9 @@ class StatusTable {
         add_problem(service.name + " (certificate)", "unhealthy", problem);
   }
 
-  void add_strays() {
+  void add_strays(bool may_lack_docker) {
     for (const auto& line : report_.lines) {
-      if (line.kind != Kind::container) continue;
+      if (line.kind != Kind::container || (may_lack_docker && !line.error.empty())) continue;
       const auto* service = cluster_.find_service(line.service);
       if (!line.error.empty())
         add(line.resource, &line);
