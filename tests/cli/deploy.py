@@ -395,6 +395,22 @@ class Record(Remote):
         self.deploy("--only", "site")
         self.assert_guarded("ops1 is another machine now")
 
+    def test_move_in_two_steps(self):
+        self.database("on = ops.hosts")
+        self.replace("ops.hosts", '"ops2"')
+        self.assert_guarded("HERD7036")
+
+    def test_successor_on_another_host(self):
+        self.database()
+        for old, new in ("service db", "service pg"), ('"/data"', '"/var/lib/pg"'), ("hosts[0]", "hosts[1]"):
+            self.replace(old, new)
+        self.assert_guarded("HERD7036")
+
+    def test_limit_to_a_new_host_does_not_hide_the_record(self):
+        self.database('on = "ops1"')
+        self.replace('on = "ops1" }', 'on = app }\nmachines app { hosts = "app3", address = "10.0.0.3" }')
+        self.assertIn("without its data on ops1", self.deploy("--limit", "app3", code=1).err)
+
     def test_undeployed_change_can_be_undone(self):
         self.database()
         self.replace("/srv/rows", "/srv/other")

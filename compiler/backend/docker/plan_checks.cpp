@@ -239,6 +239,42 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
   }
 }
 
+/// Follows each volume instead of its service, and reports a directory of it that is no longer used. This
+/// finds a service that loses one of several hosts, and a successor that is not recognized as a rename.
+void check_abandoned_volumes(const backend::PlanContext& context, const DataMountsDiff& mounts) {
+  const auto &before = context.before.model, &after = context.after.model;
+  std::map<std::string, std::set<model::DeclId>> writers;  // by volume
+  for (const auto& [host, own] : mounts.now)
+    for (const auto& mounted : own) writers[after[mounted.volume].name].insert(mounted.service);
+  const auto needs_data = [&](model::ServiceView service, const HostMount& old) {
+    using enum model::Replication::Mode;
+    const auto mode = model::replication_of(after, *service).mode;
+    if (topology::find_by_name(before, schema::BlockType::service,
+                               context.service_renames.old_name(service->name)) == nullptr)
+      return true;
+    return service->name == before[old.service].name && mode != stateless && mode != replicated &&
+           !service.rolling_update() && !topology::ensemble_of(after, service);
+  };
+  for (const auto& [old_host, own] : mounts.old) {
+    const auto& host = context.host_renames.contains(old_host) ? context.host_renames.at(old_host) : old_host;
+    for (const auto& old : own) {
+      const auto& volume = before[old.volume].name;
+      if (std::ranges::count(mounts_on(mounts.now, host), old.path, &HostMount::path) > 0) continue;
+      for (const auto id : writers[volume]) {
+        const model::ServiceView service(after[id]);
+        if (!needs_data(service, old) || !protects_data(context.scope, service->name, {volume})) continue;
+        context.sink
+            .report(catalog::data_left_behind, service.on().span(), service->name,
+                    fmt::format("other data in volume `{}`", volume),
+                    fmt::format("in `{}` on {}", old.path, old_host))
+            .with_hint(backend::data_change_hint({volume}));
+        writers.erase(volume);  // report once for all hosts
+        break;
+      }
+    }
+  }
+}
+
 /// The hosts of one group whose addresses belonged to other names in the old revision.
 struct AddressTakeovers {
   Span span;
@@ -315,6 +351,9 @@ void check_data_changes(const backend::PlanContext& context) {
       if (!moved.contains(key) && check_path(mount, context)) moved.insert(key);
     }
   }
+  // The checks above explain the common cases better, and one cause gets one error.
+  if (sink.find(catalog::data_left_behind.code) == nullptr)
+    check_abandoned_volumes(context, {old, new_mounts});
 }
 
 void check_host_renames(const backend::PlanContext& context) {

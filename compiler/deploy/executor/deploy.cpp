@@ -3,6 +3,8 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "compiler/deploy/executor/executor.h"
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/support/base/json.h"
@@ -42,7 +44,12 @@ bool collect(const std::map<std::string, Answer>& answers, HostReports& reports,
 class DeploymentRun {
  public:
   DeploymentRun(const Hosts& hosts, const Request& request, const EventSink& emit)
-      : hosts_(hosts), scope_(hosts.scope), request_(request), emit_(emit), reports_(request.identities) {}
+      : hosts_(hosts),
+        scope_(hosts.scope),
+        request_(request),
+        emit_(emit),
+        identities_(request.identities),
+        reports_(identities_) {}
 
   bool run() {
     emit_({Type::phase, "", "", "Compare the hosts with the source"});
@@ -79,14 +86,26 @@ class DeploymentRun {
     return is_stale ? operation({owner_, holder->token}) : answer;
   }
 
+  /// Identifies hosts outside the scope. They may be down, or may not belong to this deployment yet.
+  void identify_others(const Names& others) {
+    const auto identify = [&](const auto& host) {
+      return hosts_.call(host, {concat({{"identify"}, hosts_.claims(host)})});
+    };
+    for (const auto& [host, answer] : hosts_.on_each(others, identify))
+      if (answer.ok())
+        identities_[host] = answer.report;
+      else
+        emit_({Type::finding, host, "",
+               fmt::format("warning: continuing without the lock and the deployment record of {}: {}", host,
+                           answer.reason())});
+  }
+
   /// Locks the first host, so that deployments exclude each other even if their --limit options differ.
   bool lock_cluster() {
     if (scope_.cluster.hosts.empty()) return true;
     const auto& host = scope_.cluster.hosts.front().name;
-    // A host outside the scope may be down, or may not belong to this deployment yet.
-    if (!scope_.hosts.contains(host) &&
-        !hosts_.call(host, {concat({{"identify"}, hosts_.claims(host)})}).ok())
-      return true;
+    if (!scope_.hosts.contains(host)) identify_others({host});
+    if (!identities_.contains(host)) return true;
     first_host_ = host;
     if (request_.is_dry_run) return true;
     locked_.insert(host);
@@ -117,24 +136,30 @@ class DeploymentRun {
     if (has_first) answers[first_host_] = unlock_host(first_host_);
     for (const auto& [host, answer] : answers)
       if (!answer.ok())
-        plan_.notes.push_back(host +
-                              ": the lock was not released; from another machine, deploy with --break-lock");
+        plan_.notes.push_back(
+            host +
+            ": the lock was not released, or the deployment record was not stored: " + answer.reason());
   }
 
   // --- The deployment record ---
 
   /// Returns the first line of the record that a host had, or "".
   std::string record_on(const std::string& host) const {
-    const auto report = request_.identities.find(host);
-    const auto* line =
-        report == request_.identities.end() ? nullptr : report->second.find(Report::Kind::host);
+    const auto report = identities_.find(host);
+    const auto* line = report == identities_.end() ? nullptr : report->second.find(Report::Kind::host);
     return line == nullptr ? "" : line->record;
   }
 
   /// Reads the latest record. That of the first host may have changed since the hosts were identified.
   bool read_record() {
+    if (std::ranges::all_of(identities_, [&](const auto& entry) { return record_on(entry.first).empty(); })) {
+      Names others;  // --limit may select only new hosts
+      for (const auto& host : scope_.cluster.hosts | std::views::drop(1))
+        if (!host.is_agent && !scope_.hosts.contains(host.name)) others.insert(host.name);
+      identify_others(others);
+    }
     auto latest = first_host_;
-    for (const auto& [host, report] : request_.identities)
+    for (const auto& [host, report] : identities_)
       if (!hosts_[host].is_agent && serial_of(record_on(host)) > serial_of(record_on(latest))) latest = host;
     for (const auto& host : Names{first_host_, latest}) {
       if (host.empty()) continue;
@@ -159,10 +184,17 @@ class DeploymentRun {
   /// host has lost its data, so such a host gets none until all services with data have been deployed again.
   bool should_keep_record(const std::string& host) const {
     if (hosts_[host].is_agent) return false;
+    const auto is_deployed = [&](const std::string& name) {
+      const auto is_pending = [&](const Step& step) {
+        return !step.is_done && step.name == name && step.host == host;
+      };
+      return scope_.includes(name) && scope_.hosts.contains(host) &&
+             std::ranges::none_of(plan_.stages | std::views::join, is_pending);
+    };
     return !record_on(host).empty() || std::ranges::none_of(record_.data, [&](const auto& entry) {
       const auto* service = scope_.cluster.find_service(entry.first);
       return entry.second.contains(host) && service != nullptr && service->runs_on(host) &&
-             !(scope_.includes(service->name) && scope_.hosts.contains(host));
+             !is_deployed(service->name);
     });
   }
 
@@ -266,7 +298,7 @@ class DeploymentRun {
   Clock::time_point start_ = Clock::now(), refreshed_ = start_;
   std::string first_host_;  ///< empty if it does not take part
   Names locked_, abandoned_;
-  HostReports reports_;
+  HostReports identities_, reports_;
   Record record_;
   Plan plan_;
   bool has_applied_ = false;  ///< the plan was accepted

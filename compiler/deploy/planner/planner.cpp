@@ -88,6 +88,15 @@ void guard_members(const Deployment::Service& service, Draft& draft) {
         fmt::format("this deployment removes a member of {}; pass --prune to allow that", service.name));
 }
 
+/// Returns the volumes with data that the containers of a service write to on a host.
+Names reported_volumes(const Draft& draft, const std::string& host, const std::string& service) {
+  Names volumes;
+  for (const auto& line : draft.reports.at(host).lines)
+    if (line.kind == Report::Kind::container && line.service == service)
+      volumes.insert(line.volumes.begin(), line.volumes.end());
+  return volumes;
+}
+
 /// Refuses to start a service on a host that does not have the data which the service has written so far.
 void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   auto new_hosts = hosts_with(draft, Step::Kind::service, service.name);
@@ -104,9 +113,7 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   const auto recorded = draft.record.data.find(service.name);
   auto data = recorded == draft.record.data.end() ? Record::VolumesByHost{} : recorded->second;
   for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name))
-    for (const auto& line : draft.reports.at(host).lines)
-      if (line.kind == Report::Kind::container && line.service == service.name)
-        data[host].insert(line.volumes.begin(), line.volumes.end());
+    data[host].merge(reported_volumes(draft, host, service.name));
 
   for (const auto& [host, volumes] : data) {
     const auto* identity = draft.find(host, Report::Kind::host);
@@ -119,6 +126,14 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
           fmt::format("{} would start without its data, because {} is another machine now or was reinstalled",
                       service.name, host));
   }
+}
+
+/// Refuses to remove an instance whose data the remaining instances do not have.
+void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
+  if (!draft.scope.prune || !service.keeps_data || service.is_gated) return;
+  for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name))
+    draft.guard_data(reported_volumes(draft, host, service.name),
+                     fmt::format("{} would continue without its data on {}", service.name, host));
 }
 
 void guard_excluded_jobs(Draft& draft) {
@@ -202,6 +217,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
   for (const auto& service : scope.cluster.services) {
     guard_members(service, draft);
     guard_new_hosts(service, draft);
+    guard_former_hosts(service, draft);
   }
   guard_excluded_jobs(draft);
   guard_names(draft);

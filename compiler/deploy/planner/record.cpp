@@ -187,8 +187,12 @@ std::int64_t serial_of(std::string_view first_line) {
 std::vector<Finding> check_against_record(const Record& record, const Target& target, const Names& deployed,
                                           const Names& changeable_volumes) {
   std::vector<Finding> findings;
-  for (const auto& version : record.versions) {
+  auto new_names = deployed;  // each may be the successor of anything
+  for (const auto& version : record.versions)
+    std::erase_if(new_names, [&](const auto& name) { return version.names.contains(name); });
+  for (auto version : record.versions) {
     if (version.sources == target.sources) continue;
+    version.names.insert(new_names.begin(), new_names.end());
     if (const auto checked = check_version(version, target, deployed, changeable_volumes, findings); !checked)
       findings.push_back(
           {"warning: the checks of `herdc plan` were skipped, because the deployed version does not "

@@ -10,7 +10,7 @@
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
-#include "compiler/support/platform/process.h"
+#include "compiler/support/platform/streams.h"
 
 namespace herdc::deploy {
 namespace {
@@ -234,7 +234,9 @@ Status trust_host_key(const topology::SshTarget& target, const SshSettings& sett
   }
   if (const auto parent = fs::path(paths.front()).parent_path(); fs::create_directory(parent, ignored))
     fs::permissions(parent, fs::perms::owner_all, ignored);
+  const auto known = platform::read_file(paths.front());
   std::ofstream file(paths.front(), std::ios::app);
+  if (known && !known->empty() && !known->ends_with('\n')) file << '\n';
   return file << key.entries << std::flush ? success() : platform::system_failure("write", paths.front());
 }
 
