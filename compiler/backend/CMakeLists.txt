@@ -22,6 +22,8 @@ endfunction()
 add_library(herdc_backend STATIC deployment.cpp engine.cpp registry.cpp)
 target_include_directories(herdc_backend PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(herdc_backend PUBLIC herdc_launcher herdc_topology PRIVATE herdc_options)
+# A backend calls the registry, which calls another backend, which calls deployment.cpp.
+set_target_properties(herdc_backend PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
 
 herdc_backend(docker)
 herdc_backend(mesos)

@@ -126,7 +126,7 @@ TEST_CASE("a service starts after the services that it reads, directly or indire
       "service not-later from sleeper { mounts { \"/data\" = later } }\n"
       "service not-let from sleeper { env { A = unordered(where) } }\n"
       "service not-path from sleeper { env { A = unordered(data).host_path } }\n",
-      {}, Lock{{{"docker.io/library/debian:12", "sha256:" + std::string(64, 'a')}}, {}});
+      {}, Lock{.bases = {{"docker.io/library/debian:12", "sha256:" + std::string(64, 'a')}}});
   INFO(project.messages());
   CHECK_FALSE(project.sink.has_errors());
   std::string starts;
@@ -266,7 +266,7 @@ TEST_CASE("every default of the schema has the type of its field") {
       "  tls { certificates = [cert], acme { email = \"a@example.com\", account_key = cert } }\n"
       "  route \"a.example.com\" { targets = [web.ports.http], hsts = 1h, backend_tls = cert }\n"
       "  route \"b.example.com\" { redirect = \"/a\" }\n}\n",
-      {}, Lock{{{"docker.io/library/debian:12", "sha256:" + std::string(64, 'a')}}, {}});
+      {}, Lock{.bases = {{"docker.io/library/debian:12", "sha256:" + std::string(64, 'a')}}});
   INFO(project.messages());
   CHECK_FALSE(project.sink.has_errors());
   const auto text = dump(project.lowered.project_model());

@@ -1,8 +1,8 @@
 #include "compiler/deploy/executor/deploy.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <ctime>
 #include <ranges>
 
 #include "compiler/deploy/executor/executor.h"
@@ -67,11 +67,11 @@ class DeploymentRun {
 
   static std::string describe_owner() {
     const auto self = platform::this_process();
-    auto line = json::write_line(
-        json::Value::Object{{"user", self.user},
-                            {"machine", self.machine},
-                            {"pid", std::to_string(self.pid)},
-                            {"since", fmt::format("{:%F %T} UTC", fmt::gmtime(std::time(nullptr)))}});
+    const auto now = std::time(nullptr);
+    char since[32];
+    std::strftime(since, sizeof since, "%F %T UTC", std::gmtime(&now));
+    auto line = json::write_line(json::Value::Object{
+        {"user", self.user}, {"machine", self.machine}, {"pid", std::to_string(self.pid)}, {"since", since}});
     line.pop_back();
     return line;
   }
