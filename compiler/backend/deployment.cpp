@@ -9,6 +9,7 @@
 #include "compiler/model/topology/agent_secrets.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
@@ -182,8 +183,12 @@ class DeploymentBuilder {
     launcher.origins = source.origins;
     if (!source.scheduler.valid())
       launcher.origins.insert(launcher.origins.begin(), model_[model_.cluster].span);
+    std::ranges::copy(topology::provides_origins(model_), std::back_inserter(launcher.origins));
+    // Any app or job could be moved to this scheduler.
+    for (const auto app : model::all<model::AppView>(model_)) launcher.origins.push_back(app.on().span());
+    for (const auto job : model::all<model::JobView>(model_)) launcher.origins.push_back(job.on().span());
     const auto add = [&](auto view) {
-      launcher.origins.insert(launcher.origins.end(), {view->span, view.name().span(), view.on().span()});
+      launcher.origins.insert(launcher.origins.end(), {view->span, view.name().span()});
       launcher.workloads[view->name] = {
           view->kind == BlockType::job, writable_volumes(view),
           topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view, launcher.origins)};
@@ -238,11 +243,13 @@ class DeploymentBuilder {
         const auto service =
             std::ranges::find(result_.services, target.port->owner, &Deployment::Service::id);
         if (service == result_.services.end()) continue;
-        service->origins.insert(service->origins.end(), {proxy->span, proxy.name().span(), route.key_span(),
-                                                         target.span, target.port.span()});
         service->routes.push_back(
-            {proxy->name, fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
-                                      target.weight ? topology::server_prefix(model_, target.port) : "")});
+            {proxy->name,
+             fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
+                         target.weight ? topology::server_prefix(model_, target.port) : ""),
+             {route.key_span(), route.span(), proxy->span, proxy.name().span(), target.span,
+              target.port.span(), target.weight.span(), model_[service->id].span,
+              model::ServiceView(model_[service->id]).name().span()}});
       }
     }
   }

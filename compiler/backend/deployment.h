@@ -31,6 +31,7 @@ struct Deployment {
   struct Route {
     std::string proxy;
     std::string server_prefix;  ///< "PROXY/BACKEND/" or "PROXY/BACKEND/TARGET:"; a host's name completes it
+    std::vector<Span> origins = {};
   };
 
   /// An image that herdc builds.

@@ -53,8 +53,6 @@ std::string missing_pins(const Deployment& deployment, const std::string& name) 
 }
 
 void add_service(const Deployment::Service& service, const std::string& pins, Document& resources) {
-  Words routes;
-  for (const auto& route : service.routes) routes.push_back(route.server_prefix);
   Deployment::Names images;
   for (const auto& image : service.images) images.insert(image.name);
   Resource resource("service", service.name, service.origins);
@@ -64,7 +62,6 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
       .list("command", {fmt::format("core/{}.sh", service.name)})
       .list("secrets", service.secrets)
       .list("images", images)
-      .list("routes", routes)
       .text("claim", service.name)
       .text("unpinned", pins)
       .text("job", std::string(service.job ? to_text(*service.job) : ""))
@@ -72,6 +69,8 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
       .flag("ensemble", service.is_ensemble)
       .flag("keeps_data", service.keeps_data)
       .move_to(resources);
+  for (const auto& route : service.routes)
+    Resource("route", service.name, route.origins).text("prefix", route.server_prefix).move_to(resources);
   const auto members = fmt::format("core/{}-members.sh", service.name);
   if (pins.empty() && std::ranges::count(service.files, members) > 0)
     Resource("members", service.name, service.origins)

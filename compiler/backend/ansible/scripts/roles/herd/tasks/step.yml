@@ -7,7 +7,7 @@
     # The servers to drain, by the host of their proxy.
     herd_servers: >-
       {%- set servers = {} -%}
-      {%- for route in herd_step.get('routes', []) if herd_stops -%}
+      {%- for route in herd_routes | selectattr('name', '==', herd_step.name) | map(attribute='prefix') if herd_stops -%}
         {%- for host in herd_proxies | selectattr('name', '==', route.split('/')[0]) | map(attribute='hosts') | first if host in herd_connected -%}
           {%- set _ = servers.setdefault(host, []).append(route ~ herd_step.host) -%}
         {%- endfor -%}

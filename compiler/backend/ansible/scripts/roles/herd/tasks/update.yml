@@ -12,7 +12,7 @@
       {%- set all = hosts | map(attribute='herd_steps') | flatten -%}
       {%- set restarts = all | map(attribute='report') | map(attribute='restarts', default=[]) | flatten -%}
       {%- set early, late = [], [] -%}
-      {%- for entry in herd_cluster.resources if entry.kind != 'setup' -%}
+      {%- for entry in herd_cluster.resources if entry.kind in ['service', 'agent', 'launcher'] -%}
         {%- set steps = all | selectattr('kind', '==', entry.kind) | selectattr('name', '==', entry.name) | list -%}
         {%- set apps = entry.get('workloads', []) | intersect(restarts) -%}
         {%- for host in hosts if apps -%}
@@ -28,6 +28,7 @@
         {%- set _ = late.append(dict(stage, steps=postponed)) -%}
       {%- endfor -%}
       {{ (early + late) | selectattr('steps') | list }}
+    herd_routes: "{{ herd_cluster.resources | selectattr('kind', '==', 'route') | list }}"
     herd_proxies: "{{ herd_cluster.resources | selectattr('proxy', 'defined') | list }}"
 
 - name: Deploy each service, agent pool and scheduler
