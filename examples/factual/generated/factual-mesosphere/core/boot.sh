@@ -20,7 +20,7 @@ declare -A missing_pins=(
 )
 
 # Configuration files. Changing them does not replace the container.
-config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/ops/preseed.cfg pxe/install/ops/settings.sh pxe/install/cattle/preseed.cfg pxe/install/cattle/settings.sh pxe/install/first_boot.py pxe/install/install.sh)
+config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/ops/preseed.cfg pxe/install/ops/settings.sh pxe/install/cattle/preseed.cfg pxe/install/cattle/settings.sh pxe/install/first_boot.sh pxe/install/install.sh)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)

@@ -32,7 +32,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /var/lib/herd/data/git-state 8180:8180 0750
+  directory /var/lib/herd/data/git-state 8180:8180 0750 volume=git-state
 }
 
 # Restricted ports, each with the networks that may connect to it.

@@ -4,6 +4,9 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # not every script uses every name
 
+deployment=factual-mesosphere
+identity=factual-mesosphere::
+
 # --- Logging and exit statuses ---
 
 # In the C locale, strings are bytes, and `printf %q` escapes every byte that is not printable ASCII.
@@ -29,13 +32,82 @@ die() {
 # Runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
 
+# cached KEY COMMAND...: sets `answer` to the output of a command. The scripts of one probe change nothing, so they share
+# the answers of successful commands, in files whose paths start with $HERD_CACHE.
+answer=''
+cached() {
+  [[ -z ${HERD_CACHE-} ]] || ! IFS= read -r -d '' answer 2>/dev/null <"$HERD_CACHE.${1//\//%}" || return 0
+  answer=$("${@:2}") || return 1
+  remember "$1" "$answer"
+}
+
+remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_CACHE.${1//\//%}" || true; } # KEY ANSWER
+
 # Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  local output
   command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
-  output=$(docker_version) || die "$could_not_run" "Docker is not responding: ${output:-the request timed out; see the log of dockerd}"
+  cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
+}
+
+# --- Reports ---
+#
+# Writes the JSON lines that docs/reference/host-reports.md describes. Add the members of a line with report_string,
+# report_list and report_flag, which leave out empty values, and then call print_report. No function starts a process.
+
+report_fd=''      # file descriptor for the reports; empty without --json
+report_members='' # the members of the next line
+json_text=''      # the result of json_string
+
+# Reserves the standard output for reports, and sends all other output to the standard error.
+start_reports() { [[ -n $report_fd ]] || exec {report_fd}>&1 >&2; }
+
+# json_string TEXT: sets `json_text` to a JSON string. Bytes that are not valid UTF-8 (RFC 3629) become U+FFFD.
+json_string() {
+  local LC_ALL=C rest=${1//\\/\\\\} tail=$'[\x80-\xbf]' part
+  local valid=$'[ -~]|[\xc2-\xdf]'$tail$'|(\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef]'"$tail)$tail"
+  valid+=$'|(\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3]'"$tail)$tail$tail"
+  rest=${rest//\"/\\\"} json_text=''
+  while [[ $rest == *[![:print:]]* ]]; do
+    if [[ $rest =~ ^($valid)+ ]]; then
+      part=${BASH_REMATCH[0]} rest=${rest:${#part}}
+    elif [[ $rest == [[:cntrl:]]* ]]; then
+      printf -v part '\\u%04x' "'${rest::1}"
+      rest=${rest:1}
+    else
+      part='\ufffd' rest=${rest:1}
+    fi
+    json_text+=$part
+  done
+  json_text=\"$json_text$rest\"
+}
+
+report_string() { # NAME TEXT
+  [[ -n $2 ]] || return 0
+  json_string "$2"
+  report_members+=",\"$1\":$json_text"
+}
+
+report_list() { # NAME TEXT...
+  local text list=''
+  for text in "${@:2}"; do
+    json_string "$text"
+    list+=,$json_text
+  done
+  [[ -z $list ]] || report_members+=",\"$1\":[${list:1}]"
+}
+
+# report_flag NAME: adds a member with the value true.
+# shellcheck disable=SC2317 # not every script that embeds this file has a flag
+report_flag() { report_members+=",\"$1\":true"; }
+
+# print_report KIND RESOURCE: prints a line with the members that were added, if start_reports has run.
+print_report() {
+  json_string "$2"
+  [[ -z $report_fd ]] || printf '{"kind":"%s","resource":%s%s}\n' "$1" "$json_text" "$report_members" >&"$report_fd" ||
+    true # the reader may have closed the pipe
+  report_members=''
 }
 
 # --- Identifying this host ---
@@ -76,12 +148,279 @@ addresses=()
 has_address() {
   local family found
   addresses=()
+  cached addresses ip -o addr show || return 1
   while read -r _ _ family found _; do
     if [[ $family == inet* ]]; then
       addresses+=("${found%%/*}")
     fi
-  done < <(ip -o addr show)
+  done <<<"$answer"
   [[ " ${addresses[*]} " == *" $1 "* ]]
+}
+
+# --- Ownership ---
+#
+# The header sets `deployment`, the name of the generated directory, and `identity`, which is
+# CLUSTER:ENVIRONMENT:PROJECT_ID. Each deployment on a host has these files in /var/lib/herd/owners/DEPLOYMENT:
+#
+#   history         "DEPLOYMENT HOST IDENTITY" of the owner. A take-over appends a line.
+#   services/NAME   the IDs of a service's containers, and the name of one whose ID is not known yet
+#   services/agent: exists if the host is an agent of this deployment
+#   volumes/NAME    "VOLUME PATH" for each directory that the service has written to
+#   record          the deployment record, which only herdc reads
+
+readonly state_root=/var/lib/herd
+owners=${HERD_OWNERS:-$state_root/owners} # a probe previews a take-over on a copy
+taking_over='' # set by --take-over
+history=()
+successor='' # the line of the present owner, if this script is in a release that it has taken over
+# The deployment's first name on this host. Its network, firewall rules and jobs keep it, so a take-over disturbs none.
+first_name=$deployment
+
+# write_durably FILE MODE TEXT: replaces a file, so that a power failure leaves either the old or the new contents.
+write_durably() {
+  local new=${1%/*}/.herd-new.$$
+  install -d -m 0755 -- "${1%/*}" && printf '%s\n' "$3" >"$new" && chmod "$2" "$new" && sync -- "$new" &&
+    mv -T -- "$new" "$1" && sync -- "${1%/*}"
+}
+
+write_record() { # PATH LINE...
+  local IFS=$'\n'
+  write_durably "$owners/$1" 0644 "${*:2}" || die "$could_not_run" "cannot write $owners/$1"
+}
+
+read_history() { history=() && [[ -s $owners/$1/history ]] && mapfile -t history <"$owners/$1/history"; } # DEPLOYMENT
+
+has_claim() { [[ -e $owners/$1/services/${2/#agent:*/agent:} ]]; } # DEPLOYMENT SERVICE
+
+owns() { # SERVICE...
+  local name
+  read_history "$deployment" && [[ ${history[-1]} == "${successor:-$deployment $host $identity}" ]] || return 1
+  for name in "$@"; do has_claim "$deployment" "$name" || return 1; done
+}
+
+describe_identity() { # IDENTITY
+  local name environment project
+  IFS=: read -r name environment project <<<"$1"
+  printf 'cluster %s (%sproject ID %s)' "$name" "${environment:+environment $environment, }" "${project:-none}"
+}
+
+# --- Conflicts ---
+
+conflict=''          # why this deployment may not use the host; empty if it may
+claimable=''         # set if that looks like a rename, a first project ID or an upgrade of herdc
+declare -A rivals=() # the reason for the conflict with each deployment
+unrecorded=()        # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what herdc has deployed without a record
+
+# find_conflict SERVICE...: sets the variables above. Starts no process if the deployment already owns the services.
+find_conflict() {
+  local name
+  conflict='' claimable='' rivals=() unrecorded=()
+  [[ -n $taking_over ]] || ! owns "$@" || return 0
+  for name in "$owners"/*; do compare_owner "${name##*/}" "$@"; done
+  [[ -n ${rivals[$deployment]-} ]] || compare_unrecorded "$@"
+  ((${#rivals[@]} > 0)) || return 0
+  printf -v conflict '%s; ' "${rivals[@]}"
+  conflict=${conflict%; }
+  can_take_over || claimable=''
+}
+
+compare_owner() { # DEPLOYMENT SERVICE...
+  local name known_as owner subject=''
+  read_history "$1" || return 0
+  read -r _ known_as owner <<<"${history[-1]}"
+  if [[ $1 == "$deployment" ]]; then
+    owns || subject='this host'
+  else
+    for name in "${@:2}"; do ! has_claim "$1" "$name" || subject="${name/#agent:*/the agent} on this host"; done
+  fi
+  if [[ -n $subject ]]; then
+    rivals[$1]="$subject belongs to $(describe_identity "$owner")"
+    [[ $known_as == "$host" ]] || rivals[$1]+=", where the host is named $known_as, not $host"
+    [[ ${owner#*:} != "${identity#*:}" && $owner != *:unknown && $owner != "${identity%:*}:" ]] || claimable=yes
+  elif [[ $known_as != "$host" && ! -s $owners/$deployment/history ]]; then
+    conflict="this host is named $known_as in $(describe_identity "$owner"), not $host"
+  fi
+}
+
+# Without a record the environment is unknown, so everything of the same cluster conflicts with a first deployment.
+compare_unrecorded() { # SERVICE...
+  local -A deployed=() conflicting=()
+  local row name service requested=" ${*/#agent:*/agent:} "
+  find_unrecorded
+  for row in "${unrecorded[@]}"; do
+    read -r name service _ <<<"$row"
+    [[ -z $service || "${deployed[$name]-} " == *" $service "* ]] || deployed[$name]+=" $service"
+    if [[ $name == "$deployment" || $name == "${identity%%:*}" ]] && ! owns; then
+      conflicting[$name]=yes
+    elif [[ -n $service && $requested == *" $service "* ]]; then
+      conflicting[$name]=yes
+    fi
+  done
+  for name in "${!conflicting[@]}"; do
+    rivals[$name]="cluster $name was deployed to this host without a record of its environment and project (services:${deployed[$name]:- none})"
+    claimable=yes
+  done
+}
+
+# Sets `unrecorded`. Labels only nominate a container for a take-over, and only if herdc can have set them.
+find_unrecorded() {
+  local path row id container name service pattern='^[A-Za-z0-9_][A-Za-z0-9_.-]*$'
+  for path in "$state_root"/releases/*; do
+    name=${path##*/}
+    [[ -d $path/services && ! -s $owners/$name/history ]] || continue
+    unrecorded+=("$name")
+    [[ ! -d $state_root/tree/$name/slaves ]] || unrecorded+=("$name agent:")
+    for service in "$path"/services/*; do [[ ! -L $service ]] || unrecorded+=("$name ${service##*/}"); done
+  done
+  command -v docker >/dev/null && read_containers 2>/dev/null || return 0
+  for id in $(docker ps --all --quiet --no-trunc --filter label=org.herdc.digest); do
+    { [[ -z ${owner_of[$id]-} ]] && own_label "$id" digest >/dev/null; } || continue
+    row=$(docker container inspect "$id" \
+      --format '{{.Name}} {{index .Config.Labels "org.herdc.cluster"}} {{index .Config.Labels "org.herdc.service"}}') || continue
+    read -r container name service <<<"${row#/}"
+    [[ $name =~ $pattern && $service =~ $pattern && $container =~ ^"$service"(\.(next|prev|failed))?$ ]] || continue
+    [[ -s $owners/$name/history && $name != "$deployment" ]] || unrecorded+=("$name $service $id $container")
+  done
+}
+
+# A take-over renames one deployment. It does not merge two that both have services on this host.
+can_take_over() {
+  local -a claims=("$owners/$deployment"/services/*)
+  ((${#rivals[@]} <= 1)) && [[ -n ${rivals[$deployment]-} || ! -e ${claims[0]} ]]
+}
+
+# require_ownership SERVICE...: exits if another deployment owns the services, or the name of this deployment.
+require_ownership() {
+  local name
+  find_conflict "$@"
+  for name in "${!rivals[@]}"; do
+    # Timers and the boot unit run the previous owner's release until a deployment replaces it.
+    [[ ${BASH_SOURCE[0]%/*}/../.. -ef $state_root/releases/$name ]] || continue
+    read_history "$name" || continue
+    [[ " ${history[*]} " == *" $deployment $host $identity "* ]] || continue
+    deployment=$name successor=${history[-1]} conflict=''
+  done
+  [[ -z $conflict ]] ||
+    die "$could_not_run" "$conflict; nothing was changed. To transfer it to $(describe_identity "$identity"), run machines/GROUP/prepare.sh --take-over${*:+ $*}"
+  read_history "$deployment" || history=("$deployment $host $identity")
+  first_name=${history[0]%% *}
+}
+
+# Takes the lock of the records, until the calling subshell exits.
+lock_owners() {
+  { mkdir -p /run/herd && exec 7>/run/herd/owners.lock && flock --wait 120 7; } ||
+    die "$could_not_run" "cannot lock /run/herd/owners.lock"
+}
+
+# claim SERVICE...: records the owner. This precedes every other change, so an interruption leaves nothing without one.
+# shellcheck disable=SC2120 # prepare.sh claims no service
+claim() {
+  ! owns "$@" || return 0
+  (
+    lock_owners
+    require_ownership "$@"
+    owns || write_record "$deployment/history" "$deployment $host $identity"
+    for claimed in "$@"; do has_claim "$deployment" "$claimed" || write_record "$deployment/services/$claimed"; done
+  ) && read_history "$deployment"
+}
+
+# --- Listing and inspecting containers ---
+
+container_rows=()        # "ID NAME STATE IMAGE" of every container on this host
+declare -A service_of=() # the service of each container that this deployment owns, by ID
+declare -A owner_of=()   # the deployment of each container that has an owner, by ID
+
+# Sets the variables above. Fails if Docker does not respond.
+read_containers() {
+  local -A recorded=()
+  local file entry id names name state reference label
+  # A label can contain line breaks, so it is quoted.
+  cached containers timeout 60 docker ps --all --no-trunc \
+    --format '{{.ID}} {{.Names}} {{.State}} {{.Image}} {{json (.Label "org.herdc.service")}}' || return
+  for file in "$owners"/*/services/*; do
+    [[ -f ${file%/services/*}/history && -f $file ]] || continue
+    while read -r entry; do [[ -z $entry ]] || recorded[$entry]=${file#"$owners"/}; done <"$file"
+  done
+  container_rows=() service_of=() owner_of=()
+  while read -r id names state reference label; do
+    [[ -n $id ]] || continue
+    # A linked container also has its aliases in the list: `other/alias,web`.
+    for name in ${names//,/ }; do [[ $name == */* ]] || break; done
+    container_rows+=("$id $name $state $reference")
+    entry=${recorded[$name]-}
+    [[ $label == "\"${entry##*/}\"" ]] || entry=''
+    entry=${recorded[$id]-$entry}
+    [[ -z $entry ]] || owner_of[$id]=${entry%%/*}
+    [[ $entry != "$deployment"/* ]] || service_of[$id]=${entry##*/}
+  done <<<"$answer"
+}
+
+# own_label CONTAINER NAME: prints the label org.herdc.NAME. Fails if it is missing or inherited from the image.
+own_label() {
+  local text inherited format="{{with .Config.Labels}}{{index . \"org.herdc.$2\"}}{{end}}"
+  text=$(docker container inspect --format "{{.Image}} $format" "$1") || return
+  [[ -n ${text#* } ]] || return 1
+  inherited=$(docker image inspect --format "$format" "${text%% *}" 2>/dev/null) || true # some engines omit empty labels
+  [[ ${text#* } != "$inherited" ]] && printf '%s\n' "${text#* }"
+}
+
+# shellcheck disable=SC2016 # these are variables of the template
+readonly inspect_format='{{.State.Status}}
+{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}}
+{{.RestartCount}}
+{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}
+{{.HostConfig.NanoCPUs}}
+{{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}
+{{.State.StartedAt}}
+{{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
+{{.Image}}
+{{range $name, $network := .NetworkSettings.Networks}} {{$name}}={{$network.NetworkID}} {{end}}
+{{range .Mounts}}{{if and .RW (eq .Type "bind")}}{{.Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{end}}{{end}}
+{{index .Config.Labels "org.herdc.digest"}}
+{{index .Config.Labels "org.herdc.definition"}}'
+
+live_id='' live_state='' live_health='' live_restarts='' live_digest='' live_image='' live_networks=''
+live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
+live_mounts=() # the source and the target of each writable bind mount
+
+# inspect_id ID: sets the live_* variables.
+inspect_id() {
+  local -a found
+  local IFS=$'\n'
+  cached "container $1" docker container inspect --format "$inspect_format" "$1" || return
+  mapfile -t found <<<"$answer"
+  live_id=$1 live_state=${found[0]} live_health=${found[1]} live_restarts=${found[2]}
+  live_memory=${found[3]% *} live_swap=${found[3]#* } live_cpus=${found[4]} live_restart=${found[5]%:0}
+  live_started=${found[6]%.*} live_exit_reason=${found[7]} live_image=${found[8]} live_networks=${found[9]-}
+  live_digest=${found[11]-} live_description="${found[*]:12}"
+  IFS=$'\x1f' read -r -a live_mounts <<<"${found[10]-}"
+}
+
+declare -A volume_names=() # by host path; `-` if the name is unknown or the volume holds no data
+
+read_volume_names() { # SERVICE
+  local name path file=$owners/$deployment/volumes/$1
+  volume_names=()
+  [[ ! -f $file ]] || while read -r name path; do [[ -z $path ]] || volume_names[$path]=$name; done <"$file"
+}
+
+# find_data PATH [NAME]: tests whether a mounted directory holds data, and sets `volume` to its recorded name, or else
+# to NAME or PATH. The directories that herdc chooses for volumes without a `host_path` can be regenerated.
+find_data() {
+  local entry
+  volume=${volume_names[$1]:--}
+  [[ $volume != - ]] || volume=${2:--}
+  if [[ $volume == - ]]; then
+    [[ $1 != "$state_root"/data/* ]] || return 1
+    volume=$1
+  fi
+  for entry in "$1"/{*,.*}; do
+    case ${entry##*/} in
+      . | .. | .herd-volume | lost+found) ;;
+      *) [[ ! -e $entry && ! -L $entry ]] || return 0 ;;
+    esac
+  done
+  return 1
 }
 
 # --- Fetching images ---
@@ -98,8 +437,10 @@ id_of_image() { docker image inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 # Looks up a local image and sets `found_id`. A match by digest is accepted with any ID, because Docker's containerd
 # image store and its classic store assign different IDs.
 find_local_image() { # REFERENCE [ID [DIGEST]]
-  found_id=$(id_of_image "${2:-$1}") ||
-    { [[ -n ${3-} ]] && found_id=$(id_of_image "$(name_in_registry "$1" "$3")"); }
+  found_id=''
+  cached "image ${2:-$1}" id_of_image "${2:-$1}" ||
+    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } || return 1
+  found_id=$answer
 }
 
 # get_image REFERENCE ID DIGEST: makes the image available locally and sets `found_id`. ID and DIGEST may be empty.
@@ -225,16 +566,20 @@ load_image() { # REFERENCE ID
 # has marked.
 
 readonly volume_index=/var/lib/herd/volumes
+declare -A declared_volumes=() # the name of each writable volume, by host path; `-` if it holds no data
+allowed_volumes=()             # set by --allow-data-change
+abandoned=()                   # the volumes whose data the new container would not have
 
-# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...]: checks a volume,
-# and creates its directory if it is missing. The owner and mode of an existing directory are never changed.
+# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [volume=NAME]: checks
+# a volume, and creates its directory if it is missing. The owner and mode of an existing directory are never changed.
 directory() {
-  local path=$1 word writers=$service marked=yes
+  local path=$1 word writers=$service marked=yes name=-
   for word in "${@:4}"; do
     case $word in
       file) [[ -f $path ]] || die "$could_not_run" "the file $path does not exist on this host; nothing was changed" ;;
       mounted=*) require_mounted "$path" "${word#*=}" ;;
       shared=*) writers=${word#*=} ;;
+      volume=*) name=${word#*=} ;;
       read-only) marked='' ;;
     esac
   done
@@ -242,7 +587,11 @@ directory() {
   if [[ ! -d $path && (-e $path || -L $path) ]]; then
     die "$could_not_run" "$path exists and is not a directory"
   fi
-  [[ -z $marked ]] || require_own_data "$path" "$writers,$service"
+  if [[ -n $marked ]]; then
+    declared_volumes[$path]=$name
+    require_own_path "$path"
+    require_own_data "$path" "$writers,$service"
+  fi
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
     create_or_report "$@"
@@ -300,9 +649,9 @@ require_own_data() { # PATH WRITERS
   local file marker_cluster='' marker_service='' marker_host=''
   file=$(marker_path "$1")
   if [[ -e $file ]]; then
-    [[ -s $file ]] || die "$could_not_run" "marker file $file is empty, possibly after a power failure, so the owner of the data in $1 is unknown; nothing was changed. If the data belongs to $service on $host, write \`$cluster $service $host\` to the file"
+    [[ -s $file ]] || die "$could_not_run" "marker file $file is empty, possibly after a power failure, so the owner of the data in $1 is unknown; nothing was changed. If the data belongs to $service on $host, write \`$deployment $service $host\` to the file"
     read -r marker_cluster marker_service marker_host <"$file" || true
-    if [[ $marker_cluster != "$cluster" || $marker_host != "$host" || ",$2," != *",$marker_service,"* ]]; then
+    if [[ " ${history[*]}" != *" $marker_cluster $marker_host "* || ",$2," != *",$marker_service,"* ]]; then
       die "$could_not_run" "$1 contains data of service $marker_service on $marker_host in cluster $marker_cluster, according to $file; nothing was changed. Mount the correct disk, or remove the marker file if the data is meant for $service on $host"
     fi
     [[ -d $1 || -n $init_volume ]] || die "$could_not_run" "the data directory $1 of $service no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
@@ -311,13 +660,15 @@ require_own_data() { # PATH WRITERS
   fi
 }
 
-# Writes the marker file unless it exists. The marker of a shared volume names the first service that used it. A job
-# passes the volume's main writer as OWNER, so that the marker stays valid when the job is deleted.
+# Writes the marker file, or updates it after a take-over. The marker of a shared volume names the first service that used
+# it. A job passes the volume's main writer as OWNER, so that the marker stays valid when the job is deleted.
 write_marker() { # PATH OWNER
-  local file
+  local file name known_as writer=${2:-$service}
   file=$(marker_path "$1")
-  if [[ ! -e $file ]]; then
-    printf '%s %s %s\n' "$cluster" "${2:-$service}" "$host" >"$file.new"
+  read -r name known_as _ <<<"${history[-1]}"
+  [[ ! -e $file ]] || read -r _ writer _ <"$file" || true
+  if ! has_contents "$file" "$name $writer $known_as"; then
+    printf '%s\n' "$name $writer $known_as" >"$file.new"
     sync -- "$file.new" # otherwise a power failure can leave an empty file
     mv -T -- "$file.new" "$file"
   fi
@@ -325,6 +676,75 @@ write_marker() { # PATH OWNER
     mkdir -p -- "$volume_index"
     printf '%s\n' "$1" >>"$volume_index/$service"
   fi
+}
+
+# --- Protecting data ---
+
+# Exits if a directory that is new to the service overlaps with one of another deployment.
+require_own_path() { # PATH
+  local file path ours theirs
+  read_volume_names "$service"
+  [[ -z ${volume_names[$1]-} ]] || return 0
+  for file in "$owners"/*/volumes/*; do
+    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+    ours=$(realpath --canonicalize-missing -- "$1")
+    while read -r _ path; do
+      theirs=$(realpath --canonicalize-missing -- "$path")
+      [[ ($ours/ == "$theirs"/* || $theirs/ == "$ours"/*) && -e $(marker_path "$path") ]] || continue
+      file=${file#"$owners"/}
+      die "$could_not_run" "$1 overlaps with the data of service ${file##*/} of ${file%%/*} in $path; nothing was changed. Use another path, or remove $(marker_path "$path") if that data is no longer used"
+    done <"$file"
+  done
+}
+
+# record_volumes [rename]: records the declared volumes. Known paths keep their names until no rollback is possible.
+record_volumes() {
+  local path changed=''
+  local -a lines=()
+  read_volume_names "$service"
+  for path in "${!declared_volumes[@]}"; do
+    [[ ${volume_names[$path]-} != "${declared_volumes[$path]}" && (-n ${1-} || -z ${volume_names[$path]-}) ]] || continue
+    volume_names[$path]=${declared_volumes[$path]} changed=yes
+  done
+  for path in "${!volume_names[@]}"; do lines+=("${volume_names[$path]} $path"); done
+  [[ -z $changed ]] || write_record "$deployment/volumes/$service" "${lines[@]}"
+}
+
+# Checks the volumes without changing anything, and sets `abandoned`. The containers must have been listed.
+check_volumes() {
+  local i ours volume
+  mode=plan directories >/dev/null
+  abandoned=()
+  inspect_replaced || return 0
+  read_volume_names "$service"
+  for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
+    ours=$(mount_source "${live_mounts[i + 1]}")
+    [[ ! ${live_mounts[i]} -ef $ours ]] || continue
+    find_data "${live_mounts[i]}" "${ours:+${declared_volumes[$ours]-}}" || continue
+    [[ " ${allowed_volumes[*]} ${abandoned[*]} " == *" $volume "* ]] || abandoned+=("$volume")
+  done
+}
+
+# Inspects the managed container that a run would replace. Fails if there is none, or if its change was already allowed.
+inspect_replaced() {
+  if exists "$service"; then
+    inspect "$service"
+    is_managed && [[ $live_digest != "$desired_digest" ]] && ! has_deployed_mounts || return 1
+    exists "$service.prev" || return 0
+  fi
+  exists "$service.prev" && inspect "$service.prev" && is_managed # `repair` restores it first
+}
+
+# Refuses to abandon data. Then records the owner and creates the directories, or lists them in a dry run.
+prepare_volumes() {
+  check_volumes
+  ((${#abandoned[@]} == 0)) ||
+    die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed. Stop it and move the data, or use ${abandoned[*]/#/--allow-data-change=}"
+  if [[ $mode == up ]]; then
+    claim "$service"
+    record_volumes
+  fi
+  directories
 }
 
 # --- Firewall ---
@@ -410,14 +830,7 @@ firewall_script() {
 
 firewall_unit() { printf '%s\n' '# Generated by herdc.' '[Service]' "ExecStartPre=$firewall_dir/load"; }
 
-has_contents() { [[ $(cat -- "$1" 2>/dev/null) == "$2" ]]; } # FILE TEXT
-
-# write_durably FILE MODE TEXT: replaces a file, so that a power failure leaves either the old or the new contents.
-write_durably() {
-  local new=${1%/*}/.herd-new
-  install -d -m 0755 -- "${1%/*}" && printf '%s\n' "$3" >"$new" && chmod "$2" "$new" && sync -- "$new" &&
-    mv -T -- "$new" "$1" && sync -- "${1%/*}"
-}
+has_contents() { if [[ -r $1 ]]; then [[ $(<"$1") == "$2" ]]; else [[ -z $2 ]]; fi; } # FILE TEXT
 
 has_systemd() { [[ -d /run/systemd/system ]]; }
 
@@ -425,7 +838,7 @@ has_systemd() { [[ -d /run/systemd/system ]]; }
 firewall_is_active() {
   [[ -x $firewall_dir/load ]] || return 1
   ! has_systemd || has_contents "$firewall_drop_in" "$(firewall_unit)" || return 1
-  ((EUID != 0)) || { [[ -s $firewall_state ]] && has_contents "$firewall_state" "$(list_chains)"; }
+  ((EUID != 0)) || { [[ -s $firewall_state ]] && cached chains list_chains && has_contents "$firewall_state" "$answer"; }
 }
 
 # Loads the files and arranges for them to be loaded at boot. Without any rules, undoes that arrangement.
@@ -472,15 +885,15 @@ drop_rules() { # FILE...
 # rules are part of a container's definition, so both change without a restart. A new container is only on that network;
 # an existing one joins it and also stays on the default bridge.
 
-cluster_network='' # name of the network; empty if the service does not need it
+cluster_network='' # name of the network; empty if the service does not need it; see `identify_service`
 
 # Prints the name of the network's interface, which can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$cluster")"; }
+cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
 
 # Before version 28, Docker forwards packets that a neighbor routes directly to the address of a container.
 cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }
 
-service_rules_file() { printf '%s' "$firewall_dir/$cluster.$1.rules"; } # SERVICE
+service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
 
 host_flags() {
   local flag
@@ -493,11 +906,11 @@ network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
 create_network() {
   local mtu
-  set_rules "$cluster" "$(cluster_rules)" || return
+  set_rules "$first_name" "$(cluster_rules)" || return
   ! network_id "$cluster_network" >/dev/null || return 0
   # dockerd applies its `mtu` setting only to the default bridge.
   mtu=$(docker network inspect --format '{{index .Options "com.docker.network.driver.mtu"}}' bridge 2>/dev/null) || true
-  docker_quiet network create --label=org.herdc.cluster="$cluster" --opt=com.docker.network.bridge.name="$(cluster_bridge)" \
+  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(cluster_bridge)" \
     ${mtu:+"--opt=com.docker.network.driver.mtu=$mtu"} "$cluster_network"
 }
 
@@ -508,7 +921,7 @@ prepare_network() {
   [[ -z $network_is_prepared ]] || return 0
   [[ -z $cluster_network ]] || with_network_lock create_network || die "$could_not_run" "failed to set up network $cluster_network"
   rules=$(restrictions)
-  [[ -z $rules && ! -e $(service_rules_file "$service") ]] || with_network_lock set_rules "$cluster.$service" "$rules" ||
+  [[ -z $rules && ! -e $(service_rules_file "$service") ]] || with_network_lock set_rules "$first_name.$service" "$rules" ||
     die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   network_is_prepared=yes
 }
@@ -520,12 +933,11 @@ commit_network() {
   [[ ! -e $file ]] || with_network_lock drop_rules "$file" || die "$failed" "failed to unload the previous firewall rules"
 }
 
-# Tests whether the service's container is on the network. `docker network prune` deletes a network whose containers are
+# Tests whether the inspected container is on the network. `docker network prune` deletes a network whose containers are
 # all stopped, and they then refer to an ID that no longer exists.
 is_on_network() {
-  local id joined format="{{with index .NetworkSettings.Networks \"$cluster_network\"}}id={{.NetworkID}}{{end}}"
-  id=$(network_id "$cluster_network") && joined=$(docker container inspect --format "$format" "${id_of[$service]}") &&
-    [[ $joined == "id=$id" || $joined == id= ]]
+  cached network network_id "$cluster_network" &&
+    [[ $live_networks == *" $cluster_network=$answer "* || $live_networks == *" $cluster_network= "* ]]
 }
 
 join_network() {
@@ -542,8 +954,8 @@ find_firewall_drift() {
     changes+=("allow_from: $(describe_rules "$(cat -- "$file" "$file.old" 2>/dev/null)") -> $(describe_rules "$rules")")
     return
   fi
-  if [[ -n $cluster_network ]] && network_id "$cluster_network" >/dev/null; then
-    has_contents "$firewall_dir/$cluster.rules" "$(cluster_rules)" && firewall_is_active && return 0
+  if [[ -n $cluster_network ]] && cached network network_id "$cluster_network"; then
+    cached rules cluster_rules && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
   elif [[ -z $rules ]] || firewall_is_active; then
     return 0
   fi
@@ -570,11 +982,11 @@ release_network() {
   local file users
   file=$(service_rules_file "$1")
   [[ ! -e $file && ! -e $file.old ]] || with_network_lock drop_rules "$file" "$file.old" || return
-  [[ -e $firewall_dir/$cluster.rules ]] || return 0
-  users=$(docker ps --all --quiet --filter "network=herd-$cluster") || return
+  [[ -e $firewall_dir/$first_name.rules ]] || return 0
+  users=$(docker ps --all --quiet --filter "network=herd-$first_name") || return
   [[ -z $users ]] || return 0
-  ! network_id "herd-$cluster" >/dev/null || docker_quiet network rm "herd-$cluster" || return
-  with_network_lock drop_rules "$firewall_dir/$cluster.rules" "$firewall_dir/$cluster.rules.old"
+  ! network_id "herd-$first_name" >/dev/null || docker_quiet network rm "herd-$first_name" || return
+  with_network_lock drop_rules "$firewall_dir/$first_name.rules" "$firewall_dir/$first_name.rules.old"
 }
 
 # --- Settings that each service script provides ---
@@ -616,6 +1028,19 @@ was_running='' # set once a running container is restarted or reloaded
 abort_status='' # overrides the exit status of abort
 
 log() { print_line "$host $service: $*"; }
+
+notes=() # manual steps, for the report
+
+report_waiting() { # REASON [SERVICE]
+  report_string waiting "$1"
+  print_report service "${2:-$service}"
+}
+
+# identify_service [SERVICE]: verifies the ownership, and selects the network that the deployment has on this host.
+identify_service() {
+  require_ownership "$@"
+  cluster_network=${cluster_network:+herd-$first_name}
+}
 
 show_log() {
   log_error "last log lines of container $1:"
@@ -724,26 +1149,18 @@ nano_of() {
 declare -A id_of=()
 renamed='' # current name of the container, if it was renamed manually
 
-# pick_primary_name NAMES: sets `name`. A linked container also has its aliases in the list: `other/alias,web`.
-pick_primary_name() {
-  name=''
-  for name in ${1//,/ }; do
-    [[ $name == */* ]] || return 0
-  done
-}
-
 list_containers() {
-  local name names id labels listed other='' format='{{.Names}} {{.ID}} {{.Label "org.herdc.cluster"}} {{.Label "org.herdc.service"}}'
-  listed=$(docker ps --all --no-trunc --format "$format") || die "$could_not_run" "failed to list containers"
+  local row name id other=''
+  read_containers || die "$could_not_run" "failed to list containers"
   id_of=() renamed=''
-  while read -r names id labels; do
-    pick_primary_name "$names"
+  for row in "${container_rows[@]}"; do
+    read -r id name _ <<<"$row"
     case $name in
-      "$service" | "$service".next | "$service".prev | "$service".failed | "$service".pre-herd) id_of[$name]=$id ;;
-      "$service".*) ;;
-      *) [[ $labels != "$cluster $service" ]] || renamed=$name other=$id ;;
+      "$service" | "$service".next | "$service".prev | "$service".pre-herd) id_of[$name]=$id ;;
+      "$service".*) [[ ${service_of[$id]-} != "$service" ]] || id_of[$name]=$id ;;
+      *) [[ ${service_of[$id]-} != "$service" ]] || renamed=$name other=$id ;;
     esac
-  done <<<"$listed"
+  done
   if [[ -n $renamed ]] && ! exists "$service" && ! exists "$service.prev"; then
     id_of[$service]=$other
   else
@@ -758,29 +1175,16 @@ restore_name() {
 exists() { [[ -n ${id_of[$1]-} ]]; }
 
 # inspect NAME: sets the live_* variables.
-live_state='' live_health='' live_restarts='' live_cluster='' live_service='' live_digest=''
-live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
+inspect() { inspect_id "${id_of[$1]}" || die "$could_not_run" "cannot inspect container $1"; }
 
-inspect() {
-  local -a found
-  local text format='{{.State.Status}}
-{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}}
-{{.RestartCount}}
-{{index .Config.Labels "org.herdc.cluster"}}
-{{index .Config.Labels "org.herdc.service"}}
-{{index .Config.Labels "org.herdc.digest"}}
-{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}
-{{.HostConfig.NanoCPUs}}
-{{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}
-{{.State.StartedAt}}
-{{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
-{{index .Config.Labels "org.herdc.definition"}}'
-  text=$(docker container inspect --format "$format" "${id_of[$1]}") || die "$could_not_run" "cannot inspect container $1"
-  mapfile -t found <<<"$text"
-  live_state=${found[0]} live_health=${found[1]} live_restarts=${found[2]}
-  live_cluster=${found[3]} live_service=${found[4]} live_digest=${found[5]}
-  live_memory=${found[6]% *} live_swap=${found[6]#* } live_cpus=${found[7]} live_restart=${found[8]%:0} live_started=${found[9]%.*} live_exit_reason=${found[10]}
-  live_description=$(printf '%s\n' "${found[@]:11}")
+# record_containers [NAME]: records the IDs of the service's containers, and the name of one that is about to be created.
+record_containers() {
+  local id
+  read_containers || die "$could_not_run" "failed to list containers"
+  for id in "${!service_of[@]}"; do
+    [[ ${service_of[$id]} != "$service" ]] || set -- "$@" "$id"
+  done
+  write_record "$deployment/services/$service" "$@"
 }
 
 # Prints the container's state, with its health or its exit reason.
@@ -864,7 +1268,7 @@ find_drift() {
 }
 
 # Tests whether the kernel lacks swap accounting. Docker then drops the swap limit, and no update can restore it.
-swap_is_unknown() { [[ $live_swap == -1 && $(docker info --format '{{.SwapLimit}}' 2>/dev/null) != true ]]; }
+swap_is_unknown() { [[ $live_swap == -1 ]] && ! { cached swap docker info --format '{{.SwapLimit}}' 2>/dev/null && [[ $answer == true ]]; }; }
 
 compare() {
   [[ $2 == "$3" ]] || changes+=("$1: $2 -> $3")
@@ -929,10 +1333,11 @@ create() {
   # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
   prepare_network
+  record_containers "$1"
   create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${@:2}" \
-    --label=org.herdc.cluster="$cluster" --label=org.herdc.service="$service" \
+    --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
-    "$image" "${args[@]}"
+    "$image" "${args[@]}" && record_containers
 }
 
 add() {
@@ -1342,12 +1747,17 @@ require_own_member() {
 
 is_gated() { ((${#gate[@]} > 0)) && [[ $live_state == running ]]; }
 
+log_postponed() { # REASON
+  log_error "update postponed: $1"
+  report_waiting "$1"
+}
+
 # Passes the gate and takes the rolling-update lock before a running container is stopped. Returns 3 if the gate
 # refuses.
 enter_gate() {
   local reason code=0
   if [[ -n $require_peers && -z $force && $live_state == running ]] && ! is_gated && some_host_is_missing; then
-    log_error "update postponed: port $ready_port is unreachable on ${missing[*]}"
+    log_postponed "port $ready_port is unreachable on ${missing[*]}"
     return "$waiting"
   fi
   is_gated || return 0
@@ -1356,12 +1766,12 @@ enter_gate() {
     return 0
   fi
   if ! write_roll_state waits; then
-    log_error "update postponed: cannot write to $roll_state_dir"
+    log_postponed "cannot write to $roll_state_dir"
     return "$waiting"
   fi
   reason=$(run_gate take "$service" "$host" "$roll_digest" "${gate_seconds:-$wait_seconds}") || code=$?
   ((code != 0)) || return 0
-  log_error "update postponed: ${reason:-${gate[0]} exited with status $code}"
+  log_postponed "${reason:-${gate[0]} exited with status $code}"
   log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"
   update_container_hosts
   return "$waiting"
@@ -1375,6 +1785,7 @@ may_join() {
   reason=$(run_gate join "$service" "$host" "$roll_digest" 0) || code=$?
   ((code != 0)) || return 0
   log_error "not started: ${reason:-the gate exited with status $code}; use --force to start it anyway"
+  report_waiting "${reason:-the gate exited with status $code}"
   return "$waiting"
 }
 
@@ -1389,6 +1800,7 @@ may_leave() {
   reason=$(run_gate leave "$2" "$host" - 0) || code=$? # also with --force, so that the gate deletes this host's record
   ((code != 0)) && [[ -z $force ]] || return 0
   log_error "$1 was not removed: ${reason:-the gate exited with status $code}; use --force to remove it anyway"
+  report_waiting "${reason:-the gate exited with status $code}" "$2"
   return "$waiting"
 }
 
@@ -1407,6 +1819,7 @@ leave_gate() {
     [[ -z $state ]] || write_roll_state "$state" || log_error "cannot write to $roll_state_dir: the next run will report this outcome again"
   elif [[ $state == waits ]]; then
     log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $code}; run this script again"
+    report_waiting "still holding the rolling-update lock: $reason"
     return "$waiting"
   fi
 }
@@ -1427,12 +1840,14 @@ adopting=''  # set by --adopt
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
 former_hosts=() # hosts that were removed from the service
 
-is_managed() { [[ $live_cluster == "$cluster" && $live_service == "$service" ]]; }
+is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
 
 # mount_source TARGET: prints the host directory that the desired container mounts at TARGET, if there is one.
 mount_source() {
-  local flag
-  for flag in "${flags[@]//\"/}"; do
+  local flag quote='"'
+  for flag in "${flags[@]}"; do
+    # The flag is CSV: a field with a comma or a quote is quoted, and its quotes are doubled.
+    flag=${flag//$quote$quote/$'\n'} flag=${flag//$quote/} flag=${flag//$'\n'/$quote}
     [[ $flag, == --mount=*",target=$1,"* ]] || continue
     flag=${flag#*,source=}
     printf '%s' "${flag%%,target=*}"
@@ -1531,9 +1946,10 @@ is_removed_host() {
 # Replaces service_main on a removed host.
 removed_host_main() {
   require_docker
+  identify_service
   list_containers
   if ! exists "$service"; then
-    [[ $mode != leave ]] || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
+    [[ $mode != leave ]] || ! owns "$service" || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
     log "this host was removed from the service and has no container"
     return 0
   fi
@@ -1541,17 +1957,28 @@ removed_host_main() {
   case $mode in
     leave) leave ;;
     plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
-    *) log "this host was removed from the service but still has its container; run core/$service.sh --leave" && return "$waiting" ;;
+    *)
+      log "this host was removed from the service but still has its container; run core/$service.sh --leave"
+      report_waiting "this host was removed from the service but still has its container"
+      return "$waiting"
+      ;;
   esac
 }
 
 leave() {
   is_removed_host || die "$could_not_run" "$host is still a host of $service; remove it from the source first"
-  acquire_lock "$cluster-$service"
+  acquire_lock "$first_name-$service"
   at_host "${hosts[0]}" # this host is no longer in the table; any other host provides the members' names
   definition
   may_leave "$service" "$service" || return
   remove_container "$service" "$service"
+  release_claim "$service"
+}
+
+# release_claim SERVICE: frees the name for other deployments once the last container is gone. The data keeps its owner.
+release_claim() {
+  read_containers || die "$could_not_run" "failed to list containers"
+  [[ " ${service_of[*]} " == *" $1 "* ]] || rm -f -- "$owners/$deployment/services/$1"
 }
 
 # Removes the container and prints where its data remains.
@@ -1574,7 +2001,6 @@ remove_container() { # CONTAINER SERVICE
 # with a reload or restart, and the previous copies are kept until the service is healthy with the new ones.
 
 readonly tree=${BASH_SOURCE[0]%/*}/..
-readonly state_root=/var/lib/herd
 desired_inputs='' # one line per file: kind, name and digest
 inputs_installed=''    # set while new copies are installed but not yet known to be good
 signalled=''     # set once the reload signal has been sent
@@ -1958,7 +2384,9 @@ show_manual_steps() {
   local line
   ((${#config_verify[@]} > 0)) || return 0
   while IFS= read -r line; do
-    [[ $line != 'manual step: '* ]] || log "$line"
+    [[ $line == 'manual step: '* ]] || continue
+    log "$line"
+    notes+=("${line#*: }")
   done < <(docker exec "$service" "${config_verify[@]}" 2>/dev/null </dev/null)
 }
 
@@ -2155,7 +2583,7 @@ has_secret_values() {
 plan() {
   list_containers
   require_same_mounts
-  directories
+  prepare_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting; then
     log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
   fi
@@ -2185,37 +2613,33 @@ status() {
   fi
 }
 
-# Prints the state and the pending action as lines of "KEY VALUE", which docs/reference/scripts.md lists.
-porcelain() {
-  local change mode=plan # for the checks of a dry run
-  [[ -z ${HERD_SECRETS-} ]] || find_inputs # a deployment needs every file, so a missing one is an error
+# Implements --plan and --status with --json.
+describe() {
+  local health=absent
   list_containers
   require_same_mounts
-  directories >/dev/null
+  check_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
-    print_line 'unfinished yes'
+    report_flag unfinished
   fi
   decide
-  print_line "action ${action/adopt/replace}"
-  for change in "${changes[@]}"; do print_line "change $change"; done
   if exists "$service"; then
-    print_line "state $live_state"
-    print_line "health $live_health"
-    print_line "image $(docker container inspect --format '{{.Image}}' "${id_of[$service]}")"
-  else
-    print_line 'state absent'
+    health=$live_state
+    [[ $live_state != running || $live_health == none ]] || health=$live_health
+    [[ $live_state != running ]] || report_flag running
+    report_string image "$live_image"
   fi
-  for_each_image find_local_image || print_line 'needs_image yes'
-  [[ $action != replace || -n $init_volume ]] || report_abandoned_data
+  report_string health "$health"
+  for_each_image find_local_image || report_flag needs_image
+  report_service
 }
 
-# Prints each directory with data that the new container would replace with a directory that does not exist yet.
-report_abandoned_data() {
-  local source target ours
-  while IFS=$'\t' read -r source target; do
-    ours=$(mount_source "$target")
-    [[ -z $ours || -e $ours || -z $(ls -A -- "$source" 2>/dev/null) ]] || print_line "abandons $source"
-  done < <(docker container inspect --format '{{range .Mounts}}{{if .RW}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}{{end}}' "${id_of[$service]}")
+report_service() {
+  report_string action "${action/adopt/replace}"
+  report_list changes "${changes[@]}"
+  report_list abandons "${abandoned[@]}"
+  report_list notes "${notes[@]}"
+  print_report service "$service"
 }
 
 # for_each_image COMMAND: calls COMMAND REFERENCE ID DIGEST for the images of the service and its gate.
@@ -2228,14 +2652,14 @@ for_each_image() {
 
 pull() { for_each_image pull_or_report || return "$could_not_run"; }
 
-pull_or_report() { get_image "$@" || { print_line "missing_image $1 $2" && return 1; }; }
+pull_or_report() { get_image "$@" || { print_report image "$1" && return 1; }; }
 
 up() {
-  acquire_lock "$cluster-$service"
+  acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
   list_containers
   require_same_mounts
-  directories
+  prepare_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
   trap 'abort interrupted' INT TERM HUP
   repair
@@ -2270,7 +2694,10 @@ finish() {
   await || result=$?
   case $result in
     "$failed") abort "container $service is unhealthy (state: $(describe_state))" ;;
-    "$waiting") log "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port; run this script on ${missing[*]}" ;;
+    "$waiting")
+      log "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port; run this script on ${missing[*]}"
+      report_waiting "$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port, but not ${missing[*]}"
+      ;;
     *) log "healthy" ;;
   esac
   trap - EXIT
@@ -2287,6 +2714,8 @@ finish() {
   commit_network
   leave_gate works || return "$?"
   [[ $action == keep ]] || show_manual_steps
+  record_volumes rename
+  report_service
 }
 
 remove_previous() {
@@ -2297,7 +2726,7 @@ remove_previous() {
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status | --porcelain | --pull | --leave | --break-lock] [OPTION...]
+Usage: ${0##*/} [--plan | --status | --pull | --leave | --break-lock] [OPTION...]
 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
@@ -2308,7 +2737,7 @@ container. It keeps too many members of an ensemble from stopping at once.
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the status of the container
-  --porcelain     Print the status and the pending action in a stable format for programs
+  --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the images that the service needs
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
@@ -2318,6 +2747,8 @@ Options:
   --force         Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume   Start with empty volumes after the data on this host has been lost
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now
   --help          Show this help and exit
 
 Environment:
@@ -2339,7 +2770,9 @@ parse_seconds() { # VARIABLE OPTION VALUE
 parse_options() {
   while (($# > 0)); do
     case $1 in
-      --plan | --status | --porcelain | --pull) mode=${1#--} ;;
+      --plan | --status | --pull) mode=${1#--} ;;
+      --json) start_reports ;;
+      --allow-data-change=?*) allowed_volumes+=("${1#*=}") ;;
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
@@ -2354,6 +2787,18 @@ parse_options() {
     esac
     shift
   done
+  [[ -n $report_fd && ($mode == plan || $mode == status) ]] || return 0
+  [[ $mode == plan ]] || unset HERD_SECRETS
+  mode=describe
+}
+
+# A report requires every file only if a deployment, which provides the secrets, is about to follow.
+find_needed_inputs() {
+  case $mode:${HERD_SECRETS-} in
+    pull:*) ;;
+    describe:?*) mode=plan find_inputs ;;
+    *) find_inputs ;;
+  esac
 }
 
 service_main() {
@@ -2365,13 +2810,10 @@ service_main() {
   [[ $mode != up && $mode != plan && $mode != pull ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
+  identify_service "$service"
   find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
   compute_desired
-  case $mode in
-    pull) ;;
-    porcelain) mode=status find_inputs ;;
-    *) find_inputs ;;
-  esac
+  find_needed_inputs
   "$mode"
 }
 
@@ -2408,7 +2850,7 @@ find_job_key() {
   local flag kind name source
   job_key=$(
     {
-      printf '%s\0' herd-job-1 "$cluster" "${image_source:-$image_id}"
+      printf '%s\0' herd-job-1 "$first_name" "${image_source:-$image_id}"
       for flag in "${flags[@]}"; do
         case $flag in --entrypoint=* | --env=* | --mount=* | --user=* | --workdir=*) printf '%s\0' "$flag" ;; esac
       done
@@ -2424,6 +2866,12 @@ find_job_key() {
 describe_job() {
   image=$image_reference describe_desired
   ((timeout_seconds == 0)) || echo "--timeout=${timeout_seconds}s"
+}
+
+# Tests whether the job was deployed with the desired mounts. Its container has the earlier ones until the next run.
+has_deployed_mounts() {
+  [[ -n $job && -r $(job_file definition) ]] && own_label "$live_id" job >/dev/null &&
+    [[ $(grep -e --mount= "$(job_file definition)") == "$(describe_job | grep -e --mount=)" ]]
 }
 
 # --- Results ---
@@ -2443,7 +2891,7 @@ inspect_run() {
   text=$(docker container inspect --format '{{.State.FinishedAt}} {{index .Config.Labels "org.herdc.job"}}' "${id_of[$service]}") ||
     die "$could_not_run" "cannot inspect container $service"
   read -r ended run_key <<<"$text"
-  if [[ -z $run_key ]]; then
+  if [[ -z $run_key ]] || { [[ $live_digest != "$desired_digest" ]] && ! own_label "$live_id" job >/dev/null; }; then
     run_state=service
   elif [[ $live_state == running || $live_state == paused ]]; then
     run_state=running
@@ -2487,9 +2935,9 @@ record_early_exit() { # EXIT_CODE
 
 # Takes the lock that is held until the run has ended. A deployment waits for it, but --run exits with status 3.
 lock_run() {
-  exec {run_lock}>"/run/herd/$cluster-$service.running"
+  exec {run_lock}>"/run/herd/$first_name-$service.running"
   ! flock --nonblock "$run_lock" || return 0
-  [[ -z $on_demand ]] || die "$waiting" "job $service is already running"
+  [[ -z $on_demand ]] || { report_waiting "the job is already running" && die "$waiting" "job $service is already running"; }
   log "waiting for the run that is in progress"
   flock "$run_lock"
 }
@@ -2627,6 +3075,7 @@ job_up() {
   fi
   decide_job
   report
+  record_volumes rename
   [[ $action != keep ]] || return 0
   update_job_inputs
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the job's image"
@@ -2643,9 +3092,10 @@ job_at_boot() {
 
 lock_job() {
   trap '' PIPE HUP # the result must be recorded even if the connection is lost
-  acquire_lock "$cluster-$service"
+  acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
-  directories
+  list_containers
+  prepare_volumes
 }
 
 job_now() {
@@ -2657,7 +3107,8 @@ job_now() {
 }
 
 job_plan() {
-  directories
+  list_containers
+  prepare_volumes
   decide_job
   report
 }
@@ -2671,19 +3122,17 @@ job_status() {
   [[ $action == keep && $health != failed ]]
 }
 
-job_porcelain() {
-  local change next mode=plan # for the checks of a dry run
-  [[ -z ${HERD_SECRETS-} ]] || find_inputs # a deployment needs every file, so a missing one is an error
-  directories >/dev/null
+job_describe() {
+  list_containers
+  check_volumes
   decide_job
-  print_line "action $action"
-  for change in "${changes[@]}"; do print_line "change $change"; done
-  print_line "state $(job_health)"
-  [[ ! -r $(job_file definition) ]] || sed -n 's/^--image-id=/image /p' "$(job_file definition)"
-  [[ -z $last_result ]] || print_line "last_run $last_detail"
-  next=$(next_run)
-  [[ -z $next ]] || print_line "next_run $next"
-  for_each_image find_local_image || print_line 'needs_image yes'
+  report_string health "$(job_health)"
+  [[ $run_state != running ]] || report_flag running
+  [[ ! -r $(job_file definition) ]] || report_string image "$(sed -n 's/^--image-id=//p' "$(job_file definition)")"
+  report_string last_run "${last_result:+$last_detail}"
+  report_string next_run "$(next_run)"
+  for_each_image find_local_image || report_flag needs_image
+  report_service
 }
 
 job_pull() { pull; }
@@ -2692,8 +3141,9 @@ job_pull() { pull; }
 remove_job() { # CONTAINER JOB
   [[ -d $state_root/jobs/$2 ]] || return 0
   remove_timer "$2"
-  if [[ $live_state == running && -n $(docker container inspect --format '{{index .Config.Labels "org.herdc.job"}}' "$1") ]]; then
+  if [[ $live_state == running ]] && own_label "$1" job >/dev/null; then
     log_error "$1 was not removed: the job is still running"
+    report_waiting "the job is still running" "$2"
     return "$waiting"
   fi
   rm -f -- "$state_root/jobs/$2"/{definition,last}
@@ -2701,7 +3151,7 @@ remove_job() { # CONTAINER JOB
 
 job_usage() {
   cat <<END
-Usage: ${0##*/} [--run | --plan | --status | --porcelain | --pull] [OPTION...]
+Usage: ${0##*/} [--run | --plan | --status | --pull] [OPTION...]
 
 Deploy job $service on ${hosts[0]}. The script is idempotent: it installs the timer of a job that has a schedule, and runs
 any other job unless the same definition has already succeeded on this host.
@@ -2710,9 +3160,11 @@ Options:
   --run           Run the job now and print its output, even if it has already succeeded
   --plan          Show what would be done (dry run)
   --status        Print the result of the last run and the time of the next one
-  --porcelain     Print the status and the pending action in a stable format for programs
+  --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the job's image
   --init-volume   Start with empty volumes after the data on this host has been lost
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now
   --help          Show this help and exit
 
 Environment:
@@ -2737,24 +3189,22 @@ job_main() {
   parse_options "${options[@]}"
   [[ $mode == up ]] || on_demand=''
   [[ -z $on_demand ]] || trap 'record_early_exit "$?"' EXIT
-  [[ $mode == status || $mode == porcelain ]] || require_pins "$service" || exit "$failed"
+  [[ $mode == status || $mode == describe ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
+  identify_service "$service"
   compute_desired
-  case $mode in
-    pull) ;;
-    porcelain) mode=status find_inputs ;;
-    *) find_inputs ;;
-  esac
+  find_needed_inputs
   find_job_key
   if [[ -n $on_demand ]]; then job_now; else "job_$mode"; fi
+  [[ $mode != up ]] || report_service
 }
 
 # --- Timers of scheduled jobs ---
 
 calendar=() # the OnCalendar values of a scheduled job
 
-timer_name() { printf 'herd-%s-job-%s' "$cluster" "$1"; } # JOB
+timer_name() { printf 'herd-%s-job-%s' "$first_name" "$1"; } # JOB
 timer_path() { printf '/etc/systemd/system/%s.%s' "$(timer_name "$1")" "$2"; } # JOB TYPE
 
 require_timers() {
@@ -2764,14 +3214,14 @@ require_timers() {
     die "$could_not_run" "systemd rejects the schedule of job $service; check its time zone with \`timedatectl list-timezones\`: ${output%%$'\n'*}"
 }
 
-# Prints a path of this script that stays valid across deployments. The Ansible playbook links each job to the release
-# that deployed it. Without the playbook, prepare.sh links the generated directory.
+# Prints a path of this script that stays valid across deployments. machines/deploy.sh links each job to the release
+# that deployed it. Without it, prepare.sh links the generated directory.
 installed_script() {
-  local links=$state_root/releases/$cluster/services
+  local links=$state_root/releases/$deployment/services
   if [[ -n ${HERD_RELEASE-} || $tree/../services -ef $links ]]; then
     printf '%s' "$links/$service/core/$service.sh"
   else
-    printf '%s' "$state_root/tree/$cluster/core/$service.sh"
+    printf '%s' "$state_root/tree/$deployment/core/$service.sh"
   fi
 }
 
@@ -2849,7 +3299,7 @@ members=() # membership command and its first arguments; runs in the service's c
 
 members_usage() {
   cat <<END
-Usage: ${0##*/} [--plan]
+Usage: ${0##*/} [--plan] [--json]
 
 Change the membership of ensemble $service to the declared hosts: ${hosts[*]}.
 
@@ -2859,6 +3309,7 @@ core/$service.sh --leave on that host, unless it is permanently lost.
 
 Options:
   --plan     Show what would be done (dry run)
+  --json     Print a report as JSON, and the log on the standard error
   --help     Show this help and exit
 
 Environment:
@@ -2869,28 +3320,60 @@ END
 }
 
 members_main() {
-  local operation=apply code=0
-  case ${1-} in
-    '') ;;
-    --plan) operation=plan ;;
-    --help | -h) members_usage && return ;;
-    *) die "$could_not_run" "unknown option $1; see --help" ;;
-  esac
+  local word operation=apply code=0
+  for word in "$@"; do
+    case $word in
+      --plan) operation=plan ;;
+      --json) start_reports ;;
+      --help | -h) members_usage && return ;;
+      *) die "$could_not_run" "unknown option $word; see --help" ;;
+    esac
+  done
   find_host
   require_docker
+  identify_service "$service"
   list_containers
+  ! exists "$service" || inspect "$service"
+  if [[ -n $report_fd && $operation == plan ]] && ! { [[ $live_state == running ]] && is_managed; }; then
+    report_string action keep # only a running member knows the ensemble
+    print_report members "$service"
+    return
+  fi
   exists "$service" || die "$could_not_run" "$service has no container on $host; run this script on a current member"
   require_managed "$service"
   [[ $live_state == running ]] || die "$could_not_run" "$service is not running on this host ($(describe_state)); run this script on a healthy member"
   [[ $operation == plan ]] || update_container_hosts
-  docker exec "$service" "${members[@]}" "$operation" 2>&1 </dev/null | print_members || code=$?
+  run_members "$operation" || code=$?
   ((code != 0)) || log "$([[ $operation == plan ]] && echo 'no further changes' || echo 'membership is up to date')"
-  return "$code"
+  [[ -n $report_fd && $operation == plan && $code == "$waiting" ]] || return "$code"
 }
 
-print_members() {
-  local text
-  while IFS= read -r text; do log "$text"; done
+# Runs the membership command. It prints "add HOST ..." or "remove HOST ..." for each change, and ends with the reason
+# if it exits with status 3.
+run_members() { # OPERATION
+  local text verb name last='' code=0
+  local -a joining=() leaving=()
+  action=keep
+  shopt -s lastpipe
+  docker exec "$service" "${members[@]}" "$1" 2>&1 </dev/null | while IFS= read -r text; do
+    log "$text"
+    last=$text
+    read -r verb name _ <<<"$text"
+    case $verb in
+      add) joining+=("$name") ;;
+      remove) leaving+=("$name") ;;
+      *) continue ;;
+    esac
+    action=update changes+=("$text")
+  done || code=$?
+  ((code == 0 || code == waiting)) || return "$code"
+  ((code == 0)) || report_string waiting "${last:-${members[0]} exited with status $code}"
+  report_string action "$action"
+  report_list changes "${changes[@]}"
+  report_list joining "${joining[@]}"
+  report_list leaving "${leaving[@]}"
+  print_report members "$service"
+  return "$code"
 }
 
 # --- All services of a machine group ---
@@ -2915,8 +3398,9 @@ container. It keeps too many members of an ensemble from stopping at once.
 Options:
   --plan          Show what would be done (dry run)
   --status        Print the status of each container
+  --json          Print reports as JSON, and the log on the standard error
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
-  --prune         Remove this cluster's containers that are no longer declared for this host; data is kept
+  --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --force         Bypass the rolling-update gates, for example when the other members are permanently lost
   --help          Show this help and exit
@@ -2952,21 +3436,25 @@ worse_of() {
   esac
 }
 
-# Reports this cluster's containers that belong to no service of this host, and removes them with --prune.
+# Reports this deployment's containers that belong to no service of this host, and removes them with --prune.
 handle_orphans() {
-  local name names owner listed code worst=0
-  listed=$(docker ps --all --filter "label=org.herdc.cluster=$cluster" \
-    --format '{{.Names}} {{.Label "org.herdc.service"}}') || return 0
-  while read -r names owner; do
-    pick_primary_name "$names"
-    [[ -n $names && " ${host_services[*]} " != *" $owner "* ]] || continue
-    [[ -z $removing || $owner == "$removing" ]] || continue
+  local row id name code worst=0
+  read_containers || die "$could_not_run" "failed to list containers"
+  for row in "${container_rows[@]}"; do
+    read -r id name _ <<<"$row"
+    is_orphan "${service_of[$id]-}" || continue
     code=0
-    handle_orphan "$name" "$owner" </dev/null || code=$?
+    handle_orphan "$name" "${service_of[$id]}" </dev/null || code=$?
     worst=$(worse_of "$worst" "$code")
-  done <<<"$listed"
+  done
+  [[ -n $pruning && $mode == up ]] || return "$worst"
+  for name in "$owners/$deployment"/services/*[!:]; do
+    ! is_orphan "${name##*/}" || release_claim "${name##*/}"
+  done
   return "$worst"
 }
+
+is_orphan() { [[ -n $1 && " ${host_services[*]} " != *" $1 "* && $1 == "${removing:-$1}" ]]; } # SERVICE
 
 handle_orphan() { # CONTAINER SERVICE
   if [[ $1 == "$2" ]] && runs_elsewhere "$2"; then
@@ -2985,16 +3473,21 @@ leave_service() { # SERVICE
   local -a how=()
   case $mode in
     plan | status) how=("--$mode") ;;
+    describe) how=(--plan) ;;
     up) [[ -z $pruning ]] || how=(--leave ${force:+--force}) ;;
   esac
-  HERD_HOST=$host "$directory/$1.sh" "${how[@]}"
+  if [[ -n $report_fd && $mode == up ]]; then
+    HERD_HOST=$host "$directory/$1.sh" "${how[@]}" --json >&"$report_fd"
+  else
+    HERD_HOST=$host "$directory/$1.sh" "${how[@]}"
+  fi
 }
 
 prune() { # CONTAINER SERVICE
   id_of[$1]=$1
   inspect "$1"
   # The service's script is gone, so the gate and the host names come from the container's labels.
-  mapfile -t gate < <(docker container inspect --format '{{index .Config.Labels "org.herdc.gate"}}' "$1" | grep .)
+  mapfile -t gate < <(own_label "$1" gate | grep .)
   read -r gate_image gate_id gate_digest <<<"${gate[0]-}" || true
   gate=("${gate[@]:1}")
   mapfile -t flags < <(grep -E '^--(add-host|network)=' <<<"$live_description")
@@ -3003,15 +3496,15 @@ prune() { # CONTAINER SERVICE
   remove_container "$1" "$2"
 }
 
-# Runs a service's script. In a directory that the Ansible playbook delivered, this is the script that last deployed
+# Runs a service's script. In a directory that machines/deploy.sh delivered, this is the script that last deployed
 # the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
 run_service() { # SERVICE [OPTION...]
-  local script=$directory/$1.sh links=$state_root/releases/$cluster/services
+  local script=$directory/$1.sh links=$state_root/releases/$deployment/services
   if [[ $directory/../../services -ef $links ]]; then
     script=$links/$1/core/$1.sh
     [[ -e $script ]] || { print_line "$host $1: skipped, because its first deployment has not finished" && return; }
   fi
-  HERD_HOST=$host "$script" "${@:2}"
+  HERD_HOST=$host "$script" "${@:2}" >&"${report_fd:-1}"
 }
 
 group_main() {
@@ -3037,6 +3530,7 @@ group_main() {
   find_host
   require_docker
   find_services
+  require_ownership "${host_services[@]}"
   directory=$(dirname -- "$0")
   if [[ -n $removing ]]; then
     handle_orphans

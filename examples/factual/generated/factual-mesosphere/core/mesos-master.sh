@@ -39,7 +39,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/data/mesos/workdir 5050:5050 0750
+  directory /disk/ssd/data/mesos/workdir 5050:5050 0750 volume=mesos-workdir
 }
 
 # Arguments for `docker create`.

@@ -29,13 +29,82 @@ die() {
 # Runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
 
+# cached KEY COMMAND...: sets `answer` to the output of a command. The scripts of one probe change nothing, so they share
+# the answers of successful commands, in files whose paths start with $HERD_CACHE.
+answer=''
+cached() {
+  [[ -z ${HERD_CACHE-} ]] || ! IFS= read -r -d '' answer 2>/dev/null <"$HERD_CACHE.${1//\//%}" || return 0
+  answer=$("${@:2}") || return 1
+  remember "$1" "$answer"
+}
+
+remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_CACHE.${1//\//%}" || true; } # KEY ANSWER
+
 # Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  local output
   command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
-  output=$(docker_version) || die "$could_not_run" "Docker is not responding: ${output:-the request timed out; see the log of dockerd}"
+  cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
+}
+
+# --- Reports ---
+#
+# Writes the JSON lines that docs/reference/host-reports.md describes. Add the members of a line with report_string,
+# report_list and report_flag, which leave out empty values, and then call print_report. No function starts a process.
+
+report_fd=''      # file descriptor for the reports; empty without --json
+report_members='' # the members of the next line
+json_text=''      # the result of json_string
+
+# Reserves the standard output for reports, and sends all other output to the standard error.
+start_reports() { [[ -n $report_fd ]] || exec {report_fd}>&1 >&2; }
+
+# json_string TEXT: sets `json_text` to a JSON string. Bytes that are not valid UTF-8 (RFC 3629) become U+FFFD.
+json_string() {
+  local LC_ALL=C rest=${1//\\/\\\\} tail=$'[\x80-\xbf]' part
+  local valid=$'[ -~]|[\xc2-\xdf]'$tail$'|(\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef]'"$tail)$tail"
+  valid+=$'|(\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3]'"$tail)$tail$tail"
+  rest=${rest//\"/\\\"} json_text=''
+  while [[ $rest == *[![:print:]]* ]]; do
+    if [[ $rest =~ ^($valid)+ ]]; then
+      part=${BASH_REMATCH[0]} rest=${rest:${#part}}
+    elif [[ $rest == [[:cntrl:]]* ]]; then
+      printf -v part '\\u%04x' "'${rest::1}"
+      rest=${rest:1}
+    else
+      part='\ufffd' rest=${rest:1}
+    fi
+    json_text+=$part
+  done
+  json_text=\"$json_text$rest\"
+}
+
+report_string() { # NAME TEXT
+  [[ -n $2 ]] || return 0
+  json_string "$2"
+  report_members+=",\"$1\":$json_text"
+}
+
+report_list() { # NAME TEXT...
+  local text list=''
+  for text in "${@:2}"; do
+    json_string "$text"
+    list+=,$json_text
+  done
+  [[ -z $list ]] || report_members+=",\"$1\":[${list:1}]"
+}
+
+# report_flag NAME: adds a member with the value true.
+# shellcheck disable=SC2317 # not every script that embeds this file has a flag
+report_flag() { report_members+=",\"$1\":true"; }
+
+# print_report KIND RESOURCE: prints a line with the members that were added, if start_reports has run.
+print_report() {
+  json_string "$2"
+  [[ -z $report_fd ]] || printf '{"kind":"%s","resource":%s%s}\n' "$1" "$json_text" "$report_members" >&"$report_fd" ||
+    true # the reader may have closed the pipe
+  report_members=''
 }
 
 # --- Fetching images ---
@@ -52,8 +121,10 @@ id_of_image() { docker image inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 # Looks up a local image and sets `found_id`. A match by digest is accepted with any ID, because Docker's containerd
 # image store and its classic store assign different IDs.
 find_local_image() { # REFERENCE [ID [DIGEST]]
-  found_id=$(id_of_image "${2:-$1}") ||
-    { [[ -n ${3-} ]] && found_id=$(id_of_image "$(name_in_registry "$1" "$3")"); }
+  found_id=''
+  cached "image ${2:-$1}" id_of_image "${2:-$1}" ||
+    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } || return 1
+  found_id=$answer
 }
 
 # get_image REFERENCE ID DIGEST: makes the image available locally and sets `found_id`. ID and DIGEST may be empty.
@@ -411,7 +482,7 @@ builds_changed=''
 
 build_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
+Usage: ${0##*/} [--plan] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
 Build the images of cluster $cluster in dependency order, and store them in the local Docker engine.
 
@@ -422,6 +493,7 @@ that merely carries the tag, such as the result of \`docker commit\`, is rebuilt
 
 Options:
   --plan            Show what would be done (dry run)
+  --json            Print the progress as JSON lines, and the log on standard error
   --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources [default: the parent of generated/, or the working directory]
   --builder NAME    docker (BuildKit) or buildah [default: docker, unless it is too old for an image]
@@ -437,13 +509,26 @@ END
 
 log() { print_line "$directory: $*"; }
 
+report_step() { # ACTION [RESOURCE]
+  report_string action "$1"
+  print_report build "${2:-$directory}"
+}
+
+report_done() { # IMAGE [RESOURCE]
+  [[ -n $report_fd && -z $plan ]] || return 0
+  report_string bytes "$(docker image inspect --format '{{.Size}}' "$1")"
+  report_step 'done' "${2-}"
+}
+
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
   local base
   for base in "${bases[@]}"; do
     if ! find_local_image "$base"; then
       print_line "$base: pull"
+      report_step pull "$base"
       [[ -n $plan ]] || docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
+      report_done "$base" "$base"
     fi
   done
 }
@@ -514,6 +599,7 @@ build_images() {
     provide_image
     [[ -z $push ]] || push_image
     [[ $bundle != all && $bundle != *" $directory "* ]] || bundle_image
+    report_done "$found_id"
   done
 }
 
@@ -550,6 +636,7 @@ build_image() {
     is_tag_foreign=yes
   fi
   log "build ($reference)"
+  report_step build
   [[ -n $plan ]] || build "${flags[@]}" ||
     die "$failed" "failed to build image $directory (see the builder's error above); the images before it are available"
 }
@@ -557,6 +644,7 @@ build_image() {
 fetch_image() {
   local get=get_image
   [[ -z $plan ]] || get=plan_image
+  report_step fetch
   "$get" "$reference" "$id" "$digest" ||
     die "$failed" "the build of $directory that herd.lock records is not available; run \`herdc lock --refresh $directory\` to rebuild it"
 }
@@ -575,6 +663,7 @@ push_image() {
   local -a names=("$release")
   [[ $release == "$reference" || -n ${recorded[$directory]-} ]] || names+=("$reference")
   [[ -z $plan ]] || names=("$reference") # the ID may not be known yet
+  report_step push
   for name in "${names[@]}"; do
     log "push ($name)"
     [[ -n $plan ]] || docker_quiet push "$name" || die "$failed" "failed to push $name (see Docker's error above)"
@@ -593,6 +682,7 @@ bundle_image() {
     return
   fi
   log "save to $file"
+  report_step bundle
   [[ -z $plan ]] || return 0
   mkdir -p -- "$bundles"
   [[ -e $bundles/.gitignore ]] || printf '*\n' >"$bundles/.gitignore"
@@ -661,6 +751,7 @@ build_main() {
   while (($# > 0)); do
     case $1 in
       --plan) plan=yes ;;
+      --json) start_reports ;;
       --outdated) outdated=yes ;;
       --push) push=yes ;;
       --bundle) bundle=all ;;
@@ -695,6 +786,9 @@ build_main() {
 
 # In this script, each element of `images` is "reference [id]".
 declare -A kept=() # reason for keeping an image, by ID
+declare -A has_run=() # the images that a service on this host has run, by ID
+neighbors=() # the record directories of the other deployments on this host
+deployment='' identity='' # see core/lib.sh
 
 gc_usage() {
   cat <<END
@@ -703,7 +797,7 @@ Usage: ${0##*/} [--plan]
 Remove unused images that images/build.sh built for cluster $cluster from this host.
 
 An image is kept if a running or stopped container uses it, if the generated directory refers to it, or if it is one of
-the last three images of a service on this host. Images from other sources are never removed.
+the last three images of a service on this host. Images from other sources or of other deployments are never removed.
 
 Options:
   --plan   Show what would be removed (dry run)
@@ -715,15 +809,21 @@ END
 
 # Fills `kept`. Exits if a source cannot be read, because an incomplete list would cause images in use to be removed.
 find_kept() {
-  local -A has_run=()
-  local row listed reference id tagged
+  local row listed reference id tagged neighbor
   local -a ids containers
+  for row in /var/lib/herd/owners/*/history; do
+    [[ ! -e $row || $(<"$row") == *" $identity" ]] || neighbors+=("${row%/*}")
+  done
   for row in /var/lib/herd/state/*.images; do
     [[ -e $row ]] || continue
     listed=$(cat -- "$row") || die "$could_not_run" "cannot read $row; run this script as root"
     read -r -d '' -a ids <<<"$listed" || true
     for id in "${ids[@]}"; do has_run[$id]=yes; done
     for id in "${ids[@]:0:3}"; do kept[$id]="needed for a rollback"; done
+    for neighbor in "${neighbors[@]}"; do
+      [[ -e $neighbor/services/$(basename -- "$row" .images) ]] || continue
+      for id in "${ids[@]}"; do kept[$id]="belongs to ${neighbor##*/}"; done
+    done
   done
   for row in "${images[@]}"; do
     read -r reference id <<<"$row"
@@ -761,6 +861,8 @@ remove_images() {
     name=$(own_name "$repository" "$tag" "$digest" "$id") || continue
     [[ -z ${seen[$name]-} ]] || continue
     seen[$name]=yes # a tag is listed once for each digest
+    # All environments of a cluster use the same label, and one may have fetched an image that it has yet to start.
+    [[ ${#neighbors[@]} == 0 || -n ${has_run[$id]-}${kept[$id]-} ]] || kept[$id]="may belong to another deployment"
     if [[ -n ${kept[$id]-} ]]; then
       print_line "$name: keep (${kept[$id]})"
       continue

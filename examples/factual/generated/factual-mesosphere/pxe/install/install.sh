@@ -394,7 +394,7 @@ configure_login() {
 
 configure_first_boot() {
   [ -n "$sources" ] || return 0
-  write /usr/local/lib/herd/first_boot.py <"$here/first_boot.py"
+  write /usr/local/lib/herd/first_boot.sh <"$here/first_boot.sh"
   write /etc/systemd/system/herd-first-boot.service <<END
 [Unit]
 Description=First deployment of cluster $cluster
@@ -404,7 +404,7 @@ ConditionPathExists=!/var/lib/herd/first-boot/done
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=/usr/bin/python3 -B -u /usr/local/lib/herd/first_boot.py $host $group $sources
+ExecStart=/bin/bash /usr/local/lib/herd/first_boot.sh $host $group $sources
 Restart=on-failure
 RestartSec=30
 StandardOutput=journal+console
@@ -510,7 +510,7 @@ join_ubuntu_installer() {
 
 start() { # URL
   wget -q -O "$here/settings.sh" "$1/$(kernel_argument herd_role)/settings.sh"
-  wget -q -O "$here/first_boot.py" "$1/first_boot.py"
+  wget -q -O "$here/first_boot.sh" "$1/first_boot.sh"
   load_settings
   if [ "$distribution" = debian-12 ]; then join_debian_installer; else join_ubuntu_installer; fi
 }

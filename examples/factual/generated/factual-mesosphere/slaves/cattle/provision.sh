@@ -268,6 +268,65 @@ at_host() {
   esac
 }
 
+# --- Reports ---
+#
+# Writes the JSON lines that docs/reference/host-reports.md describes. Add the members of a line with report_string,
+# report_list and report_flag, which leave out empty values, and then call print_report. No function starts a process.
+
+report_fd=''      # file descriptor for the reports; empty without --json
+report_members='' # the members of the next line
+json_text=''      # the result of json_string
+
+# Reserves the standard output for reports, and sends all other output to the standard error.
+start_reports() { [[ -n $report_fd ]] || exec {report_fd}>&1 >&2; }
+
+# json_string TEXT: sets `json_text` to a JSON string. Bytes that are not valid UTF-8 (RFC 3629) become U+FFFD.
+json_string() {
+  local LC_ALL=C rest=${1//\\/\\\\} tail=$'[\x80-\xbf]' part
+  local valid=$'[ -~]|[\xc2-\xdf]'$tail$'|(\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef]'"$tail)$tail"
+  valid+=$'|(\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3]'"$tail)$tail$tail"
+  rest=${rest//\"/\\\"} json_text=''
+  while [[ $rest == *[![:print:]]* ]]; do
+    if [[ $rest =~ ^($valid)+ ]]; then
+      part=${BASH_REMATCH[0]} rest=${rest:${#part}}
+    elif [[ $rest == [[:cntrl:]]* ]]; then
+      printf -v part '\\u%04x' "'${rest::1}"
+      rest=${rest:1}
+    else
+      part='\ufffd' rest=${rest:1}
+    fi
+    json_text+=$part
+  done
+  json_text=\"$json_text$rest\"
+}
+
+report_string() { # NAME TEXT
+  [[ -n $2 ]] || return 0
+  json_string "$2"
+  report_members+=",\"$1\":$json_text"
+}
+
+report_list() { # NAME TEXT...
+  local text list=''
+  for text in "${@:2}"; do
+    json_string "$text"
+    list+=,$json_text
+  done
+  [[ -z $list ]] || report_members+=",\"$1\":[${list:1}]"
+}
+
+# report_flag NAME: adds a member with the value true.
+# shellcheck disable=SC2317 # not every script that embeds this file has a flag
+report_flag() { report_members+=",\"$1\":true"; }
+
+# print_report KIND RESOURCE: prints a line with the members that were added, if start_reports has run.
+print_report() {
+  json_string "$2"
+  [[ -z $report_fd ]] || printf '{"kind":"%s","resource":%s%s}\n' "$1" "$json_text" "$report_members" >&"$report_fd" ||
+    true # the reader may have closed the pipe
+  report_members=''
+}
+
 # --- Logging and exit statuses ---
 
 # In the C locale, strings are bytes.
@@ -283,6 +342,9 @@ readonly converged=0 failed=1 could_not_run=2 waiting=3
 mode=up
 result=$converged
 quiet=yes # cleared by the first message
+
+# The members of the report; see docs/reference/host-reports.md.
+changes=() notes=() removals=() restarts=()
 
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
@@ -311,16 +373,53 @@ log() {
   if [[ $mode != status ]]; then print_line "$host: $*"; fi
 }
 
+log_change() {
+  changes+=("$*")
+  log "$*"
+}
+
 # begin_change MESSAGE...: reports a change. Returns 0 if the caller should apply it, and 1 in a dry run.
 begin_change() {
   step=$*
-  log "$*"
+  log_change "$*"
   [[ $mode == up ]]
 }
 
-manual_step() {
+# Reports a manual step that does not hold up this run.
+remind() {
+  notes+=("$*")
   log "manual step: $*"
+}
+
+manual_step() {
+  remind "$*"
   result=$waiting
+}
+
+# conclude STATUS: prints the report of a complete run, and exits. $failed means that the agent is down.
+conclude() {
+  local action=keep health=running
+  [[ -n $report_fd ]] || finish "$1"
+  ((${#changes[@]} == 0)) || action=provision
+  if (($1 == failed)) || ! is_active "$program"; then health=down; fi
+  report_string action "$action"
+  report_string health "$health"
+  report_list changes ${changes[@]+"${changes[@]}"}
+  report_list notes ${notes[@]+"${notes[@]}"}
+  report_list removals ${removals[@]+"${removals[@]}"}
+  report_list restarts ${restarts[@]+"${restarts[@]}"}
+  if [[ $mode == up ]] && (($1 == waiting)); then report_string waiting "${notes[0]}"; fi
+  print_report agent "$pool"
+  [[ $mode == up ]] || finish "$converged"
+  finish "$1"
+}
+
+# Ends --status if the agent is not running.
+status_of_stopped() {
+  if is_active "$program"; then return 0; fi
+  print_line "$host: $program is not running"
+  log_change "restart: $program"
+  conclude "$failed"
 }
 
 # --- Identifying this host ---
@@ -465,7 +564,7 @@ read_running() {
     if [[ $text =~ ^(\??[a-z0-9_-]+)=(.*)$ ]]; then running[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}; else corrupt=yes; fi
   done <"$store/running"
   if [[ -n $corrupt || -z ${running[ip]-} ]]; then
-    log "$store/running is corrupt, so the flags of the running $program are unknown"
+    log_change "$store/running is corrupt, so the flags of the running $program are unknown"
     has_running='' running=([package-version]='')
   fi
 }
@@ -505,11 +604,11 @@ report_differences() {
       package-version) continue ;; # install_package reports it
     esac
     if [[ -z ${desired[$name]+x} ]]; then
-      log "remove: $what"
+      log_change "remove: $what"
     elif [[ -z ${was[$name]+x} ]]; then
-      log "add: $what ${desired[$name]}"
+      log_change "add: $what ${desired[$name]}"
     else
-      log "update: $what from ${was[$name]} to ${desired[$name]}"
+      log_change "update: $what from ${was[$name]} to ${desired[$name]}"
     fi
   done
 }
@@ -998,7 +1097,7 @@ add_secret() {
   local path=${1:+apps/$1/}${2:+env-}secrets/$3 source=$4 value
   [[ -n $source || -z ${HERD_SECRETS-} ]] || source=$HERD_SECRETS/$3
   if [[ ! -f ${source:=$private/$path} || ! -r $source ]]; then
-    [[ $mode != status ]] || { log "secret $3 is missing" && return 0; }
+    [[ $mode != status ]] || { log_change "secret $3 is missing" && return 0; }
     [[ $source == "$private/$path" ]] || die "$could_not_run" "secret $3 is missing: cannot read $source"
     die "$could_not_run" "secret $3 has not been delivered to this host; run \`herdc deploy\`, or set HERD_SECRETS to a directory that contains the file $3"
   fi
@@ -1052,6 +1151,9 @@ install_private() { # PATTERN
     ! cmp --silent <(print_private "$path" 2>/dev/null) "$private/$path" || continue # cmp may close the pipe early
     verb=add
     [[ ! -e $private/$path ]] || verb=update
+    if [[ $verb == update && $path =~ ^apps/([^/]+)/ && " ${restarts[*]-} " != *" ${BASH_REMATCH[1]} "* ]]; then
+      restarts+=("${BASH_REMATCH[1]}")
+    fi
     begin_private_change "$verb" "$path" || continue
     mkdir -p "$(dirname "$private/$path")"
     rm -rf "$private/new"
@@ -1062,21 +1164,25 @@ install_private() { # PATTERN
   done < <(printf '%s\n' "${!private_sources[@]}" "${!private_environments[@]}" | sort)
 }
 
+# Without --prune, the secrets of apps stay: the previous version of an app, or an undeclared app, may still need them.
 remove_unused_private() { # FILE...
   local file path
   for file in "$@"; do
     path=${file#"$private/"}
     [[ -f $file && -z ${private_sources[$path]-}${private_environments[$path]-} ]] || continue
-    if begin_private_change remove "$path"; then rm -f "$file"; fi
+    if [[ $path == apps/* && -z $prune ]]; then
+      removals+=("remove: $file")
+    elif begin_private_change remove "$path"; then
+      rm -f "$file"
+    fi
   done
 }
 
-# Without --prune, unused secrets stay: the previous version of an app, or an undeclared app, may still need them.
 install_app_secrets() {
   install_private 'apps/*'
-  [[ -n $prune && -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
+  [[ -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
   remove_unused_private "$private"/apps/*/{{,env-}secrets/*,environment}
-  [[ $mode != up ]] || find "$private/apps" -type d -empty -delete
+  [[ $mode != up || -z $prune ]] || find "$private/apps" -type d -empty -delete
 }
 
 # The init wrapper of every package sources /etc/default/$program.
@@ -1114,7 +1220,7 @@ drained=''
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--spread SECONDS]
+Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
@@ -1125,6 +1231,7 @@ require --drained. It also installs the secrets of the agent and of the apps tha
 Options:
   --plan            Show what would be done (dry run)
   --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
@@ -1146,6 +1253,7 @@ read_options() {
     case $1 in
       --plan) mode=plan ;;
       --status) mode=status ;;
+      --json) start_reports ;;
       --drained) drained=yes ;;
       --prune) prune=yes ;;
       --app)
@@ -1215,7 +1323,8 @@ delete_checkpoint() {
   if is_active "$program"; then stopped=yes && stop_service "$program"; fi
   if [[ -n $(executors "$(checkpoint)") ]]; then
     start_agent
-    die "$waiting" "a task started before $program was stopped; drain the agent first"
+    manual_step "a task started before $program was stopped; drain the agent first"
+    conclude "$waiting"
   fi
   rm -f "$(checkpoint)"
 }
@@ -1314,20 +1423,14 @@ apply_changes() {
   if [[ $mode == up ]]; then remove_old_versions; fi
 }
 
-status_of_stopped() {
-  if is_active "$program"; then return 0; fi
-  print_line "$host: $program is not running"
-  finish "$failed"
-}
-
 # Prints the status of a running agent. Must be called after apply_changes has reported any pending changes.
 status_of_running() {
   if [[ -z $quiet ]]; then
     print_line "$host: $program is running, but out of date (see --plan)"
-    finish "$waiting"
+    conclude "$waiting"
   fi
   print_line "$host: $program is running and up to date, with ip $ip"
-  finish "$converged"
+  conclude "$converged"
 }
 
 lock() {
@@ -1376,8 +1479,8 @@ provision_main() {
   fi
   if [[ $mode == status ]]; then status_of_running; fi
   [[ -z $quiet ]] || log keep
-  if [[ $mode != up ]]; then finish "$converged"; fi
-  finish "$result"
+  if [[ $mode != up ]]; then conclude "$converged"; fi
+  conclude "$result"
 }
 
 provision_main "$@"

@@ -7,6 +7,9 @@
 set -euo pipefail
 
 cluster=small
+deployment=small
+identity=small::
+group=box
 
 # The machines of the cluster, for /etc/hosts.
 names=(
@@ -48,13 +51,82 @@ die() {
 # Runs docker, discards its standard output, and escapes non-printable characters in its errors.
 docker_quiet() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
 
+# cached KEY COMMAND...: sets `answer` to the output of a command. The scripts of one probe change nothing, so they share
+# the answers of successful commands, in files whose paths start with $HERD_CACHE.
+answer=''
+cached() {
+  [[ -z ${HERD_CACHE-} ]] || ! IFS= read -r -d '' answer 2>/dev/null <"$HERD_CACHE.${1//\//%}" || return 0
+  answer=$("${@:2}") || return 1
+  remember "$1" "$answer"
+}
+
+remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_CACHE.${1//\//%}" || true; } # KEY ANSWER
+
 # Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  local output
   command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
-  output=$(docker_version) || die "$could_not_run" "Docker is not responding: ${output:-the request timed out; see the log of dockerd}"
+  cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
+}
+
+# --- Reports ---
+#
+# Writes the JSON lines that docs/reference/host-reports.md describes. Add the members of a line with report_string,
+# report_list and report_flag, which leave out empty values, and then call print_report. No function starts a process.
+
+report_fd=''      # file descriptor for the reports; empty without --json
+report_members='' # the members of the next line
+json_text=''      # the result of json_string
+
+# Reserves the standard output for reports, and sends all other output to the standard error.
+start_reports() { [[ -n $report_fd ]] || exec {report_fd}>&1 >&2; }
+
+# json_string TEXT: sets `json_text` to a JSON string. Bytes that are not valid UTF-8 (RFC 3629) become U+FFFD.
+json_string() {
+  local LC_ALL=C rest=${1//\\/\\\\} tail=$'[\x80-\xbf]' part
+  local valid=$'[ -~]|[\xc2-\xdf]'$tail$'|(\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef]'"$tail)$tail"
+  valid+=$'|(\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3]'"$tail)$tail$tail"
+  rest=${rest//\"/\\\"} json_text=''
+  while [[ $rest == *[![:print:]]* ]]; do
+    if [[ $rest =~ ^($valid)+ ]]; then
+      part=${BASH_REMATCH[0]} rest=${rest:${#part}}
+    elif [[ $rest == [[:cntrl:]]* ]]; then
+      printf -v part '\\u%04x' "'${rest::1}"
+      rest=${rest:1}
+    else
+      part='\ufffd' rest=${rest:1}
+    fi
+    json_text+=$part
+  done
+  json_text=\"$json_text$rest\"
+}
+
+report_string() { # NAME TEXT
+  [[ -n $2 ]] || return 0
+  json_string "$2"
+  report_members+=",\"$1\":$json_text"
+}
+
+report_list() { # NAME TEXT...
+  local text list=''
+  for text in "${@:2}"; do
+    json_string "$text"
+    list+=,$json_text
+  done
+  [[ -z $list ]] || report_members+=",\"$1\":[${list:1}]"
+}
+
+# report_flag NAME: adds a member with the value true.
+# shellcheck disable=SC2317 # not every script that embeds this file has a flag
+report_flag() { report_members+=",\"$1\":true"; }
+
+# print_report KIND RESOURCE: prints a line with the members that were added, if start_reports has run.
+print_report() {
+  json_string "$2"
+  [[ -z $report_fd ]] || printf '{"kind":"%s","resource":%s%s}\n' "$1" "$json_text" "$report_members" >&"$report_fd" ||
+    true # the reader may have closed the pipe
+  report_members=''
 }
 
 # --- Identifying this host ---
@@ -95,12 +167,386 @@ addresses=()
 has_address() {
   local family found
   addresses=()
+  cached addresses ip -o addr show || return 1
   while read -r _ _ family found _; do
     if [[ $family == inet* ]]; then
       addresses+=("${found%%/*}")
     fi
-  done < <(ip -o addr show)
+  done <<<"$answer"
   [[ " ${addresses[*]} " == *" $1 "* ]]
+}
+
+# --- Ownership ---
+#
+# The header sets `deployment`, the name of the generated directory, and `identity`, which is
+# CLUSTER:ENVIRONMENT:PROJECT_ID. Each deployment on a host has these files in /var/lib/herd/owners/DEPLOYMENT:
+#
+#   history         "DEPLOYMENT HOST IDENTITY" of the owner. A take-over appends a line.
+#   services/NAME   the IDs of a service's containers, and the name of one whose ID is not known yet
+#   services/agent: exists if the host is an agent of this deployment
+#   volumes/NAME    "VOLUME PATH" for each directory that the service has written to
+#   record          the deployment record, which only herdc reads
+
+readonly state_root=/var/lib/herd
+owners=${HERD_OWNERS:-$state_root/owners} # a probe previews a take-over on a copy
+taking_over='' # set by --take-over
+history=()
+successor='' # the line of the present owner, if this script is in a release that it has taken over
+# The deployment's first name on this host. Its network, firewall rules and jobs keep it, so a take-over disturbs none.
+first_name=$deployment
+
+# write_durably FILE MODE TEXT: replaces a file, so that a power failure leaves either the old or the new contents.
+write_durably() {
+  local new=${1%/*}/.herd-new.$$
+  install -d -m 0755 -- "${1%/*}" && printf '%s\n' "$3" >"$new" && chmod "$2" "$new" && sync -- "$new" &&
+    mv -T -- "$new" "$1" && sync -- "${1%/*}"
+}
+
+write_record() { # PATH LINE...
+  local IFS=$'\n'
+  write_durably "$owners/$1" 0644 "${*:2}" || die "$could_not_run" "cannot write $owners/$1"
+}
+
+read_history() { history=() && [[ -s $owners/$1/history ]] && mapfile -t history <"$owners/$1/history"; } # DEPLOYMENT
+
+has_claim() { [[ -e $owners/$1/services/${2/#agent:*/agent:} ]]; } # DEPLOYMENT SERVICE
+
+owns() { # SERVICE...
+  local name
+  read_history "$deployment" && [[ ${history[-1]} == "${successor:-$deployment $host $identity}" ]] || return 1
+  for name in "$@"; do has_claim "$deployment" "$name" || return 1; done
+}
+
+describe_identity() { # IDENTITY
+  local name environment project
+  IFS=: read -r name environment project <<<"$1"
+  printf 'cluster %s (%sproject ID %s)' "$name" "${environment:+environment $environment, }" "${project:-none}"
+}
+
+# --- Conflicts ---
+
+conflict=''          # why this deployment may not use the host; empty if it may
+claimable=''         # set if that looks like a rename, a first project ID or an upgrade of herdc
+declare -A rivals=() # the reason for the conflict with each deployment
+unrecorded=()        # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what herdc has deployed without a record
+
+# find_conflict SERVICE...: sets the variables above. Starts no process if the deployment already owns the services.
+find_conflict() {
+  local name
+  conflict='' claimable='' rivals=() unrecorded=()
+  [[ -n $taking_over ]] || ! owns "$@" || return 0
+  for name in "$owners"/*; do compare_owner "${name##*/}" "$@"; done
+  [[ -n ${rivals[$deployment]-} ]] || compare_unrecorded "$@"
+  ((${#rivals[@]} > 0)) || return 0
+  printf -v conflict '%s; ' "${rivals[@]}"
+  conflict=${conflict%; }
+  can_take_over || claimable=''
+}
+
+compare_owner() { # DEPLOYMENT SERVICE...
+  local name known_as owner subject=''
+  read_history "$1" || return 0
+  read -r _ known_as owner <<<"${history[-1]}"
+  if [[ $1 == "$deployment" ]]; then
+    owns || subject='this host'
+  else
+    for name in "${@:2}"; do ! has_claim "$1" "$name" || subject="${name/#agent:*/the agent} on this host"; done
+  fi
+  if [[ -n $subject ]]; then
+    rivals[$1]="$subject belongs to $(describe_identity "$owner")"
+    [[ $known_as == "$host" ]] || rivals[$1]+=", where the host is named $known_as, not $host"
+    [[ ${owner#*:} != "${identity#*:}" && $owner != *:unknown && $owner != "${identity%:*}:" ]] || claimable=yes
+  elif [[ $known_as != "$host" && ! -s $owners/$deployment/history ]]; then
+    conflict="this host is named $known_as in $(describe_identity "$owner"), not $host"
+  fi
+}
+
+# Without a record the environment is unknown, so everything of the same cluster conflicts with a first deployment.
+compare_unrecorded() { # SERVICE...
+  local -A deployed=() conflicting=()
+  local row name service requested=" ${*/#agent:*/agent:} "
+  find_unrecorded
+  for row in "${unrecorded[@]}"; do
+    read -r name service _ <<<"$row"
+    [[ -z $service || "${deployed[$name]-} " == *" $service "* ]] || deployed[$name]+=" $service"
+    if [[ $name == "$deployment" || $name == "${identity%%:*}" ]] && ! owns; then
+      conflicting[$name]=yes
+    elif [[ -n $service && $requested == *" $service "* ]]; then
+      conflicting[$name]=yes
+    fi
+  done
+  for name in "${!conflicting[@]}"; do
+    rivals[$name]="cluster $name was deployed to this host without a record of its environment and project (services:${deployed[$name]:- none})"
+    claimable=yes
+  done
+}
+
+# Sets `unrecorded`. Labels only nominate a container for a take-over, and only if herdc can have set them.
+find_unrecorded() {
+  local path row id container name service pattern='^[A-Za-z0-9_][A-Za-z0-9_.-]*$'
+  for path in "$state_root"/releases/*; do
+    name=${path##*/}
+    [[ -d $path/services && ! -s $owners/$name/history ]] || continue
+    unrecorded+=("$name")
+    [[ ! -d $state_root/tree/$name/slaves ]] || unrecorded+=("$name agent:")
+    for service in "$path"/services/*; do [[ ! -L $service ]] || unrecorded+=("$name ${service##*/}"); done
+  done
+  command -v docker >/dev/null && read_containers 2>/dev/null || return 0
+  for id in $(docker ps --all --quiet --no-trunc --filter label=org.herdc.digest); do
+    { [[ -z ${owner_of[$id]-} ]] && own_label "$id" digest >/dev/null; } || continue
+    row=$(docker container inspect "$id" \
+      --format '{{.Name}} {{index .Config.Labels "org.herdc.cluster"}} {{index .Config.Labels "org.herdc.service"}}') || continue
+    read -r container name service <<<"${row#/}"
+    [[ $name =~ $pattern && $service =~ $pattern && $container =~ ^"$service"(\.(next|prev|failed))?$ ]] || continue
+    [[ -s $owners/$name/history && $name != "$deployment" ]] || unrecorded+=("$name $service $id $container")
+  done
+}
+
+# A take-over renames one deployment. It does not merge two that both have services on this host.
+can_take_over() {
+  local -a claims=("$owners/$deployment"/services/*)
+  ((${#rivals[@]} <= 1)) && [[ -n ${rivals[$deployment]-} || ! -e ${claims[0]} ]]
+}
+
+# require_ownership SERVICE...: exits if another deployment owns the services, or the name of this deployment.
+require_ownership() {
+  local name
+  find_conflict "$@"
+  for name in "${!rivals[@]}"; do
+    # Timers and the boot unit run the previous owner's release until a deployment replaces it.
+    [[ ${BASH_SOURCE[0]%/*}/../.. -ef $state_root/releases/$name ]] || continue
+    read_history "$name" || continue
+    [[ " ${history[*]} " == *" $deployment $host $identity "* ]] || continue
+    deployment=$name successor=${history[-1]} conflict=''
+  done
+  [[ -z $conflict ]] ||
+    die "$could_not_run" "$conflict; nothing was changed. To transfer it to $(describe_identity "$identity"), run machines/GROUP/prepare.sh --take-over${*:+ $*}"
+  read_history "$deployment" || history=("$deployment $host $identity")
+  first_name=${history[0]%% *}
+}
+
+# Takes the lock of the records, until the calling subshell exits.
+lock_owners() {
+  { mkdir -p /run/herd && exec 7>/run/herd/owners.lock && flock --wait 120 7; } ||
+    die "$could_not_run" "cannot lock /run/herd/owners.lock"
+}
+
+# claim SERVICE...: records the owner. This precedes every other change, so an interruption leaves nothing without one.
+# shellcheck disable=SC2120 # prepare.sh claims no service
+claim() {
+  ! owns "$@" || return 0
+  (
+    lock_owners
+    require_ownership "$@"
+    owns || write_record "$deployment/history" "$deployment $host $identity"
+    for claimed in "$@"; do has_claim "$deployment" "$claimed" || write_record "$deployment/services/$claimed"; done
+  ) && read_history "$deployment"
+}
+
+# --- Listing and inspecting containers ---
+
+container_rows=()        # "ID NAME STATE IMAGE" of every container on this host
+declare -A service_of=() # the service of each container that this deployment owns, by ID
+declare -A owner_of=()   # the deployment of each container that has an owner, by ID
+
+# Sets the variables above. Fails if Docker does not respond.
+read_containers() {
+  local -A recorded=()
+  local file entry id names name state reference label
+  # A label can contain line breaks, so it is quoted.
+  cached containers timeout 60 docker ps --all --no-trunc \
+    --format '{{.ID}} {{.Names}} {{.State}} {{.Image}} {{json (.Label "org.herdc.service")}}' || return
+  for file in "$owners"/*/services/*; do
+    [[ -f ${file%/services/*}/history && -f $file ]] || continue
+    while read -r entry; do [[ -z $entry ]] || recorded[$entry]=${file#"$owners"/}; done <"$file"
+  done
+  container_rows=() service_of=() owner_of=()
+  while read -r id names state reference label; do
+    [[ -n $id ]] || continue
+    # A linked container also has its aliases in the list: `other/alias,web`.
+    for name in ${names//,/ }; do [[ $name == */* ]] || break; done
+    container_rows+=("$id $name $state $reference")
+    entry=${recorded[$name]-}
+    [[ $label == "\"${entry##*/}\"" ]] || entry=''
+    entry=${recorded[$id]-$entry}
+    [[ -z $entry ]] || owner_of[$id]=${entry%%/*}
+    [[ $entry != "$deployment"/* ]] || service_of[$id]=${entry##*/}
+  done <<<"$answer"
+}
+
+# own_label CONTAINER NAME: prints the label org.herdc.NAME. Fails if it is missing or inherited from the image.
+own_label() {
+  local text inherited format="{{with .Config.Labels}}{{index . \"org.herdc.$2\"}}{{end}}"
+  text=$(docker container inspect --format "{{.Image}} $format" "$1") || return
+  [[ -n ${text#* } ]] || return 1
+  inherited=$(docker image inspect --format "$format" "${text%% *}" 2>/dev/null) || true # some engines omit empty labels
+  [[ ${text#* } != "$inherited" ]] && printf '%s\n' "${text#* }"
+}
+
+# shellcheck disable=SC2016 # these are variables of the template
+readonly inspect_format='{{.State.Status}}
+{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}}
+{{.RestartCount}}
+{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}
+{{.HostConfig.NanoCPUs}}
+{{.HostConfig.RestartPolicy.Name}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}
+{{.State.StartedAt}}
+{{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
+{{.Image}}
+{{range $name, $network := .NetworkSettings.Networks}} {{$name}}={{$network.NetworkID}} {{end}}
+{{range .Mounts}}{{if and .RW (eq .Type "bind")}}{{.Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{end}}{{end}}
+{{index .Config.Labels "org.herdc.digest"}}
+{{index .Config.Labels "org.herdc.definition"}}'
+
+live_id='' live_state='' live_health='' live_restarts='' live_digest='' live_image='' live_networks=''
+live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
+live_mounts=() # the source and the target of each writable bind mount
+
+# inspect_id ID: sets the live_* variables.
+inspect_id() {
+  local -a found
+  local IFS=$'\n'
+  cached "container $1" docker container inspect --format "$inspect_format" "$1" || return
+  mapfile -t found <<<"$answer"
+  live_id=$1 live_state=${found[0]} live_health=${found[1]} live_restarts=${found[2]}
+  live_memory=${found[3]% *} live_swap=${found[3]#* } live_cpus=${found[4]} live_restart=${found[5]%:0}
+  live_started=${found[6]%.*} live_exit_reason=${found[7]} live_image=${found[8]} live_networks=${found[9]-}
+  live_digest=${found[11]-} live_description="${found[*]:12}"
+  IFS=$'\x1f' read -r -a live_mounts <<<"${found[10]-}"
+}
+
+declare -A volume_names=() # by host path; `-` if the name is unknown or the volume holds no data
+
+read_volume_names() { # SERVICE
+  local name path file=$owners/$deployment/volumes/$1
+  volume_names=()
+  [[ ! -f $file ]] || while read -r name path; do [[ -z $path ]] || volume_names[$path]=$name; done <"$file"
+}
+
+# find_data PATH [NAME]: tests whether a mounted directory holds data, and sets `volume` to its recorded name, or else
+# to NAME or PATH. The directories that herdc chooses for volumes without a `host_path` can be regenerated.
+find_data() {
+  local entry
+  volume=${volume_names[$1]:--}
+  [[ $volume != - ]] || volume=${2:--}
+  if [[ $volume == - ]]; then
+    [[ $1 != "$state_root"/data/* ]] || return 1
+    volume=$1
+  fi
+  for entry in "$1"/{*,.*}; do
+    case ${entry##*/} in
+      . | .. | .herd-volume | lost+found) ;;
+      *) [[ ! -e $entry && ! -L $entry ]] || return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# --- Taking over a host ---
+#
+# No container is touched. The new owner's line is written last, so an interrupted take-over can be repeated.
+
+readonly lock_minutes=30 # after which an idle deployment lock expires
+readonly cannot_merge='a take-over cannot merge deployments, so remove the service from one of them first'
+
+is_lock_active() { [[ -s $1 && -z $(find "$1" -mmin "+$lock_minutes") ]]; } # FILE
+
+link() { ln -sfn -- "$1" "$2.herd-new" && mv -T -- "$2.herd-new" "$2"; } # TARGET NAME
+
+take_over_host() ( # SERVICE...
+  lock_owners
+  find_conflict "$@"
+  [[ -n $conflict ]] || exit 0
+  can_take_over || die "$could_not_run" "$conflict; $cannot_merge"
+  for rival in "${!rivals[@]}"; do
+    [[ $rival == "$deployment" ]] || ! is_lock_active "/run/herd/$rival.deployment" ||
+      die "$could_not_run" "a deployment of $rival is in progress; if it has ended, delete /run/herd/$rival.deployment"
+  done
+  move_records
+  if read_history "$deployment" && [[ ${history[-1]} != "$deployment "* ]]; then
+    move_releases "${history[-1]%% *}"
+    move_units "${history[-1]%% *}"
+    move_hosts_block "${history[-1]%% *}"
+    sync --file-system "$state_root" /etc
+  fi
+  append_owner
+)
+
+append_owner() { owns || write_record "$deployment/history" "${history[@]}" "$deployment $host $identity"; }
+
+# Gives the records of the conflicting deployment, if there is one, the name of this deployment.
+move_records() {
+  local rival
+  for rival in "${!rivals[@]}"; do
+    import_unrecorded "$rival"
+    [[ $rival != "$deployment" ]] || continue
+    rm -rf -- "${owners:?}/$deployment" # it has no services
+    mv -T -- "$owners/$rival" "$owners/$deployment"
+  done
+}
+
+import_unrecorded() { # DEPLOYMENT
+  local row name service id container
+  local -a lines
+  ((${#unrecorded[@]} > 0)) || return 0
+  ! command -v docker >/dev/null || require_docker # otherwise the containers would be left out
+  for row in "${unrecorded[@]}"; do
+    read -r name service id container <<<"$row"
+    [[ $name == "$1" && -n $service ]] || continue
+    lines=()
+    ! has_claim "$1" "$service" || mapfile -t lines <"$owners/$1/services/$service"
+    # Until it is deployed again, the timer of a job creates containers without recording their IDs.
+    [[ ! -d $state_root/jobs/$service ]] || lines+=("$container")
+    write_record "$1/services/$service" "${lines[@]}" "$id"
+    [[ -f $state_root/volumes/$service && ! -e $owners/$1/volumes/$service ]] || continue
+    mapfile -t lines <"$state_root/volumes/$service"
+    write_record "$1/volumes/$service" "${lines[@]/#/- }"
+  done
+  read_history "$1" || write_record "$1/history" "$1 $host $1::unknown"
+}
+
+move_releases() { # OLD_NAME
+  local old=$state_root/releases/$1 new=$state_root/releases/$deployment path target
+  if [[ -d $old ]]; then
+    rm -rf -- "$new"
+    mv -T -- "$old" "$new"
+  fi
+  [[ ! -L $state_root/tree/$1 ]] || mv -T -- "$state_root/tree/$1" "$state_root/tree/$deployment"
+  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/services/*; do
+    target=$(readlink -- "$path") || continue
+    [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
+  done
+  for path in drained drained.outdated; do
+    [[ ! -e /run/herd/$1.$path ]] || mv -T -- "/run/herd/$1.$path" "/run/herd/$deployment.$path"
+  done
+}
+
+# Renames the boot unit, and points it and the units of jobs to the moved releases. A unit is recognized by its command,
+# because the name of one deployment can be a prefix of another's.
+move_units() { # OLD_NAME
+  local units=/etc/systemd/system old new text
+  local wanted=$units/multi-user.target.wants command="^(ExecStart=$state_root/(tree|releases))/${1//./\\.}/"
+  for old in "$units"/herd-*.service; do
+    grep -qsE -- "$command" "$old" || continue
+    text=$(sed -E "s#$command#\\1/$deployment/#" "$old") new=$old
+    [[ $text != *HERD_BOOT=* ]] || new=$units/herd-$deployment-${old#"$units/herd-$1-"}
+    write_durably "$new" 0644 "$text"
+    [[ $new != "$old" ]] || continue
+    [[ ! -d $old.d ]] || cp -aT -- "$old.d" "$new.d"
+    [[ ! -L $wanted/${old##*/} ]] || link "$new" "$wanted/${new##*/}"
+    rm -rf -- "${wanted:?}/${old##*/}" "$old.d" "$old"
+  done
+  [[ ! -d /run/systemd/system ]] || systemctl daemon-reload
+}
+
+move_hosts_block() { # OLD_NAME
+  local old=${1//./\\.}
+  grep -qsxF -- "# herd end $1" /etc/hosts || return 0
+  if grep -qxF -- "# herd begin $deployment" /etc/hosts; then
+    sed -i "/^# herd begin $old\$/,/^# herd end $old\$/d" /etc/hosts
+  else
+    sed -i -E "s/^(# herd (begin|end)) $old\$/\\1 $deployment/" /etc/hosts
+  fi
 }
 
 # --- /etc/docker/daemon.json ---
@@ -160,7 +606,7 @@ ensure_setting() {
       additions+="  \"$1\": $2"$',\n'
     fi
   elif [[ $there != "${2//[[:space:]]/}" && -z ${4-} ]]; then
-    manual_step "manual step: $daemon_file sets \"$1\": $there, but $3; herdc does not overwrite existing settings"
+    manual_step "$daemon_file sets \"$1\": $there, but $3; herdc does not overwrite existing settings"
   fi
 }
 
@@ -197,7 +643,7 @@ prepare_daemon() {
   if [[ -e $daemon_file ]]; then text=$(<"$daemon_file"); fi
   [[ $text == *[![:space:]]* ]] || text='{}'
   if ! read_settings "$text"; then
-    manual_step "manual step: fix $daemon_file, which is not a valid JSON object; the file was not changed"
+    manual_step "fix $daemon_file, which is not a valid JSON object; the file was not changed"
     return
   fi
   ensure_settings
@@ -216,7 +662,7 @@ prepare_daemon() {
 reload_if_stale() {
   [[ ${settings[live-restore]-} == true && $(docker info --format '{{.LiveRestoreEnabled}}' 2>/dev/null) == false ]] || return 0
   begin_change "update in place: reload dockerd to apply $daemon_file" || return 0
-  reload_docker || manual_step "manual step: dockerd does not accept $daemon_file; see its log"
+  reload_docker || manual_step "dockerd does not accept $daemon_file; see its log"
 }
 
 # dockerd applies log limits only at startup, not on reload. This file has the PID of a dockerd that runs without them.
@@ -236,7 +682,7 @@ apply_log_limits() {
     begin_change "update in place: restart Docker, which runs no containers, to limit the size of logs" || return 0
     ! systemctl restart docker || return 0
   fi
-  manual_step "manual step: run systemctl restart docker; until then, container logs have no default size limit"
+  manual_step "run systemctl restart docker; until then, container logs have no default size limit"
 }
 
 names_of_additions() { sed -n 's/^  "\([^"]*\)": .*/\1/p' <<<"$additions" | sed ':a;N;$!ba;s/\n/ and /'; }
@@ -286,15 +732,16 @@ reload_docker() {
 # --- Time synchronization ---
 
 readonly max_skew=1 # seconds
+readonly clock_packages=(chrony ntp ntpsec openntpd systemd-timesyncd)
 
 # Installs chrony unless another NTP client is installed. Certificates, logs and leases depend on synchronized clocks.
 prepare_clock() {
   local package kept=''
-  for package in chrony ntp ntpsec openntpd systemd-timesyncd; do
+  for package in "${clock_packages[@]}"; do
     ! is_installed "$package" || kept=$package
   done
   if [[ -z $kept ]] && begin_change "add: the package chrony"; then
-    install_package chrony || manual_step "manual step: install an NTP client; installing chrony failed (see the error above)"
+    install_package chrony || manual_step "install an NTP client; installing chrony failed (see the error above)"
   fi
   report_skew
 }
@@ -305,7 +752,7 @@ report_skew() {
   command -v chronyc >/dev/null || return 0
   off=$(chronyc -n tracking 2>/dev/null | sed -n 's/^System time *: *\([0-9]*\)\..*/\1/p') || return 0
   if ((${off:-0} >= max_skew)); then
-    manual_step "manual step: the clock is off by $off s; run \`chronyc makestep\` before starting services on this host"
+    manual_step "the clock is off by $off s; run \`chronyc makestep\` before starting services on this host"
   fi
 }
 
@@ -318,12 +765,12 @@ report_skew() {
 boot_unit='' # name of the unit file next to this script; empty if the machine group runs no services
 
 prepare_boot() {
-  local there=/etc/systemd/system/$boot_unit link=/var/lib/herd/tree/$cluster here tree
+  local there=/etc/systemd/system/$boot_unit link=/var/lib/herd/tree/$deployment here tree
   [[ -n $boot_unit ]] || return 0
   here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd -P)
   tree=${here%/machines/*}
-  # The Ansible playbook sets HERD_RELEASE and manages the link itself.
-  if [[ -z ${HERD_RELEASE-} && $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $cluster start at boot"; then
+  # machines/deploy.sh sets HERD_RELEASE and manages the link itself.
+  if [[ -z ${HERD_RELEASE-} && $(readlink -- "$link") != "$tree" ]] && begin_change "update in place: $link, the link from which the services of $deployment start at boot"; then
     mkdir -p -- "${link%/*}"
     ln -sfn -- "$tree" "$link.herd-new"
     mv -T -- "$link.herd-new" "$link"
@@ -339,11 +786,11 @@ prepare_boot() {
   fi
   configure_boot_host
   if ! systemctl is-enabled --quiet "$boot_unit" 2>/dev/null && begin_change "update in place: enable $boot_unit"; then
-    systemctl enable --quiet "$boot_unit" || manual_step "manual step: enable $boot_unit; systemctl enable failed"
+    systemctl enable --quiet "$boot_unit" || manual_step "enable $boot_unit; systemctl enable failed"
   fi
 }
 
-reload_units() { systemctl daemon-reload || manual_step "manual step: reload the systemd units; systemctl daemon-reload failed"; }
+reload_units() { systemctl daemon-reload || manual_step "reload the systemd units; systemctl daemon-reload failed"; }
 
 # Passes a HERD_HOST override on to the boot unit, in a drop-in file.
 configure_boot_host() {
@@ -367,6 +814,7 @@ configure_boot_host() {
 mode=up
 result=$converged
 quiet=yes # cleared by the first message
+changes=() notes=() # for the report
 
 log() {
   quiet=''
@@ -375,7 +823,8 @@ log() {
 
 prepare_usage() {
   cat <<END
-Usage: ${0##*/} [--plan]
+Usage: ${0##*/} [--plan] [--json]
+       ${0##*/} [--plan] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
@@ -384,11 +833,13 @@ directories, installs, holds and configures Docker, sets up time synchronization
 services at boot, and enables memory accounting in the kernel.
 
 Options:
-  --plan     Show what would be done (dry run)
-  --help     Show this help and exit
+  --plan       Show what would be done (dry run)
+  --json       Print a report as JSON, and the log on the standard error
+  --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
+  --help       Show this help and exit
 
 Environment:
-  HERD_HOST  Name of this host (default: the short host name)
+  HERD_HOST    Name of this host (default: the short host name)
 
 Exit status: 0 success, 1 failure, 2 could not run, 3 a manual step is required, such as a reboot.
 END
@@ -397,11 +848,13 @@ END
 # begin_change MESSAGE...: reports a change. Returns 0 if the caller should apply it, and 1 in a dry run.
 begin_change() {
   log "$*"
+  changes+=("$*")
   [[ $mode == up ]]
 }
 
 manual_step() {
-  log "$*"
+  log "manual step: $*"
+  notes+=("$*")
   result=$waiting
 }
 
@@ -442,7 +895,7 @@ rewrite_line() {
   if ((${#kept[@]} > 1)); then rest="${kept[*]} $rest"; fi # keep the entry if it has other names
 }
 
-print_block() { printf '%s\n' "# herd begin $cluster" "${names[@]}" "# herd end $cluster"; }
+print_block() { printf '%s\n' "# herd begin $deployment" "${names[@]}" "# herd end $deployment"; }
 print_rest() { rewrite_line "$1" && printf '%s\n' "$rest"; }
 print_taken() { rewrite_line "$1" && { ((${#taken[@]} == 0)) || printf '%s\n' "${taken[@]}"; }; }
 
@@ -452,8 +905,8 @@ for_each_line() {
   local text inside=''
   while IFS= read -r text; do
     case $text in
-      "# herd begin $cluster") inside=yes && "$2" ;;
-      "# herd end $cluster") inside='' ;;
+      "# herd begin $deployment") inside=yes && "$2" ;;
+      "# herd end $deployment") inside='' ;;
       *) [[ -n $inside ]] || "$1" "$text" ;;
     esac
   done <<<"$hosts_file"
@@ -462,7 +915,7 @@ for_each_line() {
 
 # Prints the desired /etc/hosts. The managed block stays in place, or is added at the top.
 desired_hosts_file() {
-  grep -qxF -- "# herd begin $cluster" <<<"$hosts_file" || print_block
+  grep -qxF -- "# herd begin $deployment" <<<"$hosts_file" || print_block
   for_each_line print_rest print_block
 }
 
@@ -473,13 +926,13 @@ prepare_names() {
   fi
   find_machine_names
   desired=$(desired_hosts_file) ||
-    die "$could_not_run" "/etc/hosts has the line '# herd begin $cluster' but no end marker; fix the file manually"
-  there=$(sed -n "/^# herd begin $cluster\$/,/^# herd end $cluster\$/p" <<<"$hosts_file")
-  if [[ $there != "$(print_block)" ]] && begin_change "update in place: the hosts of $cluster in /etc/hosts"; then
+    die "$could_not_run" "/etc/hosts has the line '# herd begin $deployment' but no end marker; fix the file manually"
+  there=$(sed -n "/^# herd begin $deployment\$/,/^# herd end $deployment\$/p" <<<"$hosts_file")
+  if [[ $there != "$(print_block)" ]] && begin_change "update in place: the hosts of $deployment in /etc/hosts"; then
     change=yes
   fi
   moved=$(for_each_line print_taken true | sort -u | tr '\n' ' ')
-  if [[ -n $moved ]] && begin_change "update in place: remove ${moved}from the loopback entries of /etc/hosts; the original lines are kept as comments"; then
+  if [[ -n $moved ]] && begin_change "update in place: remove the names of hosts from the loopback entries of /etc/hosts; the original lines are kept as comments"; then
     change=yes
   fi
   [[ -n $change ]] || return 0
@@ -497,7 +950,7 @@ prepare_directories() {
     if [[ -d $directory ]]; then
       continue
     elif [[ -e $directory ]]; then
-      manual_step "manual step: $directory exists but is not a directory"
+      manual_step "$directory exists but is not a directory"
     elif begin_change "add: the directory $directory"; then
       mkdir -p -- "$directory"
     fi
@@ -506,9 +959,20 @@ prepare_directories() {
 
 # --- Docker ---
 
-is_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?i* ]]; } # includes held packages
+readonly docker_packages=(docker.io docker-cli docker-ce containerd containerd.io runc)
 
-is_half_installed() { [[ $(dpkg-query --show --showformat='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?[HUFWt]* ]]; }
+# dpkg's abbreviated status of each package, such as `hi` for held and installed. Each query reads the whole database.
+declare -A package_status=()
+read_packages() {
+  local package status
+  while read -r package status; do
+    package_status[$package]=$status
+  done < <(dpkg-query --show --showformat='${Package} ${db:Status-Abbrev}\n' "${docker_packages[@]}" "${clock_packages[@]}" 2>/dev/null)
+}
+
+is_installed() { [[ ${package_status[$1]-} == ?i* ]]; }
+
+is_half_installed() { [[ ${package_status[$1]-} == ?[HUFWt]* ]]; }
 
 # install_package NAME [OPTIONAL...]: installs a package, and those of the OPTIONAL ones that apt has. It waits for
 # dpkg's lock, because a new host often runs unattended upgrades.
@@ -529,22 +993,24 @@ install_docker() {
 }
 
 prepare_docker() {
-  local package held
+  local package
+  read_packages
   if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_half_installed docker.io; then
+    [[ $mode == up ]] || docker_version >/dev/null || report_flag needs_docker
     if begin_change "add: the package docker.io"; then
       install_docker ||
         die "$failed" "failed to install docker.io (see the error above); fix the problem and run this script again"
+      read_packages
     fi
   fi
   # Hold the packages, because an unattended upgrade would reach all hosts at once.
-  held=$(apt-mark showhold)
-  for package in docker.io docker-cli docker-ce containerd containerd.io runc; do
-    if is_installed "$package" && ! grep -qxF "$package" <<<"$held" && begin_change "update in place: hold the package $package"; then
+  for package in "${docker_packages[@]}"; do
+    if is_installed "$package" && [[ ${package_status[$package]} != h* ]] && begin_change "update in place: hold the package $package"; then
       apt-mark hold "$package" >/dev/null || die "$failed" "failed to hold the package $package"
     fi
   done
   if runs_replaced_dockerd; then
-    manual_step "manual step: dockerd was upgraded, but the previous version is still running; run systemctl restart docker and then core/*-up.sh, on one host at a time"
+    manual_step "dockerd was upgraded, but the previous version is still running; run systemctl restart docker and then core/*-up.sh, on one host at a time"
   fi
 }
 
@@ -562,12 +1028,12 @@ prepare_kernel() {
   if [[ -e /sys/fs/cgroup/cgroup.controllers || -e /sys/fs/cgroup/memory/memory.memsw.limit_in_bytes ]]; then
     return 0
   elif [[ ! -e /etc/default/grub ]]; then
-    manual_step "manual step: boot the kernel with $accounting (/etc/default/grub does not exist)"
+    manual_step "boot the kernel with $accounting (/etc/default/grub does not exist)"
   elif [[ ! -e /etc/default/grub.herd-old ]] && grep -q '^GRUB_CMDLINE_LINUX=.*swapaccount=1' /etc/default/grub; then
-    manual_step "manual step: reboot to apply $accounting"
+    manual_step "reboot to apply $accounting"
   elif begin_change "update in place: $accounting in /etc/default/grub"; then
     edit_grub
-    manual_step "manual step: reboot to apply $accounting"
+    manual_step "reboot to apply $accounting"
   fi
 }
 
@@ -585,19 +1051,14 @@ edit_grub() {
   rm -f /etc/default/grub.herd-old
 }
 
-prepare_main() {
-  local word
-  for word in "$@"; do
-    case $word in
-      --plan) mode=plan ;;
-      --help | -h) prepare_usage && return ;;
-      *) die "$could_not_run" "unknown option $word; see --help" ;;
-    esac
-  done
-  find_host
-  if [[ $mode == up && $EUID != 0 ]]; then
-    die "$could_not_run" "run this script as root"
-  fi
+prepare_owner() { # SERVICE...
+  find_conflict "$@"
+  if [[ -n $conflict ]] && begin_change "take over: $conflict"; then take_over_host "$@"; fi
+}
+
+prepare_host() {
+  require_ownership
+  [[ $mode != up ]] || claim
   prepare_names
   prepare_directories
   prepare_daemon # first, so that a newly installed dockerd starts with these settings
@@ -606,8 +1067,36 @@ prepare_main() {
   prepare_clock
   prepare_boot
   prepare_kernel
+}
+
+prepare_main() {
+  local word action=keep
+  local -a services=()
+  for word in "$@"; do
+    case $word in
+      --plan) mode=plan ;;
+      --json) start_reports ;;
+      --take-over) taking_over=yes ;;
+      --help | -h) prepare_usage && return ;;
+      *)
+        [[ -n $taking_over && $word != -* ]] || die "$could_not_run" "unknown option $word; see --help"
+        services+=("$word")
+        ;;
+    esac
+  done
+  find_host
+  if [[ $mode == up && $EUID != 0 ]]; then
+    die "$could_not_run" "run this script as root"
+  fi
+  if [[ -n $taking_over ]]; then prepare_owner "${services[@]}"; else prepare_host; fi
   [[ -z $quiet ]] || log keep
-  [[ $mode == up ]] || return 0
+  [[ $mode == up ]] || result=$converged
+  ((${#changes[@]} == 0)) || action=update
+  ((result != waiting)) || report_string waiting "a manual step is required"
+  report_string action "$action"
+  report_list changes "${changes[@]}"
+  report_list notes "${notes[@]}"
+  print_report setup "$group"
   return "$result"
 }
 

@@ -26,8 +26,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/data/zookeeper/data 2181:2181 0750
-  directory /disk/ssd/log/zookeeper 2181:2181 0750
+  directory /disk/ssd/data/zookeeper/data 2181:2181 0750 volume=zookeeper-data
+  directory /disk/ssd/log/zookeeper 2181:2181 0750 volume=zookeeper-data-log
 }
 
 # Arguments for `docker create`.

@@ -32,8 +32,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/zookeeper/data 2181:2181 0750
-  directory /srv/zookeeper/log 2181:2181 0750
+  directory /srv/zookeeper/data 2181:2181 0750 volume=zookeeper-data
+  directory /srv/zookeeper/log 2181:2181 0750 volume=zookeeper-log
 }
 
 # Arguments for `docker create`.

@@ -6,6 +6,8 @@
 
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/report.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/image.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/context.sh >>>

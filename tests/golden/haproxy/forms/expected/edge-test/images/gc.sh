@@ -9,6 +9,8 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=edge-test
+deployment=edge-test
+identity=edge-test::
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(

@@ -9,6 +9,8 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=old
+deployment=old
+identity=old::
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(

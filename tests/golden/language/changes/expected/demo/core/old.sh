@@ -24,7 +24,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /attic/old-data 0:0 0755
+  directory /attic/old-data 0:0 0755 volume=old-data
 }
 
 # Arguments for `docker create`.

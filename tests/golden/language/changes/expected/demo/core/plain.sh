@@ -24,7 +24,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/nvme/plain-data 0:0 0755
+  directory /disk/nvme/plain-data 0:0 0755 volume=plain-data
 }
 
 # Arguments for `docker create`.

@@ -24,7 +24,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/logs/plain-logs 0:0 0755
+  directory /srv/logs/plain-logs 0:0 0755 volume=plain-logs
 }
 
 # Arguments for `docker create`.

@@ -25,7 +25,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/books-data 0:0 0755
+  directory /srv/books-data 0:0 0755 volume=books-data
 }
 
 # Arguments for `docker create`.

@@ -9,6 +9,8 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=demo
+deployment=demo
+identity=demo::
 
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(

@@ -28,8 +28,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/zookeeper/data 2181:2181 0750
-  directory /disk/nvme/zookeeper/log 2181:2181 0750
+  directory /disk/ssd/zookeeper/data 2181:2181 0750 volume=zookeeper-data
+  directory /disk/nvme/zookeeper/log 2181:2181 0750 volume=zookeeper-txn-log
 }
 
 # Arguments for `docker create`.

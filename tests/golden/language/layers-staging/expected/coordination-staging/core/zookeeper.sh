@@ -26,8 +26,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/zk 2181:2181 0750
-  directory /disk/nvme/zookeeper/log 2181:2181 0750
+  directory /srv/zk 2181:2181 0750 volume=zookeeper-data
+  directory /disk/nvme/zookeeper/log 2181:2181 0750 volume=zookeeper-txn-log
 }
 
 # Arguments for `docker create`.

@@ -4,9 +4,18 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # not every script uses every name
 
+deployment=demo
+identity=demo::
+
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/report.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/host.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/owner.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/inventory.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/image.sh >>>
 

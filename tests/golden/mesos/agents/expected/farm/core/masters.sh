@@ -34,7 +34,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/work 5050:5050 0750
+  directory /disk/work 5050:5050 0750 volume=work
 }
 
 # Arguments for `docker create`.

@@ -34,8 +34,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/data 2181:2181 0750
-  directory /disk/log 2181:2181 0750
+  directory /disk/data 2181:2181 0750 volume=data
+  directory /disk/log 2181:2181 0750 volume=log
 }
 
 # Arguments for `docker create`.

@@ -50,7 +50,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/nomad 4646:4646 0750
+  directory /srv/nomad 4646:4646 0750 volume=nomad-data
 }
 
 # Arguments for `docker create`.

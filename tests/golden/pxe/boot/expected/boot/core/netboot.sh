@@ -15,7 +15,7 @@ hosts=(ops10 ops11)
 ready_port=8070
 
 # Configuration files. Changing them does not replace the container.
-config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/db/preseed.cfg pxe/install/db/settings.sh pxe/install/web/autoinstall.yaml pxe/install/web/settings.sh pxe/install/first_boot.py pxe/install/install.sh)
+config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/db/preseed.cfg pxe/install/db/settings.sh pxe/install/web/autoinstall.yaml pxe/install/web/settings.sh pxe/install/first_boot.sh pxe/install/install.sh)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)

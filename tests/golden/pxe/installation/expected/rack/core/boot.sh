@@ -15,7 +15,7 @@ hosts=(ops1 ops2)
 ready_port=8069
 
 # Configuration files. Changing them does not replace the container.
-config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/cattle/autoinstall.yaml pxe/install/cattle/settings.sh pxe/install/ops/preseed.cfg pxe/install/ops/settings.sh pxe/install/first_boot.py pxe/install/install.sh)
+config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/cattle/autoinstall.yaml pxe/install/cattle/settings.sh pxe/install/ops/preseed.cfg pxe/install/ops/settings.sh pxe/install/first_boot.sh pxe/install/install.sh)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)

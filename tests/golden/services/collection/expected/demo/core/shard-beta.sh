@@ -25,7 +25,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/beta 0:0 0755
+  directory /srv/beta 0:0 0755 volume=data-beta
 }
 
 # Arguments for `docker create`.

@@ -25,7 +25,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /srv/backups 0:0 0755 'shared=(jobs)'
+  directory /srv/backups 0:0 0755 'shared=(jobs)' volume=backups
 }
 
 # Arguments for `docker create`.

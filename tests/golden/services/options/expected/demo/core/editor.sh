@@ -24,7 +24,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/pages 33:33 0750 mounted=/disk/ssd 'shared=editor,web'
+  directory /disk/ssd/pages 33:33 0750 mounted=/disk/ssd 'shared=editor,web' volume=pages
 }
 
 # Arguments for `docker create`.

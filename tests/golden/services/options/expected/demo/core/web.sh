@@ -30,8 +30,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/ssd/pages 33:33 0750 mounted=/disk/ssd 'shared=editor,web'
-  directory "$path_2" 33:33 0750 mounted="$disk_2"
+  directory /disk/ssd/pages 33:33 0750 mounted=/disk/ssd 'shared=editor,web' volume=pages
+  directory "$path_2" 33:33 0750 mounted="$disk_2" volume=web-spool
 }
 
 # Arguments for `docker create`.

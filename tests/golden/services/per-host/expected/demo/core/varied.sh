@@ -25,7 +25,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory "$path_1" 0:0 0755
+  directory "$path_1" 0:0 0755 volume=varied-own
 }
 
 # Arguments for `docker create`.

@@ -30,7 +30,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/bills 0:0 0755
+  directory /disk/bills 0:0 0755 volume=bills-data
 }
 
 # Arguments for `docker create`.

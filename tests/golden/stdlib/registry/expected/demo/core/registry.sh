@@ -24,7 +24,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /disk/registry 5000:5000 0750
+  directory /disk/registry 5000:5000 0750 volume=registry-data
 }
 
 # Arguments for `docker create`.

@@ -7,6 +7,9 @@
 set -euo pipefail
 
 cluster=demo
+deployment=demo
+identity=demo::
+group=ops
 
 # The machines of the cluster, for /etc/hosts.
 names=(
@@ -27,7 +30,15 @@ at_host() {
 
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/report.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/host.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/owner.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/inventory.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/takeover.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/daemon.sh >>>
 

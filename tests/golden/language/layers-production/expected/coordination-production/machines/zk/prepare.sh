@@ -7,6 +7,9 @@
 set -euo pipefail
 
 cluster=coordination
+deployment=coordination-production
+identity=coordination:production:
+group=zk
 
 # The machines of the cluster, for /etc/hosts.
 names=(
@@ -33,7 +36,15 @@ at_host() {
 
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/report.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/host.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/owner.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/inventory.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/takeover.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/daemon.sh >>>
 
@@ -43,6 +54,6 @@ at_host() {
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 
-boot_unit=herd-coordination-zk.service
+boot_unit=herd-coordination-production-zk.service
 
 prepare_main "$@"

@@ -7,6 +7,9 @@
 set -euo pipefail
 
 cluster=farm
+deployment=farm
+identity=farm::
+group=ops
 
 # The machines of the cluster, for /etc/hosts.
 names=(
@@ -28,7 +31,15 @@ at_host() {
 
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/report.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/host.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/owner.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/inventory.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/takeover.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/daemon.sh >>>
 

@@ -67,6 +67,8 @@ at_host() {
   esac
 }
 
+<<< embedded: compiler/backend/docker/scripts/report.sh >>>
+
 <<< embedded: compiler/backend/mesos/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/host.sh >>>

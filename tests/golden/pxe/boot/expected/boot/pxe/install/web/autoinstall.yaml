@@ -7,9 +7,10 @@ autoinstall:
     - "sh /run/herd-install/install.sh finish"
   packages:
     - ca-certificates
+    - curl
+    - jq
     - kexec-tools
     - openssh-server
-    - python3
     - sudo
     - systemd-timesyncd
   refresh-installer:
