@@ -174,6 +174,9 @@ class DeploymentBuilder {
       entry.hosts.insert(model_.hosts[host].name);
       entry.origins.push_back(model_.hosts[host].span);
     }
+    if (delivery.app)  // a secret in the scheduler's store could be replaced with a delivered one
+      for (const auto& [name, value] : delivery.app.env())
+        if (value.as<DeclId>()) entry.origins.push_back(value.span());
     for (const auto& use : delivery.uses) add_secret(use.secret, use.span, entry.secrets, entry.origins);
   }
 

@@ -34,7 +34,7 @@ done
 
 cd "$WORK/project"
 cp "$here/deploy_apps/cluster.herd" "$root/examples/one-machine/herd.lock" .
-options=(--launch-host cow1 --launch-option={marathon,chronos}=--marathon=http://127.0.0.1:8080 --provision-option={--wait,0})
+options=(--launch-host cow1 --launch-option={marathon,chronos}'=--marathon=http://127.0.0.1:8080' --provision-option={--wait,0})
 
 keys='' # typed at the confirmation prompt
 herdc() { # STATUS WORD...

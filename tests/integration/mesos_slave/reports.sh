@@ -3,8 +3,8 @@
 
 # reported STATUS VARIANT FILTER OPTION…: asserts that the standard output is one report for which the jq FILTER holds.
 reported() {
-  local code=0 script=("$WORK/$2"/generated/farm/slaves/*/provision.sh)
-  "${script[0]}" --json --wait 0 "${@:4}" >/tmp/report 2>/tmp/out || code=$?
+  local code=0 scripts=("$WORK/$2"/generated/farm/slaves/*/provision.sh)
+  "${scripts[0]}" --json --wait 0 "${@:4}" >/tmp/report 2>/tmp/out || code=$?
   [[ $code == "$1" ]] || fail "$step: $*: exit status $code: $(cat /tmp/out)"
   jq --exit-status --slurp "length == 1 and (.[0] | .kind == \"agent\" and ($3))" /tmp/report >/dev/null ||
     fail "$step: $*: $(cat /tmp/report)"

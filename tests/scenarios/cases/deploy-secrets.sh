@@ -57,17 +57,6 @@ stop "$tracer"
 assert_delivered
 assert_equal "the users of the secrets" "ops100/web ops100/worker ops110/web ops110/worker ops120/web" "$(restarted "$before")"
 
-# assert_no_secret LABEL SAMPLE: searches standard input, which must contain SAMPLE, for the secrets and for their Base64
-# encoding at each alignment.
-assert_no_secret() {
-  local offset
-  local -a patterns=(-e "$secret_marker")
-  for offset in 0 1 2; do patterns+=(-e "$(printf %s "${secret_marker:offset:12}" | base64)"); done
-  cat >"$WORK/searched"
-  grep -qaF -- "$2" "$WORK/searched" || fail "$1 was not recorded: it does not contain '$2'"
-  if grep -aF "${patterns[@]}" "$WORK/searched"; then fail "a secret is in $1"; fi
-}
-
 assert_no_secret "the verbose output" "debug3:" <"$WORK/verbose.log"
 assert_no_secret "a command line on the workstation" '"ssh"' <"$home/commands"
 assert_no_secret "a command line on the server" core/web.sh <"$WORK/server-commands.log"

@@ -68,6 +68,7 @@ start_deployment() {
   deployment=$started
 }
 
+# shellcheck disable=SC2016 # the inner shell expands these
 send() { on workstation bash -c 'kill -s "$1" -- "-$(</root/group)"' - "$1"; }
 
 # refused COMMAND…: runs a command on the workstation, which must fail. Sets $output.
@@ -75,8 +76,6 @@ refused() {
   run workstation "$@"
   ((code)) || fail "$* succeeded"
 }
-
-playbook=(env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml)
 
 # assert_matches REGEX: asserts that a line of the last output matches an extended regular expression.
 assert_matches() { grep -qE -- "$1" <<<"$output" || fail "no line of the output matches '$1'"; }
