@@ -230,9 +230,9 @@ class DeploymentBuilder {
     for (const auto word : secret.command()) source.command.push_back(*word);
     if (const auto vault = secret.vault()) source.vault_file = vault.file()->path;
     if (const auto key = secret.vault().key()) source.vault_key = *key;
+    origins.insert(origins.end(), {use, secret->span});
     if (source.variable.empty() && source.command.empty() && source.vault_file.empty()) return;
     names.insert(secret->name);
-    origins.insert(origins.end(), {use, secret->span});
     result_.secrets[secret->name] = std::move(source);
   }
 
@@ -299,8 +299,11 @@ std::vector<std::string> group_paths(const std::string& group) {
 }
 
 std::vector<std::string> service_paths(const Deployment::Service& service) {
+  // The directory stands for the configuration files, so that branches which add some merge without conflict.
+  const auto directory = "core/" + service.name;
   auto paths = service.files;
-  paths.insert(paths.end(), {"images/lib.sh", "images/gc.sh", "RUNBOOK.md"});
+  std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });
+  paths.insert(paths.end(), {directory, "images/lib.sh", "images/gc.sh", "RUNBOOK.md"});
   return paths;
 }
 

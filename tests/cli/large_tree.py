@@ -25,19 +25,22 @@ class LargeTree(Case):
         self.assertEqual(self.file.lstat().st_nlink, 1)
         return result
 
-    def assert_built(self):
+    def assert_built(self, foreign=None):
         result = self.edit_and_build()
         self.assert_code(result, 0)
         self.assertIn(f"sleep {self.edits}", self.file.with_name("job-1.json").read_text())
         self.assertEqual(self.file.stat().st_mode & 0o777, 0o644)
-        self.assert_code(self.herdc("build", "--check"), 0)
+        checked = self.herdc("build", "--check")
+        self.assert_code(checked, 1 if foreign else 0)
+        if foreign:
+            self.assertEqual(checked.out.splitlines()[:-1], [f"foreign  generated/demo/{foreign}"])
         return result
 
     def test_files_stay(self):
         notes = self.file.with_name("notes.txt")
         notes.write_text("mine")
         before = self.file.stat()
-        self.assert_built()
+        self.assert_built(foreign="marathon/notes.txt")
         self.assertEqual((self.file.stat().st_ino, self.file.stat().st_mtime_ns), (before.st_ino, before.st_mtime_ns))
         self.assertEqual(notes.read_text(), "mine")
 
@@ -73,7 +76,7 @@ class LargeTree(Case):
 
     def test_by_journal(self):
         self.write("generated/demo/.git/HEAD", "mine")
-        self.assertIn("replaced one by one", self.assert_built().out)
+        self.assertIn("replaced one by one", self.assert_built(foreign=".git/").out)
 
     def test_nothing_to_do_touches_nothing(self):
         before = self.output.stat().st_ctime_ns, self.file.stat().st_ctime_ns

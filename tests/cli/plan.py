@@ -191,7 +191,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
         self.assertIn("rolling_update.members", [change["name"] for change in steps[-1]["changes"]])
-        self.assertIn("only RUNBOOK.md and the scripts of service zookeeper change; ", self.herdc("plan").out)
+        self.assertIn("only RUNBOOK.md, ansible/cluster.json and the scripts of service zookeeper change; ", self.herdc("plan").out)
 
     def test_only_the_runbook(self):
         """The rack is not deployed to any host."""
@@ -404,7 +404,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
 
     def test_what_is_chosen_for_the_first_time(self):
         self.write("cluster.herd", self.source() + "environment production {}\nparam size : int = 1\n")
-        result = self.herdc("plan", "--exit-code", "--env=production", "--param=size=2")
+        result = self.herdc("plan", "--env=production", "--param=size=2")
         self.assert_code(result, 0)
         self.assertIn("HEAD does not declare environment `production`", result.err)
         self.assertIn("HEAD does not declare param `size`", result.err)
@@ -420,7 +420,12 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         self.assertIn("HEAD shares no host with environment `staging`, so everything is new", staging.err)
         self.assertIn("add              service zookeeper on s-ops1, s-ops2 and s-ops3", staging.out)
         self.assertNotIn("remove", staging.out)
-        self.assertIn("no changes", self.herdc("plan", "--env=production").out)
+        self.assert_only_a_take_over(self.herdc("plan", "--env=production"), "demo")
+
+    def assert_only_a_take_over(self, result, old):
+        self.assertTrue(result.out.startswith("only "), str(result))
+        self.assertNotIn("manual step", result.out)
+        self.assertIn(f"warning[HERD7035]: the hosts of `demo-production` run cluster `{old}`", result.err)
 
     def test_one_environment_more(self):
         self.write("cluster.herd", self.source() + "environment production {}\n")
@@ -443,7 +448,7 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
         result = self.herdc("plan", "--env=production")
         self.assert_code(result, 0)
         self.assertIn("environment `production` is compared with `live` in HEAD, which has the same hosts", result.err)
-        self.assertTrue(result.out.startswith("no changes: "), str(result))
+        self.assert_only_a_take_over(result, "demo-live")
 
 
 class Refused(Plan):

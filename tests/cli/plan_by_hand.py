@@ -298,7 +298,7 @@ class Renamed(Plan):
         self.write("cluster.herd", self.source().replace("ops[1..6]", "ops[1..9]") + self.TWIN.format("other"))
         self.commit()
         codes, _ = self.found(*self.KEEPER, ("zookeeper = keeper", "zookeeper = other"), ('"ops[1..3]"', '"ops[7..9]"'))
-        self.assertEqual(codes, [])
+        self.assertEqual(codes, ["HERD7036", "HERD7036"], "only its volumes, which are now on other hosts")
 
     def test_members_that_read_their_list_when_they_start(self):
         self.write("cluster.herd", self.source().replace("from std.zookeeper.server {", "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n  env { ID = host.ordinal }").split(
@@ -360,7 +360,7 @@ class Left(Shop):
         self.assertIn("keep the address of each name", found)
 
     def test_names_that_move_on(self):
-        found = self.find("HERD7039", ("ops[1..3]", "ops[2..4]"), ("host.number)", "host.number - 1)"))
+        found = self.find("HERD7039", ("ops[1..3]", "ops[2..4]"), ("host.number)", "host.number - 1)"), exit_code=1)
         self.assertIn("`ops2`, `ops3` and `ops4` have the old addresses of `ops1`, `ops2` and `ops3`", found)
 
     def test_new_addresses(self):

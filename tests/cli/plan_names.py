@@ -140,7 +140,7 @@ class Names(Plan):
         """The boot unit is not disabled on a host that moved to another group."""
         self.edit(("machines web", "machines shops"), ("on     = web", "on     = shops"))
         text = self.herdc("plan").out
-        self.assertIn("machines/web/herd-demo-web.service: set -> left behind  (cluster.herd:2 in old revision)\n"
+        self.assertIn("boot unit of web: set -> left behind  (cluster.herd:2 in old revision)\n"
                       "    manual step: systemctl disable herd-demo-web on each host: it otherwise runs at every boot\n", text)
 
     def test_the_unit_of_machines_without_services(self):
@@ -151,12 +151,12 @@ class Names(Plan):
         self.write("cluster.herd", source + SPARE.partition("service")[0])
         line = len(source.splitlines()) + 1
         self.assertIn(f"leave behind     machines spare on far1\n"
-                      f"    machines/spare/herd-demo-spare.service: set -> left behind  (cluster.herd:{line} in old revision)\n", self.herdc("plan").out)
+                      f"    boot unit of spare: set -> left behind  (cluster.herd:{line} in old revision)\n", self.herdc("plan").out)
 
     def test_a_machine_that_moves_is_counted_where_it_was(self):
         self.edit(("web[1..4]", "web[1..3]"),
                   ("volume data", 'machines spare { hosts = "web[4..5]", address = "10.0.0.\\(host.number)" }\nvolume data'))
-        self.assertTrue(self.plan().out.startswith("shop will be removed on 1 of 4 web hosts; "))
+        self.assertTrue(self.plan("--allow-data-change=data").out.startswith("shop will be removed on 1 of 4 web hosts; "))
 
     def test_one_service_for_several_reasons(self):
         self.edit(('"info"', '"debug"'), ('== 1 then "first"', '<= 2 then "main"'))

@@ -6,7 +6,6 @@ the tree's own name. A broken law prints both programs and what differs.
 """
 import copy
 import difflib
-import json
 import random
 import re
 import subprocess
@@ -32,16 +31,11 @@ def compiled(herdc, files, flags=()):
             if done.returncode != 0:
                 raise ValueError(done.stderr)
             model = done.stdout if extra else model
-        tree = {str(path.relative_to(directory)).replace("/demo-staging/", "/demo/"): path.read_text()
+        tree = {str(path.relative_to(directory)).replace("demo-staging", "demo"): path.read_text()
                 for path in sorted(Path(directory, "tree").rglob("*")) if path.is_file()}
-    for name, text in tree.items():
-        if name.endswith("RUNBOOK.md"):  # its heading names the tree
-            tree[name] = text.replace("demo-staging\n", "demo\n", 1)
-        if name.endswith("herd.manifest.json"):
-            manifest = json.loads(text)
-            for files in manifest["files"].values():
-                files.pop("RUNBOOK.md", None)
-            tree[name] = json.dumps(manifest)
+    for name, text in tree.items():  # scripts and the runbook name the environment, so their digests differ too
+        text = re.sub(r"/cp/\w+|(?<=demo[:/])staging", "", text.replace("demo-staging", "demo"))
+        tree[name] = re.sub(r"\b[0-9a-f]{64}\b", "", text) if name.endswith("herd.manifest.json") else text
     return tree | {"model": plain(model)}
 
 

@@ -57,7 +57,8 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
   for (const auto& image : service.images) images.insert(image.name);
   Resource resource("service", service.name, service.origins);
   if (!service.before.empty()) resource.list("before", service.before);
-  resource.list("hosts", service.hosts)
+  const Deployment::Names hosts(service.hosts.begin(), service.hosts.end());
+  resource.list("hosts", hosts)
       .list("files", backend::service_paths(service))
       .list("command", {fmt::format("core/{}.sh", service.name)})
       .list("secrets", service.secrets)
@@ -74,7 +75,7 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
   const auto members = fmt::format("core/{}-members.sh", service.name);
   if (pins.empty() && std::ranges::count(service.files, members) > 0)
     Resource("members", service.name, service.origins)
-        .list("hosts", service.hosts)
+        .list("hosts", hosts)
         .list("command", {members})
         .move_to(resources);
 }

@@ -115,15 +115,13 @@ void complete_service_step(const backend::Transition& transition, const backend:
 }
 
 /// prepare.sh installs the boot unit of the host's current group but does not know that of its old group.
-void complete_machine_step(const backend::Transition&, const backend::Resource*, backend::Step& step) {
-  constexpr std::string_view suffix = ".service";
-  for (const auto& change : step.changes) {
-    if (change.after != backend::left_behind || !change.name.ends_with(suffix)) continue;
-    const auto file = change.name.substr(change.name.rfind('/') + 1);
-    step.manual_steps.push_back(
-        fmt::format("systemctl disable {} on each host: it otherwise runs at every boot",
-                    file.substr(0, file.size() - suffix.size())));
-  }
+void complete_machine_step(const backend::Transition& transition, const backend::Resource*,
+                           backend::Step& step) {
+  for (const auto& change : step.changes)
+    if (change.after == backend::left_behind && change.name.starts_with(boot_unit_prefix))
+      step.manual_steps.push_back(
+          fmt::format("systemctl disable herd-{}-{} on each host: it otherwise runs at every boot",
+                      transition.before.tree.name, change.name.substr(boot_unit_prefix.size())));
 }
 
 /// Lists the scripts that reconfigure a running ensemble, in the order of docs/how-to/zookeeper.md.

@@ -24,6 +24,9 @@ void check_host_renames(const backend::PlanContext& context);
 /// Warns about images whose recorded build was made from other files than those in the checkout.
 void check_recorded_builds(const backend::PlanContext& context);
 
+/// Followed by the name of a group, it names the property of a host that describes its boot unit.
+inline constexpr std::string_view boot_unit_prefix = "boot unit of ";
+
 inline constexpr std::array<backend::PlanCheck, 4> plan_checks = {
     &check_data_changes, &check_port_handovers, &check_host_renames, &check_recorded_builds};
 

@@ -5,6 +5,7 @@
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/jobs.h"
+#include "compiler/backend/docker/plan_support.h"
 #include "compiler/backend/docker/scripts.h"
 #include "compiler/support/base/text.h"
 
@@ -165,8 +166,8 @@ void add_network(const Container& container, const Row& row, std::vector<Propert
   const auto first = names.text.empty() ? container.span : origin_of(names.origins[0]);
   properties.push_back(backend::property("service names", std::move(names), Effect::replace, first));
   if (!container.cluster_network.empty()) {
-    properties.push_back(backend::property("network " + network_name(container), "connected",
-                                           Effect::update_in_place, container.cluster_network));
+    properties.push_back(backend::property("cluster network", "connected", Effect::update_in_place,
+                                           container.cluster_network));
     properties.back().stays = true;
   }
   for (const auto& [port, target, clients] : container.restrictions) {
@@ -330,6 +331,19 @@ struct SharedProperties {
   std::vector<std::string> start_orders;  ///< indexed by `HostId`
 };
 
+/// Describes a boot unit without the name of its deployment, because a take-over renames the unit.
+Property boot_unit_property(const model::Declaration& machines, const artifact::Artifact& unit) {
+  backend::LineList lines;
+  const auto all = split(unit.bytes, "\n");
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (all[i].starts_with("RequiresMountsFor=") || all[i].starts_with("WantedBy="))
+      lines.add(all[i], unit.origins[i]);
+  auto property = backend::property(std::string(boot_unit_prefix) + machines.name, std::move(lines),
+                                    Effect::update_in_place, machines.span);
+  property.stays = true;
+  return property;
+}
+
 /// Adds a resource for each host of a group, with the settings that prepare.sh applies.
 void add_machines(const backend::Input& input, model::DeclId group, const SharedProperties& all,
                   const backend::TreeDiff& compared, backend::State& state) {
@@ -344,9 +358,7 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
           {"directory " + *path, "set", Effect::update_in_place, path.span(), {}, false, true});
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file)
-      if (file->first.ends_with(".service"))
-        properties.push_back({file->first, "", Effect::update_in_place, machines.span,
-                              backend::lines_of(file->second), false, true});
+      if (file->first.ends_with(".service")) properties.push_back(boot_unit_property(machines, file->second));
   }
   const bool has_order = compared.differs("core/" + machines.name + "-up.sh");
   for (const auto host : model.hosts_of(group)) {

@@ -151,6 +151,7 @@ class Comparison {
 
   plan::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
     const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
+    if (old.tree.name != now.tree.name) plan::check_successor(old, now, after_.run->sink);
     return plan::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
   }
 

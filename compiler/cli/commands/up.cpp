@@ -57,15 +57,19 @@ Status write_files(const artifact::Tree& files, const fs::path& directory) try {
 }
 
 /// Decrypts the secrets for which HERD_SECRETS has no local value into `directory`, which is private.
-Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> sources, const fs::path& directory, const deploy::SecretSettings& settings, const Environment& environment) {
+Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> sources,
+                           const fs::path& directory, const deploy::SecretSettings& settings,
+                           const Environment& environment) {
   const fs::path overrides = environment.variable("HERD_SECRETS").value_or("");
-  std::erase_if(sources, [&](const auto& entry) { return !overrides.empty() && fs::exists(overrides / entry.first); });
+  std::erase_if(sources,
+                [&](const auto& entry) { return !overrides.empty() && fs::exists(overrides / entry.first); });
   const platform::InterruptCounter interrupts;  // so that a prompt restores the terminal
   const auto secrets = deploy::resolve_secrets(sources, settings, environment);
   if (!secrets) return secrets.failure();
   fs::create_directory(directory / "secrets", directory);
   for (const auto& [name, value] : *secrets)
-    if (auto written = platform::replace_file(directory / "secrets" / (".vault-" + name), value); !written) return written;
+    if (auto written = platform::replace_file(directory / "secrets" / (".vault-" + name), value); !written)
+      return written;
   return success();
 }
 
@@ -127,9 +131,10 @@ int run_up(const Options& options, Environment& environment) {
   if (!state) return report_fatal(state.failure().message, environment);
   const auto directory = *state / cluster.tree.name;
   auto written = write_files(local.files, directory);
-  if (written) written = write_vault_secrets(local.vault_secrets, directory, secret_settings(*project, options), environment);
-  if (!written)
-    return report_fatal(written.failure().message, environment);
+  if (written)
+    written =
+        write_vault_secrets(local.vault_secrets, directory, secret_settings(*project, options), environment);
+  if (!written) return report_fatal(written.failure().message, environment);
   std::vector<std::string> words{"up", fs::canonical(project->root).string()};
   if (const auto& network = options.remote.build_network; !network.empty())
     words.push_back("--network=" + network);

@@ -206,7 +206,7 @@ void check_successor(const Revision& removed, const Revision& added, DiagnosticS
   const auto is_old = [&](const model::Host& host) { return old_hosts.contains({host.name, host.address}); };
   if (std::none_of(added.model.hosts.begin(), added.model.hosts.end(), is_old)) return;
   const auto& cluster = added.model[added.model.cluster];
-  sink.report(catalog::cluster_renamed, cluster.span, cluster.name, removed.model[removed.model.cluster].name)
+  sink.report(catalog::cluster_renamed, cluster.span, added.tree.name, removed.tree.name)
       .with_hint("keep the old name, or claim the hosts with `herdc deploy --take-over HOST`");
 }
 
