@@ -34,6 +34,7 @@ std::span<const topology::Rule> rules() {
       {"shared-directory", check_shared_directories},
       {"hidden-files", check_hidden_files},
       {"persistent-data", check_persistent_data},
+      {"recorded-settings", check_recorded_settings},
       {"forgotten-requires-mount", check_forgotten_requires_mount},
       {"requires-mount", check_requires_mount},
       {"balanced-state", check_balanced_state},
@@ -52,6 +53,8 @@ std::span<const topology::Rule> rules() {
        .run = check_member_lists,
        .superseded_by = catalog::inconsistent_member_id.code},
       {"joining-members", check_joining_members},
+      // Jobs
+      {"daylight-saving", check_daylight_saving},
       // Security
       {"host-networking", check_host_networking},
       {"wildcard-address", check_wildcard_addresses},

@@ -45,6 +45,7 @@ RuleFunction check_prepared_directories;
 RuleFunction check_shared_directories;
 RuleFunction check_hidden_files;
 RuleFunction check_persistent_data;
+RuleFunction check_recorded_settings;
 RuleFunction check_forgotten_requires_mount;
 RuleFunction check_requires_mount;
 RuleFunction check_balanced_state;
@@ -89,5 +90,8 @@ RuleFunction check_tmpfs_size;
 RuleFunction check_jvm_heap;
 RuleFunction check_zookeeper_ids;
 RuleFunction check_zookeeper_paths;
+
+// daylight_saving.cpp
+RuleFunction check_daylight_saving;
 
 }  // namespace herdc::checks

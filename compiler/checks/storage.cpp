@@ -120,6 +120,7 @@ void check_mount_target(const Model& model, Workload workload, const std::string
 struct DataDirectory {
   std::string path;
   Span span;
+  bool is_volume = false;  ///< Docker mounts an anonymous volume here, even below another mount.
 };
 
 /// Adds the paths of the `VOLUME` instructions in the last stage, in both shell form and JSON form.
@@ -133,16 +134,22 @@ void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file
                       static_cast<std::uint32_t>(word.range.end)};
       for (const auto& item : split(replace_all(replace_all(word.text, "[", ","), "]", ","), ",")) {
         const auto path = replace_all(item, "\"", "");
-        if (path.starts_with('/') && path.find('$') == std::string::npos) directories.push_back({path, span});
+        if (path.starts_with('/') && path.find('$') == std::string::npos)
+          directories.push_back({path, span, true});
       }
     }
   }
 }
 
-/// Returns the data directories of an image. `keeps` overrides the images below it, even if it is empty.
-std::vector<DataDirectory> data_directories(const Model& model, ImageRef reference) {
+/// Returns the data directories of a workload's image. `keeps` overrides the images below it, even if it is
+/// empty.
+std::vector<DataDirectory> data_directories(const Model& model, Workload workload) {
   std::vector<DataDirectory> directories;
-  for (const auto image : image_chain(model, reference)) {
+  for (const auto id : model::image_lineage(model, *workload)) {
+    if (const auto* settings = model::settings_of(model, id))
+      for (const auto& path : settings->volumes)
+        directories.push_back({path.substr(0, path.find_last_not_of('/') + 1), model[id].span, true});
+    const auto image = model::as<ImageView>(model[id]);
     for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
     if (image.keeps()) break;
     if (const auto* file = dockerfile_of(model, image)) add_dockerfile_volumes(image, *file, directories);
@@ -192,17 +199,40 @@ void check_hidden_files(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-/// Data outside of volumes is lost whenever the container is replaced.
+/// Without these settings, the rules about data directories and their owners find nothing.
+void check_recorded_settings(const Model& model, DiagnosticSink& sink) {
+  std::set<DeclId> reported;
+  for (const auto workload : all<Workload>(model)) {
+    const auto lineage = model::image_lineage(model, *workload);
+    if (lineage.empty() || has_known_contents(model, workload.image())) continue;
+    const auto& base = model[lineage.back()];
+    if (base.kind != schema::BlockType::base || base.library ||
+        model::settings_of(model, lineage.back()) != nullptr)
+      continue;
+    const auto name = model::name_of_base(base);
+    if (!name || model::digest_for(model, *name).empty() || !reported.insert(lineage.back()).second) continue;
+    sink.report(catalog::unknown_image_settings, base.is_inline ? workload.image().span() : base.span,
+                name->text())
+        .with_hint("run `herdc lock` with access to the registry; it keeps the digest");
+  }
+}
+
+/// Data outside of volumes is lost with the container, or stays in a volume that nothing refers to.
 void check_persistent_data(const Model& model, DiagnosticSink& sink) {
   for (const auto workload : all<Workload>(model)) {
     if (model::job_of(model, workload)) continue;  // it may only run a client, such as pg_dump
     const auto mounts = workload.mounts();
-    auto lost = data_directories(model, workload.image());
+    auto lost = data_directories(model, workload);
     for (const auto& mount : mounts)
-      std::erase_if(lost, [&](const auto& directory) { return is_within(directory.path, mount.first); });
+      std::erase_if(lost, [&](const auto& directory) {
+        return directory.is_volume ? directory.path == mount.first : is_within(directory.path, mount.first);
+      });
+    std::erase_if(lost, [&](const auto& directory) {
+      return directory.is_volume && workload.tmpfs().contains(directory.path);
+    });
     if (lost.empty()) continue;
     std::vector<std::string> paths;
-    for (const auto& directory : lost) paths.push_back(fmt::format("`{}`", directory.path));
+    for (const auto& directory : lost) paths.push_back(fmt::format("`{}`", printable(directory.path)));
     sink.report(catalog::lost_data, mounts.empty() ? workload->span : mounts.span(), workload->path,
                 enumerate(paths))
         .with_note(lost.front().span, "the image declares its data directory here")
@@ -256,7 +286,7 @@ void check_balanced_state(const Model& model, DiagnosticSink& sink) {
         const auto target = model::as<Workload>(model[port->owner]);
         if (!target || route.only() || instance_count(target) <= 1 ||
             model::replication_of(model, *target).mode != model::Replication::Mode::unknown ||
-            data_directories(model, target.image()).empty())
+            data_directories(model, target).empty())
           continue;
         sink.report(catalog::unknown_replication, port.span(), name, instance_count(target), target->path)
             .with_note(target->span, "its image keeps data, and `replication` is not set")

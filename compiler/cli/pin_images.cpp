@@ -65,6 +65,7 @@ model::Inspection unknown_because(std::string evidence) {
   model::Inspection found;
   found.verdict = oci::verdict_name(oci::Verdict::unknown);
   found.evidence = std::move(evidence);
+  found.settings.emplace();  // another inspection would find none either
   return found;
 }
 
@@ -85,6 +86,7 @@ Result<model::Inspection> inspect(const ThirdPartyImage& use, const std::string&
   found.id = "sha256:" + sha256(*text);
   found.layers = config->diff_ids;
   found.on_build = config->on_build;
+  found.settings = {config->volumes, config->user, config->health_test};
   if (!std::ranges::all_of(found.layers, sema::is_digest))
     return Failure{"invalid image configuration: a layer has no SHA-256 digest"};
   if (result.verdict == oci::Verdict::dockerfile) return found;
@@ -117,8 +119,9 @@ class ImagePinner {
     if (const auto added = add_verdicts(uses, *digest); !added) {
       const auto message =
           fmt::format("cannot read the history of `{}`: {}", name.text(), added.failure().message);
-      // The digest of a trusted image is enough to use it, so `herdc lock` still works offline.
-      if (resolves || !std::ranges::all_of(uses, &ThirdPartyImage::trusted)) return fail(message);
+      // The image can be used with what herd.lock already has, so `herdc lock` still works offline.
+      const auto is_usable = [](const auto* use) { return use->trusted || use->inspection; };
+      if (resolves || !std::ranges::all_of(uses, is_usable)) return fail(message);
       environment_.err << fmt::format("herdc: warning: {}\n", printable(message));
       return true;
     }
@@ -139,13 +142,14 @@ class ImagePinner {
            });
   }
 
-  /// Returns one use for each platform that has no verdict, preferring a use that is needed.
+  /// Returns one use for each platform that has no verdict or no settings, preferring a use that is needed.
   std::map<std::string, const ThirdPartyImage*> missing_verdicts(const Uses& uses,
                                                                  const std::string& digest) const {
     const auto known = lock_.verdicts.find(uses.front()->name.repository + "@" + digest);
     std::map<std::string, const ThirdPartyImage*> missing;
     for (const auto* use : uses)
-      if ((known == lock_.verdicts.end() || !known->second.contains(use->platform)) &&
+      if ((known == lock_.verdicts.end() || !known->second.contains(use->platform) ||
+           !known->second.at(use->platform).settings) &&
           (use->is_needed || !missing.contains(use->platform)))
         missing[use->platform] = use;
     return missing;
@@ -159,7 +163,7 @@ class ImagePinner {
       if (!found) return found.failure();
       added[platform] = std::move(*found);
     }
-    lock_.verdicts[reference].merge(added);
+    for (auto& [platform, found] : added) lock_.verdicts[reference][platform] = std::move(found);
     return success();
   }
 

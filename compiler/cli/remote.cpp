@@ -7,6 +7,7 @@
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_plan.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/streams.h"
 
@@ -75,6 +76,9 @@ Remote::Remote(const Options& options, Environment& environment)
     const auto [engine, option] = split_assignment(word);
     settings_.launch_options[engine].push_back(option);
   }
+  // The scripts repeat this check, because only they can compare the values of secrets.
+  if (std::ranges::count(options_.skipped_checks, code_text(catalog::init_variable_changed.code)) > 0)
+    settings_.service_options.emplace_back("--allow-init-change");
   scope_.only = {options_.only.begin(), options_.only.end()};
   scope_.prune = options_.prune;
   scope_.changeable_volumes = {options.changeable_volumes.begin(), options.changeable_volumes.end()};

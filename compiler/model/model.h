@@ -137,6 +137,16 @@ struct Build {
   bool operator==(const Build&) const = default;
 };
 
+/// The settings of a third-party image that affect its containers.
+struct ImageSettings {
+  std::vector<std::string> volumes;  ///< The paths of its `VOLUME` instructions.
+  std::string user;                  ///< As in `USER`; empty for root.
+  std::vector<std::string>
+      health;  ///< As in Docker's `Healthcheck.Test`: {"CMD", "program", …}; may be empty.
+
+  bool operator==(const ImageSettings&) const = default;
+};
+
 /// What `herdc lock` concluded from the history of a third-party image.
 struct Inspection {
   std::string verdict;     ///< "dockerfile", "other-builder", "unknown" or "handcrafted"
@@ -146,6 +156,7 @@ struct Inspection {
   std::string id;          ///< The digest of the configuration, which is Docker's image ID; may be empty.
   std::vector<std::string> layers;    ///< The digests of the uncompressed layers (`rootfs.diff_ids`).
   std::vector<std::string> on_build;  ///< Its `ONBUILD` instructions, which become part of derived images.
+  std::optional<ImageSettings> settings = {};  ///< Absent if an older herdc has inspected the image.
 
   bool operator==(const Inspection&) const = default;
 };

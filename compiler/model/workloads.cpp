@@ -1,8 +1,8 @@
 #include "compiler/model/workloads.h"
 
 #include <algorithm>
-#include <set>
 
+#include "compiler/model/build_options.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/decimal.h"
 
@@ -69,15 +69,55 @@ std::vector<const Declaration*> image_ancestry(const Model& model, const Value* 
   return images;
 }
 
+std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload) {
+  std::vector<DeclId> ids;
+  for (auto id = Workload(workload).image().value_or(DeclId{});
+       id.valid() && std::ranges::count(ids, id) == 0;) {
+    ids.push_back(id);
+    const auto from = model.dockerfile_bases.find(id);
+    id = from != model.dockerfile_bases.end() ? from->second
+                                              : as<ImageView>(model[id]).base().value_or(DeclId{});
+  }
+  return ids;
+}
+
+std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload) {
+  std::map<std::string, Span> names;
+  for (const auto id : image_lineage(model, workload)) {
+    const auto image = as<ImageView>(model[id]);
+    for (const auto name : image ? image.init_env() : as<BaseView>(model[id]).init_env())
+      names.emplace(*name, name.span());
+  }
+  return names;
+}
+
+std::optional<dockerfile::ImageName> name_of_base(const Declaration& declaration) {
+  const BaseView base(declaration);
+  if (base->is_inline) return *dockerfile::parse_image_name(base->path);
+  if (!base.repository() || !base.tag()) return std::nullopt;
+  return dockerfile::ImageName{*base.repository(), *base.tag(), ""};
+}
+
+std::string digest_for(const Model& model, const dockerfile::ImageName& name) {
+  const auto pin = model.pins.digests.find(name.text());
+  return !name.digest.empty() ? name.digest : pin == model.pins.digests.end() ? "" : pin->second;
+}
+
+const ImageSettings* settings_of(const Model& model, DeclId base) {
+  const auto name = model[base].kind == schema::BlockType::base ? name_of_base(model[base]) : std::nullopt;
+  if (!name) return nullptr;
+  const auto known = model.pins.verdicts.find(name->repository + "@" + digest_for(model, *name));
+  if (known == model.pins.verdicts.end()) return nullptr;
+  const auto row = known->second.find(std::string(dockerfile::default_platform));
+  return row == known->second.end() || !row->second.settings ? nullptr : &*row->second.settings;
+}
+
 Replication replication_of(const Model& model, const Declaration& workload) {
   auto declared = Workload(workload).replication();
-  std::set<DeclId> seen;  // A cycle is reported later.
-  for (auto id = Workload(workload).image().value_or(DeclId{});
-       !declared && id.valid() && seen.insert(id).second;) {
+  for (const auto id : image_lineage(model, workload)) {
+    if (declared) break;
     const auto image = as<ImageView>(model[id]);
     declared = image ? image.replication() : as<BaseView>(model[id]).replication();
-    const auto from = model.dockerfile_bases.find(id);
-    id = from != model.dockerfile_bases.end() ? from->second : image.base().value_or(DeclId{});
   }
   if (!declared) return {};
   using enum Replication::Mode;

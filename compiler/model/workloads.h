@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "compiler/formats/dockerfile/image_name.h"
 #include "compiler/model/model.h"
 
 /// Facts about services and apps that several checks and backends need.
@@ -56,6 +57,23 @@ std::vector<std::vector<HostMount>> mounts_by_host(const Model& model);
 /// Returns the referenced image and its ancestors, nearest first, without the final `base`. Stops at a cycle,
 /// which is reported elsewhere. `image` may be null.
 std::vector<const Declaration*> image_ancestry(const Model& model, const Value* image);
+
+/// Returns the image of a workload and the images that it is built on, nearest first, including those that a
+/// Dockerfile names and the final `base`. Stops at a cycle, which is reported elsewhere.
+std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload);
+
+/// Returns the `init_env` entries of all images in that lineage, with their spans.
+std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);
+
+/// Returns the reference that a `base` requests, or std::nullopt after an error in its declaration.
+std::optional<dockerfile::ImageName> name_of_base(const Declaration& base);
+
+/// Returns the digest in `name`, or else the one that herd.lock pins for it, or else "".
+std::string digest_for(const Model& model, const dockerfile::ImageName& name);
+
+/// Returns what herd.lock records about `base` for the default platform. Returns null if it records nothing,
+/// or if the declaration is an `image`.
+const ImageSettings* settings_of(const Model& model, DeclId base);
 
 /// Describes how several instances of a service or an app relate to each other.
 struct Replication {

@@ -32,6 +32,7 @@ set(subjects
     graph
     host_names
     hostile
+    image_settings
     init
     installation
     inventory
@@ -79,6 +80,7 @@ set(subjects
     survive
     tests
     unchanged
+    untrusted_branch
     up
     verify)
 foreach(subject ${subjects})

@@ -13,19 +13,13 @@ void add_service(model::Model& model, ProvenanceGraph* provenance);
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 inline constexpr std::array honoured_fields = {
-    schema::field::dns::name,
-    schema::field::dns::on,
-    schema::field::dns::image,
-    schema::field::dns::memory,
-    schema::field::dns::cpus,
-    schema::field::dns::source,
-    schema::field::dns::refresh,
-    schema::field::dns::log,
-    schema::field::dns::docker_flags,
-    schema::field::dns::ttl,
-    schema::field::dns::record,
-    schema::field::dns::bind,
-    schema::field::network::upstream_dns,
+    schema::field::dns::name,           schema::field::dns::on,
+    schema::field::dns::image,          schema::field::dns::memory,
+    schema::field::dns::cpus,           schema::field::dns::source,
+    schema::field::dns::refresh,        schema::field::dns::log,
+    schema::field::dns::docker_flags,   schema::field::dns::ttl,
+    schema::field::dns::minimum_serial, schema::field::dns::record,
+    schema::field::dns::bind,           schema::field::network::upstream_dns,
 };
 
 inline constexpr backend::Backend backend = {

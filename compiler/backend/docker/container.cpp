@@ -8,6 +8,7 @@
 #include "compiler/backend/image/limits.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/backend/image/run_options.h"
+#include "compiler/model/jobs.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
@@ -105,6 +106,8 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.ready_span = service.ready().span();
   // The service of a proxy has no `ready`, because its image has a health check.
   if (service.ready()) container.settle_seconds = service.ready()->milliseconds / 1000;
+  if (!model::job_of(builder.model(), service))
+    container.init_variables = model::init_variables(builder.model(), service);
   container.former_hosts = former_hosts_of(builder.model(), container);
 }
 

@@ -129,6 +129,7 @@ struct Container {
   std::vector<artifact::Artifact> contents;  ///< The files of `config.content`, without an owner.
   std::vector<Secret> secrets;               ///< Mounted as /run/secrets/NAME.
   std::vector<SecretVariable> secret_variables;
+  std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::optional<Gate> gate;
   std::vector<Word> flags;
   std::vector<Word> args;

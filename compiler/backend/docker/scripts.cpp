@@ -110,6 +110,8 @@ void add_names(artifact::Lines& lines, const Container& container) {
   }
   if (container.settle_seconds != default_settle_seconds)
     lines.add(fmt::format("settle_seconds={}", container.settle_seconds), container.ready_span);
+  for (const auto& [name, span] : container.init_variables)
+    lines.add("init_env+=" + literals({name}), {span, container.image_span});
   if (!container.missing_pins.empty())
     image::add_missing_pins(lines, {{container.service, container.missing_pins, container.image_span}});
 }
@@ -370,7 +372,7 @@ artifact::Lines library_head(Span cluster) {
 artifact::Lines library(const Identity& identity) {
   auto lines = library_head(identity.span);
   add_owner(lines.add(""), identity);
-  add_parts(lines, {"log",      "report",  "host",       "owner", "inventory", "image",   "volumes",
+  add_parts(lines, {"log",      "report",  "host",       "owner", "inventory", "image",   "volumes", "data",
                     "firewall", "network", "containers", "apply", "start",     "roll",    "leave",
                     "inputs",   "secrets", "commands",   "job",   "timer",     "members", "group"});
   image::add_require_pins(lines);

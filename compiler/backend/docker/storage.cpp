@@ -140,6 +140,8 @@ void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount
     directory.notes.push_back(ShellWord::literal("read-only"));
   else if (const auto names = shared_writers(model, volume, directory.origins); !names.empty())
     directory.notes.push_back(ShellWord::literal("shared=" + names));
+  if (volume.shared().is_true()) directory.notes.push_back(ShellWord::literal("other-writers"));
+  if (volume.shared().exists()) directory.origins.push_back(volume.shared().span());
   if (path.is_set() && !mount.read_only().is_true()) {
     directory.volume = volume->name;
     directory.origins.push_back(volume->span);

@@ -5,6 +5,7 @@
 #include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/build_options.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::image {
@@ -45,6 +46,10 @@ std::optional<ProcessUser> find_user(const Model& model, model::Workload workloa
     if (const auto user = image.user()) return ProcessUser{*user, user.span()};
     if (image.dockerfile())
       if (auto user = last_user(model, image)) return user;
+    // A name would be as stable as the digest, but only the host can look it up.
+    if (const auto* settings = model::settings_of(model, *reference);
+        settings && is_numeric_user(settings->user))
+      return ProcessUser{settings->user, model[*reference].span};
     reference = image.base();
   }
   return std::nullopt;

@@ -14,8 +14,9 @@ struct ProcessUser {
   Span span;
 };
 
-/// Returns the user of a service or an app: its own `user`, or else that of the nearest image that sets one.
-/// Returns std::nullopt if none does. The base image then decides, which usually means root.
+/// Returns the user of a service or an app: its own `user`, or else that of the nearest image that sets one,
+/// or the numeric one that herd.lock records for the base. Returns std::nullopt otherwise, which usually
+/// means root.
 std::optional<ProcessUser> process_user(const model::Model& model, const model::Declaration& declaration);
 
 /// Returns `process_user` as "uid:gid", or "" if the user is unknown or given by name.

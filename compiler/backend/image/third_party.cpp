@@ -12,6 +12,7 @@
 #include "compiler/model/build_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/views.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::image {
@@ -43,18 +44,6 @@ bool is_trusted(const Model& model, const std::string& repository) {
   if (cluster.registry() && is_published_by(repository, *cluster.registry())) return false;
   return std::ranges::any_of(default_publishers,
                              [&](auto known) { return is_published_by(repository, known); });
-}
-
-std::string digest_for(const Model& model, const ImageName& name) {
-  const auto pin = model.pins.digests.find(name.text());
-  return !name.digest.empty() ? name.digest : pin == model.pins.digests.end() ? "" : pin->second;
-}
-
-/// Returns the reference that a `base` requests, or std::nullopt after an error in its declaration.
-std::optional<ImageName> name_of_base(model::BaseView base) {
-  if (base->is_inline) return *dockerfile::parse_image_name(base->path);
-  if (!base.repository() || !base.tag()) return std::nullopt;
-  return ImageName{*base.repository(), *base.tag(), ""};
 }
 
 class ThirdPartyFinder {
@@ -109,7 +98,7 @@ class ThirdPartyFinder {
   void add_base(DeclId id, DeclId user, Span use, const std::string& platform) {
     used_.insert(id);
     const model::BaseView base(model_[id]);
-    const auto name = name_of_base(base);
+    const auto name = model::name_of_base(*base);
     if (!name) return;
     auto& image = add(*name, user, base->is_inline ? use : base->span, platform);
     image.base = id;
@@ -259,7 +248,7 @@ void check_third_party(const Model& model, const std::vector<ThirdPartyImage>& i
 }
 
 std::string base_digest(const Model& model, DeclId base) {
-  const auto name = name_of_base(model::BaseView(model[base]));
+  const auto name = model::name_of_base(model[base]);
   return name ? digest_for(model, *name) : "";
 }
 

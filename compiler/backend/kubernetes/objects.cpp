@@ -84,6 +84,12 @@ Document update_strategy(const Builder& builder) {
     const auto extra = share_of_instances(builder, over, "maximum_over_capacity") / Decimal::scale;
     unavailable = *app.instances() - (healthy + Decimal::scale - 1) / Decimal::scale;
     surge = Document::integer(extra == 0 && unavailable == 0 ? 1 : extra, span);
+    if (unavailable == 0 && *app.instances() > 0 && !builder.exclusive.empty())
+      builder.sink.report(catalog::update_needs_spare_node, span, app->path)
+          .with_label("`minimum_health_capacity`, rounded up, keeps all pods running")
+          .with_note(builder.exclusive.front(), "this allows only one pod on each node")
+          .with_note(app->span, "in this block")
+          .with_hint("lower `minimum_health_capacity` so that one pod may stop, or remove `upgrade`");
   }
   put(strategy, "rollingUpdate.maxUnavailable", Document::integer(unavailable, span));
   put(strategy, "rollingUpdate.maxSurge", std::move(surge));

@@ -71,13 +71,20 @@ class Executor {
       for (const auto& batch : next_round(cluster_, stage, stalled > 0)) {
         if (must_stop()) return false;
         between_batches();
-        run_batch(batch);
+        recheck_before(batch);
+        if (!must_stop()) run_batch(batch);
       }
       if (must_stop()) return false;
       stalled = count_done() == done_before ? stalled + 1 : 0;
       if (stalled == 0) last_progress = Clock::now();
     }
     return true;
+  }
+
+  /// Checks that each updated container has kept running.
+  bool recheck_all() {
+    recheck(updated_);
+    return !must_stop();
   }
 
  private:
@@ -131,6 +138,42 @@ class Executor {
         if (!must_stop()) run_step(*batch[i]);
       });
     resume(batch);
+  }
+
+  // --- Containers that fail after their first health check ---
+
+  struct Update {
+    const Step* step;
+    std::string restart_count;  ///< when it was found healthy
+  };
+
+  /// Checks the first host of the same service, which has run longest, and the hosts since the last check.
+  /// Checking all of them would make a rolling update quadratic.
+  void recheck_before(const Batch& batch) {
+    std::vector<Update> selected;
+    for (std::size_t i = 0; i < updated_.size(); ++i)
+      if (updated_[i].step->name == batch.front()->name && (selected.empty() || i >= rechecked_))
+        selected.push_back(updated_[i]);
+    rechecked_ = updated_.size();
+    recheck(selected);
+  }
+
+  void recheck(const std::vector<Update>& updates) {
+    platform::for_each_concurrently(updates.size(), hosts_.settings.parallel, [&](std::size_t i) {
+      const auto& step = *updates[i].step;
+      const auto answer =
+          call(step.host, {"run", hosts_.release(step.host), "core/" + step.name + ".sh", "--status"});
+      const auto* line = answer.report.find(Report::Kind::service);
+      if (line == nullptr) return fail(step.host, "cannot check " + step.name + " again", answer);
+      // A member of an ensemble is unhealthy during an election, and its gate waits for that.
+      const bool is_unhealthy = line->health == "unhealthy" && !cluster_.find_service(step.name)->is_gated;
+      if (line->running && !is_unhealthy && line->restart_count == updates[i].restart_count) return;
+      has_failed_ = true;
+      emit_({Type::error, step.host, "",
+             fmt::format(
+                 "{0} {1} after its update; see `herdc logs {0}`, and deploy a fix or the previous commit",
+                 step.name, is_unhealthy ? "became unhealthy" : "has crashed")});
+    });
   }
 
   // --- Proxies ---
@@ -193,14 +236,26 @@ class Executor {
       return rechecked.is_lost() ? rechecked : call(host, {"resume", waits ? wait_seconds_ : "0"});
     });
     drained_.clear();
+    bool fails_check = false;
     for (const auto& [host, answer] : answers) {
       if (answer.is_lost()) note(host, "a server may still be drained; the next deployment restores it");
-      if (waits && !answer.ok())
-        fail(host,
-             batch.front()->name +
-                 " receives no requests from this proxy; deploy a fix or the previous commit",
-             answer);
+      if (!waits || answer.ok()) continue;
+      fail(host, batch.front()->name + " receives no requests from this proxy", answer);
+      fails_check |= !answer.is_lost();
     }
+    for (auto* step : batch)
+      if (fails_check && step->is_done && step->stops && step->kind == Kind::service) revert(*step);
+  }
+
+  /// Deploys the version that the host had before `step`.
+  void revert(Step& step) {
+    tell(Type::progress, step, "rolling back");
+    const auto answer = call(step.host, update_words("revert", step),
+                             hosts_.secret_files(cluster_.find_service(step.name)->secrets));
+    if (!answer.ok())
+      return fail(step.host, step.name + " was not rolled back; deploy a fix or the previous commit", answer);
+    step.is_done = false;
+    tell(Type::done, step, "rolled back");
   }
 
   /// Waits until no proxy uses the tasks that `step` stops.
@@ -259,8 +314,21 @@ class Executor {
     for (const auto& text : manual_steps) note(step.host, text);
     step.is_done = true;
     if (step.kind == Kind::service) check_certificates(step);
+    if (const auto* line = answer.report.find(Report::Kind::service);
+        step.kind == Kind::service && line != nullptr && line->running) {
+      const std::lock_guard lock(mutex_);
+      updated_.push_back({&step, line->restart_count});
+    }
     tell(Type::log, step, answer.log);
     tell(Type::done, step, step.action);
+  }
+
+  Words update_words(const std::string& operation, const Step& step) const {
+    auto words =
+        concat({{operation, hosts_.release(step.host), step.name, "--wait=" + wait_seconds_, "--gate-wait=2"},
+                hosts_.service_options()});
+    if (cluster_.find_service(step.name)->is_ensemble) words.emplace_back("--require-peers");
+    return words;
   }
 
   Answer apply(const Step& step) {
@@ -279,13 +347,9 @@ class Executor {
         return deliver_images(step);
       case Kind::resume:
         return call(host, {"resume", "0"});
-      case Kind::service: {
-        const auto& service = *cluster_.find_service(step.name);
-        auto words =
-            concat({{step.name, "--wait=" + wait_seconds_, "--gate-wait=2"}, hosts_.service_options()});
-        if (service.is_ensemble) words.emplace_back("--require-peers");
-        return in_release("update", words, hosts_.secret_files(service.secrets));
-      }
+      case Kind::service:
+        return call(host, update_words("update", step),
+                    hosts_.secret_files(cluster_.find_service(step.name)->secrets));
       case Kind::members:
         return in_release("run", {"core/" + step.name + "-members.sh"});
       case Kind::remove:
@@ -360,6 +424,8 @@ class Executor {
 
   std::mutex mutex_;  ///< guards the notes of the plan and the members below
   Names& abandoned_;
+  std::vector<Update> updated_;                 ///< in order
+  std::size_t rechecked_ = 0;                   ///< their number at the last check
   std::map<const Step*, std::string> reasons_;  ///< why each step was last postponed
 };
 
@@ -369,7 +435,8 @@ bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const Even
              const std::function<void()>& between_batches, Names& abandoned) {
   Executor executor(plan, hosts, archives, emit, abandoned);
   return std::ranges::all_of(plan.stages,
-                             [&](Stage& stage) { return executor.run_stage(stage, between_batches); });
+                             [&](Stage& stage) { return executor.run_stage(stage, between_batches); }) &&
+         executor.recheck_all();
 }
 
 Event event_of(Event::Type type, const Step& step) {

@@ -38,7 +38,11 @@ json::Value to_json(const StatusRow& row) {
                              {"drift", json::Value::Array(row.drift.begin(), row.drift.end())}};
   if (!row.scheduler.empty()) object["scheduler"] = row.scheduler;
   const auto or_null = [](const std::string& time) { return time.empty() ? json::Value() : time; };
-  if (row.is_job) object.insert({{"last_run", or_null(row.last_run)}, {"next_run", or_null(row.next_run)}});
+  if (row.is_job)
+    object.insert({{"last_run", or_null(row.last_run)},
+                   {"last_success", or_null(row.last_success)},
+                   {"next_run", or_null(row.next_run)}});
+  if (const auto restarts = parse_integer(row.restarts)) object["restarts"] = *restarts;
   return object;
 }
 
@@ -224,9 +228,12 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
   add_column("SERVICE", &StatusRow::service);
   add_column("HEALTH", &StatusRow::health);
   add_column("VERSION", &StatusRow::version);
+  if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); }))
+    add_column("RESTARTS", &StatusRow::restarts);
   if (schedulers.size() > 1) add_column("SCHEDULER", &StatusRow::scheduler);
   if (std::ranges::any_of(rows, &StatusRow::is_job)) {
     add_column("LAST RUN", &StatusRow::last_run);
+    add_column("LAST SUCCESS", &StatusRow::last_success);
     add_column("NEXT RUN", &StatusRow::next_run);
   }
   write(out_, lines.front() + "DRIFT");

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "compiler/deploy/plan/moves.h"
+#include "compiler/model/jobs.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
@@ -177,6 +178,29 @@ void check_health_ports(const PlanContext& context, ServiceView service) {
           .with_hint("use the new port in the health check");
 }
 
+/// Returns the values that a variable has on any host. Only the scripts know those of secrets.
+std::set<std::string> values_of(const model::Model& model, model::AnyView variable) {
+  std::set<std::string> values;
+  for (const auto value : variable.variants()) values.insert(model::word(model, *value));
+  return values;
+}
+
+/// Reports changed variables that the image of a workload with data reads only at initialization.
+void check_init_variables(const PlanContext& context, model::Workload workload) {
+  const auto* old = topology::find_by_name(context.before.model, workload->kind, workload->name);
+  if (old == nullptr || model::Workload(*old).mounts().empty() ||
+      model::job_of(context.after.model, *workload))
+    return;
+  for (const auto& [name, declared] : model::init_variables(context.after.model, *workload)) {
+    const model::AnyView was(topology::env_value(*old, name)), now(topology::env_value(*workload, name));
+    if (!now || (was && values_of(context.before.model, was) == values_of(context.after.model, now)))
+      continue;
+    context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)
+        .with_note(declared, "the image reads it only when it initializes its data")
+        .with_hint("undo the change, or first make the same change with the program's own tools");
+  }
+}
+
 }  // namespace
 
 ClusterPlan plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
@@ -195,6 +219,8 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
     }
     check_health_ports(context, service);
   }
+  for (const auto workload : model::all<model::Workload>(after.model))
+    if (scope.includes(workload->name)) check_init_variables(context, workload);
   for (const auto& backend : backend::all())
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves)};

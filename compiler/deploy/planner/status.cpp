@@ -56,6 +56,8 @@ class StatusTable {
                   .version = line->image.starts_with(prefix) ? line->image.substr(prefix.size(), 12) : "",
                   .last_run = line->last_run,
                   .next_run = line->next_run,
+                  .last_success = line->last_success,
+                  .restarts = line->restart_count,
                   .is_healthy = line->is_healthy()});
   }
 

@@ -10,6 +10,7 @@ struct StatusRow {
   std::string host, service, health;
   std::vector<std::string> drift = {};  ///< empty if it is up to date
   std::string version = {}, scheduler = {}, last_run = {}, next_run = {};
+  std::string last_success = {}, restarts = {};
   bool is_job = false, is_healthy = false;
 
   bool is_fine() const { return is_healthy && drift.empty(); }

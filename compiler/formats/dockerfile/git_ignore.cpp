@@ -37,12 +37,14 @@ std::vector<GitPattern> read_gitignore(const FileSystem& files, const std::strin
 
 }  // namespace
 
-std::vector<std::string> git_ignored_files(const FileSystem& files, const std::vector<std::string>& paths) {
+std::vector<std::string> git_ignored_files(const FileSystem& files, const std::vector<std::string>& paths,
+                                           const std::string& root) {
   std::map<std::string, std::vector<GitPattern>> by_directory;  // A key is empty or ends with a slash.
+  const auto top = root.empty() ? 0 : root.size() + 1;
   // The last matching pattern decides, and deeper files take precedence.
   const auto is_excluded = [&](const std::string& path, bool is_directory) {
     bool excluded = false;
-    for (std::size_t start = 0;;) {
+    for (std::size_t start = top;;) {
       const auto [entry, is_new] = by_directory.try_emplace(path.substr(0, start));
       if (is_new) entry->second = read_gitignore(files, entry->first + ".gitignore");
       for (const auto& pattern : entry->second)
@@ -56,7 +58,7 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
   std::vector<std::string> ignored;
   for (const auto& path : paths) {
     bool excluded = is_excluded(path, false);
-    for (auto slash = path.find('/'); !excluded && slash != path.npos; slash = path.find('/', slash + 1))
+    for (auto slash = path.find('/', top); !excluded && slash != path.npos; slash = path.find('/', slash + 1))
       excluded = is_excluded(path.substr(0, slash), true);
     if (excluded) ignored.push_back(path);
   }

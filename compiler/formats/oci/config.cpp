@@ -60,6 +60,9 @@ void read_settings(const ConfigFields& fields, ImageConfig& config) {
   for (const auto& [name, value] : fields.get<json::Value::Object>("Labels"))
     config.labels[name] = fields.as<std::string>(value, "Labels");
   config.on_build = fields.strings("OnBuild");
+  for (const auto& [path, value] : fields.get<json::Value::Object>("Volumes")) config.volumes.push_back(path);
+  config.user = fields.string("User");
+  config.health_test = fields.object("Healthcheck").strings("Test");
 }
 
 SourceContainer read_source_container(const ConfigFields& fields) {

@@ -45,6 +45,9 @@ struct ImageConfig {
   std::map<std::string, std::string> labels;
   std::vector<std::string> on_build;
   std::optional<SourceContainer> container;
+  std::vector<std::string> volumes = {};  ///< Sorted.
+  std::string user = {};
+  std::vector<std::string> health_test = {};  ///< `Healthcheck.Test`
 };
 
 /// Parses an image configuration.

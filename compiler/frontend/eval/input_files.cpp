@@ -171,6 +171,9 @@ Result<model::InputFileId> InputFiles::read_single(const std::string& path, Span
   if (target.files.status(*target.path).kind == FileKind::directory) return Failure{"it is a directory"};
   std::vector<std::string> found;
   if (auto problem = collect_files(target.files, *target.path, found)) return Failure{*problem};
+  if (!committed_.contains(*target.path))  // a loop may read the same file many times
+    if (auto problem = check_committed(target.files, *target.path, package_root(module))) return *problem;
+  committed_.insert(*target.path);
   return read(target, *target.path);
 }
 

@@ -66,6 +66,7 @@ class InputFiles {
   std::map<std::string, model::InputFileId> by_path_;
   std::map<std::pair<model::InputFileId, DataFormat>, EvalResult> data_;
   std::set<FileId> data_sources_;
+  std::set<std::string> committed_;  ///< the paths that have passed `check_committed`
 };
 
 }  // namespace herdc::sema

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/frontend/load/paths.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/git_text.h"
@@ -29,10 +30,11 @@ std::string validate_manifest(const json::Value& document) {
   return document.text_at("version").empty() ? "missing `version`" : "";
 }
 
-/// Computes a digest of the paths, modes and contents of all files under `root`.
+/// Computes a digest of the paths, modes and contents of the files under `root` that a clone has.
 Result<std::string> digest_of(const std::string& root, const FileSystem& files) {
   std::vector<std::string> found;
   if (const auto problem = collect_files(files, root, found)) return Failure{*problem};
+  for (const auto& ignored : dockerfile::git_ignored_files(files, found, root)) std::erase(found, ignored);
   std::string listing;
   for (const auto& path : found) {
     const auto bytes = files.read(path, max_input_bytes);

@@ -2,9 +2,21 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::sema {
+
+namespace {
+
+/// Case is ignored, as on macOS and Windows.
+bool is_git_directory(const std::string& name) {
+  return to_lower(name) == ".git";
+}
+
+}  // namespace
 
 std::string parent_of(const std::string& path) {
   const auto slash = path.rfind('/');
@@ -35,8 +47,16 @@ std::optional<std::string> resolve_relative_path(const std::string& file, std::s
 
 std::optional<Failure> check_inside(const std::optional<std::string>& path, const std::string& root) {
   if (!path) return Failure{"the path is outside the project (paths are relative to the source file)"};
+  if (std::ranges::any_of(split(*path, "/"), is_git_directory))
+    return Failure{"the path is in `.git`, which is not part of the project and may hold credentials"};
   if (root.empty() || *path == root || path->starts_with(root + "/")) return std::nullopt;
   return Failure{"the path is outside the package, so the digest in herd.lock would not cover it"};
+}
+
+std::optional<Failure> check_committed(const FileSystem& files, const std::string& path,
+                                       const std::string& root) {
+  if (dockerfile::git_ignored_files(files, {path}, root).empty()) return std::nullopt;
+  return Failure{"git ignores it, so it may be a secret, which must not enter the generated files"};
 }
 
 std::optional<std::string> collect_files(const FileSystem& files, const std::string& path,
@@ -50,8 +70,10 @@ std::optional<std::string> collect_files(const FileSystem& files, const std::str
   if (status.kind == FileKind::other) return fmt::format("`{}` is neither a file nor a directory", path);
   const auto names = files.list(path);
   if (!names) return names.failure().message;
-  for (const auto& name : *names)
-    if (auto problem = collect_files(files, path.empty() ? name : path + "/" + name, found)) return problem;
+  for (const auto& name : *names) {
+    if (is_git_directory(name)) continue;
+    if (auto problem = collect_files(files, join_path(path, name), found)) return problem;
+  }
   return std::nullopt;
 }
 

@@ -25,10 +25,16 @@ Suggestion suggest_file(const FileSystem& files, const std::string& path);
 std::optional<std::string> resolve_relative_path(const std::string& file, std::string_view path);
 
 /// Returns a failure if `path`, a result of `resolve_relative_path`, is outside the project or outside the
-/// package in the directory `root`. `root` is "" for the project itself.
+/// package in the directory `root`, or if it is in `.git`. `root` is "" for the project itself.
 std::optional<Failure> check_inside(const std::optional<std::string>& path, const std::string& root);
 
-/// Appends the regular files under `path` to `found`, depth first and sorted by name.
+/// Returns a failure if the project, or the package in `root`, makes git ignore `path`. Such a file is often
+/// a secret, so the compiler interprets none as a source, a template, a data file or a Dockerfile. A file
+/// that is only copied gets HERD6046 instead.
+std::optional<Failure> check_committed(const FileSystem& files, const std::string& path,
+                                       const std::string& root);
+
+/// Appends the regular files under `path` to `found`, depth first and sorted by name, except those in `.git`.
 ///
 /// Returns an error message for a missing path, a symbolic link, a special file, or more than
 /// `max_input_files` files.

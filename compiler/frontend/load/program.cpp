@@ -55,6 +55,9 @@ class Loader {
     if (std::any_of(open_.begin(), open_.end(), [&](const Open& o) { return o.path == path; }))
       return report_cycle(path, use);
     if (sources_.find(path)) return;
+    // The user has named the entry file, so it is read even if git ignores it.
+    if (const auto problem = open_.empty() ? std::nullopt : check_committed(files_, path, unit_.root))
+      return report_unreadable(path, use, problem->message);
     auto text = files_.read(path, syntax::max_file_bytes);
     if (!text) return report_unreadable(path, use, text.failure().message);
     if (++count_ > limits_.files) return report_too_many(path, use);
@@ -98,6 +101,7 @@ class Loader {
   /// Returns why the current unit may not use `path`, or "" if it may.
   std::string check_path(const std::optional<std::string>& path) const {
     if (!path) return "it is outside the project directory";
+    if (const auto problem = check_inside(path, "")) return problem->message;
     if (unit_.root.empty() || *path == unit_.root || path->starts_with(unit_.root + "/")) return "";
     return fmt::format("it is outside the package `{}`, whose contents are pinned in herd.lock", unit_.root);
   }

@@ -1,6 +1,5 @@
 #include "compiler/frontend/load/templates.h"
 
-#include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/frontend/load/paths.h"
 #include "compiler/frontend/syntax/parse.h"
 #include "compiler/support/base/git_text.h"
@@ -10,13 +9,12 @@ namespace {
 
 /// Adds the template at `path` to `sources`, unless an earlier call has done so.
 Result<FileId> read_template(const FileSystem& files, const std::string& prefix, const std::string& path,
-                             SourceMap& sources) {
+                             const std::string& root, SourceMap& sources) {
   if (const auto known = sources.find(prefix + path)) return *known;
   if (files.status(path).kind == FileKind::directory) return Failure{"it is a directory"};
   std::vector<std::string> found;
   if (auto problem = collect_files(files, path, found)) return Failure{*problem};
-  if (!dockerfile::git_ignored_files(files, {path}).empty())
-    return Failure{"git ignores it, so it may be a secret, which must not enter the generated files"};
+  if (auto problem = check_committed(files, path, root)) return *problem;
   auto text = files.read(path, syntax::max_file_bytes);
   if (!text) return text.failure();
   return sources.add(prefix + path, normalize_line_endings(std::move(*text)));
@@ -33,7 +31,7 @@ void load_templates(const ast::File& file, const FileSystem& files, const std::s
     const auto path = resolve_relative_path(caller.substr(prefix.size()), written);
     if (const auto problem = check_inside(path, root))
       sink.report(catalog::missing_input, span, written, problem->message);
-    else if (const auto id = read_template(files, prefix, *path, sources))
+    else if (const auto id = read_template(files, prefix, *path, root, sources))
       included->text = syntax::parse_template(sources, *id, sink, limits);
     else
       sink.report(catalog::missing_input, span, written, id.failure().message)

@@ -85,13 +85,16 @@ class LockReader {
   void add_verdict(Lock& lock, const std::string& image, const std::string& platform,
                    const json::Value& row) {
     const auto* layer = row.member("layer");
-    const model::Inspection found{row.text_at("verdict"),
-                                  row.text_at("evidence"),
-                                  layer == nullptr || layer->integer() == nullptr ? 0 : *layer->integer(),
-                                  row.text_at("created_by"),
-                                  row.text_at("id"),
-                                  row.texts_at("layers"),
-                                  row.texts_at("on_build")};
+    model::Inspection found{row.text_at("verdict"),
+                            row.text_at("evidence"),
+                            layer == nullptr || layer->integer() == nullptr ? 0 : *layer->integer(),
+                            row.text_at("created_by"),
+                            row.text_at("id"),
+                            row.texts_at("layers"),
+                            row.texts_at("on_build")};
+    if (const auto* settings = row.member("settings"))
+      found.settings = {settings->texts_at("volumes"), settings->text_at("user"),
+                        settings->texts_at("health")};
     if (!std::ranges::all_of(found.layers, is_digest) || (!found.id.empty() && !is_digest(found.id)))
       return report_invalid(
           fmt::format("the ID or a layer of `{}` is not \"sha256:\" and 64 hexadecimal digits", image));
@@ -227,6 +230,15 @@ std::string separate_digests(std::string text, std::string_view section) {
   return text.replace(begin, size, replace_all(text.substr(begin, size), ",\n", ",\n\n"));
 }
 
+json::Value to_json(const model::ImageSettings& settings) {
+  const auto& [volumes, user, health] = settings;
+  json::Value::Object row;
+  if (!volumes.empty()) row["volumes"] = json::Value::Array(volumes.begin(), volumes.end());
+  if (!user.empty()) row["user"] = user;
+  if (!health.empty()) row["health"] = json::Value::Array(health.begin(), health.end());
+  return row;
+}
+
 json::Value to_json(const model::Inspection& found) {
   json::Value::Object row{{"verdict", found.verdict}};
   if (!found.evidence.empty()) row["evidence"] = found.evidence;
@@ -234,6 +246,7 @@ json::Value to_json(const model::Inspection& found) {
   if (!found.layers.empty()) row["layers"] = json::Value::Array(found.layers.begin(), found.layers.end());
   if (!found.on_build.empty())
     row["on_build"] = json::Value::Array(found.on_build.begin(), found.on_build.end());
+  if (found.settings) row["settings"] = to_json(*found.settings);
   if (found.layer > 0) row["layer"] = found.layer;
   if (!found.created_by.empty()) row["created_by"] = found.created_by;
   return row;

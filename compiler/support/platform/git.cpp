@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <set>
 
@@ -12,8 +13,13 @@
 namespace herdc::platform {
 namespace {
 
+namespace fs = std::filesystem;
+
 /// The size at which `Environment::run` truncates output.
 constexpr std::uint64_t max_git_output = 16u << 20;
+
+/// The exit status of `run_git` if it refuses to run git.
+constexpr int embedded_repository = 126;
 
 struct GitEntry {
   FileStatus status;
@@ -24,6 +30,24 @@ struct GitEntry {
 };
 
 constexpr std::string_view submodule = "160000";
+
+/// Runs git in `directory`. A branch can commit files there that look like a bare repository, whose
+/// configuration would name programs to run. Source: git-config(1), `safe.bareRepository`, since git 2.38.
+/// Older versions ignore that setting, so the directory is also examined.
+ProgramResult run_git(const std::string& directory, std::vector<std::string> words,
+                      Environment& environment) {
+  std::error_code ignored;
+  for (auto path = fs::weakly_canonical(fs::absolute(directory, ignored), ignored);
+       path.has_relative_path() && !fs::exists(path / ".git" / "HEAD", ignored) &&
+       !fs::is_regular_file(path / ".git", ignored);
+       path = path.parent_path())
+    if (fs::exists(fs::symlink_status(path / "HEAD", ignored)) &&
+        (fs::exists(path / "refs", ignored) || fs::exists(path / "commondir", ignored)))
+      return {embedded_repository, "",
+              path.string() + " looks like a bare git repository, which herdc does not trust"};
+  words.insert(words.begin(), {"git", "-c", "safe.bareRepository=explicit", "-C", directory});
+  return environment.run(words);
+}
 
 /// Parses a line of `git ls-tree --long`: `100644 blob OBJECT SIZE<tab>PATH`.
 GitEntry parse_row(std::string_view row) {
@@ -62,10 +86,10 @@ class RevisionFileSystem : public FileSystem {
   /// Adds the files of a tree and its submodules under `below`, which is "" or ends with `/`. Returns git's
   /// error output on failure.
   std::optional<std::string> add(const GitTree& tree, const std::string& below = "") {
-    std::vector<std::string> words = {"git", "-C", tree.directory, "ls-tree", "-r", "-z", "--long"};
+    std::vector<std::string> words = {"ls-tree", "-r", "-z", "--long"};
     if (tree.is_whole) words.emplace_back("--full-tree");
     words.push_back(tree.id);
-    const auto listing = environment_.run(words);
+    const auto listing = run_git(tree.directory, words, environment_);
     if (listing.exit_code != 0) return listing.errors;
     for (const auto& row : split(listing.output, std::string_view("\0", 1))) {
       if (row.empty()) continue;
@@ -150,7 +174,7 @@ class RevisionFileSystem : public FileSystem {
   void compare_with_checkout(const std::string& path) const {
     constexpr std::size_t max_files = 200, max_size = 1 << 20;
     const auto first = files_.find(path);
-    std::vector<std::string> words = {"git", "-C", first->second.directory, "hash-object", "--"}, paths;
+    std::vector<std::string> words = {"hash-object", "--"}, paths;
     for (auto file = first; file != files_.end() && paths.size() < max_files; ++file) {
       const auto& [name, entry] = *file;
       if (entry.directory != first->second.directory || checked_out_.contains(name)) break;
@@ -160,7 +184,8 @@ class RevisionFileSystem : public FileSystem {
       words.push_back(entry.path);
       paths.push_back(name);
     }
-    const auto objects = split(environment_.run(words).output, "\n");  // It ends early if a filter fails.
+    // The output ends early if a filter fails.
+    const auto objects = split(run_git(first->second.directory, words, environment_).output, "\n");
     for (std::size_t i = 0; i < std::min(paths.size(), objects.size()); ++i)
       checked_out_[paths[i]] = objects[i] == files_.at(paths[i]).object;
   }
@@ -168,7 +193,7 @@ class RevisionFileSystem : public FileSystem {
   /// Reads a file through git's checkout filters, or the raw blob if a filter fails.
   Result<std::string> as_checked_out(const std::string& path, const GitEntry& entry) const {
     const auto git = [&](const std::string& how, const std::string& what) {
-      return environment_.run({"git", "-C", entry.directory, "cat-file", how, what});
+      return run_git(entry.directory, {"cat-file", how, what}, environment_);
     };
     auto answer = git("--filters", entry.name);
     if (answer.exit_code != 0) {
@@ -208,8 +233,8 @@ class RevisionFileSystem : public FileSystem {
 /// Resolves `revision`. `--end-of-options` keeps git from reading user input as an option.
 ProgramResult find_commit(const std::string& directory, const std::string& revision,
                           Environment& environment) {
-  return environment.run({"git", "-C", directory, "rev-parse", "--verify", "--quiet", "--end-of-options",
-                          revision + "^{commit}"});
+  return run_git(directory, {"rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"},
+                 environment);
 }
 
 /// Opens the working tree, or returns null.
@@ -228,8 +253,9 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
                                                   std::vector<std::string>& notes, Environment& environment) {
   const auto commit = find_commit(directory, revision, environment);
   if (commit.exit_code == 127) return Failure{"cannot compare with a revision: git is not installed"};
+  if (commit.exit_code == embedded_repository) return Failure{commit.errors};
   if (commit.exit_code != 0) {
-    const bool inside = environment.run({"git", "-C", directory, "rev-parse", "--git-dir"}).exit_code == 0;
+    const bool inside = run_git(directory, {"rev-parse", "--git-dir"}, environment).exit_code == 0;
     return Failure{
         inside ? fmt::format("`{}` is neither a git revision nor a directory", revision)
                : fmt::format("{} is not in a git repository; use `--from DIR` to compare with a directory",
@@ -246,8 +272,8 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,
                                        Environment& environment) {
   if (paths.empty()) return {};
-  const auto listed = environment.run(
-      {"git", "-C", directory, "ls-files", "--others", "--ignored", "--exclude-standard", "-z"});
+  const auto listed =
+      run_git(directory, {"ls-files", "--others", "--ignored", "--exclude-standard", "-z"}, environment);
   auto ignored = split(listed.output, std::string_view("\0", 1));
   std::erase_if(ignored, [&](const std::string& path) { return !paths.contains(path); });
   return ignored;
@@ -257,8 +283,7 @@ std::optional<RenamedFile> open_renamed(const std::string& directory, const std:
                                         const std::string& revision, std::vector<std::string>& notes,
                                         Environment& environment) {
   const auto git = [&](std::vector<std::string> words) {
-    words.insert(words.begin(), {"git", "-C", directory});
-    return environment.run(words).output;
+    return run_git(directory, std::move(words), environment).output;
   };
   const auto prefix = git({"rev-parse", "--show-prefix"});
   const auto now = prefix.substr(0, prefix.find('\n')) + path;

@@ -6,5 +6,6 @@ RUN apt-get update \
 WORKDIR /app
 COPY app.py ./
 USER 10000:10000
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s CMD ["bash", "-c", ": </dev/tcp/127.0.0.1/8000"]
+HEALTHCHECK --interval=5s --timeout=5s --start-period=30s \
+    CMD ["python3", "-c", "import urllib.request; urllib.request.urlopen('http://127.0.0.1:8000/health')"]
 CMD ["gunicorn", "--bind=0.0.0.0:8000", "--threads=4", "--access-logfile=-", "app"]

@@ -4,18 +4,19 @@ from contextlib import closing
 import psycopg2
 
 
-def count_visit():
+def query(statement):
     with closing(psycopg2.connect("connect_timeout=5")) as connection, connection:
         cursor = connection.cursor()
-        cursor.execute("INSERT INTO visits DEFAULT VALUES; SELECT count(*) FROM visits")
+        cursor.execute(statement)
         return cursor.fetchone()[0]
 
 
 def application(environ, start_response):
     status, text = "404 Not Found", "Not found"
     if environ["PATH_INFO"] == "/health":
-        status, text = "200 OK", "OK"
+        status, text = "200 OK", query("SELECT 'OK'")  # healthy means that the database accepts the password
     elif environ["PATH_INFO"] == "/":
-        status, text = "200 OK", f"Hello from herdc! This is visit number {count_visit()}."
+        visits = query("INSERT INTO visits DEFAULT VALUES; SELECT count(*) FROM visits")
+        status, text = "200 OK", f"Hello from herdc! This is visit number {visits}."
     start_response(status, [("Content-Type", "text/plain; charset=utf-8")])
     return [f"{text}\n".encode()]

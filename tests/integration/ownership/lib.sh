@@ -42,6 +42,8 @@ expect() {
 
 call() { expect "$1" bash "$sent/deploy.sh" "$host" "$token" "${@:2}"; } # STATUS OPERATION [ARG…]
 
+logged() { grep -qF -- "$1" /tmp/log /tmp/reports || fail "the output lacks \`$1\`: $(cat /tmp/reports /tmp/log)"; }
+
 reported() { jq -es "any($1)" /tmp/reports >/dev/null || fail "no report has $1: $(cat /tmp/reports /tmp/log)"; }
 
 deploy() { # SERVICE…

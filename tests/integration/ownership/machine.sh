@@ -5,7 +5,6 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 core=$sent/tree/core state=/var/lib/herd units=/etc/systemd/system
-logged() { grep -qF -- "$1" /tmp/log /tmp/reports || fail "the output lacks \`$1\`: $(cat /tmp/reports /tmp/log)"; }
 probe() { call "$1" probe "${@:2}" '' '' "$release" 'service:db=core/db.sh --plan' 'service:dump=core/dump.sh --plan'; }
 instances() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' db dump; }
 files() { find "$state" /srv -printf '%p %T@\n'; }

@@ -111,6 +111,13 @@ grep -q 'received fast shutdown request' <<<"$("$docker" logs postgres 2>&1)" ||
 "$docker" rm --force postgres >/dev/null
 run postgres
 [[ $(query "$password" 'select name from cows') == cow00007 ]] || fail "the data was lost with the container"
+log "no database is created beside an existing one"
+"$docker" rm --force postgres >/dev/null
+mv /disk/data/postgres/{pgdata,older}
+! (run postgres) >"$WORK/refused" 2>&1 || fail "an empty database was created"
+grep -q 'already holds a database' <<<"$("$docker" logs postgres 2>&1)" || fail "$(<"$WORK/refused")"
+"$docker" stop postgres >/dev/null
+mv /disk/data/postgres/{older,pgdata}
 log "a partially initialized database is discarded"
 "$docker" rm --force postgres >/dev/null
 mv /disk/data/postgres/pgdata /disk/data/postgres/.pgdata.new

@@ -4,6 +4,8 @@
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description
+  local -a carried
+  mapfile -d '' carried < <(anonymous_flags)
   description=$(describe_desired)
   # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
   ((${#description} < 100000)) || description=''
@@ -11,7 +13,7 @@ create() {
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
   prepare_network
   record_containers "$1"
-  create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${args[@]}" && record_containers
@@ -220,6 +222,8 @@ await() {
   while :; do
     if [[ $live_state != running || $live_restarts != "$restarts" ]]; then
       return "$failed"
+    elif ((waited < wait_seconds)) && is_crashing; then
+      : # it has been healthy between its crashes before
     elif [[ $live_health == healthy ]]; then
       return "$converged"
     elif [[ $live_health == none ]] && { was_healthy || ((waited >= settle_seconds)); }; then
@@ -244,6 +248,9 @@ starting_seconds() {
   ((interval > 0)) || interval=30000000000 # Docker's default, in nanoseconds
   echo $(((period + interval) / 1000000000))
 }
+
+# Tests whether Docker has restarted the inspected container at least three times, the last within five minutes.
+is_crashing() { ((live_restarts >= 3)) && (($(date +%s) - $(date --utc --date="$live_started" +%s) < 300)); }
 
 was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 

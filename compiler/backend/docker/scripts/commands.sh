@@ -3,7 +3,7 @@
 
 plan() {
   list_containers
-  require_same_mounts
+  require_adoptable
   prepare_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting; then
     log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
@@ -14,6 +14,7 @@ plan() {
     id_of[$service]=${id_of[$service.pre-herd]-}
   fi
   decide
+  require_safe_start
   report
 }
 
@@ -27,7 +28,8 @@ status() {
   local definition='up to date'
   [[ $action == keep || $action == restart ]] || definition="out of date ($action)"
   log "$(describe_state), started $live_started, definition $definition"
-  if [[ $action != keep || $live_state != running ]]; then
+  ((live_restarts == 0)) || log "Docker has restarted the container $live_restarts times"
+  if [[ $action != keep || $live_state != running ]] || is_crashing; then
     return "$failed"
   elif [[ $live_health != healthy && $live_health != none ]]; then
     return "$waiting"
@@ -38,21 +40,28 @@ status() {
 describe() {
   local health=absent
   list_containers
-  require_same_mounts
+  require_adoptable
   check_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
     report_flag unfinished
   fi
   decide
+  [[ -z ${HERD_SECRETS-} ]] || require_safe_start # a deployment is about to follow
   if exists "$service"; then
     health=$live_state
     [[ $live_state != running || $live_health == none ]] || health=$live_health
-    [[ $live_state != running ]] || report_flag running
+    [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'
+    report_process
     report_string image "$live_image"
   fi
   report_string health "$health"
   for_each_image find_local_image || report_flag needs_image
   report_service
+}
+
+report_process() {
+  [[ $live_state != running ]] || report_flag running
+  report_string restart_count "${live_restarts#0}"
 }
 
 report_service() {
@@ -79,12 +88,13 @@ up() {
   acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
   list_containers
-  require_same_mounts
+  require_adoptable
   prepare_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
   trap 'abort interrupted' INT TERM HUP
   repair
   decide
+  require_safe_start
   report
   prepare_network
   case $action in
@@ -136,6 +146,8 @@ finish() {
   leave_gate works || return "$?"
   [[ $action == keep ]] || show_manual_steps
   record_volumes rename
+  record_anonymous_volumes
+  report_process
   report_service
 }
 
@@ -164,12 +176,16 @@ Options:
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
+  --drop-mount=PATH
+                  Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
   --force         Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume   Start with empty volumes after the data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
+  --allow-init-change
+                  Accept a new value of a variable that the image reads only when it initializes its data
   --help          Show this help and exit
 
 Environment:
@@ -194,6 +210,8 @@ parse_options() {
       --plan | --status | --pull) mode=${1#--} ;;
       --json) start_reports ;;
       --allow-data-change=?*) allowed_volumes+=("${1#*=}") ;;
+      --allow-init-change) allow_init_change=yes ;;
+      --drop-mount=?*) dropped_mounts[${1#*=}]=yes ;;
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;

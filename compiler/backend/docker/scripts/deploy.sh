@@ -6,6 +6,7 @@ present_name=$deployment # the name under which the host knows this deployment; 
 
 # Each version of the files is a release, named after its checksums. `current` and `previous` link to releases, and so
 # does services/NAME for each service, so that a reboot starts the version of it that was last deployed.
+# former/NAME links to the release of the version before that.
 readonly releases=$state_root/releases/$deployment current=$state_root/tree/$deployment
 readonly lock_file=/run/herd/$deployment.deployment
 readonly locked=4 foreign=5 # exit statuses
@@ -136,8 +137,10 @@ is_intact() { # DIRECTORY
 deliver() {
   local release=$releases/$1 service
   admit "${@:2}"
+  # First, so that a deployment can repair a host whose disk is full.
+  [[ ! -e $current || ! -f $work/tree/images/gc.sh ]] || bash "$work/tree/images/gc.sh" >&2 9>&- || true
   claim
-  mkdir -p "$releases/services" "${current%/*}"
+  mkdir -p "$releases"/{services,former} "${current%/*}"
   if ! is_intact "$release"; then
     rm -rf "$releases/new"
     cp -a "$work/tree" "$releases/new"
@@ -179,17 +182,58 @@ run() { # SCRIPT [ARG...]
 }
 
 update() { # SERVICE [OPTION...]
-  local routes=$HERD_RELEASE/haproxy/$1.cfg
+  local routes=$HERD_RELEASE/haproxy/$1.cfg deployed status=0
   admit "$1"
   [[ ! -f $routes || " $* " == *' --force '* ]] || require_new_servers "$1" "$routes"
-  run "core/$1.sh" "${@:2}"
+  deployed=$(readlink -- "$releases/services/$1") || deployed=$HERD_RELEASE
+  run "core/$1.sh" "${@:2}" || status=$?
+  if ((status == failed)) && [[ $deployed != "$HERD_RELEASE" ]] && has_new_secrets "$deployed" "$1"; then
+    # Other services may already have stopped accepting the previous secrets. If the new ones fail too, this rolls back.
+    echo "deploying the previous version of $1 with the new secrets" >&2
+    run_release "$deployed" "$@" || true
+  fi
+  ((status == 0)) || return "$status"
+  mkdir -p "$releases/former"
+  link "$deployed" "$releases/former/$1"
   link "$HERD_RELEASE" "$releases/services/$1"
+  sync "$releases/services"
+}
+
+# Tests whether a service has a copy of a delivered secret with another value. A job has nothing running to repair.
+has_new_secrets() { # RELEASE_DIRECTORY SERVICE
+  local file
+  [[ -e $1/core/$2.sh && ! -e $state_root/jobs/$2/definition ]] || return 1
+  for file in "$state_root"/{secrets,env-secrets}/"$2"/*; do
+    [[ ! -f $file || ! -f $work/secrets/${file##*/} ]] || cmp --silent -- "$file" "$work/secrets/${file##*/}" || return 0
+  done
+  return 1
+}
+
+# Runs the script of a service from an earlier release. Its report is left out, because it describes another version.
+run_release() { # RELEASE_DIRECTORY SERVICE [OPTION...]
+  local file status=0
+  for file in "$state_root"/{secrets,env-secrets}/"$2"/*; do # the source may no longer have each of its secrets
+    [[ ! -f $file || -e $work/secrets/${file##*/} ]] || cp -- "$file" "$work/secrets/"
+  done
+  HERD_RELEASE=$1 collect run_with_json "$1/core/$2.sh" "${@:3}" || status=$?
+  printf %s "$captured_log" >&2 || true
+  return "$status"
+}
+
+# Deploys the version that the last `update` of a service has replaced.
+revert() { # SERVICE [OPTION...]
+  local former
+  admit "$1"
+  former=$(readlink -e -- "$releases/former/$1") && [[ ! $former -ef $HERD_RELEASE ]] ||
+    die "$could_not_run" "this host has no other version of $1"
+  run_release "$former" "$@"
+  link "$former" "$releases/services/$1"
   sync "$releases/services"
 }
 
 remove() { # GROUP SERVICE
   run "core/$1-up.sh" --remove "$2"
-  rm -f "$releases/services/$2"
+  rm -f "$releases"/{services,former}/"$2"
 }
 
 pull() { # SERVICE...
@@ -240,7 +284,7 @@ deploy_main() {
     unlock) ;;
     drain | recheck | resume | hand_over | certificates | run_job | run_script) admit ;;
     take_over | deliver) require_lock ;;
-    run | update | remove | pull | load | launch)
+    run | update | revert | remove | pull | load | launch)
       require_lock
       admit
       export HERD_RELEASE=$releases/$1

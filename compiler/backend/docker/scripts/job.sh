@@ -4,9 +4,10 @@
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result. These files are in /var/lib/herd/jobs/NAME:
 #
-#   definition  the deployed definition, from describe_job
-#   last        the result of the last run: CONTAINER_ID KEY RESULT DETAIL
-#   succeeded   KEY and time of each definition that has succeeded; never pruned
+#   definition    the deployed definition, from describe_job
+#   last          the result of the last run: CONTAINER_ID KEY RESULT DETAIL
+#   succeeded     KEY and time of each definition that has succeeded; never pruned
+#   last-success  the time at which the last successful run ended
 
 job=''            # once, scheduled or manual; empty in the script of a service
 image_source=''   # identifies the source of the image; empty if unknown
@@ -97,6 +98,7 @@ record_run() { # ID
   if [[ $job == once && $last_result == succeeded ]] && ! grep -qs "^$last_key " "$file"; then
     { [[ ! -e $file ]] || cat -- "$file" && echo "$last_key $last_detail"; } | write_job_file succeeded
   fi
+  [[ $last_result != succeeded ]] || write_job_file last-success <<<"$last_detail"
   last_id=$1
   write_job_file last <<<"$last_id $last_key $last_result $last_detail"
 }
@@ -165,6 +167,7 @@ run_job() {
   if [[ $run_state == running ]]; then
     announce_running
   else
+    require_only_writer
     create_job_container
     if ! start_container "$service"; then
       record_failure "${id_of[$service]}" "$job_key" "could not start"
@@ -231,9 +234,43 @@ decide_job() {
   fi
 }
 
-# Prints running, succeeded or failed. For a job that has not run, prints scheduled, manual or absent.
-job_health() {
+# Tests whether a scheduled run should have started more than a minute ago, but did not, because the previous run has not
+# ended or the timer was not active.
+is_overdue() {
+  local since file due
+  [[ $job == scheduled && $action == keep && $run_state != ended ]] || return 1
+  since=$(stat --format=%Y -- "$(timer_path "$service" timer)") file=$(job_file last)
   if [[ $run_state == running ]]; then
+    due=$(date --utc --date="$live_started" +%s)
+  else
+    due=$(stat --format=%Y -- "$file" 2>/dev/null) || due=0
+  fi
+  ((due < since)) || since=$due
+  while read -r due; do
+    (($(date --date="$due" +%s) + 60 >= $(date +%s))) || return 0
+  done < <(TZ=UTC systemd-analyze calendar --base-time="@$since" "${calendar[@]}" | sed -n 's/^ *Next elapse: \(.* UTC\)$/\1/p')
+  return 1
+}
+
+# Prints the time and the age of the last success, if there was one.
+last_success() {
+  local time=$last_detail minutes
+  [[ $last_result == succeeded ]] || time=$(cat -- "$(job_file last-success)" 2>/dev/null) || return 0
+  minutes=$((($(date +%s) - $(date --date="$time" +%s)) / 60))
+  if ((minutes < 120)); then
+    echo "$time ($minutes min ago)"
+  elif ((minutes < 2880)); then
+    echo "$time ($((minutes / 60)) h ago)"
+  else
+    echo "$time ($((minutes / 1440)) days ago)"
+  fi
+}
+
+# Prints overdue, running, succeeded or failed. For a job that has not run, prints scheduled, manual or absent.
+job_health() {
+  if is_overdue; then
+    echo overdue
+  elif [[ $run_state == running ]]; then
     echo running
   elif [[ -n $last_result ]]; then
     echo "$last_result"
@@ -301,7 +338,7 @@ job_status() {
   health=$(job_health) next=$(next_run)
   log "$health${last_result:+; last run $last_result $last_detail}${next:+; next run $next}"
   [[ $action == keep ]] || report
-  [[ $action == keep && $health != failed ]]
+  [[ $action == keep && $health != failed && $health != overdue ]]
 }
 
 job_describe() {
@@ -312,6 +349,7 @@ job_describe() {
   [[ $run_state != running ]] || report_flag running
   [[ ! -r $(job_file definition) ]] || report_string image "$(sed -n 's/^--image-id=//p' "$(job_file definition)")"
   report_string last_run "${last_result:+$last_detail}"
+  report_string last_success "$(last_success)"
   report_string next_run "$(next_run)"
   for_each_image find_local_image || report_flag needs_image
   report_service
@@ -328,7 +366,7 @@ remove_job() { # CONTAINER JOB
     report_waiting "the job is still running" "$2"
     return "$waiting"
   fi
-  rm -f -- "$state_root/jobs/$2"/{definition,last}
+  rm -f -- "$state_root/jobs/$2"/{definition,last,last-success}
 }
 
 job_usage() {

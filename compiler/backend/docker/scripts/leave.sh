@@ -3,6 +3,7 @@
 
 adopting=''  # set by --adopt
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
+declare -A dropped_mounts=() # set by --drop-mount
 former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
@@ -19,18 +20,26 @@ mount_source() {
   done
 }
 
-# Exits if adoption would lose data: the unmanaged container has different mounts, or is deleted when it stops.
-require_same_mounts() {
-  local source target ours
-  [[ -n $adopting ]] && exists "$service" || return 0
+# Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
+# container, or that container is deleted when it stops.
+require_adoptable() {
+  local type name source target container ours
+  [[ -n $adopting ]] && ! was_adopting && ! exists "$service.prev" || return 0
+  exists "$service" ||
+    die "$could_not_run" "there is no container $service to adopt; nothing was changed. If it has another name, run \`docker rename NAME $service\` first"
   inspect "$service"
   ! is_managed || return 0
   [[ $(docker container inspect --format '{{.HostConfig.AutoRemove}}' "${id_of[$service]}") != true ]] ||
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
-  while IFS=$'\t' read -r source target; do
+  while read_mount; do
     ours=$(mount_source "$target")
-    [[ -z $ours || $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
-  done < <(docker container inspect --format '{{range .Mounts}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}' "${id_of[$service]}")
+    [[ ! $source -ef $ours && -z ${dropped_mounts[$target]-} ]] || continue
+    ! is_anonymous "$type" "$name" || continue # see check_anonymous_volumes
+    # `docker volume prune` would delete a volume whose directory is only bind-mounted.
+    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Stop it, copy $source to ${ours:-a directory that the service mounts there}, and use --drop-mount=$target"
+    [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
+    die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
+  done < <(list_mounts "${id_of[$service]}")
 }
 
 # Replaces an unmanaged container. It is kept as SERVICE.pre-herd, and is restored if the new container is unhealthy.
@@ -115,6 +124,7 @@ removed_host_main() {
   list_containers
   if ! exists "$service"; then
     [[ $mode != leave ]] || ! owns "$service" || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
+    [[ $mode != leave ]] || ! owns "$service" || release_claim "$service"
     log "this host was removed from the service and has no container"
     return 0
   fi
@@ -140,10 +150,14 @@ leave() {
   release_claim "$service"
 }
 
-# release_claim SERVICE: frees the name for other deployments once the last container is gone. The data keeps its owner.
+# release_claim SERVICE: once the last container is gone, deletes the copies of the service's secrets and configuration,
+# and frees its name for other deployments. The data keeps its owner.
 release_claim() {
+  local kind
   read_containers || die "$could_not_run" "failed to list containers"
-  [[ " ${service_of[*]} " == *" $1 "* ]] || rm -f -- "$owners/$deployment/services/$1"
+  [[ " ${service_of[*]} " != *" $1 "* ]] || return 0
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside}; done
+  rm -f -- "$state_root/state/$1" "$owners/$deployment/services/$1"
 }
 
 # Removes the container and prints where its data remains.

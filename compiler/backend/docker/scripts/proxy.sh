@@ -9,6 +9,8 @@
 readonly drained_file=/run/herd/$deployment.drained
 # Lists those of them whose route is about to change, so that the proxy's current health check does not apply to them.
 readonly outdated_file=$drained_file.outdated
+# Lists the servers that were not drained because they are the only ones, but must still pass their health checks.
+readonly watched_file=$drained_file.watched
 readonly drain_seconds=30
 
 # Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
@@ -32,6 +34,9 @@ state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3
 is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
 
 passes_check() { grep -qsxF "$1" "$outdated_file" || [[ $(state_of "$1") != *DOWN ]]; }
+
+# A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
+is_fully_up() { grep -qsxF "$1" "$outdated_file" || ! list_servers "$1" | grep -qE "^$1 [0-9]* (DOWN|UP )"; }
 
 # route_of SERVER DIRECTORY: prints the address and the health check of SERVER, from the configuration in DIRECTORY.
 route_of() {
@@ -75,6 +80,8 @@ drain() {
   for server in "${@:2}"; do
     is_running "${server%%/*}" || continue
     table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
+    # A private port is reachable only from its own host, where its server is named `local`.
+    if [[ ${server##*[/:]} == "$host" ]] && ! grep -q "^$server " <<<"$table"; then server=${server%"$host"}local; fi
     mkdir -p "${drained_file%/*}"
     route_is_current "$server" || echo "$server" >>"$outdated_file"
     if grep -q "^$server [0-9]* UP" <<<"$table"; then
@@ -83,7 +90,7 @@ drain() {
         route_is_current "$prefix$peer" || continue
         ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
       done
-      grep -v "^$server " <<<"$table" | grep -q ' UP' || continue # no other server could take the requests
+      grep -v "^$server " <<<"$table" | grep -q ' UP' || { echo "$server" >>"$watched_file" && continue; }
     elif ! grep -q "^$server [0-9]* DOWN" <<<"$table"; then
       continue # unknown to this proxy, or an operator has disabled it
     fi
@@ -108,6 +115,7 @@ recheck() {
 # resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
 resume() {
   local server status=0
+  local -a watched=()
   for server in $(list_drained); do
     if ! wait_until "$1" passes_check "$server"; then
       echo "${server##*/} fails the health check of route ${server%/*}"
@@ -115,7 +123,11 @@ resume() {
     fi
     set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
   done
-  rm -f "$drained_file" "$outdated_file"
+  [[ ! -f $watched_file ]] || mapfile -t watched <"$watched_file"
+  for server in "${watched[@]}"; do
+    wait_until "$1" is_fully_up "$server" || { echo "${server##*/} fails the health check of route ${server%/*}" && status=1; }
+  done
+  rm -f "$drained_file" "$outdated_file" "$watched_file"
   return "$status"
 }
 

@@ -10,10 +10,11 @@ declare -A declared_volumes=() # the name of each writable volume, by host path;
 allowed_volumes=()             # set by --allow-data-change
 abandoned=()                   # the volumes whose data the new container would not have
 
-# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [volume=NAME]: checks
-# a volume, and creates its directory if it is missing. The owner and mode of an existing directory are never changed.
+# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [other-writers]
+# [volume=NAME]: checks a volume, and creates its directory if it is missing. The owner and mode of an existing directory
+# are never changed. The mode is 0755 if the compiler does not know the container's user.
 directory() {
-  local path=$1 word writers=$service marked=yes name=-
+  local path=$1 owner=$2 word writers=$service marked=yes name=- exclusive=yes
   for word in "${@:4}"; do
     case $word in
       file) [[ -f $path ]] || die "$could_not_run" "the file $path does not exist on this host; nothing was changed" ;;
@@ -21,6 +22,7 @@ directory() {
       shared=*) writers=${word#*=} ;;
       volume=*) name=${word#*=} ;;
       read-only) marked='' ;;
+      other-writers) exclusive='' ;;
     esac
   done
   [[ -n $marked || ! -f $path ]] || return 0 # a single file can be mounted read-only
@@ -28,13 +30,16 @@ directory() {
     die "$could_not_run" "$path exists and is not a directory"
   fi
   if [[ -n $marked ]]; then
+    [[ -z $exclusive || -n ${declared_volumes[$path]-} ]] || exclusive_paths+=("$path")
     declared_volumes[$path]=$name
     require_own_path "$path"
     require_own_data "$path" "$writers,$service"
   fi
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
-    create_or_report "$@"
+    # A job must not take the directory from the service that shares it.
+    [[ $3 != 0755 || -z $marked || $mode != up || (-n $job && ${writers%%,*} != '(jobs)') ]] || owner=$(container_uid):0 || exit "$could_not_run"
+    create_or_report "$path" "$owner" "$3"
   fi
   if [[ -n $marked && $mode == up ]]; then
     write_marker "$path" "${job:+${writers%%,*}}"
@@ -155,6 +160,7 @@ check_volumes() {
   local i ours volume
   mode=plan directories >/dev/null
   abandoned=()
+  check_anonymous_volumes
   inspect_replaced || return 0
   read_volume_names "$service"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do

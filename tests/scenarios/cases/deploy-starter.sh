@@ -1,0 +1,76 @@
+# The project of `herdc init` on two servers: password changes, versions that fail late, and a job that hangs.
+machines=(ops100 ops110)
+start_machines
+rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
+expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100),admin@ops110=$(address_of ops110)"
+cp "$base/herd.lock" "$source/"
+start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+on workstation sh -c "echo nameserver $network.1 >/etc/resolv.conf"
+
+visit() { at_switch curl --silent --show-error --fail --max-time 10 "http://$(address_of "$1")/"; }
+assert_site_works() { for host in "${machines[@]}"; do wait_for 30 "the page on $host" visit "$host"; done; }
+logs_in() { on ops100 docker exec --env PGPASSWORD="$2" db psql --host 127.0.0.1 --username "$1" --command '' app 2>/dev/null; }
+new_password() { # SECRET
+  old=$(cat "$source/secrets/$1" 2>/dev/null) || true
+  echo "it's \\ :new \$$RANDOM" >"$source/secrets/$1"
+}
+
+deploy --build-network host
+assert_site_works
+
+log "a new password"
+new_password db-password
+deploy
+for host in "${machines[@]}"; do visit "$host"; done
+! logs_in app "$old" || fail "the old password still works"
+
+log "a new password together with a version that is rolled back"
+new_password db-password
+change cluster.herd '  image  = app' '  image  = app, args = ["false"]'
+refused herdc deploy --yes
+assert_site_works
+change cluster.herd ', args = ["false"]' ''
+deploy
+
+log "a rotation with two roles, under load"
+while :; do visit ops110 >>"$WORK/pages" 2>>"$WORK/failures" || true; sleep 0.1; done &
+load=$!
+new_password next-password
+echo 'secret next-password { command = ["cat", "secrets/next-password"] }' >>"$source/cluster.herd"
+change cluster.herd '  password = db-password' '  password = db-password, roles = { next = next-password }'
+change cluster.herd 'PGUSER     = db.username' 'PGUSER     = "next"'
+change cluster.herd 'PGPASSWORD = db-password' 'PGPASSWORD = next-password'
+deploy
+new_password db-password
+deploy
+kill "$load"
+assert_equal "the failed requests" "" "$(<"$WORK/failures")"
+! logs_in app "$old" || fail "the old password still works"
+logs_in app "$(<"$source/secrets/db-password")" || fail "the new password does not work"
+
+log "a value that only initialization reads"
+change cluster.herd 'username = "app"' 'username = "other"'
+refused herdc deploy --yes
+assert_output "only when it initializes its data"
+change cluster.herd 'username = "other"' 'username = "app"'
+
+log "a version that fails only the route's check is rolled back"
+change cluster.herd '  image  = app' '  image  = app, args = ["gunicorn", "--bind=127.0.0.1:8000", "app"]'
+refused herdc deploy --yes --wait 20
+assert_output "web: rolled back"
+assert_site_works
+change cluster.herd ', args = ["gunicorn", "--bind=127.0.0.1:8000", "app"]' ''
+
+log "a service that crashes after its first health check, and a job that hangs"
+cat >>"$source/cluster.herd" <<'END'
+service late { image = app, on = servers, memory = 64MiB, cpus = 1, args = ["sleep", "999"], health { command = ["true"], interval = 1s }, init = true }
+job stuck { image = app, on = db.hosts, schedule = "* * * * *", args = ["sleep", "999"] }
+END
+deploy
+change cluster.herd '["sleep", "999"], health' '["sh", "-c", "sleep 4; exit 1"], health'
+refused herdc deploy --yes
+assert_output "late has crashed after its update"
+status_shows() { run workstation herdc status && ((code == 1)) && grep -qE "$1" <<<"$output"; }
+wait_for 120 "the crash loop in the status" status_shows ' late +crash loop '
+wait_for 240 "the overdue job in the status" status_shows ' stuck +overdue '
+report "none of $(wc -l <"$WORK/pages") requests failed during the rotation"
