@@ -3,6 +3,7 @@
 The scenarios in tests/scenarios deploy to real machines.
 """
 import fcntl
+import hashlib
 import json
 import os
 import pty
@@ -568,6 +569,45 @@ class Images(Remote):
     def test_warnings_are_printed_once(self):
         self.version("1", more="let unused = 1\n")
         self.assertEqual(self.deploy().err.count("`unused`"), 1)
+
+
+class Records(Remote):
+    """The database is on ops1, and is about to move to ops2 without its data."""
+
+    def setUp(self):
+        super().setUp()
+        self.source(more='volume rows { host_path = "/srv/rows" }\nservice db { image = debian, on = "ops1", '
+                         'memory = 64MiB, cpus = 0.1, mounts { "/data" = rows } }\n')
+        self.deploy()
+        self.replace('on = "ops1"', 'on = "ops2"')
+
+    def assert_refused(self, *words, message="--allow-data-change rows"):
+        result = self.herdc("deploy", "--yes", *words, **self.variables)
+        self.assert_code(result, 1)
+        self.assertIn(message, result.err)
+        self.assertFalse((self.state / "hosts/10.0.0.2/running/db").exists())
+
+    def test_a_host_outside_the_limit_has_the_data_but_no_record(self):
+        for path in self.state.glob("hosts/*/record"):
+            path.unlink()
+        self.assert_refused("--limit", "ops2")
+        self.replace("service db", "service store")
+        self.assert_refused("--prune")
+
+    def test_the_playbook_has_deployed_since(self):
+        for path in self.state.glob("hosts/*/record"):
+            path.write_text(path.read_text().replace(" ", " stale ", 1))
+        self.replace("ops[1..2]", "ops[2..2]")
+        self.assert_refused()
+
+    def test_another_host_forges_a_newer_record(self):
+        body = '{"versions": [], "data": []}'
+        (self.state / "hosts/10.0.1.1/record").write_text(f"4294967295 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+        self.replace("ops[1..2]", "ops[2..2]")
+        self.assert_refused()
+
+    def test_nothing_is_selected(self):
+        self.assert_refused("--only", "db", "--limit", "edge", message="none of the selected hosts can deploy db")
 
 
 if __name__ == "__main__":

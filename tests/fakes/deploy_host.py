@@ -7,6 +7,7 @@ of an operation. A service is up to date if its script has not changed since its
 import io
 import json
 import os
+import re
 import shlex
 import sys
 import tarfile
@@ -40,7 +41,7 @@ def probe():
     report("files", action="keep" if read("release") == arguments[2] else "update", linked=running)
     report("setup")
     for name in running:
-        report("container", resource=name, service=name)
+        report("container", resource=name, service=name, volumes=re.findall(r" volume=(\S+)", read(f"running/{name}")))
     for name in (entry.split("=")[0].removeprefix("service:") for entry in arguments if entry.startswith("service:")):
         write(f"probed/{name}", files[f"tree/core/{name}.sh"].decode())
         if name in running:

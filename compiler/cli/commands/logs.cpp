@@ -8,6 +8,7 @@
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::cli {
 namespace {
@@ -83,10 +84,20 @@ class LogFinder {
     const auto hosts = narrow(service.hosts, name_);
     if (!hosts) return hosts.failure();
     std::vector<LogSource> sources;
-    for (const auto& host : *hosts)
-      sources.push_back({host,
-                         {.words = deploy::concat({{"docker", "logs"}, log_options(), {name_}}),
-                          .user = deploy::Command::User::docker}});
+    // The host script needs root, which a member of the group `docker` need not be. See scripts/owner.sh.
+    constexpr const char* unless_foreign = R"(for claim in /var/lib/herd/owners/*/services/"$1"; do
+      [ -e "$claim" ] && owner=$(tail -n 1 "${claim%/services/*}/history") && [ "$owner" != "$2" ] || continue
+      echo "$1 on this host belongs to another deployment: $owner" >&2; exit 2; done; shift 2; exec "$@")";
+    for (const auto& host : *hosts) {
+      const auto owner = fmt::format("{} {} {}:{}:{}", remote_.scope().cluster.name, to_lower(host),
+                                     model_[model_.cluster].name, model_.environment, model_.project_id);
+      sources.push_back(
+          {host,
+           {.words = deploy::concat({{"sh", "-c", unless_foreign, "herd", name_, owner, "docker", "logs"},
+                                     log_options(),
+                                     {name_}}),
+            .user = deploy::Command::User::docker}});
+    }
     return sources;
   }
 

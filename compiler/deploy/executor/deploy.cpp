@@ -53,7 +53,8 @@ class DeploymentRun {
 
   bool run() {
     emit_({Type::phase, "", "", "Compare the hosts with the source"});
-    const bool succeeded = lock_cluster() && probe() && read_record() && make_plan() && apply();
+    const bool succeeded =
+        lock_cluster() && probe() && read_record() && find_unrecorded_data() && make_plan() && apply();
     unlock();
     summarize(succeeded);
     return succeeded;
@@ -150,33 +151,59 @@ class DeploymentRun {
     return line == nullptr ? "" : line->record;
   }
 
-  /// Reads the latest record. That of the first host may have changed since the hosts were identified.
+  /// Reads each distinct record. That of the first host may have changed since the hosts were identified.
   bool read_record() {
     if (std::ranges::all_of(identities_, [&](const auto& entry) { return record_on(entry.first).empty(); })) {
-      Names others;  // --limit may select only new hosts
-      for (const auto& host : scope_.cluster.hosts | std::views::drop(1))
-        if (!host.is_agent && !scope_.hosts.contains(host.name)) others.insert(host.name);
+      auto others = other_machines();  // --limit may select only new hosts
+      if (!others.empty()) others.erase(scope_.cluster.hosts.front().name);  // `lock_cluster` has tried it
       identify_others(others);
     }
-    auto latest = first_host_;
-    for (const auto& [host, report] : identities_)
-      if (!hosts_[host].is_agent && serial_of(record_on(host)) > serial_of(record_on(latest))) latest = host;
-    for (const auto& host : Names{first_host_, latest}) {
-      if (host.empty()) continue;
+    std::vector<Record> records;
+    Names seen = {""};  // first lines
+    for (const auto& [host, report] : identities_) {
+      if (host != first_host_ && (hosts_[host].is_agent || seen.contains(record_on(host)))) continue;
       const auto answer = hosts_.read(host, {concat({{"record"}, hosts_.claims(host)})});
       if (!collect({{host, answer}}, reports_, emit_)) return false;
-      auto record = parse_record(answer.log);
-      if (!record)
+      if (auto record = parse_record(answer.log)) {
+        seen.insert(answer.log.substr(0, answer.log.find('\n')));
+        records.push_back(std::move(*record));
+      } else {
         emit_({Type::finding, host, "",
                fmt::format("warning: {}: {}, so it is ignored", host, record.failure().message)});
-      if (record && record->serial > record_.serial) record_ = std::move(*record);
+      }
     }
+    record_ = merge_records(records);
+    return true;
+  }
+
+  Names other_machines() const {
+    Names others;
+    for (const auto& host : scope_.cluster.hosts)
+      if (!host.is_agent && !scope_.hosts.contains(host.name)) others.insert(host.name);
+    return others;
+  }
+
+  /// Lists the containers of the hosts outside the scope, unless the record shows where all data is. It does
+  /// not if the playbook has deployed last.
+  bool find_unrecorded_data() {
+    const bool is_known = std::ranges::none_of(scope_.cluster.services, [&](const auto& service) {
+      return service.keeps_data && scope_.includes(service.name) &&
+             (record_.versions.empty() || !record_.data.contains(service.name));
+    });
+    if (is_known) return true;
+    for (auto& [host, answer] :
+         hosts_.on_each(other_machines(), [&](const auto& name) { return hosts_.list_containers(name); }))
+      if (answer.ok())
+        std::ranges::move(answer.report.lines, std::back_inserter(reports_[host].lines));
+      else
+        emit_({Type::finding, host, "",
+               fmt::format("warning: cannot look for data on {}: {}", host, answer.reason())});
     return true;
   }
 
   std::string next_record() const {
     auto next = update_record(record_, scope_, plan_, request_.target->sources);
-    if (next != record_) ++next.serial;
+    if (next != record_ && next.serial < UINT32_MAX) ++next.serial;
     return write_record(next);
   }
 
@@ -278,7 +305,10 @@ class DeploymentRun {
     Names changed;
     for (const auto& stage : plan_.stages)
       for (const auto& step : stage) changed.insert(step.host);
-    const bool is_partial = scope_.is_limited() || !scope_.only.empty() || !skipped.empty();
+    const bool is_partial = scope_.is_limited() || !scope_.only.empty() || !skipped.empty() ||
+                            std::ranges::any_of(cluster.launchers, [](const auto& one) {
+                              return one.hosts.empty() && !one.workloads.empty();
+                            });
     if (changed.empty())
       say(fmt::format("No changes. The {} match the source.",
                       is_partial ? "selected hosts and services" : "hosts"));

@@ -139,6 +139,10 @@ Answer Hosts::probe(const std::string& host, const std::string& mode, const Word
                std::move(files)});
 }
 
+Answer Hosts::list_containers(const std::string& host) const {
+  return call(host, {{"probe", "", "", release(host)}, release_files(host)});
+}
+
 Answer Hosts::probe_job(const Deployment::Service& job) const {
   const auto& host = job.hosts.front();
   return call(host, {{"probe", "", "", release(host),

@@ -61,6 +61,8 @@ class Hosts {
   /// Examines a host with one command. `lock` is the OWNER and BREAK of the operation. Sends no secrets for
   /// `--status`.
   Answer probe(const std::string& host, const std::string& mode, const Words& lock = {"", ""}) const;
+  /// Reports only the containers of a host, and their volumes.
+  Answer list_containers(const std::string& host) const;
   /// Examines only one job, on its host.
   Answer probe_job(const Deployment::Service& job) const;
   /// Runs the deployed version of a job. The log of the answer is its output.

@@ -109,11 +109,20 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   if (new_hosts.empty() || has_other_copies) return;
 
   // The record also knows the hosts that have left the source, and the reports those that only Ansible
-  // deployed.
-  const auto recorded = draft.record.data.find(service.name);
-  auto data = recorded == draft.record.data.end() ? Record::VolumesByHost{} : recorded->second;
-  for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name))
-    data[host].merge(reported_volumes(draft, host, service.name));
+  // deployed. A service that is no longer declared may have been renamed to this one.
+  Record::VolumesByHost data;
+  const auto add = [&](const std::string& name, const std::string& host, const auto& volumes) {
+    for (const auto& volume : volumes)
+      if (name == service.name ||
+          (service.volumes.contains(volume) && draft.scope.cluster.find_service(name) == nullptr))
+        data[host].insert(volume);
+  };
+  for (const auto& [name, by_host] : draft.record.data)
+    for (const auto& [host, volumes] : by_host) add(name, host, volumes);
+  for (const auto& [host, report] : draft.reports)
+    for (const auto& line : report.lines)
+      if (line.kind == Report::Kind::container && !service.runs_on(host))
+        add(line.service, host, line.volumes);
 
   for (const auto& [host, volumes] : data) {
     const auto* identity = draft.find(host, Report::Kind::host);
@@ -165,6 +174,10 @@ std::map<std::string, Names> hosts_by_name(const Scope& scope) {
   return hosts;
 }
 
+bool is_selected(const Scope& scope, const Names& hosts) {
+  return std::ranges::any_of(hosts, [&](const auto& host) { return scope.hosts.contains(host); });
+}
+
 void guard_names(Draft& draft) {
   const auto& cluster = draft.scope.cluster;
   const auto declared = hosts_by_name(draft.scope);
@@ -175,14 +188,16 @@ void guard_names(Draft& draft) {
     else if (!declared.contains(name) && hosts_with(draft, Step::Kind::remove, name).empty())
       draft.plan.refusals.push_back(name +
                                     " is not a service, job, proxy, agent pool or app of this cluster");
+    else if (declared.contains(name) && !is_selected(draft.scope, declared.at(name)) &&
+             hosts_with(draft, Step::Kind::remove, name).empty())
+      draft.plan.refusals.push_back(
+          fmt::format("none of the selected hosts can deploy {}; check --limit", name));
 }
 
 void run_plan_checks(const Target& target, Draft& draft) {
   Names deployed;
   for (const auto& [name, hosts] : hosts_by_name(draft.scope))
-    if (draft.scope.includes(name) &&
-        std::ranges::any_of(hosts, [&](const auto& host) { return draft.scope.hosts.contains(host); }))
-      deployed.insert(name);
+    if (draft.scope.includes(name) && is_selected(draft.scope, hosts)) deployed.insert(name);
   draft.plan.findings = check_against_record(draft.record, target, deployed, draft.scope.changeable_volumes);
   if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error))
     draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");

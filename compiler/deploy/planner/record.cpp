@@ -171,17 +171,24 @@ Result<Record> parse_record(std::string_view text) {
   if (!document || !first_line.ends_with(sha256(body)) ||
       document->items_at("versions").size() > Record::max_versions)
     return Failure{"the deployment record is damaged"};
-  record.serial = serial_of(first_line);
-  for (const auto& version : document->items_at("versions")) record.versions.push_back(version_from(version));
+  std::from_chars(first_line.data(), first_line.data() + first_line.size(), record.serial);
+  if (first_line.find(" stale ") == std::string_view::npos)
+    for (const auto& version : document->items_at("versions"))
+      record.versions.push_back(version_from(version));
   for (const auto& entry : document->items_at("data"))
     record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
   return record;
 }
 
-std::int64_t serial_of(std::string_view first_line) {
-  std::uint32_t serial = 0;
-  std::from_chars(first_line.data(), first_line.data() + first_line.size(), serial);
-  return serial;
+Record merge_records(const std::vector<Record>& records) {
+  if (records.empty()) return {};
+  auto merged = std::ranges::max(
+      records, {}, [](const Record& one) { return std::pair(one.serial, one.versions.empty()); });
+  for (const auto& record : records)
+    for (const auto& [service, by_host] : record.data)
+      for (const auto& [host, volumes] : by_host)
+        merged.data[service][host].insert(volumes.begin(), volumes.end());
+  return merged;
 }
 
 std::vector<Finding> check_against_record(const Record& record, const Target& target, const Names& deployed,

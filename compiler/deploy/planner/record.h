@@ -52,7 +52,7 @@ struct Record {
   using VolumesByHost = std::map<std::string, Names>;
   static constexpr std::size_t max_versions = 8;
 
-  std::int64_t serial = 0;                    ///< grows with each change, so the highest one is the latest
+  std::uint32_t serial = 0;                   ///< grows with each change, so the highest one is the latest
   std::vector<Version> versions;              ///< oldest first; several only after partial deployments
   std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
 
@@ -61,10 +61,12 @@ struct Record {
 
 /// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
 std::string write_record(const Record& record);
-/// Parses the result of `write_record`, or "" as an empty record.
+/// Parses the result of `write_record`, or "" as an empty record. The playbook changes the first line to
+/// "SERIAL stale DIGEST", which drops the versions.
 Result<Record> parse_record(std::string_view text);
-/// Returns the serial number in the first line of a record, or 0 if there is none.
-std::int64_t serial_of(std::string_view first_line);
+/// Combines the records of several hosts: the latest one, with the data locations of all. No host can then
+/// hide where another one keeps data.
+Record merge_records(const std::vector<Record>& records);
 
 /// The compilation that is being deployed, and the settings for checking it.
 struct Target {

@@ -34,6 +34,10 @@ expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/
 call 0 record
 cmp /tmp/reports "$sent/record"
 expect 0 test "$(stat -c %a "$state/owners/shop-production/record")" = 600
+echo '7 digest' >"$sent/record"
+for _ in store mark; do call 0 lock "$holder" '' && call 0 unlock && : >"$sent/record"; done
+call 0 identify
+reported '.record == "7 stale digest"'
 
 log "a power failure right after the first container was created"
 mkdir /tmp/bin

@@ -75,4 +75,6 @@ echo 'environment staging {}' >>"$source/cluster.herd"
 refused herdc deploy --yes --env staging --prune
 assert_matches '^error: ops100: .* belongs to cluster e2e'
 assert_equal "a server" "$deployed" "$(snapshot)"
+refused herdc logs web --env staging
+assert_output "belongs to another deployment"
 report "three blank servers deployed in $took s; none of $(wc -l <"$requests") requests failed during the updates"

@@ -63,8 +63,8 @@ store_record() {
   [[ -z $conflict ]] || return 0 # the run has ended before its take-over
   if [[ -s $work/record ]]; then
     claim && install -m 0600 -- "$work/record" "$file.herd-new" && sync -- "$file.herd-new" && mv -T -- "$file.herd-new" "$file"
-  else
-    rm -f -- "$file"
+  elif [[ -f $file ]]; then
+    sed -i -E '1s/^([0-9]+) (stale )?/\1 stale /' -- "$file"
   fi
 }
 
