@@ -90,7 +90,10 @@ std::vector<ImageView> image_chain(const Model& model, ImageRef image) {
 bool has_known_contents(const Model& model, ImageRef image) {
   const auto images = image_chain(model, image);
   const auto base = model::as<model::BaseView>(model, images.empty() ? image : images.back().base());
-  const auto repository = base.repository().value_or("");
+  return is_plain_distribution(base.repository().value_or(""));
+}
+
+bool is_plain_distribution(std::string_view repository) {
   const auto name = repository.substr(repository.rfind('/') + 1);
   return name == "debian" || name == "ubuntu";
 }

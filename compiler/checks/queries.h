@@ -54,6 +54,9 @@ std::vector<ImageView> image_chain(const Model& model, ImageRef image);
 /// Returns whether all contents of `image` are known: it is plain Debian or Ubuntu, plus generated steps.
 bool has_known_contents(const Model& model, ImageRef image);
 
+/// Returns whether a repository is that of plain Debian or Ubuntu.
+bool is_plain_distribution(std::string_view repository);
+
 /// Returns the image's own Dockerfile, or null if the Dockerfile is generated.
 const model::InputFile* dockerfile_of(const Model& model, ImageView image);
 

@@ -204,13 +204,15 @@ void check_recorded_settings(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
   for (const auto workload : all<Workload>(model)) {
     const auto lineage = model::image_lineage(model, *workload);
-    if (lineage.empty() || has_known_contents(model, workload.image())) continue;
+    if (lineage.empty()) continue;
     const auto& base = model[lineage.back()];
     if (base.kind != schema::BlockType::base || base.library ||
         model::settings_of(model, lineage.back()) != nullptr)
       continue;
     const auto name = model::name_of_base(base);
-    if (!name || model::digest_for(model, *name).empty() || !reported.insert(lineage.back()).second) continue;
+    if (!name || is_plain_distribution(name->repository) || model::digest_for(model, *name).empty() ||
+        !reported.insert(lineage.back()).second)
+      continue;
     sink.report(catalog::unknown_image_settings, base.is_inline ? workload.image().span() : base.span,
                 name->text())
         .with_hint("run `herdc lock` with access to the registry; it keeps the digest");

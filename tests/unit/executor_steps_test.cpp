@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <catch2/catch.hpp>
 #include <csignal>
 
@@ -14,8 +16,11 @@ struct FakeRollout : Transport {
 
   Result<platform::ProgramResult> run(const Deployment::Host& host, const Command& command) override {
     const std::lock_guard lock(mutex);
-    return platform::ProgramResult{status_of(calls.emplace_back(command.words.at(3) + "@" + host.name)), "",
-                                   ""};
+    const auto& call = calls.emplace_back(command.words.at(3) + "@" + host.name);
+    const auto* restarts = call == crashed && std::ranges::count(calls, call) >= crash_at ? "1" : "";
+    return platform::ProgramResult{
+        status_of(call),
+        fmt::format(R"({{"kind": "service", "running": true, "restart_count": "{}"}})", restarts), ""};
   }
 
   bool succeeds() {
@@ -37,6 +42,8 @@ struct FakeRollout : Transport {
 
   Shop shop;
   std::function<int(const std::string& call)> status_of = [](const auto&) { return 0; };
+  std::string crashed;  ///< the call that reports a restart,
+  int crash_at = 1;     ///< from this repetition on
   std::mutex mutex;
   Words calls;
 };
@@ -46,7 +53,29 @@ TEST_CASE("the number of calls of a rolling update is linear in hosts") {
   const std::size_t batch_size = GENERATE(1, 50);
   rollout.shop.service("web").batch_size = batch_size;
   CHECK(rollout.succeeds());
-  CHECK(rollout.calls.size() == 200 + 3 * 200 / batch_size);
+  const std::size_t updates = 200, rechecks = 3 * 200, proxy_calls = 3 * 200 / batch_size;
+  CHECK(rollout.calls.size() <= updates + rechecks + proxy_calls);
+}
+
+TEST_CASE("a container that crashes after its health check ends the update") {
+  FakeRollout rollout(4);
+  const auto [call, repetition, updates] =
+      GENERATE(table<std::string, int, std::string>({{"run@h1", 1, "h1"},
+                                                     {"run@h1", 3, "h1 h2 h3"},
+                                                     {"run@h2", 1, "h1 h2"},
+                                                     {"run@h2", 2, "h1 h2 h3 h4"},
+                                                     {"run@h4", 1, "h1 h2 h3 h4"}}));
+  rollout.crashed = call;
+  rollout.crash_at = repetition;
+  CHECK_FALSE(rollout.succeeds());
+  CHECK(rollout.updates() == updates);
+}
+
+TEST_CASE("a version that fails its route's check is rolled back") {
+  FakeRollout rollout(3);
+  rollout.status_of = [](const auto& call) { return call == "resume@h1"; };
+  CHECK_FALSE(rollout.succeeds());
+  CHECK(join(rollout.calls, " ") == "drain@h1 update@h1 recheck@h1 resume@h1 revert@h1");
 }
 
 TEST_CASE("a host that its gate refuses is updated after the others") {
@@ -71,9 +100,6 @@ TEST_CASE("a failure or an interrupt returns the host to the proxy, and ends the
   const platform::InterruptCounter interrupts;
   SECTION("the script fails") {
     rollout.status_of = [](const auto& call) { return call == "update@h1"; };
-  }
-  SECTION("the route's check fails") {
-    rollout.status_of = [](const auto& call) { return call == "resume@h1"; };
   }
   SECTION("a signal arrives") {
     rollout.status_of = [](const auto& call) { return call == "update@h1" ? std::raise(SIGTERM) : 0; };

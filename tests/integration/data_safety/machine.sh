@@ -66,9 +66,9 @@ done
 pet reader --volume /srv/rows:/db:ro
 pet writer --volume /srv/dumps:/dumps
 expect 0 "$core/db.sh"
-expect 2 "$core/dump.sh"
+expect 2 "$core/dump.sh" --run
 compile production 's|"/srv/dumps"|&, shared = true|'
-expect 0 "$core/dump.sh"
+expect 0 "$core/dump.sh" --run
 
 log "adoption needs a container, and each of its writable mounts"
 "$docker" rm --force db >/dev/null

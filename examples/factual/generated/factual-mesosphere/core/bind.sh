@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=bind
-image=registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7
+image=registry.example.com:5000/bind:54feb8e236ac37d53874eaef354b6a80
 hosts=(ops100 ops110 ops120)
 ready_port=53
 

@@ -570,10 +570,11 @@ declare -A declared_volumes=() # the name of each writable volume, by host path;
 allowed_volumes=()             # set by --allow-data-change
 abandoned=()                   # the volumes whose data the new container would not have
 
-# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [volume=NAME]: checks
-# a volume, and creates its directory if it is missing. The owner and mode of an existing directory are never changed.
+# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [other-writers]
+# [volume=NAME]: checks a volume, and creates its directory if it is missing. The owner and mode of an existing directory
+# are never changed. The mode is 0755 if the compiler does not know the container's user.
 directory() {
-  local path=$1 word writers=$service marked=yes name=-
+  local path=$1 owner=$2 word writers=$service marked=yes name=- exclusive=yes
   for word in "${@:4}"; do
     case $word in
       file) [[ -f $path ]] || die "$could_not_run" "the file $path does not exist on this host; nothing was changed" ;;
@@ -581,6 +582,7 @@ directory() {
       shared=*) writers=${word#*=} ;;
       volume=*) name=${word#*=} ;;
       read-only) marked='' ;;
+      other-writers) exclusive='' ;;
     esac
   done
   [[ -n $marked || ! -f $path ]] || return 0 # a single file can be mounted read-only
@@ -588,13 +590,16 @@ directory() {
     die "$could_not_run" "$path exists and is not a directory"
   fi
   if [[ -n $marked ]]; then
+    [[ -z $exclusive || -n ${declared_volumes[$path]-} ]] || exclusive_paths+=("$path")
     declared_volumes[$path]=$name
     require_own_path "$path"
     require_own_data "$path" "$writers,$service"
   fi
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
-    create_or_report "$@"
+    # A job must not take the directory from the service that shares it.
+    [[ $3 != 0755 || -z $marked || $mode != up || (-n $job && ${writers%%,*} != '(jobs)') ]] || owner=$(container_uid):0 || exit "$could_not_run"
+    create_or_report "$path" "$owner" "$3"
   fi
   if [[ -n $marked && $mode == up ]]; then
     write_marker "$path" "${job:+${writers%%,*}}"
@@ -715,6 +720,7 @@ check_volumes() {
   local i ours volume
   mode=plan directories >/dev/null
   abandoned=()
+  check_anonymous_volumes
   inspect_replaced || return 0
   read_volume_names "$service"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
@@ -745,6 +751,165 @@ prepare_volumes() {
     record_volumes
   fi
   directories
+}
+
+# --- Data that the source does not declare ---
+
+# Prints "TYPE NAME SOURCE TARGET CONTAINER" for each writable mount of the containers, with a unit separator between
+# the fields and NUL after each mount.
+list_mounts() { # ID...
+  # shellcheck disable=SC2016 # this is a variable of the template
+  docker container inspect "$@" --format '{{$name := .Name}}{{range .Mounts}}{{if and .RW (ne .Type "tmpfs")}}{{.Type}}{{"\x1f"}}{{.Name}}{{"\x1f"}}{{.Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{$name}}{{"\x00"}}{{end}}{{end}}' |
+    tr -d '\n'
+}
+
+# Reads one mount from the output of list_mounts into `type`, `name`, `source`, `target` and `container`.
+read_mount() { IFS=$'\x1f' read -r -d '' type name source target container; }
+
+# --- Anonymous volumes ---
+#
+# Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
+# keeps those of its first container instead. They are recorded, because that container may be removed.
+
+declare -A anonymous_volumes=() # the name of each volume that the next container receives, by its path there
+
+anonymous_record() { printf '%s' "$owners/$deployment/anonymous/$service"; }
+
+is_anonymous() { [[ $1 == volume && $2 =~ ^[0-9a-f]{64}$ ]]; } # TYPE NAME
+
+# Tests whether the desired container has its own mount at a path.
+is_mount_point() { # TARGET
+  local flag
+  for flag in "${flags[@]}"; do [[ $flag != "--tmpfs=$1:"* ]] || return 0; done
+  [[ -n $(mount_source "$1") ]]
+}
+
+# Sets `anonymous_volumes` from a container, or else from the record.
+read_anonymous_volumes() { # [ID]
+  local type name source target container
+  anonymous_volumes=()
+  if [[ -n ${1-} ]]; then
+    while read_mount; do ! is_anonymous "$type" "$name" || anonymous_volumes[$target]=$name; done < <(list_mounts "$1")
+    wait "$!" || die "$could_not_run" "cannot list the volumes of $service"
+  elif [[ -f $(anonymous_record) ]]; then
+    while read -r name target; do [[ -z $target ]] || anonymous_volumes[$target]=$name; done <"$(anonymous_record)"
+  fi
+}
+
+# Sets `anonymous_volumes` for the next container. Adds those with data that it would not receive to `abandoned`.
+check_anonymous_volumes() {
+  local target source volume previous=${id_of[$service.prev]-${id_of[$service]-}}
+  [[ -z $job ]] || return 0 # each run starts afresh
+  if [[ -n $previous && $previous == "${id_of[$service]-}" ]]; then
+    inspect "$service"
+    is_managed || [[ -n $adopting ]] || return 0 # `decide` reports it
+    # A report on a container that stays needs no further command.
+    [[ $mode == up || $live_digest != "$desired_digest" ]] || return 0
+  fi
+  read_anonymous_volumes "$previous"
+  for target in "${!anonymous_volumes[@]}"; do
+    source=$(docker volume inspect --format '{{.Mountpoint}}' "${anonymous_volumes[$target]}" 2>/dev/null) || source=''
+    if is_mount_point "$target"; then
+      [[ -z $source || " ${allowed_volumes[*]} " == *" $target "* || -n ${dropped_mounts[$target]-} ]] ||
+        ! find_data "$source" || abandoned+=("$target")
+    elif [[ -n $source ]]; then
+      continue
+    elif [[ -z $init_volume ]]; then
+      die "$could_not_run" "$service had data in $target, but its Docker volume ${anonymous_volumes[$target]} no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+    fi
+    unset 'anonymous_volumes[$target]'
+  done
+}
+
+# Prints the flags that mount `anonymous_volumes`, each followed by NUL.
+anonymous_flags() {
+  local target
+  for target in "${!anonymous_volumes[@]}"; do
+    printf -- '--mount=type=volume,source=%s,"target=%s"\0' "${anonymous_volumes[$target]}" "${target//\"/\"\"}"
+  done
+}
+
+# Records the volumes of the service's container, once it is certain to stay.
+record_anonymous_volumes() {
+  local target
+  local -a lines=()
+  read_anonymous_volumes "${id_of[$service]}"
+  for target in "${!anonymous_volumes[@]}"; do lines+=("${anonymous_volumes[$target]} $target"); done
+  if ((${#lines[@]} == 0)); then
+    rm -f -- "$(anonymous_record)"
+  elif ! has_contents "$(anonymous_record)" "$(printf '%s\n' "${lines[@]}")"; then
+    write_record "$deployment/anonymous/$service" "${lines[@]}"
+  fi
+}
+
+# --- Other writers ---
+
+exclusive_paths=() # the writable volumes without `shared = true`
+
+# Exits if a running container of someone else can write to a volume. Two databases on one directory corrupt it, and
+# their own lock files do not prevent that, because each container has its own process IDs.
+require_only_writer() {
+  local row id state path type name source target container
+  local -a others=()
+  ((${#exclusive_paths[@]} > 0)) || return 0
+  for row in "${container_rows[@]}"; do
+    read -r id name state _ <<<"$row"
+    [[ $state =~ ^(running|paused|restarting)$ && -z ${service_of[$id]-} && $name != "$service" ]] || continue
+    others+=("$id")
+  done
+  ((${#others[@]} > 0)) || return 0
+  while read_mount; do
+    [[ $source == /?* ]] || continue # a monitoring agent may mount the root directory
+    source=$(realpath --canonicalize-missing -- "$source")
+    for path in "${exclusive_paths[@]}"; do
+      path=$(realpath --canonicalize-missing -- "$path")
+      [[ $path/ == "$source"/* || $source/ == "$path"/* ]] || continue
+      die "$could_not_run" "the running container ${container#/} writes to $source, so $service cannot use $path; nothing was changed. Stop that container, or replace it: run \`docker rename ${container#/} $service\` and use --adopt. If both may write there, set \`shared = true\` in the volume"
+    done
+  done < <(list_mounts "${others[@]}" 2>/dev/null) # a container may have ended in the meantime
+}
+
+# --- Variables that only initialization reads ---
+
+init_env=()          # their names, set by the service's script
+allow_init_change='' # set by --allow-init-change
+
+# Exits if one of them changes. A value that names a mounted secret stands for the contents of that secret.
+require_same_init_env() {
+  local -A live=() desired=()
+  local entry name i source
+  [[ ${#init_env[@]} != 0 && -z $allow_init_change ]] && exists "$service" || return 0
+  ((${#declared_volumes[@]} > 0)) || [[ -e $(anonymous_record) ]] || return 0 # otherwise each container initializes
+  while IFS= read -r -d '' entry; do
+    [[ $entry != ?*=* ]] || live[${entry%%=*}]=${entry#*=}
+  done < <(docker container inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}")
+  for entry in "${flags[@]}"; do
+    [[ $entry == --env=* ]] || continue
+    entry=${entry#--env=}
+    desired[${entry%%=*}]=${entry#*=}
+  done
+  for name in "${!secret_values[@]}"; do desired[$name]=${secret_values[$name]}; done
+  for name in "${init_env[@]}"; do
+    [[ -n ${desired[$name]+set} ]] || continue
+    [[ ${live[$name]-} == "${desired[$name]}" ]] || refuse_init_change "$name"
+    for i in "${!secret_names[@]}"; do
+      entry=$(input_dir secrets)/${secret_names[i]}
+      [[ ${desired[$name]} == "/run/secrets/${secret_names[i]}" && -f $entry ]] || continue
+      secret_source "${secret_names[i]}" "${secret_files[i]}"
+      cmp --silent -- "$source" "$entry" || refuse_init_change "the secret in $name"
+    done
+  done
+}
+
+refuse_init_change() { # SUBJECT
+  die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the old value would stay in effect; nothing was changed. Undo the change, or first make it with the program's own tools and then use \`herdc deploy --skip-check HERD7053\` (--allow-init-change for this script)"
+}
+
+# Exits if the action would start a container on data that it must not use.
+require_safe_start() {
+  [[ $action != keep && $action != 'update in place' ]] || return 0
+  [[ $action == adopt ]] || require_same_init_env
+  [[ $action == reload ]] || require_only_writer
 }
 
 # --- Firewall ---
@@ -1327,6 +1492,8 @@ report() {
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description
+  local -a carried
+  mapfile -d '' carried < <(anonymous_flags)
   description=$(describe_desired)
   # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
   ((${#description} < 100000)) || description=''
@@ -1334,7 +1501,7 @@ create() {
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
   prepare_network
   record_containers "$1"
-  create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${args[@]}" && record_containers
@@ -1543,6 +1710,8 @@ await() {
   while :; do
     if [[ $live_state != running || $live_restarts != "$restarts" ]]; then
       return "$failed"
+    elif ((waited < wait_seconds)) && is_crashing; then
+      : # it has been healthy between its crashes before
     elif [[ $live_health == healthy ]]; then
       return "$converged"
     elif [[ $live_health == none ]] && { was_healthy || ((waited >= settle_seconds)); }; then
@@ -1567,6 +1736,9 @@ starting_seconds() {
   ((interval > 0)) || interval=30000000000 # Docker's default, in nanoseconds
   echo $(((period + interval) / 1000000000))
 }
+
+# Tests whether Docker has restarted the inspected container at least three times, the last within five minutes.
+is_crashing() { ((live_restarts >= 3)) && (($(date +%s) - $(date --utc --date="$live_started" +%s) < 300)); }
 
 was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 
@@ -1838,6 +2010,7 @@ break_lock() {
 
 adopting=''  # set by --adopt
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
+declare -A dropped_mounts=() # set by --drop-mount
 former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
@@ -1854,18 +2027,26 @@ mount_source() {
   done
 }
 
-# Exits if adoption would lose data: the unmanaged container has different mounts, or is deleted when it stops.
-require_same_mounts() {
-  local source target ours
-  [[ -n $adopting ]] && exists "$service" || return 0
+# Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
+# container, or that container is deleted when it stops.
+require_adoptable() {
+  local type name source target container ours
+  [[ -n $adopting ]] && ! was_adopting && ! exists "$service.prev" || return 0
+  exists "$service" ||
+    die "$could_not_run" "there is no container $service to adopt; nothing was changed. If it has another name, run \`docker rename NAME $service\` first"
   inspect "$service"
   ! is_managed || return 0
   [[ $(docker container inspect --format '{{.HostConfig.AutoRemove}}' "${id_of[$service]}") != true ]] ||
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
-  while IFS=$'\t' read -r source target; do
+  while read_mount; do
     ours=$(mount_source "$target")
-    [[ -z $ours || $source -ef $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data"
-  done < <(docker container inspect --format '{{range .Mounts}}{{.Source}}{{"\t"}}{{println .Destination}}{{end}}' "${id_of[$service]}")
+    [[ ! $source -ef $ours && -z ${dropped_mounts[$target]-} ]] || continue
+    ! is_anonymous "$type" "$name" || continue # see check_anonymous_volumes
+    # `docker volume prune` would delete a volume whose directory is only bind-mounted.
+    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Stop it, copy $source to ${ours:-a directory that the service mounts there}, and use --drop-mount=$target"
+    [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
+    die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
+  done < <(list_mounts "${id_of[$service]}")
 }
 
 # Replaces an unmanaged container. It is kept as SERVICE.pre-herd, and is restored if the new container is unhealthy.
@@ -1950,6 +2131,7 @@ removed_host_main() {
   list_containers
   if ! exists "$service"; then
     [[ $mode != leave ]] || ! owns "$service" || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
+    [[ $mode != leave ]] || ! owns "$service" || release_claim "$service"
     log "this host was removed from the service and has no container"
     return 0
   fi
@@ -1975,10 +2157,14 @@ leave() {
   release_claim "$service"
 }
 
-# release_claim SERVICE: frees the name for other deployments once the last container is gone. The data keeps its owner.
+# release_claim SERVICE: once the last container is gone, deletes the copies of the service's secrets and configuration,
+# and frees its name for other deployments. The data keeps its owner.
 release_claim() {
+  local kind
   read_containers || die "$could_not_run" "failed to list containers"
-  [[ " ${service_of[*]} " == *" $1 "* ]] || rm -f -- "$owners/$deployment/services/$1"
+  [[ " ${service_of[*]} " != *" $1 "* ]] || return 0
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside}; done
+  rm -f -- "$state_root/state/$1" "$owners/$deployment/services/$1"
 }
 
 # Removes the container and prints where its data remains.
@@ -2582,7 +2768,7 @@ has_secret_values() {
 
 plan() {
   list_containers
-  require_same_mounts
+  require_adoptable
   prepare_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting; then
     log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
@@ -2593,6 +2779,7 @@ plan() {
     id_of[$service]=${id_of[$service.pre-herd]-}
   fi
   decide
+  require_safe_start
   report
 }
 
@@ -2606,7 +2793,8 @@ status() {
   local definition='up to date'
   [[ $action == keep || $action == restart ]] || definition="out of date ($action)"
   log "$(describe_state), started $live_started, definition $definition"
-  if [[ $action != keep || $live_state != running ]]; then
+  ((live_restarts == 0)) || log "Docker has restarted the container $live_restarts times"
+  if [[ $action != keep || $live_state != running ]] || is_crashing; then
     return "$failed"
   elif [[ $live_health != healthy && $live_health != none ]]; then
     return "$waiting"
@@ -2617,21 +2805,28 @@ status() {
 describe() {
   local health=absent
   list_containers
-  require_same_mounts
+  require_adoptable
   check_volumes
   if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
     report_flag unfinished
   fi
   decide
+  [[ -z ${HERD_SECRETS-} ]] || require_safe_start # a deployment is about to follow
   if exists "$service"; then
     health=$live_state
     [[ $live_state != running || $live_health == none ]] || health=$live_health
-    [[ $live_state != running ]] || report_flag running
+    [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'
+    report_process
     report_string image "$live_image"
   fi
   report_string health "$health"
   for_each_image find_local_image || report_flag needs_image
   report_service
+}
+
+report_process() {
+  [[ $live_state != running ]] || report_flag running
+  report_string restart_count "${live_restarts#0}"
 }
 
 report_service() {
@@ -2658,12 +2853,13 @@ up() {
   acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
   list_containers
-  require_same_mounts
+  require_adoptable
   prepare_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
   trap 'abort interrupted' INT TERM HUP
   repair
   decide
+  require_safe_start
   report
   prepare_network
   case $action in
@@ -2715,6 +2911,8 @@ finish() {
   leave_gate works || return "$?"
   [[ $action == keep ]] || show_manual_steps
   record_volumes rename
+  record_anonymous_volumes
+  report_process
   report_service
 }
 
@@ -2743,12 +2941,16 @@ Options:
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
+  --drop-mount=PATH
+                  Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
   --force         Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume   Start with empty volumes after the data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
+  --allow-init-change
+                  Accept a new value of a variable that the image reads only when it initializes its data
   --help          Show this help and exit
 
 Environment:
@@ -2773,6 +2975,8 @@ parse_options() {
       --plan | --status | --pull) mode=${1#--} ;;
       --json) start_reports ;;
       --allow-data-change=?*) allowed_volumes+=("${1#*=}") ;;
+      --allow-init-change) allow_init_change=yes ;;
+      --drop-mount=?*) dropped_mounts[${1#*=}]=yes ;;
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
@@ -2822,9 +3026,10 @@ service_main() {
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result. These files are in /var/lib/herd/jobs/NAME:
 #
-#   definition  the deployed definition, from describe_job
-#   last        the result of the last run: CONTAINER_ID KEY RESULT DETAIL
-#   succeeded   KEY and time of each definition that has succeeded; never pruned
+#   definition    the deployed definition, from describe_job
+#   last          the result of the last run: CONTAINER_ID KEY RESULT DETAIL
+#   succeeded     KEY and time of each definition that has succeeded; never pruned
+#   last-success  the time at which the last successful run ended
 
 job=''            # once, scheduled or manual; empty in the script of a service
 image_source=''   # identifies the source of the image; empty if unknown
@@ -2915,6 +3120,7 @@ record_run() { # ID
   if [[ $job == once && $last_result == succeeded ]] && ! grep -qs "^$last_key " "$file"; then
     { [[ ! -e $file ]] || cat -- "$file" && echo "$last_key $last_detail"; } | write_job_file succeeded
   fi
+  [[ $last_result != succeeded ]] || write_job_file last-success <<<"$last_detail"
   last_id=$1
   write_job_file last <<<"$last_id $last_key $last_result $last_detail"
 }
@@ -2983,6 +3189,7 @@ run_job() {
   if [[ $run_state == running ]]; then
     announce_running
   else
+    require_only_writer
     create_job_container
     if ! start_container "$service"; then
       record_failure "${id_of[$service]}" "$job_key" "could not start"
@@ -3049,9 +3256,43 @@ decide_job() {
   fi
 }
 
-# Prints running, succeeded or failed. For a job that has not run, prints scheduled, manual or absent.
-job_health() {
+# Tests whether a scheduled run should have started more than a minute ago, but did not, because the previous run has not
+# ended or the timer was not active.
+is_overdue() {
+  local since file due
+  [[ $job == scheduled && $action == keep && $run_state != ended ]] || return 1
+  since=$(stat --format=%Y -- "$(timer_path "$service" timer)") file=$(job_file last)
   if [[ $run_state == running ]]; then
+    due=$(date --utc --date="$live_started" +%s)
+  else
+    due=$(stat --format=%Y -- "$file" 2>/dev/null) || due=0
+  fi
+  ((due < since)) || since=$due
+  while read -r due; do
+    (($(date --date="$due" +%s) + 60 >= $(date +%s))) || return 0
+  done < <(TZ=UTC systemd-analyze calendar --base-time="@$since" "${calendar[@]}" | sed -n 's/^ *Next elapse: \(.* UTC\)$/\1/p')
+  return 1
+}
+
+# Prints the time and the age of the last success, if there was one.
+last_success() {
+  local time=$last_detail minutes
+  [[ $last_result == succeeded ]] || time=$(cat -- "$(job_file last-success)" 2>/dev/null) || return 0
+  minutes=$((($(date +%s) - $(date --date="$time" +%s)) / 60))
+  if ((minutes < 120)); then
+    echo "$time ($minutes min ago)"
+  elif ((minutes < 2880)); then
+    echo "$time ($((minutes / 60)) h ago)"
+  else
+    echo "$time ($((minutes / 1440)) days ago)"
+  fi
+}
+
+# Prints overdue, running, succeeded or failed. For a job that has not run, prints scheduled, manual or absent.
+job_health() {
+  if is_overdue; then
+    echo overdue
+  elif [[ $run_state == running ]]; then
     echo running
   elif [[ -n $last_result ]]; then
     echo "$last_result"
@@ -3119,7 +3360,7 @@ job_status() {
   health=$(job_health) next=$(next_run)
   log "$health${last_result:+; last run $last_result $last_detail}${next:+; next run $next}"
   [[ $action == keep ]] || report
-  [[ $action == keep && $health != failed ]]
+  [[ $action == keep && $health != failed && $health != overdue ]]
 }
 
 job_describe() {
@@ -3130,6 +3371,7 @@ job_describe() {
   [[ $run_state != running ]] || report_flag running
   [[ ! -r $(job_file definition) ]] || report_string image "$(sed -n 's/^--image-id=//p' "$(job_file definition)")"
   report_string last_run "${last_result:+$last_detail}"
+  report_string last_success "$(last_success)"
   report_string next_run "$(next_run)"
   for_each_image find_local_image || report_flag needs_image
   report_service
@@ -3146,7 +3388,7 @@ remove_job() { # CONTAINER JOB
     report_waiting "the job is still running" "$2"
     return "$waiting"
   fi
-  rm -f -- "$state_root/jobs/$2"/{definition,last}
+  rm -f -- "$state_root/jobs/$2"/{definition,last,last-success}
 }
 
 job_usage() {

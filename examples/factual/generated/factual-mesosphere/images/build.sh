@@ -19,7 +19,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'pull registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622'
-  'bind registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7'
+  'bind registry.example.com:5000/bind:54feb8e236ac37d53874eaef354b6a80'
   'chronos registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803'
   'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
   'haproxy registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
@@ -28,8 +28,8 @@ images=(
   'mesos registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18'
   'nginx-git registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8'
   'postgres-client registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518'
-  'postgres-plain registry.example.com:5000/postgres-plain:35ad3c51e1fa4308d0cacf75ac31ab32'
-  'postgres registry.example.com:5000/postgres:f3a2c4518776b73740ad529c165681d2'
+  'postgres-plain registry.example.com:5000/postgres-plain:67aded59a9916e8ec02d7218f2ce277e'
+  'postgres registry.example.com:5000/postgres:8fed7c892184e7dc0996d2da04eaf284'
   'ruby registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b'
   'tftp registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22'
   'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'

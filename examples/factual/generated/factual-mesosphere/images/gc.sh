@@ -15,7 +15,7 @@ identity=factual-mesosphere::
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
   registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622
-  registry.example.com:5000/bind:b63a7e5702cfb764345d711fcba57ce7
+  registry.example.com:5000/bind:54feb8e236ac37d53874eaef354b6a80
   registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
   registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
@@ -24,8 +24,8 @@ images=(
   registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18
   registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8
   registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518
-  registry.example.com:5000/postgres-plain:35ad3c51e1fa4308d0cacf75ac31ab32
-  registry.example.com:5000/postgres:f3a2c4518776b73740ad529c165681d2
+  registry.example.com:5000/postgres-plain:67aded59a9916e8ec02d7218f2ce277e
+  registry.example.com:5000/postgres:8fed7c892184e7dc0996d2da04eaf284
   registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b
   registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22
   registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610

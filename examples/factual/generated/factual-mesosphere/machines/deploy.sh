@@ -448,7 +448,7 @@ move_releases() { # OLD_NAME
     mv -T -- "$old" "$new"
   fi
   [[ ! -L $state_root/tree/$1 ]] || mv -T -- "$state_root/tree/$1" "$state_root/tree/$deployment"
-  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/services/*; do
+  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/{services,former}/*; do
     target=$(readlink -- "$path") || continue
     [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
   done
@@ -569,6 +569,7 @@ present_name=$deployment # the name under which the host knows this deployment; 
 
 # Each version of the files is a release, named after its checksums. `current` and `previous` link to releases, and so
 # does services/NAME for each service, so that a reboot starts the version of it that was last deployed.
+# former/NAME links to the release of the version before that.
 readonly releases=$state_root/releases/$deployment current=$state_root/tree/$deployment
 readonly lock_file=/run/herd/$deployment.deployment
 readonly locked=4 foreign=5 # exit statuses
@@ -625,8 +626,8 @@ store_record() {
   [[ -z $conflict ]] || return 0 # the run has ended before its take-over
   if [[ -s $work/record ]]; then
     claim && install -m 0600 -- "$work/record" "$file.herd-new" && sync -- "$file.herd-new" && mv -T -- "$file.herd-new" "$file"
-  else
-    rm -f -- "$file"
+  elif [[ -f $file ]]; then
+    sed -i -E '1s/^([0-9]+) (stale )?/\1 stale /' -- "$file"
   fi
 }
 
@@ -699,8 +700,10 @@ is_intact() { # DIRECTORY
 deliver() {
   local release=$releases/$1 service
   admit "${@:2}"
+  # First, so that a deployment can repair a host whose disk is full.
+  [[ ! -e $current || ! -f $work/tree/images/gc.sh ]] || bash "$work/tree/images/gc.sh" >&2 9>&- || true
   claim
-  mkdir -p "$releases/services" "${current%/*}"
+  mkdir -p "$releases"/{services,former} "${current%/*}"
   if ! is_intact "$release"; then
     rm -rf "$releases/new"
     cp -a "$work/tree" "$releases/new"
@@ -742,17 +745,58 @@ run() { # SCRIPT [ARG...]
 }
 
 update() { # SERVICE [OPTION...]
-  local routes=$HERD_RELEASE/haproxy/$1.cfg
+  local routes=$HERD_RELEASE/haproxy/$1.cfg deployed status=0
   admit "$1"
   [[ ! -f $routes || " $* " == *' --force '* ]] || require_new_servers "$1" "$routes"
-  run "core/$1.sh" "${@:2}"
+  deployed=$(readlink -- "$releases/services/$1") || deployed=$HERD_RELEASE
+  run "core/$1.sh" "${@:2}" || status=$?
+  if ((status == failed)) && [[ $deployed != "$HERD_RELEASE" ]] && has_new_secrets "$deployed" "$1"; then
+    # Other services may already have stopped accepting the previous secrets. If the new ones fail too, this rolls back.
+    echo "deploying the previous version of $1 with the new secrets" >&2
+    run_release "$deployed" "$@" || true
+  fi
+  ((status == 0)) || return "$status"
+  mkdir -p "$releases/former"
+  link "$deployed" "$releases/former/$1"
   link "$HERD_RELEASE" "$releases/services/$1"
+  sync "$releases/services"
+}
+
+# Tests whether a service has a copy of a delivered secret with another value. A job has nothing running to repair.
+has_new_secrets() { # RELEASE_DIRECTORY SERVICE
+  local file
+  [[ -e $1/core/$2.sh && ! -e $state_root/jobs/$2/definition ]] || return 1
+  for file in "$state_root"/{secrets,env-secrets}/"$2"/*; do
+    [[ ! -f $file || ! -f $work/secrets/${file##*/} ]] || cmp --silent -- "$file" "$work/secrets/${file##*/}" || return 0
+  done
+  return 1
+}
+
+# Runs the script of a service from an earlier release. Its report is left out, because it describes another version.
+run_release() { # RELEASE_DIRECTORY SERVICE [OPTION...]
+  local file status=0
+  for file in "$state_root"/{secrets,env-secrets}/"$2"/*; do # the source may no longer have each of its secrets
+    [[ ! -f $file || -e $work/secrets/${file##*/} ]] || cp -- "$file" "$work/secrets/"
+  done
+  HERD_RELEASE=$1 collect run_with_json "$1/core/$2.sh" "${@:3}" || status=$?
+  printf %s "$captured_log" >&2 || true
+  return "$status"
+}
+
+# Deploys the version that the last `update` of a service has replaced.
+revert() { # SERVICE [OPTION...]
+  local former
+  admit "$1"
+  former=$(readlink -e -- "$releases/former/$1") && [[ ! $former -ef $HERD_RELEASE ]] ||
+    die "$could_not_run" "this host has no other version of $1"
+  run_release "$former" "$@"
+  link "$former" "$releases/services/$1"
   sync "$releases/services"
 }
 
 remove() { # GROUP SERVICE
   run "core/$1-up.sh" --remove "$2"
-  rm -f "$releases/services/$2"
+  rm -f "$releases"/{services,former}/"$2"
 }
 
 pull() { # SERVICE...
@@ -803,7 +847,7 @@ deploy_main() {
     unlock) ;;
     drain | recheck | resume | hand_over | certificates | run_job | run_script) admit ;;
     take_over | deliver) require_lock ;;
-    run | update | remove | pull | load | launch)
+    run | update | revert | remove | pull | load | launch)
       require_lock
       admit
       export HERD_RELEASE=$releases/$1
@@ -942,6 +986,8 @@ report_volumes() { # SERVICE
 readonly drained_file=/run/herd/$deployment.drained
 # Lists those of them whose route is about to change, so that the proxy's current health check does not apply to them.
 readonly outdated_file=$drained_file.outdated
+# Lists the servers that were not drained because they are the only ones, but must still pass their health checks.
+readonly watched_file=$drained_file.watched
 readonly drain_seconds=30
 
 # Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
@@ -965,6 +1011,9 @@ state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3
 is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
 
 passes_check() { grep -qsxF "$1" "$outdated_file" || [[ $(state_of "$1") != *DOWN ]]; }
+
+# A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
+is_fully_up() { grep -qsxF "$1" "$outdated_file" || ! list_servers "$1" | grep -qE "^$1 [0-9]* (DOWN|UP )"; }
 
 # route_of SERVER DIRECTORY: prints the address and the health check of SERVER, from the configuration in DIRECTORY.
 route_of() {
@@ -1008,6 +1057,8 @@ drain() {
   for server in "${@:2}"; do
     is_running "${server%%/*}" || continue
     table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
+    # A private port is reachable only from its own host, where its server is named `local`.
+    if [[ ${server##*[/:]} == "$host" ]] && ! grep -q "^$server " <<<"$table"; then server=${server%"$host"}local; fi
     mkdir -p "${drained_file%/*}"
     route_is_current "$server" || echo "$server" >>"$outdated_file"
     if grep -q "^$server [0-9]* UP" <<<"$table"; then
@@ -1016,7 +1067,7 @@ drain() {
         route_is_current "$prefix$peer" || continue
         ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
       done
-      grep -v "^$server " <<<"$table" | grep -q ' UP' || continue # no other server could take the requests
+      grep -v "^$server " <<<"$table" | grep -q ' UP' || { echo "$server" >>"$watched_file" && continue; }
     elif ! grep -q "^$server [0-9]* DOWN" <<<"$table"; then
       continue # unknown to this proxy, or an operator has disabled it
     fi
@@ -1041,6 +1092,7 @@ recheck() {
 # resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
 resume() {
   local server status=0
+  local -a watched=()
   for server in $(list_drained); do
     if ! wait_until "$1" passes_check "$server"; then
       echo "${server##*/} fails the health check of route ${server%/*}"
@@ -1048,7 +1100,11 @@ resume() {
     fi
     set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
   done
-  rm -f "$drained_file" "$outdated_file"
+  [[ ! -f $watched_file ]] || mapfile -t watched <"$watched_file"
+  for server in "${watched[@]}"; do
+    wait_until "$1" is_fully_up "$server" || { echo "${server##*/} fails the health check of route ${server%/*}" && status=1; }
+  done
+  rm -f "$drained_file" "$outdated_file" "$watched_file"
   return "$status"
 }
 

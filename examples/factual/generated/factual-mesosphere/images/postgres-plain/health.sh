@@ -1,3 +1,3 @@
 #!/bin/bash
-# Health check: succeeds if the server accepts connections.
-exec pg_isready --quiet --host=/run/postgresql
+# Health check: succeeds if the passwords have been set and the server accepts connections.
+[[ -e /run/postgresql/ready ]] && exec pg_isready --quiet --host=/run/postgresql

@@ -512,7 +512,7 @@ move_releases() { # OLD_NAME
     mv -T -- "$old" "$new"
   fi
   [[ ! -L $state_root/tree/$1 ]] || mv -T -- "$state_root/tree/$1" "$state_root/tree/$deployment"
-  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/services/*; do
+  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/{services,former}/*; do
     target=$(readlink -- "$path") || continue
     [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
   done

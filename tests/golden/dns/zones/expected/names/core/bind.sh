@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=names
 service=bind
-image=names/bind:fddc36a61d6bef76a6243226cf61f3a5
+image=names/bind:3010d6fb9c0b98393dc055633fdfc2fd
 hosts=(ops1 ops2)
 ready_port=53
 

@@ -19,7 +19,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'pull names/pull:813cbeb5177a7816a5575ea434546622'
-  'bind names/bind:fddc36a61d6bef76a6243226cf61f3a5'
+  'bind names/bind:3010d6fb9c0b98393dc055633fdfc2fd'
   'debian names/debian:fa83319a5631ba424d5fe9644dbe37f5'
   'haproxy names/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
   'keepalived names/keepalived:828ae31bd041d04f4cfae26e25998728'

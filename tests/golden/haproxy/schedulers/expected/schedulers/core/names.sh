@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=schedulers
 service=names
-image=registry.example.org/bind:b3273130c20b4b080a3087c028b54ebf
+image=registry.example.org/bind:16073b5af587e703371604b8b689b022
 hosts=(ops1 ops2)
 ready_port=53
 

@@ -20,7 +20,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'pull registry.example.org/pull:813cbeb5177a7816a5575ea434546622'
-  'bind registry.example.org/bind:b3273130c20b4b080a3087c028b54ebf'
+  'bind registry.example.org/bind:16073b5af587e703371604b8b689b022'
   'haproxy registry.example.org/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
 )
 

@@ -15,7 +15,7 @@ identity=schedulers::
 # The current images of this cluster: reference and, if recorded, image ID.
 images=(
   registry.example.org/pull:813cbeb5177a7816a5575ea434546622
-  registry.example.org/bind:b3273130c20b4b080a3087c028b54ebf
+  registry.example.org/bind:16073b5af587e703371604b8b689b022
   registry.example.org/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )
 

@@ -21,6 +21,8 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/volumes.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/data.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/network.sh >>>

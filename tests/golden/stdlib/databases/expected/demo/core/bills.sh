@@ -10,9 +10,11 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:f3a2c4518776b73740ad529c165681d2
+image=registry.example.com:5000/postgres:8fed7c892184e7dc0996d2da04eaf284
 hosts=(ops1)
 ready_port=5432
+init_env+=(PG_DATABASE)
+init_env+=(PG_USER)
 
 # Secrets that the container reads as /run/secrets/NAME.
 secret_names=(bills-password)

@@ -11,8 +11,8 @@
   changed_when: true
   ignore_errors: true
 
-# The first host also cleans up those that are not in the play. An empty `record` deletes herdc's record of the
-# previous deployment, which an update has made stale.
+# The first host also cleans up those that are not in the play. An empty `record` marks the sources in herdc's
+# record of the previous deployment as stale.
 - name: Release the lock, and remove the files and secrets of this run
   ansible.builtin.shell: |
     test -d {{ herd_directory | quote }} || exit 0
