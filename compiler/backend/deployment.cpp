@@ -127,7 +127,7 @@ class DeploymentBuilder {
     const auto replication = model::replication_of(model_, *view).mode;
     for (const auto& [path, mount] : view.mounts())
       if (const model::VolumeView volume(model_[*mount.volume()]);
-          !mount.read_only().is_true() && volume.host_path().is_set())
+          !mount.read_only().is_true() && model::is_data_volume(*volume))
         service.volumes.insert(volume->name);
     service.is_replicated = service.is_ensemble || replication == replicated;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&

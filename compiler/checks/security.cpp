@@ -265,7 +265,7 @@ void check_open_routes(const Model& model, DiagnosticSink& sink) {
 /// when their Dockerfiles are generated.
 void check_literal_secrets(const Model& model, DiagnosticSink& sink) {
   for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job,
-                          schema::BlockType::slaves})
+                          schema::BlockType::slaves, schema::BlockType::volume})
     for (const auto id : model.of_kind(kind)) SecretSearch(model, model[id], sink).run();
 }
 

@@ -53,7 +53,8 @@ void check_prepared_directory(const Model& model, DeclId service, PathView path,
 // Directories with two writers
 
 Span host_path_span(const Model& model, const HostMount& mount) {
-  return VolumeView(model[mount.volume]).host_path().span();
+  const VolumeView volume(model[mount.volume]);
+  return volume.host_path() ? volume.host_path().span() : volume->span;
 }
 
 bool writes_overlap(const HostMount& one, const HostMount& other) {

@@ -11,6 +11,7 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
 #include "compiler/model/validation/string_types.h"
 #include "compiler/support/base/text.h"
@@ -51,6 +52,29 @@ void validate_step(model::StepView step, DiagnosticSink& sink) {
                 "`to` and `mode` apply only to `copy`, not to " + actions.front());
 }
 
+/// Reports the fields that do not belong to the type of the check. An image can only have a command.
+void validate_health_type(model::HealthView health, bool is_of_image, DiagnosticSink& sink) {
+  if (!health) return;
+  const auto type =
+      is_of_image ? "COMMAND" : health.protocol().value_or(health.command() ? "COMMAND" : "HTTP");
+  if (type == "COMMAND" && !health.command()) {
+    sink.report(catalog::out_of_range, health.span(), "command", "a program and its arguments", "nothing")
+        .with_hint(is_of_image ? "an image can only run a command; set an HTTP or TCP check in the service"
+                               : "");
+    return;
+  }
+  const auto reject = [&](bool is_wrong, model::View value, std::string_view name) {
+    if (is_wrong && value)
+      sink.report(catalog::out_of_range, value.span(), name, fmt::format("unset in a {} check", type), "set")
+          .with_fix(diagnostics::removal_fix(value.span()));
+  };
+  reject(health.protocol() != type, health.protocol(), "protocol");
+  reject(type != "COMMAND", health.command(), "command");
+  reject(type == "COMMAND", health.port(), "port");
+  reject(type != "HTTP", health.path(), "path");
+  reject(type != "HTTP", health.host(), "host");
+}
+
 void validate_image(ImageView image, DiagnosticSink& sink) {
   namespace field = schema::field::image;
   constexpr schema::FieldId need_dockerfile[] = {field::context, field::target, field::build_args};
@@ -73,6 +97,7 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
         sink.report(catalog::needs_dockerfile, entry.value.span, schema::info(entry.field).name)
             .with_hint("remove it, or replace `base` with `dockerfile`");
   for (const auto step : image.steps()) validate_step(step, sink);
+  validate_health_type(image.health(), true, sink);
 }
 
 bool is_mounted_writable(const Model& model, VolumeView volume) {
@@ -82,13 +107,24 @@ bool is_mounted_writable(const Model& model, VolumeView volume) {
   return false;
 }
 
-bool validate_volume_form(VolumeView volume, DiagnosticSink& sink) {
+/// Only services and jobs on a host can have a volume without a form, which is a named Docker volume.
+bool is_mounted_by_task(const Model& model, VolumeView volume) {
+  const auto mounts_it = [&](auto task) {
+    return std::ranges::any_of(
+        task.mounts(), [&](const auto& mount) { return mount.second.volume() == model.id_of(*volume); });
+  };
+  return std::ranges::any_of(all<AppView>(model), mounts_it) ||
+         std::ranges::any_of(all<model::JobView>(model),
+                             [&](auto job) { return model::scheduler_of(*job).valid() && mounts_it(job); });
+}
+
+bool validate_volume_form(const Model& model, VolumeView volume, DiagnosticSink& sink) {
   if (!volume->valid) return true;  // A field may be missing as the result of another error.
   std::vector<std::string> forms;
   if (volume.host_path()) forms.emplace_back("`host_path`");
   if (volume.size()) forms.emplace_back("`size`");
   if (volume.external()) forms.emplace_back("`external`");
-  if (forms.size() != 1) {
+  if (forms.size() > 1 || (forms.empty() && (volume.requires_mount() || is_mounted_by_task(model, volume)))) {
     sink.report(catalog::volume_form, volume->span, forms.empty() ? "none" : enumerate(forms))
         .with_hint(forms.empty() ? "add `host_path = \"/…\"` to use a directory of the host"
                                  : "keep only one of them");
@@ -102,8 +138,22 @@ bool validate_volume_form(VolumeView volume, DiagnosticSink& sink) {
   return false;
 }
 
+/// Docker's `local` driver passes its options to mount(2), so they can expose anything that the host has.
+void check_local_driver(model::ExternalVolumeView external, DiagnosticSink& sink) {
+  constexpr std::string_view harmless_types[] = {"ceph", "cifs", "nfs", "nfs4", "smb3", "tmpfs"};
+  const auto option = [&](const std::string& name) { return external.options()[name].text().value_or(""); };
+  const auto device = external.options()["device"];
+  if (external.driver() != "local" || !device) return;
+  const auto flags = split(option("o"), ",");
+  const bool is_bind = contains(flags, "bind") || contains(flags, "rbind");
+  if (is_bind ? !option("device").starts_with('/') || model::is_system_path(option("device"))
+              : !contains(harmless_types, option("type")))
+    sink.report(catalog::dangerous_path, device.span(), option("device"))
+        .with_hint("mount the file system on the host, and use a directory in it as the `host_path`");
+}
+
 bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink) {
-  const bool valid = validate_volume_form(volume, sink);
+  const bool valid = validate_volume_form(model, volume, sink);
   // A system path does not make the volume invalid, because the error can be suppressed.
   const auto mark = sink.mark();
   for (const auto path : volume.host_path().variants())
@@ -111,11 +161,13 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
         (!model::is_time_zone_file(*path) || is_mounted_writable(model, volume)))
       sink.report(catalog::dangerous_path, path.span(), *path)
           .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
+  check_local_driver(volume.external(), sink);
   model::attach_owner(*volume, mark, sink);
   return valid;
 }
 
 void validate_health(model::HealthView health, DiagnosticSink& sink) {
+  validate_health_type(health, false, sink);
   constexpr std::string_view expected = "a program and its arguments";
   const auto command = health.command();
   const auto first = command.front();

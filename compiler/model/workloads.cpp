@@ -49,13 +49,27 @@ std::vector<ProbedPort> probed_ports(const Declaration& service) {
   return ports;
 }
 
+std::string docker_volume_name(const Model& model, const Declaration& declaration) {
+  const auto volume = as<VolumeView>(declaration);
+  if (!volume || volume.host_path() || volume.size()) return "";
+  if (volume.external()) return volume.external().name().value_or(volume->name);
+  const auto environment = model.environment.empty() ? "" : "-" + model.environment;
+  return model[model.cluster].name + environment + "_" + volume->name;
+}
+
+bool is_data_volume(const Declaration& volume) {
+  const auto path = as<VolumeView>(volume).host_path();
+  return !path || path.is_set();
+}
+
 std::vector<std::vector<HostMount>> mounts_by_host(const Model& model) {
   std::vector<std::vector<HostMount>> result(model.hosts.size());
   for (const auto service : all<ServiceView>(model))
     for (const auto& [target, mount] : service.mounts()) {
       const auto path = as<VolumeView>(model, mount.volume()).host_path();
+      const auto name = docker_volume_name(model, model[*mount.volume()]);
       for (const auto host : service.on())
-        result[host->index].push_back({model.id_of(service), *mount.volume(), path.at(*host).value_or(""),
+        result[host->index].push_back({model.id_of(service), *mount.volume(), path.at(*host).value_or(name),
                                        target, mount.read_only().is_true(), mount.span()});
     }
   return result;

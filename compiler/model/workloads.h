@@ -42,11 +42,19 @@ struct ProbedPort {
 /// Returns the loopback ports that the service's health check connects to.
 std::vector<ProbedPort> probed_ports(const Declaration& service);
 
+/// Returns the name that Docker knows a volume by, or "" if it has a `host_path` or a `size`. Like in
+/// Compose, the name is DEPLOYMENT_VOLUME, unless the volume is `external`.
+std::string docker_volume_name(const Model& model, const Declaration& volume);
+
+/// Returns whether a volume holds data. A directory that herdc chooses holds only files that can be
+/// regenerated.
+bool is_data_volume(const Declaration& volume);
+
 /// A volume that a service mounts on one host.
 struct HostMount {
   DeclId service;
   DeclId volume;
-  std::string path;       ///< The path on the host; empty if the volume has none.
+  std::string path;       ///< The path on the host or the `docker_volume_name`; may be empty.
   std::string container;  ///< The path in the container.
   bool read_only = false;
   Span span;

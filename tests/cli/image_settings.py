@@ -43,6 +43,15 @@ class Settings(Plan):
     def test_the_user_owns_a_new_directory(self):
         self.assertIn("directory /srv/db 472:0 0750", (self.directory / "generated/demo/core/db.sh").read_text())
 
+    def test_the_health_check_of_the_image_is_known(self):
+        self.record({"settings": {"health": ["CMD", "pg_isready"]}})
+        self.edit(("volume data", 'service other { image = pg, on = ops, memory = 1GiB, cpus = 1 }\nvolume data'))
+        self.assertIn("pg_isready", self.herdc("plan").out)
+
+    def test_a_named_volume_is_guarded(self):
+        self.edit(('host_path = "/srv/db"', ""))
+        self.assert_one(self.herdc("plan"), "HERD7036")
+
     def test_HERD4147_an_older_lock(self):
         self.record({})
         result = self.herdc("build", "--locked")

@@ -10,7 +10,7 @@ work_directory
 
 find "$root/tests/golden" "$root/examples" -path '*/dns/named.conf' -printf '%h\n' | while read -r folder; do
   output=$(cd "$folder" && named-checkconf -z named.conf) || fail "$folder: $output"
-  ! grep -v ': loaded serial 1$' <<<"$output" || fail "$folder has warnings"
+  ! grep -v ': loaded serial [0-9]*$' <<<"$output" || fail "$folder has warnings"
 done
 cp "$root/tests/golden/dns/zones/herd.lock" "$WORK/"
 python3 "$here/dns_zones.py" "$WORK"

@@ -60,7 +60,7 @@ TEST_CASE("check exits with status 0, 1 or 2") {
   tool.files.add("cluster.herd", good);
   CHECK(tool.run({"check"}) == exit_success);
   CHECK((tool.out.str() + tool.err.str()).empty());
-  tool.files.add("cluster.herd", good + "volume data { }\n");
+  tool.files.add("cluster.herd", good + "volume data { requires_mount = \"/disk\" }\n");
   CHECK(tool.run({"check"}) == exit_findings);
   CHECK(tool.err.str().find("error[HERD3038]") != std::string::npos);
 }
@@ -83,7 +83,9 @@ TEST_CASE("an unreported failure is an internal error: status 2 and no output") 
   CHECK(compile_losing("") == std::pair{exit_success, false});
   CHECK(compile_losing("resolve, lower") == std::pair{exit_fatal, true});
   CHECK(tool.err.str().find("cluster.herd:1:9: error[HERD0002]") != std::string::npos);
-  tool.files.add("cluster.herd", good + "volume data { }\n");  // a reported error explains the failure
+  tool.files.add(
+      "cluster.herd",
+      good + "volume data { requires_mount = \"/disk\" }\n");  // a reported error explains the failure
   CHECK(compile_losing("resolve, lower") == std::pair{exit_findings, true});
   CHECK(tool.err.str().find("HERD0002") == std::string::npos);
 }
@@ -111,7 +113,7 @@ TEST_CASE("suppressions are counted and can expire") {
 TEST_CASE("color is used on a terminal unless NO_COLOR is set") {
   Tool tool;
   tool.terminal = true;
-  tool.files.add("cluster.herd", good + "volume data { }\n");
+  tool.files.add("cluster.herd", good + "volume data { requires_mount = \"/disk\" }\n");
   tool.run({"check"});
   CHECK(tool.err.str().find('\x1b') != std::string::npos);
   tool.variables["NO_COLOR"] = "1";

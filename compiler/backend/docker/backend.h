@@ -62,7 +62,7 @@ inline constexpr std::array fields = {
     field::service::dns,          field::service::docker_flags,
     field::service::config,       field::volume::requires_mount,
     field::volume::owner,         field::service::rolling_update,
-    field::service::ready,
+    field::service::ready,        field::volume::external,
 };
 }  // namespace honoured
 

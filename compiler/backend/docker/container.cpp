@@ -11,7 +11,9 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
+#include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::docker {
 
@@ -198,13 +200,47 @@ void add_labels(ContainerBuilder& builder) {
   }
 }
 
+/// Describes an HTTP or TCP check in a label, which scripts/health.sh reads.
+void add_network_check(ContainerBuilder& builder, model::HealthView health) {
+  const auto service = builder.service();
+  const auto protocol = health.protocol().value_or("HTTP");
+  model::PortView port;
+  std::vector<std::string> names;
+  for (const auto& [name, candidate] : service.ports().in_written_order()) {
+    if (candidate.protocol() == "udp" || !candidate.listen()) continue;
+    names.push_back(name);
+    if (!port && (!health.port() || health.port() == name)) port = candidate;
+  }
+  if (!port) {
+    builder.sink()
+        .report(catalog::no_such_port, health.port() ? health.port().span() : health.span(), service->name,
+                health.port() ? fmt::format(" `{}` for TCP", *health.port()) : " for TCP")
+        .with_hint(names.empty() ? "add a port, such as `ports { http = 80 }`, or use a `command` check"
+                                 : suggest(*health.port(), names, "the TCP ports are"));
+    return;
+  }
+  if (protocol == "HTTP" && port.speaks().value_or("http") != "http")
+    builder.sink()
+        .report(catalog::out_of_range, health.span(), "protocol",
+                fmt::format("\"TCP\" for a port that speaks {}", *port.speaks()), "\"HTTP\"")
+        .with_note(port.speaks().span(), "the protocol of the port is set here");
+  builder.flag("no-healthcheck", "true", {health.span()});
+  builder.flag(
+      "label",
+      fmt::format("org.herdc.check={} {} {} {} {} {} {}", protocol, *port.listen(),
+                  health.timeout()->milliseconds, health.start_period()->milliseconds / 1000,
+                  *health.retries(), health.host().value_or("localhost"), health.path().value_or("/")),
+      {health.span(), service.ports().span(), port.listen().span()});
+}
+
 void add_health_check(ContainerBuilder& builder) {
   const auto health = builder.service().health();
   if (!health) return;
-  // Docker passes `--health-cmd` to the container's /bin/sh, so each word is quoted for that shell.
-  std::vector<std::string> words;
-  for (const auto word : health.command()) words.push_back(image::posix_word(*word));
-  builder.flag("health-cmd", join(words, " "), {health.span()});
+  if (!health.command()) return add_network_check(builder, health);
+  // The Docker client has no flag for the exec form; see scripts/health.sh.
+  auto words = health.command().to_vector();
+  words.insert(words.begin(), "CMD");
+  builder.flag("health-cmd", image::exec_form(words), {health.span()});
   builder.flag("health-interval", image::docker_duration(*health.interval()), {health.span()});
   builder.flag("health-timeout", image::docker_duration(*health.timeout()), {health.span()});
   builder.flag("health-start-period", image::docker_duration(*health.start_period()), {health.span()});

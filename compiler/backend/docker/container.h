@@ -31,14 +31,15 @@ struct Row {
   std::vector<Span> origins;
 };
 
-/// A host directory that the script creates if it is missing.
+/// A host directory or a named Docker volume that the script creates if it is missing.
 struct Directory {
-  ShellWord path;
+  ShellWord path;                     ///< Or the name of the Docker volume.
   std::string owner;                  ///< "uid:gid"
   std::string mode;                   ///< "0750"
   std::vector<ShellWord> notes = {};  ///< "mounted=/disk", "shared=web,worker", "read-only"
   std::vector<Span> origins;
   std::string volume = {};  ///< Its name, if the container writes data to it.
+  bool is_named = false;
 };
 
 /// Configuration files that the script installs from the generated directory and the process reloads.

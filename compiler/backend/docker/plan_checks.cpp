@@ -24,11 +24,8 @@ using topology::MembershipChange;
 /// The writable mounts of services, keyed by host name.
 using DataMounts = std::map<std::string, std::vector<HostMount>>;
 
-/// Returns whether a mount may hold data. A volume without `host_path` holds only files that can be
-/// regenerated.
 bool holds_data(const model::Model& model, const HostMount& mounted) {
-  return !mounted.read_only && !mounted.path.empty() &&
-         model::VolumeView(model[mounted.volume]).host_path().is_set();
+  return !mounted.read_only && !mounted.path.empty() && model::is_data_volume(model[mounted.volume]);
 }
 
 DataMounts data_mounts_by_host(const model::Model& model) {
@@ -54,6 +51,7 @@ struct MountOnHost {
 
 /// Reports a directory that none of its previous owners mounts any longer. Returns whether it did.
 bool check_owner(const MountOnHost& mount, const std::vector<HostMount>& all, DiagnosticSink& sink) {
+  if (!mount.now.path.starts_with('/')) return false;  // a named volume has no marker file
   std::set<std::string> owners;
   bool had_job = false;  // all jobs accept each other's marker file
   for (const auto& other : mount.old) {
@@ -93,7 +91,8 @@ bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
     return other.path == mount.now.path;
   });
   context.sink
-      .report(catalog::data_left_behind, volume.host_path().span(), mount.service(),
+      .report(catalog::data_left_behind, volume.host_path() ? volume.host_path().span() : volume->span,
+              mount.service(),
               previous_user == mount.old.end()
                   ? empty_directory(mount.now.path)
                   : fmt::format("the data of `{}` in `{}`", mount.before.model[previous_user->service].name,

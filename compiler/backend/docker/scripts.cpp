@@ -203,7 +203,8 @@ void add_directories(artifact::Lines& lines, const Container& container) {
       .add("# Directories to create if missing. Existing ones are not changed.")
       .add("directories() {");
   for (const auto& d : container.directories) {
-    auto line = fmt::format("  directory {} {} {}", d.path.text(), d.owner, d.mode);
+    auto line = fmt::format("  {} {} {} {}", d.is_named ? "named_volume" : "directory", d.path.text(),
+                            d.owner, d.mode);
     for (const auto& note : d.notes) line += " " + note.text();
     if (!d.volume.empty()) line += " " + literal("volume=" + d.volume);
     lines.add(line, d.origins);
@@ -373,7 +374,7 @@ artifact::Lines library(const Identity& identity) {
   auto lines = library_head(identity.span);
   add_owner(lines.add(""), identity);
   add_parts(lines, {"log",      "report",  "host",       "owner", "inventory", "image",   "volumes", "data",
-                    "firewall", "network", "containers", "apply", "start",     "roll",    "leave",
+                    "firewall", "network", "containers", "apply", "health",    "start",   "roll",    "leave",
                     "inputs",   "secrets", "commands",   "job",   "timer",     "members", "group"});
   image::add_require_pins(lines);
   return lines;

@@ -8,6 +8,8 @@
 #include "compiler/backend/image/steps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_haproxy.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
@@ -20,10 +22,10 @@ using model::VolumeView;
 
 constexpr std::string_view secrets_directory = "/run/secrets";
 
-/// Returns the value of `--mount` for a bind mount.
-std::string bind_mount(const std::string& source, std::string_view target, bool read_only) {
-  return "type=bind," + csv_field("source=" + source) + "," + csv_field("target=" + std::string(target)) +
-         (read_only ? ",readonly" : "");
+/// Returns the value of `--mount` for a host path or the name of a Docker volume.
+std::string mount_option(const std::string& source, std::string_view target, bool read_only) {
+  return (source.starts_with('/') ? "type=bind," : "type=volume,") + csv_field("source=" + source) + "," +
+         csv_field("target=" + std::string(target)) + (read_only ? ",readonly" : "");
 }
 
 void check_mount_target(DiagnosticSink& sink, const std::string& target, Span span) {
@@ -31,14 +33,17 @@ void check_mount_target(DiagnosticSink& sink, const std::string& target, Span sp
   if (image::is_kernel_directory(target)) sink.report(catalog::kernel_directory, span, target);
 }
 
-/// Returns whether `service` mounts the host path of `volume` for writing. Adds the span of each mount of
-/// that path to `origins`.
+/// Returns whether `service` mounts `volume` or its host path for writing. Adds the span of each such mount
+/// to `origins`.
 bool writes_to(const model::Model& model, model::ServiceView service, VolumeView volume,
                std::vector<Span>& origins) {
   bool writes = false;
   for (const auto& [target, mount] : service.mounts()) {
-    const auto path = model::as<VolumeView>(model, mount.volume()).host_path();
-    if (!path || !model::same(*path.raw(), *volume.host_path().raw())) continue;
+    const auto other = model::as<VolumeView>(model, mount.volume());
+    const auto path = other.host_path();
+    if (&*other != &*volume &&
+        !(path && volume.host_path() && model::same(*path.raw(), *volume.host_path().raw())))
+      continue;
     origins.push_back(mount.span());
     writes |= !mount.read_only().is_true();
   }
@@ -110,18 +115,17 @@ void check_access(const ContainerBuilder& builder, VolumeView volume, MountView 
       .with_hint("remove `owner` to give the directory to the user that the service runs as");
 }
 
-/// Adds the host directory of a volume. If its owner is known, other users get no access.
-void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount, std::size_t number) {
+/// Adds the host directory or the Docker volume `place`. If its owner is known, other users get no access.
+Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount, const Word& place,
+                         std::size_t number) {
   const auto& model = builder.model();
   const auto path = volume.host_path();
-  std::vector origins{path.span(), mount.span()};
+  auto origins = place.origins;
+  origins.push_back(mount.span());
   const auto container = owning_container(builder, volume, origins);
   const auto owner = volume.owner() ? *volume.owner() : image::data_owner(model, container);
-  Directory directory{builder.word(path, fmt::format("path_{}", number), "the path", 16),
-                      owner.empty() ? "0:0" : owner,
-                      owner.empty() ? "0755" : "0750",
-                      {},
-                      std::move(origins)};
+  Directory directory{
+      place.text, owner.empty() ? "0:0" : owner, owner.empty() ? "0755" : "0750", {}, std::move(origins)};
   if (volume.owner()) {
     check_access(builder, volume, mount);
     directory.origins.push_back(volume.owner().span());
@@ -140,13 +144,57 @@ void add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount
     directory.notes.push_back(ShellWord::literal("read-only"));
   else if (const auto names = shared_writers(model, volume, directory.origins); !names.empty())
     directory.notes.push_back(ShellWord::literal("shared=" + names));
-  if (volume.shared().is_true()) directory.notes.push_back(ShellWord::literal("other-writers"));
+  if (volume.shared().is_true() || volume.external().shared().is_true())
+    directory.notes.push_back(ShellWord::literal("other-writers"));
   if (volume.shared().exists()) directory.origins.push_back(volume.shared().span());
-  if (path.is_set() && !mount.read_only().is_true()) {
+  if (model::is_data_volume(*volume) && !mount.read_only().is_true()) {
     directory.volume = volume->name;
     directory.origins.push_back(volume->span);
   }
-  builder.container.directories.push_back(std::move(directory));
+  return builder.container.directories.emplace_back(std::move(directory));
+}
+
+/// Checks a named volume for fields that Docker has no use for, and for a name that it would reject.
+bool check_named_volume(const ContainerBuilder& builder, VolumeView volume, const std::string& name) {
+  const auto external = volume.external();
+  bool is_valid = true;
+  const auto report = [&](Span span, std::string_view field, std::string_view expected,
+                          const std::string& found) {
+    is_valid = false;
+    if (builder.sink().find(catalog::out_of_range.code, span) == nullptr)  // several services can mount it
+      builder.sink().report(catalog::out_of_range, span, field, expected, found);
+  };
+  // Source: moby, `RestrictedNamePattern`. 64 hexadecimal digits are the name of an anonymous volume.
+  if (!Regex("[a-zA-Z0-9][a-zA-Z0-9_.-]+").matches(name) || Regex("[0-9a-f]{64}").matches(name))
+    report(external.name() ? external.name().span() : volume->span, "name", "the name of a Docker volume",
+           "`" + printable(name) + "`");
+  if (external.size())
+    report(external.size().span(), "size", "one of the `options` in a volume of a service", "a field");
+  if (volume.requires_mount())
+    report(volume.requires_mount().span(), "requires_mount", "unset in a volume without `host_path`", "set");
+  if (volume.owner() && external && (external.driver() != "local" || !external.options().empty()))
+    report(volume.owner().span(), "owner", "unset in a volume that its driver mounts", "set");
+  return is_valid;
+}
+
+void add_named_volume(ContainerBuilder& builder, const std::string& target, MountView mount,
+                      std::size_t number) {
+  const auto& model = builder.model();
+  const VolumeView volume(model[*mount.volume()]);
+  const auto external = volume.external();
+  const auto name = model::docker_volume_name(model, *volume);
+  if (!check_named_volume(builder, volume, name)) return;
+  check_mount_target(builder.sink(), target, mount.span());
+  const auto origin = external ? external.span() : model[model.cluster].span;
+  builder.flag("mount", mount_option(name, target, mount.read_only().is_true()),
+               {mount.span(), volume->span, origin});
+  auto& entry =
+      add_directory(builder, volume, mount, {ShellWord::literal(name), {volume->span, origin}}, number);
+  entry.is_named = true;
+  if (external) entry.notes.push_back(ShellWord::literal("driver=" + *external.driver()));
+  for (const auto& [key, value] : external.options())
+    entry.notes.push_back(ShellWord::literal("option=" + key + "=") +
+                          builder.word(value, "", "`" + key + "`", key.size() + 16));
 }
 
 /// Checks that a field of a volume, if it is set, has a value on every host of the service.
@@ -165,15 +213,14 @@ bool check_on_all_hosts(const ContainerBuilder& builder, MountView mount, std::s
 void add_volume(ContainerBuilder& builder, const std::string& target, MountView mount, std::size_t number) {
   const VolumeView volume(builder.model()[*mount.volume()]);
   const auto path = volume.host_path();
-  if (!path) {
+  if (volume.size()) {
     builder.sink()
         .report(catalog::volume_of_mesos, mount.span(), volume->name)
-        .with_note(volume.size() ? volume.size().span() : volume.external().span(),
-                   volume.size() ? "`size` makes it a Mesos persistent volume"
-                                 : "`external` makes it a volume for apps")
+        .with_note(volume.size().span(), "`size` makes it a Mesos persistent volume")
         .with_hint("use a volume with `host_path` for a service");
     return;
   }
+  if (!path) return add_named_volume(builder, target, mount, number);
   if (!check_on_all_hosts(builder, mount, "host_path", path) ||
       !check_on_all_hosts(builder, mount, "requires_mount", volume.requires_mount()))
     return;
@@ -183,12 +230,13 @@ void add_volume(ContainerBuilder& builder, const std::string& target, MountView 
   if (!views_sys) check_mount_target(builder.sink(), target, mount.span());
   const auto text =
       builder.word(path, fmt::format("mount_{}", number), "the path", 16, [&](const model::Value& source) {
-        return bind_mount(model::word(builder.model(), source), target, read_only);
+        return mount_option(model::word(builder.model(), source), target, read_only);
       });
   if (path.varies())
     for (auto& row : builder.container.rows) row.origins.push_back(mount.span());
   builder.flag("mount", text, {mount.span(), path.span()});
-  add_directory(builder, volume, mount, number);
+  add_directory(builder, volume, mount,
+                {builder.word(path, fmt::format("path_{}", number), "the path", 16), {path.span()}}, number);
 }
 
 /// Warns if data is written by a user that is given by name. Packages assign any free UID, so the data may
@@ -218,7 +266,7 @@ void mount_managed_files(ContainerBuilder& builder, std::string_view kind, std::
                          std::string_view target, std::vector<Span> origins) {
   const auto service = builder.service();
   builder.flag("mount",
-               bind_mount(fmt::format("/var/lib/herd/{}/{}{}", kind, service->name, inner), target, true),
+               mount_option(fmt::format("/var/lib/herd/{}/{}{}", kind, service->name, inner), target, true),
                std::move(origins));
   if (const auto volume = service.mounts()[target])
     builder.sink().report(catalog::mount_over_inputs, volume.span(), target, service->name);

@@ -1,8 +1,9 @@
 #include "compiler/backend/image/health.h"
 
-#include <algorithm>
+#include <ranges>
 
 #include "compiler/formats/dockerfile/arguments.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::image {
@@ -19,28 +20,23 @@ std::string command_of(dockerfile::Instruction check) {
   return join(words, " ");
 }
 
-std::string inherited_command(const Contexts& images, const std::string& reference);
-
-std::string command_in(const Contexts& images, const Context& context) {
-  const auto chain = dockerfile::stage_chain(dockerfile::parse(context.files.front().bytes), context.options);
-  if (chain.empty() || chain.front().words.empty()) return "";
-  auto command = inherited_command(images, chain.front().words[0].text);
-  for (const auto& instruction : chain)
-    if (instruction.keyword == "HEALTHCHECK") command = command_of(instruction);
-  return command;
-}
-
-std::string inherited_command(const Contexts& images, const std::string& reference) {
-  const auto found = std::find_if(images.contexts.begin(), images.contexts.end(),
-                                  [&](const auto& row) { return row.second.reference == reference; });
-  return found == images.contexts.end() ? "" : command_in(images, found->second);
-}
-
 }  // namespace
 
-std::string health_command(const Contexts& images, model::DeclId image) {
-  const auto found = images.contexts.find(image);
-  return found == images.contexts.end() ? "" : command_in(images, found->second);
+std::string health_command(const model::Model& model, const Contexts& images,
+                           const model::Declaration& workload) {
+  for (const auto id : model::image_lineage(model, workload)) {
+    if (const auto* settings = model::settings_of(model, id);
+        settings != nullptr && !settings->health.empty())
+      return join({settings->health.begin() + 1, settings->health.end()}, " ");
+    const auto found = images.contexts.find(id);
+    if (found == images.contexts.end()) continue;
+    const auto& context = found->second;
+    const auto chain =
+        dockerfile::stage_chain(dockerfile::parse(context.files.front().bytes), context.options);
+    for (const auto& instruction : chain | std::views::reverse)
+      if (instruction.keyword == "HEALTHCHECK") return command_of(instruction);
+  }
+  return "";
 }
 
 }  // namespace herdc::image

@@ -6,8 +6,9 @@
 
 namespace herdc::image {
 
-/// Returns the HEALTHCHECK command of an image or its nearest ancestor, or "" if there is none.
-/// The health check of a third-party base is not known.
-std::string health_command(const Contexts& images, model::DeclId image);
+/// Returns the HEALTHCHECK command of a workload's image or its nearest ancestor, or "" if there is none.
+/// That of a third-party base is known if herd.lock records it.
+std::string health_command(const model::Model& model, const Contexts& images,
+                           const model::Declaration& workload);
 
 }  // namespace herdc::image

@@ -11,6 +11,7 @@
 #include "compiler/backend/image/run_options.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::local {
@@ -36,7 +37,7 @@ constexpr auto translations = std::to_array<Translation>({
     {"cap-drop", "cap_drop", Shape::list},
     {"entrypoint", "entrypoint", Shape::list},
     {"env", "environment", Shape::map},
-    {"health-cmd", "healthcheck.test", Shape::string},
+    {"health-cmd", "healthcheck.test", Shape::list},
     {"health-interval", "healthcheck.interval", Shape::string},
     {"health-retries", "healthcheck.retries", Shape::number},
     {"health-start-period", "healthcheck.start_period", Shape::string},
@@ -46,6 +47,7 @@ constexpr auto translations = std::to_array<Translation>({
     {"label", "labels", Shape::map},
     {"memory", "mem_limit", Shape::string},
     {"memory-swap", "memswap_limit", Shape::string},
+    {"no-healthcheck", "healthcheck.disable", Shape::boolean},
     {"pids-limit", "pids_limit", Shape::number},
     {"read-only", "read_only", Shape::boolean},
     {"security-opt", "security_opt", Shape::list},
@@ -121,7 +123,8 @@ void add_task_variables(const model::Model& model, const Unit& unit, std::size_t
 void add_app_flags(model::AppView app, std::vector<Flag>& flags) {
   flags.push_back({"restart", "always"});
   if (const auto health = app.health(); health.command())
-    flags.insert(flags.end(), {{"health-cmd", *health.command()},
+    flags.insert(flags.end(), {{"health-cmd", "CMD-SHELL"},
+                               {"health-cmd", *health.command()},
                                {"health-interval",
                                 image::docker_duration(std::min(*health.interval(), max_health_interval))},
                                {"health-timeout", image::docker_duration(*health.timeout())},
@@ -155,7 +158,11 @@ std::vector<Flag> service_flags(const docker::Container& container, std::size_t 
   for (const auto& word : container.flags) {
     const auto flag = evaluate(word, container.rows[index]);
     const auto equals = flag.value.find('=');
-    flags.push_back({flag.value.substr(2, equals - 2), flag.value.substr(equals + 1), flag.varies});
+    const auto name = flag.value.substr(2, equals - 2), value = flag.value.substr(equals + 1);
+    if (name != "health-cmd")
+      flags.push_back({name, value, flag.varies});
+    else if (const auto check = json::parse(R"({"test": )" + value + "}"))
+      for (const auto& item : check->texts_at("test")) flags.push_back({name, item});
   }
   for (const auto& word : container.args) flags.push_back(evaluate(word, container.rows[index]));
   return flags;

@@ -104,6 +104,7 @@ class Generator {
       ignore(app.health() && !app.health().command(), "health");
     } else {
       const model::ServiceView service(*unit.view);
+      ignore(service.health() && !service.health().command(), "health");
       ignore(service.config().validate().exists(), "config.validate");
       ignore(service.config().reload().exists(), "config.reload");
       if (service.restart().is_set() && service.restart() != "no" &&
@@ -132,8 +133,9 @@ class Generator {
       if (unit.hosts.empty() && unit.job.config()) add_job_config(unit, service);
       add_secrets(unit, i, proxy, service);
       if (i == 0) publish(unit, unit.proxy ? proxy.urls : urls_of(unit), service);
-      if (service.find("healthcheck") != nullptr ||
-          !image::health_command(input_.images, *unit.view.image()).empty())
+      const auto* check = service.find("healthcheck");
+      if (check != nullptr ? check->find("test") != nullptr
+                           : !image::health_command(model_, input_.images, *unit.view).empty())
         checked_.insert(unit.id);
     }
     auto words = unit.containers;

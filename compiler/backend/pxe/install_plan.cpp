@@ -114,9 +114,11 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
       auto& affected = reinstalled[enumerate(erased)];
       affected.add(host, settings.generation.at(id).span());
       for (const auto& mount : mounts[id.index])
-        if (const auto path = model::VolumeView(model[mount.volume]).host_path();
-            path.is_set() && erases(settings, id, mount.path))
-          affected.volumes.emplace(model[mount.volume].path, path.span());
+        if (const model::VolumeView volume(model[mount.volume]);
+            model::is_data_volume(*volume) &&
+            erases(settings, id, volume.host_path() ? mount.path : "/var/lib/docker/volumes"))
+          affected.volumes.emplace(volume->path,
+                                   volume.host_path() ? volume.host_path().span() : volume->span);
     }
   }
   for (const auto& [erased, hosts] : reinstalled) {

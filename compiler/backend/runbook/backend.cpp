@@ -169,7 +169,8 @@ void add_data_directories(Lines& lines, const Model& model) {
     for (const auto& [target, mount] : service.mounts()) {
       const model::VolumeView volume(model[*mount.volume()]);
       const auto path = volume.host_path();
-      if (!path) continue;
+      const auto name = model::docker_volume_name(model, *volume);
+      if (!path && name.empty()) continue;
       if (!first_mount) {
         first_mount = mount.span();
         Lines header(model[model.cluster].span);
@@ -178,8 +179,10 @@ void add_data_directories(Lines& lines, const Model& model) {
         lines.append(header, std::array{*first_mount});
       }
       const auto hosts = volume->host_readings.empty() ? Span{} : service.on().span();
-      lines.add(row({service->name, format_host_path(model, *path.raw()), code(target), volume->name}),
-                {volume->span, mount.span(), path.span(), hosts, service->span, service.name().span()});
+      const auto place = path ? format_host_path(model, *path.raw()) : "Docker volume " + code(name);
+      lines.add(row({service->name, place, code(target), volume->name}),
+                {volume->span, mount.span(), path ? path.span() : volume.external().span(), hosts,
+                 service->span, service.name().span()});
     }
   if (!first_mount) return;
   const std::array origins{model[model.cluster].span, *first_mount};

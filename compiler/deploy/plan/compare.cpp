@@ -62,9 +62,12 @@ Phrases describe_service(const Revision& revision, model::ServiceView service) {
     if (job.schedule()) phrases.push_back("schedule " + *job.schedule());
     return phrases;
   }
-  phrases.push_back(describe_health_check(service.health()
-                                              ? join(service.health().command().to_vector(), " ")
-                                              : image::health_command(revision.images, *service.image())));
+  const auto health = service.health();
+  const auto request = health.protocol() == "TCP" ? "TCP" : health.path().value_or("/");
+  phrases.push_back(
+      describe_health_check(health.command() ? join(health.command().to_vector(), " ")
+                            : health         ? request
+                                     : image::health_command(revision.model, revision.images, *service)));
   return phrases;
 }
 

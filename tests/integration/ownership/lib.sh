@@ -54,3 +54,7 @@ deploy() { # SERVICE…
   for name in "$@"; do call 0 update "$release" "$name"; done
   call 0 unlock
 }
+
+in_db() { "$docker" exec db /busybox sh -c "$1"; }
+assert_row() { [[ $(in_db "/busybox cat $1") == row ]] || fail "$1 is lost"; }
+pet() { "$docker" run --detach --init --name "$@" tiny /busybox sleep 9999 >/dev/null; } # NAME [OPTION…]

@@ -63,6 +63,11 @@ expect 0 workstation herdc logs backup
 assert_output "wrote "
 expect 0 workstation herdc run backup
 
+log "a backup on a full disk fails, and keeps the last good dump even if it has expired"
+on ops110 sh -ec 'cp -a /srv/shop /root/ && mount -t tmpfs -o size=1m small /srv/shop && cp -a /root/shop /srv/
+  touch --date "30 days ago" /srv/shop/backups/latest && ! cat /dev/zero >/srv/shop/filler 2>/dev/null'
+refused herdc run backup
+
 sql 'DELETE FROM visits'
 expect 0 workstation herdc run restore
 assert_equal "visits after a restore" "$visits" "$(sql 'SELECT count(*) FROM visits')"

@@ -3,7 +3,7 @@
 
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
-  local description
+  local description name=$1 status=0
   local -a carried
   mapfile -d '' carried < <(anonymous_flags)
   description=$(describe_desired)
@@ -13,10 +13,19 @@ create() {
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
   prepare_network
   record_containers "$1"
-  create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
+  if [[ -n $(flag_value health-cmd) ]]; then
+    name=$service.herd-template
+    docker rm --volumes "$name" >/dev/null 2>&1 || true # left by an interrupted run
+  fi
+  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
-    "$image" "${args[@]}" && record_containers
+    "$image" "${args[@]}" || return
+  if [[ $name != "$1" ]]; then
+    copy_with_exec_check "$name" "$1" || status=1
+    docker_quiet rm --volumes "$name" || true
+  fi
+  ((status == 0)) && record_containers
 }
 
 add() {
@@ -200,81 +209,3 @@ repair_previous() {
   list_containers
   start_previous recovery # first, so that the service runs even if the rest of this run fails
 }
-
-# --- Health checks ---
-
-# Sets `now` to the uptime in hundredths of a second. SECONDS follows the wall clock, which may jump shortly after boot,
-# and counting whole seconds would shorten a wait by up to one second.
-now=0
-read_uptime() {
-  read -r now _ </proc/uptime
-  now=$((10#${now/./}))
-}
-
-# Waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
-await() {
-  local up_since restarts start_period waited=0
-  read_uptime
-  up_since=$now
-  list_containers
-  inspect "$service"
-  restarts=$live_restarts start_period=$(starting_seconds)
-  while :; do
-    if [[ $live_state != running || $live_restarts != "$restarts" ]]; then
-      return "$failed"
-    elif ((waited < wait_seconds)) && is_crashing; then
-      : # it has been healthy between its crashes before
-    elif [[ $live_health == healthy ]]; then
-      return "$converged"
-    elif [[ $live_health == none ]] && { was_healthy || ((waited >= settle_seconds)); }; then
-      return "$converged"
-    elif ((waited >= wait_seconds)) &&
-      { [[ $live_health != starting ]] || ((waited >= start_period)) || some_host_is_missing; }; then
-      break
-    fi
-    sleep 1
-    read_uptime # first, so that the inspection is at least this recent
-    waited=$(((now - up_since) / 100))
-    inspect "$service"
-  done
-  some_host_is_missing || return "$failed"
-  return "$waiting"
-}
-
-# Prints how many seconds Docker reports a container as `starting` while its health check fails.
-starting_seconds() {
-  local period interval format='{{with .Config.Healthcheck}}{{printf "%d %d" .StartPeriod .Interval}}{{end}}'
-  read -r period interval < <(docker container inspect --format "$format" "$service") || true
-  ((interval > 0)) || interval=30000000000 # Docker's default, in nanoseconds
-  echo $(((period + interval) / 1000000000))
-}
-
-# Tests whether Docker has restarted the inspected container at least three times, the last within five minutes.
-is_crashing() { ((live_restarts >= 3)) && (($(date +%s) - $(date --utc --date="$live_started" +%s) < 300)); }
-
-was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
-
-# Tests whether another host of the service is unreachable, and sets `reachable_count` and `missing`. During a
-# replacement or restart, only a gated service may wait for its peers; any other unhealthy container is rolled back.
-reachable_count=0
-missing=()
-
-some_host_is_missing() {
-  local peer
-  reachable_count=0 missing=()
-  [[ -n $ready_port ]] && { ((${#gate[@]} > 0)) || [[ -z $stopped_old$adopted$was_running ]]; } || return 1
-  for peer in "${hosts[@]}"; do
-    if is_reachable "$peer"; then
-      reachable_count=$((reachable_count + 1))
-    elif [[ $peer != "$host" ]]; then
-      missing+=("$peer")
-    fi
-  done
-  ((${#missing[@]} > 0))
-}
-
-is_reachable() (
-  at_host "$1"
-  # shellcheck disable=SC2016 # the inner shell expands these
-  timeout 2 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$address" "$ready_port" 2>/dev/null
-)

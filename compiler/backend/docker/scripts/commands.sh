@@ -25,9 +25,11 @@ status() {
     return "$failed"
   fi
   decide
+  check_health
   local definition='up to date'
   [[ $action == keep || $action == restart ]] || definition="out of date ($action)"
   log "$(describe_state), started $live_started, definition $definition"
+  [[ -z $check_output ]] || log "$(hide_secrets <<<"$check_output")"
   ((live_restarts == 0)) || log "Docker has restarted the container $live_restarts times"
   if [[ $action != keep || $live_state != running ]] || is_crashing; then
     return "$failed"
@@ -48,6 +50,7 @@ describe() {
   decide
   [[ -z ${HERD_SECRETS-} ]] || require_safe_start # a deployment is about to follow
   if exists "$service"; then
+    check_health
     health=$live_state
     [[ $live_state != running || $live_health == none ]] || health=$live_health
     [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'

@@ -58,6 +58,7 @@ show_log() {
   local health_output
   health_output=$(docker container inspect "$1" \
     --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | hide_secrets)
+  [[ -z $check_output ]] || health_output=$(hide_secrets <<<"$check_output")
   if [[ -n $health_output ]]; then
     log_error "last health check output:"
     grep . <<<"$health_output" | tail -n 5 | sed 's/^/  | /' >&2

@@ -21,8 +21,6 @@ declare -A anonymous_volumes=() # the name of each volume that the next containe
 
 anonymous_record() { printf '%s' "$owners/$deployment/anonymous/$service"; }
 
-is_anonymous() { [[ $1 == volume && $2 =~ ^[0-9a-f]{64}$ ]]; } # TYPE NAME
-
 # Tests whether the desired container has its own mount at a path.
 is_mount_point() { # TARGET
   local flag
@@ -35,7 +33,7 @@ read_anonymous_volumes() { # [ID]
   local type name source target container
   anonymous_volumes=()
   if [[ -n ${1-} ]]; then
-    while read_mount; do ! is_anonymous "$type" "$name" || anonymous_volumes[$target]=$name; done < <(list_mounts "$1")
+    while read_mount; do ! is_anonymous "$name" || anonymous_volumes[$target]=$name; done < <(list_mounts "$1")
     wait "$!" || die "$could_not_run" "cannot list the volumes of $service"
   elif [[ -f $(anonymous_record) ]]; then
     while read -r name target; do [[ -z $target ]] || anonymous_volumes[$target]=$name; done <"$(anonymous_record)"
@@ -90,7 +88,7 @@ record_anonymous_volumes() {
 
 # --- Other writers ---
 
-exclusive_paths=() # the writable volumes without `shared = true`
+exclusive_paths=() # the sources of the writable volumes without `shared = true`
 
 # Exits if a running container of someone else can write to a volume. Two databases on one directory corrupt it, and
 # their own lock files do not prevent that, because each container has its own process IDs.
@@ -105,12 +103,12 @@ require_only_writer() {
   done
   ((${#others[@]} > 0)) || return 0
   while read_mount; do
-    [[ $source == /?* ]] || continue # a monitoring agent may mount the root directory
-    source=$(realpath --canonicalize-missing -- "$source")
+    [[ $source != / ]] || continue # a monitoring agent may mount the root directory
+    [[ -z $source ]] || source=$(realpath --canonicalize-missing -- "$source")
     for path in "${exclusive_paths[@]}"; do
-      path=$(realpath --canonicalize-missing -- "$path")
-      [[ $path/ == "$source"/* || $source/ == "$path"/* ]] || continue
-      die "$could_not_run" "the running container ${container#/} writes to $source, so $service cannot use $path; nothing was changed. Stop that container, or replace it: run \`docker rename ${container#/} $service\` and use --adopt. If both may write there, set \`shared = true\` in the volume"
+      [[ $path != /* ]] || path=$(realpath --canonicalize-missing -- "$path")
+      [[ $path == "$name" || (-n $source && ($path/ == "$source"/* || $source/ == "$path"/*)) ]] || continue
+      die "$could_not_run" "the running container ${container#/} writes to ${name:-$source}, so $service cannot use $path; nothing was changed. Stop that container, or replace it: run \`docker rename ${container#/} $service\` and use --adopt. If both may write there, set \`shared = true\` in the volume"
     done
   done < <(list_mounts "${others[@]}" 2>/dev/null) # a container may have ended in the meantime
 }

@@ -8,7 +8,7 @@ former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
 
-# mount_source TARGET: prints the host directory that the desired container mounts at TARGET, if there is one.
+# mount_source TARGET: prints the host directory or the Docker volume that the desired container mounts at TARGET, if there is one.
 mount_source() {
   local flag quote='"'
   for flag in "${flags[@]}"; do
@@ -19,6 +19,8 @@ mount_source() {
     printf '%s' "${flag%%,target=*}"
   done
 }
+
+is_same_source() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }
 
 # Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
 # container, or that container is deleted when it stops.
@@ -33,10 +35,10 @@ require_adoptable() {
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while read_mount; do
     ours=$(mount_source "$target")
-    [[ ! $source -ef $ours && -z ${dropped_mounts[$target]-} ]] || continue
-    ! is_anonymous "$type" "$name" || continue # see check_anonymous_volumes
+    ! is_same_source "${name:-$source}" "$ours" && [[ -z ${dropped_mounts[$target]-} ]] || continue
+    ! is_anonymous "$name" || continue # see check_anonymous_volumes
     # `docker volume prune` would delete a volume whose directory is only bind-mounted.
-    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Stop it, copy $source to ${ours:-a directory that the service mounts there}, and use --drop-mount=$target"
+    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Mount a volume with \`external { driver = \"local\", name = \"$name\" }\` there, or copy the data and use --drop-mount=$target"
     [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
     die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
   done < <(list_mounts "${id_of[$service]}")

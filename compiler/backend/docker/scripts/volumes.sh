@@ -6,7 +6,7 @@
 # has marked.
 
 readonly volume_index=/var/lib/herd/volumes
-declare -A declared_volumes=() # the name of each writable volume, by host path; `-` if it holds no data
+declare -A declared_volumes=() # the name of each writable volume, by host path or Docker volume; `-` if it holds no data
 allowed_volumes=()             # set by --allow-data-change
 abandoned=()                   # the volumes whose data the new container would not have
 
@@ -37,14 +37,17 @@ directory() {
   fi
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
-    # A job must not take the directory from the service that shares it.
-    [[ $3 != 0755 || -z $marked || $mode != up || (-n $job && ${writers%%,*} != '(jobs)') ]] || owner=$(container_uid):0 || exit "$could_not_run"
+    ! lacks_owner "$3" || owner=$(container_uid):0 || exit "$could_not_run"
     create_or_report "$path" "$owner" "$3"
   fi
   if [[ -n $marked && $mode == up ]]; then
     write_marker "$path" "${job:+${writers%%,*}}"
   fi
 }
+
+# Tests whether a new volume should belong to the container's user, whom the compiler does not know. A job must not take
+# it from the service that shares it.
+lacks_owner() { [[ $1 == 0755 && -n $marked && $mode == up && (-z $job || ${writers%%,*} == '(jobs)') ]]; } # MODE
 
 require_mounted() { # PATH PLACE
   mountpoint -q -- "$2" || die "$could_not_run" "no disk is mounted at $2, which volume $1 requires; nothing was changed. Mount the disk and run this script again"
@@ -117,10 +120,73 @@ write_marker() { # PATH OWNER
     sync -- "$file.new" # otherwise a power failure can leave an empty file
     mv -T -- "$file.new" "$file"
   fi
-  if ! is_known_volume "$1"; then
-    mkdir -p -- "$volume_index"
-    printf '%s\n' "$1" >>"$volume_index/$service"
+  remember_volume "$1"
+}
+
+remember_volume() { # PATH
+  ! is_known_volume "$1" || return 0
+  mkdir -p -- "$volume_index"
+  printf '%s\n' "$1" >>"$volume_index/$service"
+}
+
+# --- Named volumes ---
+
+# named_volume NAME UID:GID MODE [driver=DRIVER] [option=KEY=VALUE]... [NOTE]...: like `directory`, for a Docker volume.
+named_volume() {
+  local word writers=$service marked=yes name=- exclusive=yes driver=local live
+  local -a options=()
+  for word in "${@:4}"; do
+    case $word in
+      driver=*) driver=${word#*=} ;;
+      option=*) options+=("--opt=${word#*=}") ;;
+      shared=*) writers=${word#*=} ;;
+      volume=*) name=${word#*=} ;;
+      read-only) marked='' ;;
+      other-writers) exclusive='' ;;
+    esac
+  done
+  if [[ -n $marked ]]; then
+    [[ -z $exclusive ]] || exclusive_paths+=("$1")
+    declared_volumes[$1]=$name
   fi
+  # shellcheck disable=SC2016 # these are variables of the template
+  if live=$(docker volume inspect --format '{{.Driver}}{{range $key, $value := .Options}} --opt={{$key}}={{$value}}{{end}}' "$1" 2>/dev/null); then
+    # Docker would ignore the difference, and the service would stay on the previous storage.
+    word=${live%% *}
+    [[ ${word%:latest} == "${driver%:latest}" && (${#options[@]} == 0 || ${live#* } == "${options[*]}") ]] ||
+      die "$could_not_run" "the Docker volume $1 exists with another driver or other options (see \`docker volume inspect $1\`); nothing was changed. Restore them in the source, or give the volume another name"
+    [[ -z $marked || -z $exclusive ]] || require_own_volume "$1"
+  elif is_known_volume "$1" && [[ -z $init_volume && $driver == local && ${#options[@]} == 0 ]]; then
+    die "$could_not_run" "$service had data in the Docker volume $1, which no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+  elif [[ $mode != up ]]; then
+    log "add: the Docker volume $1"
+  else
+    create_volume "$1" "$2" "$3" "$driver" "${options[@]}"
+  fi
+  [[ -z $marked || $mode != up ]] || remember_volume "$1"
+}
+
+# If the image has a directory at the mount point, Docker later copies its files and its owner to the empty volume.
+create_volume() { # NAME UID:GID MODE DRIVER [OPTION]...
+  local owner=$2 path
+  ! lacks_owner "$3" || owner=$(container_uid):0 || exit "$could_not_run"
+  docker_quiet volume create --driver="$4" "${@:5}" "$1" || die "$failed" "failed to create the Docker volume $1"
+  log "created the Docker volume $1"
+  [[ $4 == local && $# == 4 ]] || return 0
+  path=$(docker volume inspect --format '{{.Mountpoint}}' "$1")
+  chown -- "$owner" "$path"
+}
+
+# Exits if a Docker volume that is new to the service holds the data of another deployment.
+require_own_volume() { # NAME
+  local file source
+  ! is_known_volume "$1" || return 0
+  for file in "$owners"/*/volumes/*; do
+    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+    while read -r _ source; do
+      [[ $source != "$1" ]] || die "$could_not_run" "the Docker volume $1 holds data of another deployment, according to $file; nothing was changed. Give the volume another name, or set \`shared = true\`"
+    done <"$file"
+  done
 }
 
 # --- Protecting data ---
@@ -134,6 +200,7 @@ require_own_path() { # PATH
     [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
     ours=$(realpath --canonicalize-missing -- "$1")
     while read -r _ path; do
+      [[ $path == /* ]] || continue
       theirs=$(realpath --canonicalize-missing -- "$path")
       [[ ($ours/ == "$theirs"/* || $theirs/ == "$ours"/*) && -e $(marker_path "$path") ]] || continue
       file=${file#"$owners"/}
@@ -165,7 +232,7 @@ check_volumes() {
   read_volume_names "$service"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
     ours=$(mount_source "${live_mounts[i + 1]}")
-    [[ ! ${live_mounts[i]} -ef $ours ]] || continue
+    ! is_same_source "${live_mounts[i]}" "$ours" || continue
     find_data "${live_mounts[i]}" "${ours:+${declared_volumes[$ours]-}}" || continue
     [[ " ${allowed_volumes[*]} ${abandoned[*]} " == *" $volume "* ]] || abandoned+=("$volume")
   done

@@ -366,7 +366,7 @@ own_label() {
 
 # shellcheck disable=SC2016 # these are variables of the template
 readonly inspect_format='{{.State.Status}}
-{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}}
+{{if .State.Health}}{{.State.Health.Status}}{{else if index .Config.Labels "org.herdc.check"}}unchecked{{else}}none{{end}}
 {{.RestartCount}}
 {{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}
 {{.HostConfig.NanoCPUs}}
@@ -375,13 +375,13 @@ readonly inspect_format='{{.State.Status}}
 {{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
 {{.Image}}
 {{range $name, $network := .NetworkSettings.Networks}} {{$name}}={{$network.NetworkID}} {{end}}
-{{range .Mounts}}{{if and .RW (eq .Type "bind")}}{{.Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{end}}{{end}}
+{{range .Mounts}}{{if and .RW (or (eq .Type "bind") (eq .Type "volume"))}}{{or .Name .Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{end}}{{end}}
 {{index .Config.Labels "org.herdc.digest"}}
 {{index .Config.Labels "org.herdc.definition"}}'
 
 live_id='' live_state='' live_health='' live_restarts='' live_digest='' live_image='' live_networks=''
 live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
-live_mounts=() # the source and the target of each writable bind mount
+live_mounts=() # the source (a path or the name of a Docker volume) and the target of each writable mount
 
 # inspect_id ID: sets the live_* variables.
 inspect_id() {
@@ -396,7 +396,7 @@ inspect_id() {
   IFS=$'\x1f' read -r -a live_mounts <<<"${found[10]-}"
 }
 
-declare -A volume_names=() # by host path; `-` if the name is unknown or the volume holds no data
+declare -A volume_names=() # by source; `-` if the name is unknown or the volume holds no data
 
 read_volume_names() { # SERVICE
   local name path file=$owners/$deployment/volumes/$1
@@ -404,17 +404,24 @@ read_volume_names() { # SERVICE
   [[ ! -f $file ]] || while read -r name path; do [[ -z $path ]] || volume_names[$path]=$name; done <"$file"
 }
 
-# find_data PATH [NAME]: tests whether a mounted directory holds data, and sets `volume` to its recorded name, or else
-# to NAME or PATH. The directories that herdc chooses for volumes without a `host_path` can be regenerated.
+is_anonymous() { [[ $1 =~ ^[0-9a-f]{64}$ ]]; } # NAME
+
+# find_data SOURCE [NAME]: tests whether a mount holds data, and sets `volume` to its recorded name, or else to NAME or
+# SOURCE. The directories that herdc chooses for its components can be regenerated.
 find_data() {
-  local entry
+  local entry path=$1
+  ! is_anonymous "$1" || return 1 # see data.sh
   volume=${volume_names[$1]:--}
   [[ $volume != - ]] || volume=${2:--}
   if [[ $volume == - ]]; then
     [[ $1 != "$state_root"/data/* ]] || return 1
     volume=$1
   fi
-  for entry in "$1"/{*,.*}; do
+  if [[ $path != /* ]]; then
+    path=$(docker volume inspect --format '{{if and (eq .Driver "local") (not .Options)}}{{.Mountpoint}}{{end}}' "$1") || true
+    [[ -n $path ]] || return 0 # only a container sees the contents
+  fi
+  for entry in "$path"/{*,.*}; do
     case ${entry##*/} in
       . | .. | .herd-volume | lost+found) ;;
       *) [[ ! -e $entry && ! -L $entry ]] || return 0 ;;
@@ -566,7 +573,7 @@ load_image() { # REFERENCE ID
 # has marked.
 
 readonly volume_index=/var/lib/herd/volumes
-declare -A declared_volumes=() # the name of each writable volume, by host path; `-` if it holds no data
+declare -A declared_volumes=() # the name of each writable volume, by host path or Docker volume; `-` if it holds no data
 allowed_volumes=()             # set by --allow-data-change
 abandoned=()                   # the volumes whose data the new container would not have
 
@@ -597,14 +604,17 @@ directory() {
   fi
   [[ -z $marked || -z $adopting || ! -d $path ]] || require_owner "$path" "$2"
   if [[ ! -d $path ]]; then
-    # A job must not take the directory from the service that shares it.
-    [[ $3 != 0755 || -z $marked || $mode != up || (-n $job && ${writers%%,*} != '(jobs)') ]] || owner=$(container_uid):0 || exit "$could_not_run"
+    ! lacks_owner "$3" || owner=$(container_uid):0 || exit "$could_not_run"
     create_or_report "$path" "$owner" "$3"
   fi
   if [[ -n $marked && $mode == up ]]; then
     write_marker "$path" "${job:+${writers%%,*}}"
   fi
 }
+
+# Tests whether a new volume should belong to the container's user, whom the compiler does not know. A job must not take
+# it from the service that shares it.
+lacks_owner() { [[ $1 == 0755 && -n $marked && $mode == up && (-z $job || ${writers%%,*} == '(jobs)') ]]; } # MODE
 
 require_mounted() { # PATH PLACE
   mountpoint -q -- "$2" || die "$could_not_run" "no disk is mounted at $2, which volume $1 requires; nothing was changed. Mount the disk and run this script again"
@@ -677,10 +687,73 @@ write_marker() { # PATH OWNER
     sync -- "$file.new" # otherwise a power failure can leave an empty file
     mv -T -- "$file.new" "$file"
   fi
-  if ! is_known_volume "$1"; then
-    mkdir -p -- "$volume_index"
-    printf '%s\n' "$1" >>"$volume_index/$service"
+  remember_volume "$1"
+}
+
+remember_volume() { # PATH
+  ! is_known_volume "$1" || return 0
+  mkdir -p -- "$volume_index"
+  printf '%s\n' "$1" >>"$volume_index/$service"
+}
+
+# --- Named volumes ---
+
+# named_volume NAME UID:GID MODE [driver=DRIVER] [option=KEY=VALUE]... [NOTE]...: like `directory`, for a Docker volume.
+named_volume() {
+  local word writers=$service marked=yes name=- exclusive=yes driver=local live
+  local -a options=()
+  for word in "${@:4}"; do
+    case $word in
+      driver=*) driver=${word#*=} ;;
+      option=*) options+=("--opt=${word#*=}") ;;
+      shared=*) writers=${word#*=} ;;
+      volume=*) name=${word#*=} ;;
+      read-only) marked='' ;;
+      other-writers) exclusive='' ;;
+    esac
+  done
+  if [[ -n $marked ]]; then
+    [[ -z $exclusive ]] || exclusive_paths+=("$1")
+    declared_volumes[$1]=$name
   fi
+  # shellcheck disable=SC2016 # these are variables of the template
+  if live=$(docker volume inspect --format '{{.Driver}}{{range $key, $value := .Options}} --opt={{$key}}={{$value}}{{end}}' "$1" 2>/dev/null); then
+    # Docker would ignore the difference, and the service would stay on the previous storage.
+    word=${live%% *}
+    [[ ${word%:latest} == "${driver%:latest}" && (${#options[@]} == 0 || ${live#* } == "${options[*]}") ]] ||
+      die "$could_not_run" "the Docker volume $1 exists with another driver or other options (see \`docker volume inspect $1\`); nothing was changed. Restore them in the source, or give the volume another name"
+    [[ -z $marked || -z $exclusive ]] || require_own_volume "$1"
+  elif is_known_volume "$1" && [[ -z $init_volume && $driver == local && ${#options[@]} == 0 ]]; then
+    die "$could_not_run" "$service had data in the Docker volume $1, which no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+  elif [[ $mode != up ]]; then
+    log "add: the Docker volume $1"
+  else
+    create_volume "$1" "$2" "$3" "$driver" "${options[@]}"
+  fi
+  [[ -z $marked || $mode != up ]] || remember_volume "$1"
+}
+
+# If the image has a directory at the mount point, Docker later copies its files and its owner to the empty volume.
+create_volume() { # NAME UID:GID MODE DRIVER [OPTION]...
+  local owner=$2 path
+  ! lacks_owner "$3" || owner=$(container_uid):0 || exit "$could_not_run"
+  docker_quiet volume create --driver="$4" "${@:5}" "$1" || die "$failed" "failed to create the Docker volume $1"
+  log "created the Docker volume $1"
+  [[ $4 == local && $# == 4 ]] || return 0
+  path=$(docker volume inspect --format '{{.Mountpoint}}' "$1")
+  chown -- "$owner" "$path"
+}
+
+# Exits if a Docker volume that is new to the service holds the data of another deployment.
+require_own_volume() { # NAME
+  local file source
+  ! is_known_volume "$1" || return 0
+  for file in "$owners"/*/volumes/*; do
+    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+    while read -r _ source; do
+      [[ $source != "$1" ]] || die "$could_not_run" "the Docker volume $1 holds data of another deployment, according to $file; nothing was changed. Give the volume another name, or set \`shared = true\`"
+    done <"$file"
+  done
 }
 
 # --- Protecting data ---
@@ -694,6 +767,7 @@ require_own_path() { # PATH
     [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
     ours=$(realpath --canonicalize-missing -- "$1")
     while read -r _ path; do
+      [[ $path == /* ]] || continue
       theirs=$(realpath --canonicalize-missing -- "$path")
       [[ ($ours/ == "$theirs"/* || $theirs/ == "$ours"/*) && -e $(marker_path "$path") ]] || continue
       file=${file#"$owners"/}
@@ -725,7 +799,7 @@ check_volumes() {
   read_volume_names "$service"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
     ours=$(mount_source "${live_mounts[i + 1]}")
-    [[ ! ${live_mounts[i]} -ef $ours ]] || continue
+    ! is_same_source "${live_mounts[i]}" "$ours" || continue
     find_data "${live_mounts[i]}" "${ours:+${declared_volumes[$ours]-}}" || continue
     [[ " ${allowed_volumes[*]} ${abandoned[*]} " == *" $volume "* ]] || abandoned+=("$volume")
   done
@@ -775,8 +849,6 @@ declare -A anonymous_volumes=() # the name of each volume that the next containe
 
 anonymous_record() { printf '%s' "$owners/$deployment/anonymous/$service"; }
 
-is_anonymous() { [[ $1 == volume && $2 =~ ^[0-9a-f]{64}$ ]]; } # TYPE NAME
-
 # Tests whether the desired container has its own mount at a path.
 is_mount_point() { # TARGET
   local flag
@@ -789,7 +861,7 @@ read_anonymous_volumes() { # [ID]
   local type name source target container
   anonymous_volumes=()
   if [[ -n ${1-} ]]; then
-    while read_mount; do ! is_anonymous "$type" "$name" || anonymous_volumes[$target]=$name; done < <(list_mounts "$1")
+    while read_mount; do ! is_anonymous "$name" || anonymous_volumes[$target]=$name; done < <(list_mounts "$1")
     wait "$!" || die "$could_not_run" "cannot list the volumes of $service"
   elif [[ -f $(anonymous_record) ]]; then
     while read -r name target; do [[ -z $target ]] || anonymous_volumes[$target]=$name; done <"$(anonymous_record)"
@@ -844,7 +916,7 @@ record_anonymous_volumes() {
 
 # --- Other writers ---
 
-exclusive_paths=() # the writable volumes without `shared = true`
+exclusive_paths=() # the sources of the writable volumes without `shared = true`
 
 # Exits if a running container of someone else can write to a volume. Two databases on one directory corrupt it, and
 # their own lock files do not prevent that, because each container has its own process IDs.
@@ -859,12 +931,12 @@ require_only_writer() {
   done
   ((${#others[@]} > 0)) || return 0
   while read_mount; do
-    [[ $source == /?* ]] || continue # a monitoring agent may mount the root directory
-    source=$(realpath --canonicalize-missing -- "$source")
+    [[ $source != / ]] || continue # a monitoring agent may mount the root directory
+    [[ -z $source ]] || source=$(realpath --canonicalize-missing -- "$source")
     for path in "${exclusive_paths[@]}"; do
-      path=$(realpath --canonicalize-missing -- "$path")
-      [[ $path/ == "$source"/* || $source/ == "$path"/* ]] || continue
-      die "$could_not_run" "the running container ${container#/} writes to $source, so $service cannot use $path; nothing was changed. Stop that container, or replace it: run \`docker rename ${container#/} $service\` and use --adopt. If both may write there, set \`shared = true\` in the volume"
+      [[ $path != /* ]] || path=$(realpath --canonicalize-missing -- "$path")
+      [[ $path == "$name" || (-n $source && ($path/ == "$source"/* || $source/ == "$path"/*)) ]] || continue
+      die "$could_not_run" "the running container ${container#/} writes to ${name:-$source}, so $service cannot use $path; nothing was changed. Stop that container, or replace it: run \`docker rename ${container#/} $service\` and use --adopt. If both may write there, set \`shared = true\` in the volume"
     done
   done < <(list_mounts "${others[@]}" 2>/dev/null) # a container may have ended in the meantime
 }
@@ -1213,6 +1285,7 @@ show_log() {
   local health_output
   health_output=$(docker container inspect "$1" \
     --format '{{if .State.Health}}{{range .State.Health.Log}}{{println .Output}}{{end}}{{end}}' | hide_secrets)
+  [[ -z $check_output ]] || health_output=$(hide_secrets <<<"$check_output")
   if [[ -n $health_output ]]; then
     log_error "last health check output:"
     grep . <<<"$health_output" | tail -n 5 | sed 's/^/  | /' >&2
@@ -1491,7 +1564,7 @@ report() {
 
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
-  local description
+  local description name=$1 status=0
   local -a carried
   mapfile -d '' carried < <(anonymous_flags)
   description=$(describe_desired)
@@ -1501,10 +1574,19 @@ create() {
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
   prepare_network
   record_containers "$1"
-  create_with_secrets --pull=never --name="$1" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
+  if [[ -n $(flag_value health-cmd) ]]; then
+    name=$service.herd-template
+    docker rm --volumes "$name" >/dev/null 2>&1 || true # left by an interrupted run
+  fi
+  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
-    "$image" "${args[@]}" && record_containers
+    "$image" "${args[@]}" || return
+  if [[ $name != "$1" ]]; then
+    copy_with_exec_check "$name" "$1" || status=1
+    docker_quiet rm --volumes "$name" || true
+  fi
+  ((status == 0)) && record_containers
 }
 
 add() {
@@ -1706,7 +1788,8 @@ await() {
   up_since=$now
   list_containers
   inspect "$service"
-  restarts=$live_restarts start_period=$(starting_seconds)
+  check_health once
+  restarts=$live_restarts start_period=${check_start_period:-$(starting_seconds)}
   while :; do
     if [[ $live_state != running || $live_restarts != "$restarts" ]]; then
       return "$failed"
@@ -1724,6 +1807,7 @@ await() {
     read_uptime # first, so that the inspection is at least this recent
     waited=$(((now - up_since) / 100))
     inspect "$service"
+    check_health once
   done
   some_host_is_missing || return "$failed"
   return "$waiting"
@@ -1738,7 +1822,9 @@ starting_seconds() {
 }
 
 # Tests whether Docker has restarted the inspected container at least three times, the last within five minutes.
-is_crashing() { ((live_restarts >= 3)) && (($(date +%s) - $(date --utc --date="$live_started" +%s) < 300)); }
+is_crashing() { ((live_restarts >= 3)) && (($(seconds_since_start) < 300)); }
+
+seconds_since_start() { echo $(($(date +%s) - $(date --utc --date="$live_started" +%s))); }
 
 was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 
@@ -1766,6 +1852,72 @@ is_reachable() (
   # shellcheck disable=SC2016 # the inner shell expands these
   timeout 2 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$address" "$ready_port" 2>/dev/null
 )
+
+# --- HTTP and TCP checks ---
+#
+# They need no program in the image, because this host sends the request. Docker does not know their result.
+
+check_start_period='' # in seconds
+check_output=''       # why the last check failed
+
+# check_health [once]: runs the check in the label of the inspected container, if it has one, and sets `live_health`.
+check_health() {
+  local ip protocol port timeout retries name path attempt format='[ ]([0-9]+ ){4}[[:graph:]]+ /[[:graph:]]*$'
+  [[ $live_health == unchecked && $live_state == running ]] || return 0
+  live_health=unhealthy
+  check_output=$(docker container inspect "$live_id" \
+    --format '{{range .NetworkSettings.Networks}}{{.IPAddress}},{{end}}; {{index .Config.Labels "org.herdc.check"}}') || return 0
+  [[ $check_output =~ ^[^\ ]*\ (HTTP|TCP)$format ]] || return 0
+  read -r ip protocol port timeout check_start_period retries name path <<<"$check_output"
+  ip=${ip%%[,;]*}
+  [[ $ip =~ ^[0-9.]+$ ]] || ip=$address # host networking
+  [[ -z ${1-} ]] || retries=1
+  for ((attempt = 1; attempt <= retries; ++attempt)); do
+    ((attempt == 1)) || sleep 1
+    if check_output=$(timeout "${timeout}e-3" bash -c "$(declare -f send_request); send_request \"\$@\"" - \
+      "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
+      live_health=healthy
+      return
+    fi
+  done
+  check_output="$protocol check of $ip:$port: ${check_output:-no response within $timeout ms}"
+  (($(seconds_since_start) >= check_start_period)) || live_health=starting
+}
+
+send_request() { # PROTOCOL ADDRESS PORT HOST PATH
+  local status
+  { exec 3<>"/dev/tcp/$2/$3"; } 2>/dev/null || { echo 'cannot connect' && return 1; }
+  [[ $1 == HTTP ]] || return 0
+  printf 'GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: herdc\r\nConnection: close\r\n\r\n' "$5" "$4" >&3
+  read -r -n 200 status <&3 2>/dev/null
+  [[ $status =~ ^HTTP/1\.[01]\ [23][0-9][0-9] ]] || { echo "GET $5 returned \"${status%$'\r'}\"" && return 1; }
+}
+
+# --- Commands without a shell ---
+#
+# The Docker client passes --health-cmd to /bin/sh, which an image may lack. Only the Engine API accepts the exec form.
+
+# copy_with_exec_check TEMPLATE NAME: creates a container like TEMPLATE, whose --health-cmd is a JSON array.
+copy_with_exec_check() {
+  local LC_ALL=C body response version
+  local -a parts
+  response=$(docker container inspect "$1" --format '{{.Id}}
+{{json .Config}}
+{{json .Config.Healthcheck.Test}}
+{{json .HostConfig}}
+{{json .NetworkSettings.Networks}}') && version=$(docker version --format '{{.Client.APIVersion}}') || return
+  mapfile -t parts <<<"$response"
+  body=${parts[1]/"\"Test\":${parts[2]}"/"\"Test\":$(flag_value health-cmd)"}
+  body=${body/"\"Hostname\":\"${parts[0]:0:12}\""/'"Hostname":""'}
+  body="${body%\}},\"HostConfig\":${parts[3]},\"NetworkingConfig\":{\"EndpointsConfig\":${parts[4]}}}"
+  # The engine cancels a request when its input ends, so `tail` keeps that open.
+  response=$(docker system dial-stdio < <(
+    printf 'POST /v%s/containers/create?name=%s HTTP/1.0\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
+      "$version" "$2" "${#body}" "$body"
+    exec tail --pid=$$ --sleep-interval=0.1 --follow /dev/null 2>/dev/null
+  )) || true
+  [[ $response == 'HTTP/1.'[01]' 201 '* ]] || { hide_secrets <<<"${response##*$'\r\n'}" >&2 && return 1; }
+}
 
 # --- Starting a container ---
 #
@@ -2015,7 +2167,7 @@ former_hosts=() # hosts that were removed from the service
 
 is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
 
-# mount_source TARGET: prints the host directory that the desired container mounts at TARGET, if there is one.
+# mount_source TARGET: prints the host directory or the Docker volume that the desired container mounts at TARGET, if there is one.
 mount_source() {
   local flag quote='"'
   for flag in "${flags[@]}"; do
@@ -2026,6 +2178,8 @@ mount_source() {
     printf '%s' "${flag%%,target=*}"
   done
 }
+
+is_same_source() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }
 
 # Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
 # container, or that container is deleted when it stops.
@@ -2040,10 +2194,10 @@ require_adoptable() {
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while read_mount; do
     ours=$(mount_source "$target")
-    [[ ! $source -ef $ours && -z ${dropped_mounts[$target]-} ]] || continue
-    ! is_anonymous "$type" "$name" || continue # see check_anonymous_volumes
+    ! is_same_source "${name:-$source}" "$ours" && [[ -z ${dropped_mounts[$target]-} ]] || continue
+    ! is_anonymous "$name" || continue # see check_anonymous_volumes
     # `docker volume prune` would delete a volume whose directory is only bind-mounted.
-    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Stop it, copy $source to ${ours:-a directory that the service mounts there}, and use --drop-mount=$target"
+    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Mount a volume with \`external { driver = \"local\", name = \"$name\" }\` there, or copy the data and use --drop-mount=$target"
     [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
     die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
   done < <(list_mounts "${id_of[$service]}")
@@ -2790,9 +2944,11 @@ status() {
     return "$failed"
   fi
   decide
+  check_health
   local definition='up to date'
   [[ $action == keep || $action == restart ]] || definition="out of date ($action)"
   log "$(describe_state), started $live_started, definition $definition"
+  [[ -z $check_output ]] || log "$(hide_secrets <<<"$check_output")"
   ((live_restarts == 0)) || log "Docker has restarted the container $live_restarts times"
   if [[ $action != keep || $live_state != running ]] || is_crashing; then
     return "$failed"
@@ -2813,6 +2969,7 @@ describe() {
   decide
   [[ -z ${HERD_SECRETS-} ]] || require_safe_start # a deployment is about to follow
   if exists "$service"; then
+    check_health
     health=$live_state
     [[ $live_state != running || $live_health == none ]] || health=$live_health
     [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'

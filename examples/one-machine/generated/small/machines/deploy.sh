@@ -321,7 +321,7 @@ own_label() {
 
 # shellcheck disable=SC2016 # these are variables of the template
 readonly inspect_format='{{.State.Status}}
-{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}}
+{{if .State.Health}}{{.State.Health.Status}}{{else if index .Config.Labels "org.herdc.check"}}unchecked{{else}}none{{end}}
 {{.RestartCount}}
 {{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}
 {{.HostConfig.NanoCPUs}}
@@ -330,13 +330,13 @@ readonly inspect_format='{{.State.Status}}
 {{if .State.OOMKilled}}out of memory{{else}}exit code {{.State.ExitCode}}{{end}}
 {{.Image}}
 {{range $name, $network := .NetworkSettings.Networks}} {{$name}}={{$network.NetworkID}} {{end}}
-{{range .Mounts}}{{if and .RW (eq .Type "bind")}}{{.Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{end}}{{end}}
+{{range .Mounts}}{{if and .RW (or (eq .Type "bind") (eq .Type "volume"))}}{{or .Name .Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{end}}{{end}}
 {{index .Config.Labels "org.herdc.digest"}}
 {{index .Config.Labels "org.herdc.definition"}}'
 
 live_id='' live_state='' live_health='' live_restarts='' live_digest='' live_image='' live_networks=''
 live_memory='' live_swap='' live_cpus='' live_restart='' live_description='' live_started='' live_exit_reason=''
-live_mounts=() # the source and the target of each writable bind mount
+live_mounts=() # the source (a path or the name of a Docker volume) and the target of each writable mount
 
 # inspect_id ID: sets the live_* variables.
 inspect_id() {
@@ -351,7 +351,7 @@ inspect_id() {
   IFS=$'\x1f' read -r -a live_mounts <<<"${found[10]-}"
 }
 
-declare -A volume_names=() # by host path; `-` if the name is unknown or the volume holds no data
+declare -A volume_names=() # by source; `-` if the name is unknown or the volume holds no data
 
 read_volume_names() { # SERVICE
   local name path file=$owners/$deployment/volumes/$1
@@ -359,17 +359,24 @@ read_volume_names() { # SERVICE
   [[ ! -f $file ]] || while read -r name path; do [[ -z $path ]] || volume_names[$path]=$name; done <"$file"
 }
 
-# find_data PATH [NAME]: tests whether a mounted directory holds data, and sets `volume` to its recorded name, or else
-# to NAME or PATH. The directories that herdc chooses for volumes without a `host_path` can be regenerated.
+is_anonymous() { [[ $1 =~ ^[0-9a-f]{64}$ ]]; } # NAME
+
+# find_data SOURCE [NAME]: tests whether a mount holds data, and sets `volume` to its recorded name, or else to NAME or
+# SOURCE. The directories that herdc chooses for its components can be regenerated.
 find_data() {
-  local entry
+  local entry path=$1
+  ! is_anonymous "$1" || return 1 # see data.sh
   volume=${volume_names[$1]:--}
   [[ $volume != - ]] || volume=${2:--}
   if [[ $volume == - ]]; then
     [[ $1 != "$state_root"/data/* ]] || return 1
     volume=$1
   fi
-  for entry in "$1"/{*,.*}; do
+  if [[ $path != /* ]]; then
+    path=$(docker volume inspect --format '{{if and (eq .Driver "local") (not .Options)}}{{.Mountpoint}}{{end}}' "$1") || true
+    [[ -n $path ]] || return 0 # only a container sees the contents
+  fi
+  for entry in "$path"/{*,.*}; do
     case ${entry##*/} in
       . | .. | .herd-volume | lost+found) ;;
       *) [[ ! -e $entry && ! -L $entry ]] || return 0 ;;

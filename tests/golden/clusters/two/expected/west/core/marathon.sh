@@ -67,7 +67,7 @@ definition() {
     --env=MARATHON_MESOS_USER=root
     --env=MARATHON_TASK_LAUNCH_TIMEOUT=300000
     --env=MARATHON_ZK='zk://west-ops1:2181,west-ops2:2181,west-ops3:2181/marathon'
-    --health-cmd='/bin/bash /usr/local/bin/marathon-health'
+    --health-cmd='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'
     --health-interval=10s
     --health-timeout=5s
     --health-start-period=120s

@@ -31,6 +31,8 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/apply.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/health.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/start.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/roll.sh >>>

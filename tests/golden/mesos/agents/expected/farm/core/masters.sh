@@ -64,7 +64,7 @@ definition() {
     --env=MESOS_QUORUM=2
     --env=MESOS_WORK_DIR=/workdir
     --env=MESOS_ZK='zk://ops1:2181,ops2:2181,ops3:2181/mesos'
-    --health-cmd='/bin/bash /usr/local/bin/mesos-master-health'
+    --health-cmd='["CMD", "/bin/bash", "/usr/local/bin/mesos-master-health"]'
     --health-interval=10s
     --health-timeout=5s
     --health-start-period=60s

@@ -44,7 +44,7 @@ definition() {
     --log-opt=max-file=2
     --add-host=ops1:10.0.0.1
     --add-host=ops2:10.0.0.2
-    --health-cmd='test -e /srv'
+    --health-cmd='["CMD", "test", "-e", "/srv"]'
     --health-interval=15s
     --health-timeout=2s
     --health-start-period=60s

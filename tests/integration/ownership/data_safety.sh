@@ -2,13 +2,10 @@
 # Runs on the virtual host of ownership.sh, with its source.
 set -euo pipefail
 # shellcheck source=tests/integration/ownership/lib.sh
-source "$(dirname "${BASH_SOURCE[0]}")/../ownership/lib.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 core=$sent/tree/core state=/var/lib/herd
 export HERD_SECRETS=$sent/secrets
-in_db() { "$docker" exec db /busybox sh -c "$1"; }
-assert_row() { [[ $(in_db "/busybox cat $1") == row ]] || fail "$1 is lost"; }
-pet() { "$docker" run --detach --init --name "$@" tiny /busybox sleep 9999 >/dev/null; } # NAME [OPTION…]
 
 log "a new directory belongs to the user of the image"
 import_image tiny --change 'USER 472'

@@ -1,0 +1,5 @@
+#!/usr/bin/env bash
+# Tests named Docker volumes of services on a real engine.
+set -euo pipefail
+here=$(dirname "${BASH_SOURCE[0]}")
+exec "$here/ownership.sh" "$(realpath "$here/ownership/named_volumes.sh")"
