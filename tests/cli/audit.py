@@ -149,7 +149,8 @@ class WithProject(Audit):
         pin = Layout().manifest(BASE)["digest"]
         self.write("cluster.herd", CLUSTER)
         self.write("herd.lock", encoded({"version": 1, "bases": {"docker.io/library/tiny:1": pin}, "verdicts": {
-            f"docker.io/library/tiny@{pin}": {"linux/amd64": {"verdict": "dockerfile", "id": BASE.id, "layers": BASE.diff_ids}}}}))
+            f"docker.io/library/tiny@{pin}": {"linux/amd64": {"verdict": "dockerfile", "id": BASE.id, "layers": BASE.diff_ids,
+                                                                "settings": {}}}}}))
         self.assert_code(self.herdc("build"), 0)
         self.images = self.directory / "generated/demo/images"
         self.tool = self.built("tool", BASE)

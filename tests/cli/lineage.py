@@ -41,7 +41,7 @@ FROM debian AS debug
 class Lineage(Case):
     def setUp(self):
         super().setUp()
-        verdicts = {f"{name.rsplit(':', 1)[0]}@{DIGESTS[name]}": {"linux/amd64": {"verdict": verdict}}
+        verdicts = {f"{name.rsplit(':', 1)[0]}@{DIGESTS[name]}": {"linux/amd64": {"verdict": verdict, "settings": {}}}
                     for name, verdict in ((GOLANG, "dockerfile"), (TOOLS, "dockerfile"), (PET, "other-builder"))}
         self.write("herd.lock", json.dumps({"bases": DIGESTS, "verdicts": verdicts, "version": 1}))
         self.write("shop/Dockerfile", DOCKERFILE)

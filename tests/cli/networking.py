@@ -96,7 +96,9 @@ class Compose(Case):
         bases = {}
         for image in re.findall(r'image += "(.*)"', (self.directory / "cluster.herd").read_text()):
             bases[("docker.io/" if "/" in image else "docker.io/library/") + image] = "sha256:" + "0" * 64
-        self.write("herd.lock", json.dumps({"bases": bases, "version": 1}))
+        verdicts = {f"{name.rsplit(':', 1)[0]}@{digest}": {"linux/amd64": {"verdict": "dockerfile", "settings": {}}}
+                    for name, digest in bases.items()}
+        self.write("herd.lock", json.dumps({"bases": bases, "verdicts": verdicts, "version": 1}))
         result = self.herdc("build")
         self.assert_code(result, 0)
         self.assertNotIn("[HERD", result.err)

@@ -165,7 +165,7 @@ class Direct(Pins):
     def test_a_deleted_verdict_is_a_missing_pin(self):
         self.push(TOOL, COMMITTED)
         self.project(f'base tool {{ repository = "ghcr.io/acme/tool", tag = "1", {SOURCE}\n'
-                     '  allow HERD6072 because "no history"\n}\n' + service("db", "tool"))
+                     '  allow HERD6072 because "no history"\n  allow HERD4147 because "a test"\n}\n' + service("db", "tool"))
         self.run_lock(code=1)
         self.write("herd.lock", json.dumps({**self.locked(), "verdicts": {}}))
         self.assert_one(self.herdc("build"), "HERD7001")
@@ -179,7 +179,9 @@ class Updates(Pins):
 
     def test_a_pin_without_a_verdict_is_completed_but_not_moved(self):
         self.write("herd.lock", json.dumps({"version": 1, "bases": {POSTGRES: self.first}}))
-        self.assert_builds()
+        result = self.herdc("build")
+        self.assert_code(result, 0)
+        self.assertEqual(result.err.count("warning[HERD4147]"), result.err.count("[HERD"), str(result))
         self.assertIn("warning: cannot read the history", self.herdc("lock", PATH="/nonexistent").err)
         self.push(POSTGRES, edition="2")
         self.run_lock()
