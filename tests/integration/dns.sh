@@ -117,7 +117,7 @@ deliver
 answers "new.$d A" 192.0.2.1
 (($(serial "$d") > forward)) || fail "the serial did not grow"
 expect "$(serial 0.53.10.in-addr.arpa)" "$reverse" "the serial of an unchanged zone"
-sed -i -E '/ SOA /s/\. 1 3600/. 3026122002 3600/' "delivered/zones/db.$d" # as `minimum_serial` does
+sed -i -E '/ SOA /s/\. [0-9]+ 3600/. 3026122002 3600/' "delivered/zones/db.$d" # as `minimum_serial` does
 deliver
 expect "$(serial "$d")" 3026122002 "the minimum serial"
 echo 'newer A 192.0.2.3' >>"delivered/zones/db.$d"

@@ -35,7 +35,7 @@ require_adoptable() {
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while read_mount; do
     ours=$(mount_source "$target")
-    ! is_same_source "${name:-$source}" "$ours" && [[ -z ${dropped_mounts[$target]-} ]] || continue
+    if is_same_source "${name:-$source}" "$ours" || [[ -n ${dropped_mounts[$target]-} ]]; then continue; fi
     ! is_anonymous "$name" || continue # see check_anonymous_volumes
     # `docker volume prune` would delete a volume whose directory is only bind-mounted.
     [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Mount a volume with \`external { driver = \"local\", name = \"$name\" }\` there, or copy the data and use --drop-mount=$target"

@@ -794,7 +794,8 @@ run_release() { # RELEASE_DIRECTORY SERVICE [OPTION...]
 revert() { # SERVICE [OPTION...]
   local former
   admit "$1"
-  former=$(readlink -e -- "$releases/former/$1") && [[ ! $former -ef $HERD_RELEASE ]] ||
+  former=$(readlink -e -- "$releases/former/$1") || true
+  [[ -n $former && ! $former -ef $HERD_RELEASE ]] ||
     die "$could_not_run" "this host has no other version of $1"
   run_release "$former" "$@"
   link "$former" "$releases/services/$1"

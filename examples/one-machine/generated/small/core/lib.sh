@@ -948,7 +948,7 @@ allow_init_change='' # set by --allow-init-change
 
 # Exits if one of them changes. A value that names a mounted secret stands for the contents of that secret.
 require_same_init_env() {
-  local -A live=() desired=()
+  local -A live=() wanted=()
   local entry name i source
   [[ ${#init_env[@]} != 0 && -z $allow_init_change ]] && exists "$service" || return 0
   ((${#declared_volumes[@]} > 0)) || [[ -e $(anonymous_record) ]] || return 0 # otherwise each container initializes
@@ -958,15 +958,15 @@ require_same_init_env() {
   for entry in "${flags[@]}"; do
     [[ $entry == --env=* ]] || continue
     entry=${entry#--env=}
-    desired[${entry%%=*}]=${entry#*=}
+    wanted[${entry%%=*}]=${entry#*=}
   done
-  for name in "${!secret_values[@]}"; do desired[$name]=${secret_values[$name]}; done
+  for name in "${!secret_values[@]}"; do wanted[$name]=${secret_values[$name]}; done
   for name in "${init_env[@]}"; do
-    [[ -n ${desired[$name]+set} ]] || continue
-    [[ ${live[$name]-} == "${desired[$name]}" ]] || refuse_init_change "$name"
+    [[ -n ${wanted[$name]+set} ]] || continue
+    [[ ${live[$name]-} == "${wanted[$name]}" ]] || refuse_init_change "$name"
     for i in "${!secret_names[@]}"; do
       entry=$(input_dir secrets)/${secret_names[i]}
-      [[ ${desired[$name]} == "/run/secrets/${secret_names[i]}" && -f $entry ]] || continue
+      [[ ${wanted[$name]} == "/run/secrets/${secret_names[i]}" && -f $entry ]] || continue
       secret_source "${secret_names[i]}" "${secret_files[i]}"
       cmp --silent -- "$source" "$entry" || refuse_init_change "the secret in $name"
     done
@@ -2194,7 +2194,7 @@ require_adoptable() {
     die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   while read_mount; do
     ours=$(mount_source "$target")
-    ! is_same_source "${name:-$source}" "$ours" && [[ -z ${dropped_mounts[$target]-} ]] || continue
+    if is_same_source "${name:-$source}" "$ours" || [[ -n ${dropped_mounts[$target]-} ]]; then continue; fi
     ! is_anonymous "$name" || continue # see check_anonymous_volumes
     # `docker volume prune` would delete a volume whose directory is only bind-mounted.
     [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Mount a volume with \`external { driver = \"local\", name = \"$name\" }\` there, or copy the data and use --drop-mount=$target"

@@ -21,7 +21,162 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/volumes.sh >>>
 
-<<< embedded: compiler/backend/docker/scripts/data.sh >>>
+# --- Data that the source does not declare ---
+
+# Prints "TYPE NAME SOURCE TARGET CONTAINER" for each writable mount of the containers, with a unit separator between
+# the fields and NUL after each mount.
+list_mounts() { # ID...
+  # shellcheck disable=SC2016 # this is a variable of the template
+  docker container inspect "$@" --format '{{$name := .Name}}{{range .Mounts}}{{if and .RW (ne .Type "tmpfs")}}{{.Type}}{{"\x1f"}}{{.Name}}{{"\x1f"}}{{.Source}}{{"\x1f"}}{{.Destination}}{{"\x1f"}}{{$name}}{{"\x00"}}{{end}}{{end}}' |
+    tr -d '\n'
+}
+
+# Reads one mount from the output of list_mounts into `type`, `name`, `source`, `target` and `container`.
+read_mount() { IFS=$'\x1f' read -r -d '' type name source target container; }
+
+# --- Anonymous volumes ---
+#
+# Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
+# keeps those of its first container instead. They are recorded, because that container may be removed.
+
+declare -A anonymous_volumes=() # the name of each volume that the next container receives, by its path there
+
+anonymous_record() { printf '%s' "$owners/$deployment/anonymous/$service"; }
+
+# Tests whether the desired container has its own mount at a path.
+is_mount_point() { # TARGET
+  local flag
+  for flag in "${flags[@]}"; do [[ $flag != "--tmpfs=$1:"* ]] || return 0; done
+  [[ -n $(mount_source "$1") ]]
+}
+
+# Sets `anonymous_volumes` from a container, or else from the record.
+read_anonymous_volumes() { # [ID]
+  local type name source target container
+  anonymous_volumes=()
+  if [[ -n ${1-} ]]; then
+    while read_mount; do ! is_anonymous "$name" || anonymous_volumes[$target]=$name; done < <(list_mounts "$1")
+    wait "$!" || die "$could_not_run" "cannot list the volumes of $service"
+  elif [[ -f $(anonymous_record) ]]; then
+    while read -r name target; do [[ -z $target ]] || anonymous_volumes[$target]=$name; done <"$(anonymous_record)"
+  fi
+}
+
+# Sets `anonymous_volumes` for the next container. Adds those with data that it would not receive to `abandoned`.
+check_anonymous_volumes() {
+  local target source volume previous=${id_of[$service.prev]-${id_of[$service]-}}
+  [[ -z $job ]] || return 0 # each run starts afresh
+  if [[ -n $previous && $previous == "${id_of[$service]-}" ]]; then
+    inspect "$service"
+    is_managed || [[ -n $adopting ]] || return 0 # `decide` reports it
+    # A report on a container that stays needs no further command.
+    [[ $mode == up || $live_digest != "$desired_digest" ]] || return 0
+  fi
+  read_anonymous_volumes "$previous"
+  for target in "${!anonymous_volumes[@]}"; do
+    source=$(docker volume inspect --format '{{.Mountpoint}}' "${anonymous_volumes[$target]}" 2>/dev/null) || source=''
+    if is_mount_point "$target"; then
+      [[ -z $source || " ${allowed_volumes[*]} " == *" $target "* || -n ${dropped_mounts[$target]-} ]] ||
+        ! find_data "$source" || abandoned+=("$target")
+    elif [[ -n $source ]]; then
+      continue
+    elif [[ -z $init_volume ]]; then
+      die "$could_not_run" "$service had data in $target, but its Docker volume ${anonymous_volumes[$target]} no longer exists; nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+    fi
+    unset 'anonymous_volumes[$target]'
+  done
+}
+
+# Prints the flags that mount `anonymous_volumes`, each followed by NUL.
+anonymous_flags() {
+  local target
+  for target in "${!anonymous_volumes[@]}"; do
+    printf -- '--mount=type=volume,source=%s,"target=%s"\0' "${anonymous_volumes[$target]}" "${target//\"/\"\"}"
+  done
+}
+
+# Records the volumes of the service's container, once it is certain to stay.
+record_anonymous_volumes() {
+  local target
+  local -a lines=()
+  read_anonymous_volumes "${id_of[$service]}"
+  for target in "${!anonymous_volumes[@]}"; do lines+=("${anonymous_volumes[$target]} $target"); done
+  if ((${#lines[@]} == 0)); then
+    rm -f -- "$(anonymous_record)"
+  elif ! has_contents "$(anonymous_record)" "$(printf '%s\n' "${lines[@]}")"; then
+    write_record "$deployment/anonymous/$service" "${lines[@]}"
+  fi
+}
+
+# --- Other writers ---
+
+exclusive_paths=() # the sources of the writable volumes without `shared = true`
+
+# Exits if a running container of someone else can write to a volume. Two databases on one directory corrupt it, and
+# their own lock files do not prevent that, because each container has its own process IDs.
+require_only_writer() {
+  local row id state path type name source target container
+  local -a others=()
+  ((${#exclusive_paths[@]} > 0)) || return 0
+  for row in "${container_rows[@]}"; do
+    read -r id name state _ <<<"$row"
+    [[ $state =~ ^(running|paused|restarting)$ && -z ${service_of[$id]-} && $name != "$service" ]] || continue
+    others+=("$id")
+  done
+  ((${#others[@]} > 0)) || return 0
+  while read_mount; do
+    [[ $source != / ]] || continue # a monitoring agent may mount the root directory
+    [[ -z $source ]] || source=$(realpath --canonicalize-missing -- "$source")
+    for path in "${exclusive_paths[@]}"; do
+      [[ $path != /* ]] || path=$(realpath --canonicalize-missing -- "$path")
+      [[ $path == "$name" || (-n $source && ($path/ == "$source"/* || $source/ == "$path"/*)) ]] || continue
+      die "$could_not_run" "the running container ${container#/} writes to ${name:-$source}, so $service cannot use $path; nothing was changed. Stop that container, or replace it: run \`docker rename ${container#/} $service\` and use --adopt. If both may write there, set \`shared = true\` in the volume"
+    done
+  done < <(list_mounts "${others[@]}" 2>/dev/null) # a container may have ended in the meantime
+}
+
+# --- Variables that only initialization reads ---
+
+init_env=()          # their names, set by the service's script
+allow_init_change='' # set by --allow-init-change
+
+# Exits if one of them changes. A value that names a mounted secret stands for the contents of that secret.
+require_same_init_env() {
+  local -A live=() desired=()
+  local entry name i source
+  [[ ${#init_env[@]} != 0 && -z $allow_init_change ]] && exists "$service" || return 0
+  ((${#declared_volumes[@]} > 0)) || [[ -e $(anonymous_record) ]] || return 0 # otherwise each container initializes
+  while IFS= read -r -d '' entry; do
+    [[ $entry != ?*=* ]] || live[${entry%%=*}]=${entry#*=}
+  done < <(docker container inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}")
+  for entry in "${flags[@]}"; do
+    [[ $entry == --env=* ]] || continue
+    entry=${entry#--env=}
+    desired[${entry%%=*}]=${entry#*=}
+  done
+  for name in "${!secret_values[@]}"; do desired[$name]=${secret_values[$name]}; done
+  for name in "${init_env[@]}"; do
+    [[ -n ${desired[$name]+set} ]] || continue
+    [[ ${live[$name]-} == "${desired[$name]}" ]] || refuse_init_change "$name"
+    for i in "${!secret_names[@]}"; do
+      entry=$(input_dir secrets)/${secret_names[i]}
+      [[ ${desired[$name]} == "/run/secrets/${secret_names[i]}" && -f $entry ]] || continue
+      secret_source "${secret_names[i]}" "${secret_files[i]}"
+      cmp --silent -- "$source" "$entry" || refuse_init_change "the secret in $name"
+    done
+  done
+}
+
+refuse_init_change() { # SUBJECT
+  die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the old value would stay in effect; nothing was changed. Undo the change, or first make it with the program's own tools and then use \`herdc deploy --skip-check HERD7053\` (--allow-init-change for this script)"
+}
+
+# Exits if the action would start a container on data that it must not use.
+require_safe_start() {
+  [[ $action != keep && $action != 'update in place' ]] || return 0
+  [[ $action == adopt ]] || require_same_init_env
+  [[ $action == reload ]] || require_only_writer
+}
 
 <<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
@@ -37,7 +192,181 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/roll.sh >>>
 
-<<< embedded: compiler/backend/docker/scripts/leave.sh >>>
+# --- Adopting unmanaged containers ---
+
+adopting=''  # set by --adopt
+adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
+declare -A dropped_mounts=() # set by --drop-mount
+former_hosts=() # hosts that were removed from the service
+
+is_managed() { [[ ${service_of[$live_id]-} == "$service" ]]; }
+
+# mount_source TARGET: prints the host directory or the Docker volume that the desired container mounts at TARGET, if there is one.
+mount_source() {
+  local flag quote='"'
+  for flag in "${flags[@]}"; do
+    # The flag is CSV: a field with a comma or a quote is quoted, and its quotes are doubled.
+    flag=${flag//$quote$quote/$'\n'} flag=${flag//$quote/} flag=${flag//$'\n'/$quote}
+    [[ $flag, == --mount=*",target=$1,"* ]] || continue
+    flag=${flag#*,source=}
+    printf '%s' "${flag%%,target=*}"
+  done
+}
+
+is_same_source() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }
+
+# Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
+# container, or that container is deleted when it stops.
+require_adoptable() {
+  local type name source target container ours
+  [[ -n $adopting ]] && ! was_adopting && ! exists "$service.prev" || return 0
+  exists "$service" ||
+    die "$could_not_run" "there is no container $service to adopt; nothing was changed. If it has another name, run \`docker rename NAME $service\` first"
+  inspect "$service"
+  ! is_managed || return 0
+  [[ $(docker container inspect --format '{{.HostConfig.AutoRemove}}' "${id_of[$service]}") != true ]] ||
+    die "$could_not_run" "container $service was started with --rm, so stopping it would delete it and prevent a rollback; nothing was changed. Recreate it without --rm, or stop it manually"
+  while read_mount; do
+    ours=$(mount_source "$target")
+    ! is_same_source "${name:-$source}" "$ours" && [[ -z ${dropped_mounts[$target]-} ]] || continue
+    ! is_anonymous "$name" || continue # see check_anonymous_volumes
+    # `docker volume prune` would delete a volume whose directory is only bind-mounted.
+    [[ $type != volume ]] || die "$could_not_run" "container $service keeps $target in the Docker volume $name; nothing was changed. Mount a volume with \`external { driver = \"local\", name = \"$name\" }\` there, or copy the data and use --drop-mount=$target"
+    [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
+    die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
+  done < <(list_mounts "${id_of[$service]}")
+}
+
+# Replaces an unmanaged container. It is kept as SERVICE.pre-herd, and is restored if the new container is unhealthy.
+adopt() {
+  ! exists "$service.pre-herd" || die "$could_not_run" "container $service.pre-herd already exists; rename or remove it first"
+  create "$service.next" --restart=no || die "$failed" "failed to create the new container; the existing container was not changed"
+  enter_gate || postpone
+  begin_adoption
+  docker_quiet update --restart=no "$service" || abort "failed to update $service"
+  docker_quiet stop "$service" || abort "failed to stop $service"
+  docker_quiet rename "$service" "$service.pre-herd" || abort "failed to rename $service"
+  install_inputs
+  start_next
+  log "the previous container is kept as $service.pre-herd"
+}
+
+adoption_file() { printf '%s' "$state_root/state/$service.adoption"; }
+
+was_adopting() { [[ -r $(adoption_file) ]]; }
+
+begin_adoption() {
+  install -d -m 0700 -- "$state_root/state"
+  printf '%s\n' "${live_restart:-no}" >"$(adoption_file).herd-new" # the policy may be empty if none was specified
+  mv -T -- "$(adoption_file).herd-new" "$(adoption_file)"
+  adopted=${live_restart:-no}
+}
+
+# Ends the adoption, which can then no longer be rolled back.
+end_adoption() {
+  adopted=''
+  rm -f -- "$(adoption_file)"
+}
+
+# Restores the unmanaged container during a rollback.
+roll_back_adoption() { # REASON
+  [[ -n $adopted ]] || return 0
+  log_error "rolling back to the unmanaged container"
+  if exists "$service.pre-herd"; then
+    if exists "$service"; then
+      docker_quiet stop "$service" || true
+      docker_quiet rm --force "$service"
+    fi
+    docker_quiet rename "$service.pre-herd" "$service"
+  fi
+  docker_quiet update --restart="$adopted" "$service"
+  start_again "$1" || log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
+  end_adoption
+}
+
+# Recovers from an interrupted adoption: resumes if the new container is running, and rolls back otherwise.
+repair_adoption() {
+  was_adopting || return 0
+  adopted=$(<"$(adoption_file)")
+  adopted=${adopted:-always} # a power failure may have left the file empty
+  if exists "$service"; then
+    inspect "$service"
+    ! is_managed || [[ $live_state != running ]] || ! is_current || return 0
+    ! is_managed || enter_gate || exit "$waiting" # the quorum may depend on it
+  fi
+  log "recovering from an interrupted adoption"
+  roll_back_adoption "recovery"
+}
+
+# --- Hosts that were removed from the service ---
+
+is_removed_host() {
+  local name
+  identify_host
+  ! at_host "$host" || return 1
+  for name in "${former_hosts[@]}"; do
+    [[ $host == "$name" || $host == "${name%%.*}" ]] || continue
+    host=$name
+    return 0
+  done
+  return 1
+}
+
+# Replaces service_main on a removed host.
+removed_host_main() {
+  require_docker
+  identify_service
+  list_containers
+  if ! exists "$service"; then
+    [[ $mode != leave ]] || ! owns "$service" || rm -f -- "$roll_state_dir/$service" # removed manually; a rejoin must pass the gate
+    [[ $mode != leave ]] || ! owns "$service" || release_claim "$service"
+    log "this host was removed from the service and has no container"
+    return 0
+  fi
+  require_managed "$service"
+  case $mode in
+    leave) leave ;;
+    plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
+    *)
+      log "this host was removed from the service but still has its container; run core/$service.sh --leave"
+      report_waiting "this host was removed from the service but still has its container"
+      return "$waiting"
+      ;;
+  esac
+}
+
+leave() {
+  is_removed_host || die "$could_not_run" "$host is still a host of $service; remove it from the source first"
+  acquire_lock "$first_name-$service"
+  at_host "${hosts[0]}" # this host is no longer in the table; any other host provides the members' names
+  definition
+  may_leave "$service" "$service" || return
+  remove_container "$service" "$service"
+  release_claim "$service"
+}
+
+# release_claim SERVICE: once the last container is gone, deletes the copies of the service's secrets and configuration,
+# and frees its name for other deployments. The data keeps its owner.
+release_claim() {
+  local kind
+  read_containers || die "$could_not_run" "failed to list containers"
+  [[ " ${service_of[*]} " != *" $1 "* ]] || return 0
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside}; done
+  rm -f -- "$state_root/state/$1" "$owners/$deployment/services/$1"
+}
+
+# Removes the container and prints where its data remains.
+remove_container() { # CONTAINER SERVICE
+  local mounts
+  rm -f -- "$roll_state_dir/$2" # the gate has deleted its record of this host
+  mounts=$(docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$1" | grep . | LC_ALL=C sort | tr '\n' ' ') || true
+  docker_quiet update --restart=no "$1" || die "$failed" "failed to update container $1"
+  docker_quiet stop "$1" || die "$failed" "failed to stop $1"
+  docker_quiet rm "$1" || die "$failed" "failed to remove $1"
+  [[ $1 == "$2" ]] || set -- "$1" '' # a leftover container does not own the rules
+  release_network "$2" || die "$failed" "removed $1, but not its firewall rules or its network"
+  print_line "$host $1: removed; data is kept${mounts:+ in ${mounts% }}"
+}
 
 <<< embedded: compiler/backend/docker/scripts/inputs.sh >>>
 
