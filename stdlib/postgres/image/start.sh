@@ -35,7 +35,7 @@ drop_privileges() {
   }
   read_password # a delivered secret is readable only by the user that the container starts with
   unset PG_PASSWORD PG_PASSWORD_FILE
-  PASSWORD_ON_STDIN=yes exec setpriv --reuid=5432 --regid=5432 --clear-groups --no-new-privs "$0" "$@" <<<"$password"
+  password_on_stdin=yes exec setpriv --reuid=5432 --regid=5432 --clear-groups --no-new-privs "$0" "$@" <<<"$password"
 }
 
 password_in() { # FILE
@@ -49,7 +49,7 @@ password_in() { # FILE
 # Sets `password` to that of PG_USER, which may be empty if the database exists.
 read_password() {
   password=${PG_PASSWORD-}
-  [[ -z ${PASSWORD_ON_STDIN-} ]] || IFS= read -r password
+  [[ -z ${password_on_stdin-} ]] || IFS= read -r password
   if [[ -n ${PG_PASSWORD_FILE-} ]]; then
     [[ -z $password ]] || die "both PG_PASSWORD and PG_PASSWORD_FILE are set"
     password=$(password_in "$PG_PASSWORD_FILE")
