@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:8fed7c892184e7dc0996d2da04eaf284
+image=registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093
 hosts=(ops1)
 ready_port=5432
 init_env+=(PG_DATABASE)

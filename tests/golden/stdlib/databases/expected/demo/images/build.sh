@@ -19,8 +19,8 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'postgres-client registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518'
-  'postgres-plain registry.example.com:5000/postgres-plain:67aded59a9916e8ec02d7218f2ce277e'
-  'postgres registry.example.com:5000/postgres:8fed7c892184e7dc0996d2da04eaf284'
+  'postgres-plain registry.example.com:5000/postgres-plain:a1fe9df69e03bd8a17e88347a01818fc'
+  'postgres registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093'
   'ruby registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b'
   'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
   'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a'
