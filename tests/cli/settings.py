@@ -50,7 +50,7 @@ class Settings(Case):
                 ("marathon", "http_port = 80", "HERD3048"), ("chronos", "http_port = 80", "HERD3048"),
                 ("registry", '"storage.s3.bucket" = "images"', "HERD3048"), ("db", "PORT = 5433", "HERD3048"),
                 ("zookeeper", '"ssl.keyStore.password" = "hunter2xyz"', "HERD4116"),
-                ("db", 'primary_conninfo = "host=far password=hunter2xyz"', "HERD4116")):
+                ("db", 'archive_command = "PGPASSWORD=hunter2xyz upload %p"', "HERD4116")):
             with self.subTest(entry):
                 result = self.build(**{service: entry})
                 self.assertEqual(result.err.count("error["), 1, result.err)
