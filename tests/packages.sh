@@ -30,6 +30,7 @@ test_set=(
   buildah                               # the second builder of images/build.sh, and a source of handcrafted images
   debootstrap                           # base images and virtual hosts
   haproxy socat jq openssl              # the proxy, the tools in its image, and jq for marathon/launch.sh
+  gnupg gpgv                            # `herdc lock` verifies the signatures of Debian repositories
   lego pebble                           # the ACME client in that image, and an ACME server
   postgresql wrk                        # a TCP client and server behind the proxy, and its benchmark
   iproute2 iptables procps util-linux hostname

@@ -76,6 +76,9 @@ RuleFunction check_host_networking;
 RuleFunction check_wildcard_addresses;
 RuleFunction check_docker_env;
 RuleFunction check_open_routes;
+RuleFunction check_unauthenticated_ports;
+RuleFunction check_agent_addresses;
+RuleFunction check_safeguards;
 RuleFunction check_literal_secrets;
 
 // untraced_images.cpp

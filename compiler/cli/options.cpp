@@ -316,6 +316,10 @@ void add_lock(CLI::App& app, Options& options) {
                       ->allow_extra_args(false);  // otherwise it would consume FILE
   auto* update = app.add_flag("--update", options.update,
                               "Resolve the tag of every third-party image again, and show which pins moved");
+  app.add_option("--allow-unsigned", options.unsigned_packages,
+                 "Pin this Debian package without verifying the signature of its repository")
+      ->type_name("NAME")
+      ->allow_extra_args(false);
   app.add_flag("--built", options.built,
                "Audit the images that images/build.sh built, and record their IDs and digests")
       ->excludes(refresh)

@@ -20,7 +20,9 @@ struct PinnedFile {
   std::string key;   ///< The key in herd.lock.
   std::function<Result<model::DebPin>(Environment&)> resolve;
 };
-PinnedFile pinned_file(const image::ThirdPartyPackage& package);
+/// Resolving fails unless the key in the cluster's `apt_keys` has signed the index, or `options` waives that.
+PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Model& model,
+                       const Options& options);
 /// The result refers to the model that `installer` comes from.
 PinnedFile pinned_file(const image::Installer& installer);
 

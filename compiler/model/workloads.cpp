@@ -105,6 +105,12 @@ std::map<std::string, Span> init_variables(const Model& model, const Declaration
   return names;
 }
 
+Typed<bool> unauthenticated(const Model& model, const Declaration& workload) {
+  for (const auto id : image_lineage(model, workload))
+    if (const auto field = as<ImageView>(model[id]).unauthenticated(); field.exists()) return field;
+  return {};
+}
+
 std::optional<dockerfile::ImageName> name_of_base(const Declaration& declaration) {
   const BaseView base(declaration);
   if (base->is_inline) return *dockerfile::parse_image_name(base->path);

@@ -73,6 +73,9 @@ std::vector<DeclId> image_lineage(const Model& model, const Declaration& workloa
 /// Returns the `init_env` entries of all images in that lineage, with their spans.
 std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);
 
+/// Returns the `unauthenticated` field of the nearest image in that lineage that sets it.
+Typed<bool> unauthenticated(const Model& model, const Declaration& workload);
+
 /// Returns the reference that a `base` requests, or std::nullopt after an error in its declaration.
 std::optional<dockerfile::ImageName> name_of_base(const Declaration& base);
 

@@ -33,7 +33,7 @@ log "pin and build the images"
 mkdir -p "$WORK"
 cd "$WORK"
 sed "s/\"10\.0\.0\.1\"/\"$address\"/" "$root/tests/online/cluster.herd" >cluster.herd
-"$HERDC" lock
+"$HERDC" lock --allow-unsigned aventer-mesos # the known copies of its key have expired
 "$HERDC" build
 "$tree/images/build.sh"
 "$HERDC" lock --built

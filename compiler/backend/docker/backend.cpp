@@ -155,6 +155,7 @@ class Emitter {
                      {},
                      {},
                      ""};
+    result.agent = agent_restriction(model_, id);
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
     for (const auto group : groups(model_))
       for (const auto& host : addresses(model_.hosts_of(group)))

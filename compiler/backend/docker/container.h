@@ -101,8 +101,19 @@ struct RemoteName {
 struct Restriction {
   std::string port;
   Word target;                ///< "ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT"
-  std::vector<Word> clients;  ///< CIDR blocks.
+  std::vector<Word> clients;  ///< CIDR blocks, and "cluster".
 };
+
+/// The `allow_from` of an agent pool.
+struct AgentRestriction {
+  std::vector<std::string> clients;  ///< CIDR blocks, and "cluster".
+  std::vector<Span> origins;
+  std::vector<std::pair<std::int64_t, Span>> ports = {};  ///< One for each host of the pool.
+  std::string unit_prefix = {};                           ///< See `topology::AgentPort`.
+};
+
+/// Returns std::nullopt unless `group` is a pool whose agents have a restricted port.
+std::optional<AgentRestriction> agent_restriction(const model::Model& model, model::DeclId group);
 
 /// The complete definition of a service's containers, from which its script is rendered.
 struct Container {

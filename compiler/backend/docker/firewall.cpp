@@ -11,14 +11,12 @@
 namespace herdc::docker {
 namespace {
 
-/// Returns the networks of `allow_from`, with the address of each host in place of "cluster".
+/// Returns the entries of `allow_from`, with the address of each host after "cluster".
 std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
   std::vector<Word> clients;
   for (const auto network : port.allow_from()) {
-    if (*network != topology::cluster_clients) {
-      clients.push_back({ShellWord::literal(*network), {network.span(), port.span()}});
-      continue;
-    }
+    clients.push_back({ShellWord::literal(*network), {network.span(), port.span()}});
+    if (*network != topology::cluster_clients) continue;
     for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
       for (const auto group : model.of_kind(kind))
         for (const auto id : model::host_list(model[group]))
@@ -33,7 +31,7 @@ std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
 }  // namespace
 
 void add_restriction(ContainerBuilder& builder, model::PortView port, const ShellWord& address) {
-  if (!topology::is_restricted(port)) return;
+  if (!topology::is_restricted(port.allow_from())) return;
   const auto listen = *port.listen();
   const auto target =
       fmt::format(" {} {} {}", *port.protocol(), port_numbers(port, port.host_port().value_or(listen), ":"),
@@ -43,6 +41,24 @@ void add_restriction(ContainerBuilder& builder, model::PortView port, const Shel
        {address + ShellWord::literal(target),
         {port.span(), port.allow_from().span(), port.address().span(), builder.container.network_span}},
        clients_of(builder.model(), port)});
+}
+
+std::optional<AgentRestriction> agent_restriction(const model::Model& model, model::DeclId group) {
+  const auto pool = model::as<model::SlavesView>(model[group]);
+  if (!pool) return std::nullopt;
+  const auto allow_from = pool.allow_from();
+  if (allow_from && !topology::is_restricted(allow_from)) return std::nullopt;
+  AgentRestriction restriction{.clients = allow_from.to_vector(),
+                               .origins = {allow_from.span(), pool.masters().span()}};
+  if (!allow_from) restriction.clients = {std::string(topology::cluster_clients)};
+  for (const auto network : allow_from) restriction.origins.push_back(network.span());
+  for (const auto host : model.hosts_of(group)) {
+    const auto port = topology::agent_port(model, *pool, host);
+    if (!port) return std::nullopt;
+    restriction.ports.emplace_back(port->number, port->span);
+    restriction.unit_prefix = port->unit_prefix;
+  }
+  return restriction;
 }
 
 }  // namespace herdc::docker

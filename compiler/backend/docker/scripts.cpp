@@ -73,10 +73,10 @@ void add_rows(artifact::Lines& lines, const std::vector<Row>& rows) {
   lines.add("    *) return 1 ;;").add("  esac").add("}");
 }
 
-void add_table(artifact::Lines& lines, const std::vector<HostAddress>& hosts) {
+std::vector<Row> rows_of(const std::vector<HostAddress>& hosts) {
   std::vector<Row> rows;
   for (const auto& host : hosts) rows.push_back({host.name, host.address, {}, {host.span}});
-  add_rows(lines, rows);
+  return rows;
 }
 
 /// The default of scripts/containers.sh.
@@ -413,7 +413,7 @@ artifact::Lines group_script(const GroupServices& group) {
   for (const auto& service : group.services)
     if (service.runs_once) lines.add("blocking_jobs+=(" + literal(service.name) + ")", service.origins);
   lines.add("");
-  add_table(lines, group.hosts);
+  add_rows(lines, rows_of(group.hosts));
   lines.add("").add("group_main \"$@\"");
   return lines;
 }
@@ -451,9 +451,20 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
   for (const auto& directory : host_setup.directories)
     lines.add("  " + literal(directory.path), directory.span);
   lines.add(")").add("");
-  add_table(lines, host_setup.hosts);
+  auto rows = rows_of(host_setup.hosts);
+  if (const auto& agent = host_setup.agent) {
+    lines.add("# The clients that may connect to the agent.", agent->origins);
+    lines.add("agent_clients=" + literals(agent->clients), agent->origins);
+    lines.add("agent_units=" + literal(agent->unit_prefix), agent->origins).add("", agent->origins);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      rows[i].columns.emplace_back("agent_port", std::to_string(agent->ports[i].first));
+      rows[i].origins.push_back(agent->ports[i].second);
+      std::ranges::copy(agent->origins, std::back_inserter(rows[i].origins));
+    }
+  }
+  add_rows(lines, rows);
   add_parts(lines, {"log", "report", "host", "owner", "inventory", "takeover", "daemon", "clock", "boot",
-                    "prepare"});
+                    "firewall", "prepare"});
   std::vector spans{host_setup.span, host_setup.cluster_span};
   spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
   if (!host_setup.boot_unit.empty())

@@ -356,6 +356,9 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
     for (const auto path : directories_of(machines))
       properties.push_back(
           {"directory " + *path, "set", Effect::update_in_place, path.span(), {}, false, true});
+    if (const auto agent = agent_restriction(model, group))
+      properties.push_back(backend::property("allow_from", join(agent->clients, " "), Effect::update_in_place,
+                                             agent->origins));
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file)
       if (file->first.ends_with(".service")) properties.push_back(boot_unit_property(machines, file->second));

@@ -43,7 +43,8 @@ inline constexpr std::array fields = {
     field::cluster::targets,    field::slaves::hosts,   field::slaves::address, field::slaves::mac,
     field::slaves::directories, field::slaves::masters, field::slaves::package, field::slaves::flags,
     field::slaves::attributes,  field::slaves::env,     field::slaves::secrets,
-    field::slaves::ssh,  // used by the Ansible backend, which runs provision.sh
+    field::slaves::allow_from,  // used by the Docker backend, in prepare.sh
+    field::slaves::ssh,         // used by the Ansible backend, which runs provision.sh
 };
 }  // namespace honoured
 

@@ -54,14 +54,14 @@ bool can_lock(const CompiledProject& run, const Options& options) {
          });
 }
 
-Pinnable find_pinnable(const ProjectCheck& check) {
+Pinnable find_pinnable(const ProjectCheck& check, const Options& options) {
   Pinnable found;
   found.packages = packages_of(check.runs.front()->compilation.program);
   for (const auto& run : check.runs)
     for (const auto& cluster : run->compilation.clusters) {
       std::ranges::move(image::third_party_images(cluster.model), std::back_inserter(found.third_party));
       for (const auto& package : image::third_party_packages(cluster.model))
-        found.debs.push_back(pinned_file(package));
+        found.debs.push_back(pinned_file(package, cluster.model, options));
       for (const auto& installer : image::installers(cluster.model))
         found.installers.push_back(pinned_file(installer));
       for (const auto id : cluster.model.of_kind(schema::BlockType::image))
@@ -167,7 +167,7 @@ int update_lock(const Project& project, const Options& options, Environment& env
   for (const auto& run : check.runs)
     if (!can_lock(*run, options)) return show_diagnostics(*run, options, environment);
   const auto& first = check.runs.front()->compilation;
-  const auto pinnable = find_pinnable(check);
+  const auto pinnable = find_pinnable(check, options);
   if (const auto problem = unknown_refresh(options, pinnable)) return report_fatal(*problem, environment);
 
   auto lock = with_new_ordinals(check);

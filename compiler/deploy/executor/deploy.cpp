@@ -53,8 +53,8 @@ class DeploymentRun {
 
   bool run() {
     emit_({Type::phase, "", "", "Compare the hosts with the source"});
-    const bool succeeded =
-        lock_cluster() && probe() && read_record() && find_unrecorded_data() && make_plan() && apply();
+    const bool succeeded = lock_cluster() && probe() && read_record() && find_unrecorded_data() &&
+                           find_firewalls() && make_plan() && apply();
     unlock();
     summarize(succeeded);
     return succeeded;
@@ -87,8 +87,10 @@ class DeploymentRun {
     return is_stale ? operation({owner_, holder->token}) : answer;
   }
 
-  /// Identifies hosts outside the scope. They may be down, or may not belong to this deployment yet.
-  void identify_others(const Names& others) {
+  /// Identifies hosts outside the scope, each only once. They may be down, or may not belong to this
+  /// deployment yet.
+  void identify_others(Names others) {
+    std::erase_if(others, [&](const auto& host) { return !tried_.insert(host).second; });
     const auto identify = [&](const auto& host) {
       return hosts_.call(host, {concat({{"identify"}, hosts_.claims(host)})});
     };
@@ -153,11 +155,8 @@ class DeploymentRun {
 
   /// Reads each distinct record. That of the first host may have changed since the hosts were identified.
   bool read_record() {
-    if (std::ranges::all_of(identities_, [&](const auto& entry) { return record_on(entry.first).empty(); })) {
-      auto others = other_machines();  // --limit may select only new hosts
-      if (!others.empty()) others.erase(scope_.cluster.hosts.front().name);  // `lock_cluster` has tried it
-      identify_others(others);
-    }
+    if (std::ranges::all_of(identities_, [&](const auto& entry) { return record_on(entry.first).empty(); }))
+      identify_others(other_machines());  // --limit may select only new hosts
     std::vector<Record> records;
     Names seen = {""};  // first lines
     for (const auto& [host, report] : identities_) {
@@ -198,6 +197,21 @@ class DeploymentRun {
       else
         emit_({Type::finding, host, "",
                fmt::format("warning: cannot look for data on {}: {}", host, answer.reason())});
+    return true;
+  }
+
+  /// Identifies the machines outside the scope if a host is new, because their firewalls must admit it.
+  bool find_firewalls() {
+    const auto others = other_machines();
+    const bool has_new_host = std::ranges::any_of(identities_, [&](const auto& entry) {
+      const auto* identity = entry.second.find(Report::Kind::host);
+      return identity != nullptr && identity->is_new && scope_.hosts.contains(entry.first);
+    });
+    if (!has_new_host) return true;
+    identify_others(others);
+    for (const auto& host : others)
+      if (const auto known = identities_.find(host); known != identities_.end())
+        std::ranges::copy(known->second.lines, std::back_inserter(reports_[host].lines));
     return true;
   }
 
@@ -328,6 +342,7 @@ class DeploymentRun {
   Clock::time_point start_ = Clock::now(), refreshed_ = start_;
   std::string first_host_;  ///< empty if it does not take part
   Names locked_, abandoned_;
+  Names tried_;  ///< by `identify_others`
   HostReports identities_, reports_;
   Record record_;
   Plan plan_;

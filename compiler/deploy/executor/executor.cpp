@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <filesystem>
+#include <ranges>
 
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/support/base/text.h"
@@ -15,7 +16,8 @@ namespace {
 using platform::InterruptCounter;
 
 constexpr int max_stalled_rounds = 10;
-constexpr const char* acme_seconds = "30";  ///< the wait for the first certificates of a proxy
+constexpr const char* route_seconds = "30";  ///< the wait for a route to have a healthy server
+constexpr const char* acme_seconds = "30";   ///< the wait for the first certificates of a proxy
 
 struct StepWording {
   const char* subject;   ///< null for the name of the step
@@ -81,9 +83,40 @@ class Executor {
     return true;
   }
 
-  /// Checks that each updated container has kept running.
+  /// Finds the routes that work before the first step, if the plan changes a service.
+  void sample_routes() {
+    const auto changes_service = [](const Step& step) { return step.kind == Kind::service; };
+    if (std::ranges::none_of(plan_.stages | std::views::join, changes_service) ||
+        std::ranges::count(hosts_.service_options(), "--force") > 0)
+      return;
+    for (const auto& service : cluster_.services)
+      for (const auto& route : service.routes)
+        for (const auto& host : cluster_.find_service(route.proxy)->hosts)
+          if (scope_.hosts.contains(host) && !cluster_.unpinned.contains(service.name)) {
+            auto& proxy = proxies_[{host, route.proxy}];
+            const auto backend = split(route.server_prefix, "/")[1];
+            proxy.working.insert(backend);
+            if (scope_.includes(service.name) && std::ranges::any_of(service.hosts, [&](const auto& own) {
+                  return scope_.hosts.contains(own);
+                }))
+              proxy.deployed.insert(backend);
+          }
+    for_each_proxy([&](const ProxyId& id, ProxyRoutes& proxy) {
+      const auto answer = call(id.first, {"routes", id.second});
+      const auto* line = answer.report.find(Report::Kind::routes);
+      if (line == nullptr) return proxy.working.clear();
+      for (const auto& backend : line->notes) proxy.working.erase(backend);
+    });
+  }
+
+  /// Checks that each updated container has kept running, and that the routes work.
   bool recheck_all() {
     recheck(updated_);
+    if (must_stop()) return false;
+    for_each_proxy([&](const ProxyId& id, ProxyRoutes& proxy) {
+      proxy.deployed.merge(proxy.working);
+      check_routes(id, proxy.deployed);
+    });
     return !must_stop();
   }
 
@@ -138,6 +171,7 @@ class Executor {
         if (!must_stop()) run_step(*batch[i]);
       });
     resume(batch);
+    for (auto* step : batch) verify_proxy(*step);
   }
 
   // --- Containers that fail after their first health check ---
@@ -177,6 +211,48 @@ class Executor {
   }
 
   // --- Proxies ---
+
+  using ProxyId = std::pair<std::string, std::string>;  ///< its host and its name
+  /// The backends of a proxy that lead to services.
+  struct ProxyRoutes {
+    Names working;   ///< before the deployment
+    Names deployed;  ///< their service is in the scope
+  };
+
+  void for_each_proxy(const std::function<void(const ProxyId&, ProxyRoutes&)>& visit) {
+    std::vector<std::pair<const ProxyId, ProxyRoutes>*> entries;
+    for (auto& entry : proxies_) entries.push_back(&entry);
+    platform::for_each_concurrently(entries.size(), hosts_.settings.parallel,
+                                    [&](std::size_t i) { visit(entries[i]->first, entries[i]->second); });
+  }
+
+  /// Fails unless a server of each of `backends` passes a new health check.
+  bool check_routes(const ProxyId& id, const Names& backends) {
+    if (backends.empty()) return true;
+    const auto& [host, proxy] = id;
+    const auto answer =
+        call(host, concat({{"routes", proxy, route_seconds}, {backends.begin(), backends.end()}}));
+    if (!answer.ok()) fail(host, "cannot check the routes of " + proxy, answer);
+    const auto* line = answer.report.find(Report::Kind::routes);
+    auto dead = line == nullptr ? Words{} : line->notes;
+    std::erase_if(dead, [&](const auto& backend) { return !backends.contains(backend); });
+    if (dead.empty()) return true;
+    has_failed_ = true;
+    emit_({Type::error, host, "",
+           fmt::format(
+               "no server passes the health check of route {} in proxy {}; compare the route's port and "
+               "`check` with the service, and see `herdc logs`",
+               join(dead, ", "), proxy)});
+    return false;
+  }
+
+  /// Rolls back the update of a healthy proxy that breaks a route.
+  void verify_proxy(Step& step) {
+    const auto proxy = proxies_.find({step.host, step.name});
+    if (step.kind == Kind::service && step.is_done && !step.is_urgent && proxy != proxies_.end() &&
+        !must_stop() && !check_routes(proxy->first, proxy->second.working))
+      revert(step);
+  }
 
   /// Runs an operation that outlasts the first interrupt while servers are drained, so that they can be
   /// returned.
@@ -419,7 +495,8 @@ class Executor {
   const EventSink& emit_;
   const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
   std::atomic<bool> has_failed_ = false;
-  Names drained_;       ///< the hosts whose proxies the current batch has drained
+  Names drained_;  ///< the hosts whose proxies the current batch has drained
+  std::map<ProxyId, ProxyRoutes> proxies_;
   Names lost_proxies_;  ///< hosts outside the scope that could not be reached
 
   std::mutex mutex_;  ///< guards the notes of the plan and the members below
@@ -434,6 +511,7 @@ class Executor {
 bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
              const std::function<void()>& between_batches, Names& abandoned) {
   Executor executor(plan, hosts, archives, emit, abandoned);
+  executor.sample_routes();
   return std::ranges::all_of(plan.stages,
                              [&](Stage& stage) { return executor.run_stage(stage, between_batches); }) &&
          executor.recheck_all();

@@ -86,6 +86,9 @@ class HostPlanner {
       in_sync_.push_back(name);
       if (const auto* certificates = report_.find(Report::Kind::certificates, name))
         for (const auto& problem : certificates->notes) note(fmt::format("proxy {}: {}", name, problem));
+      if (const auto* routes = report_.find(Report::Kind::routes, name))
+        for (const auto& route : routes->notes)
+          note(fmt::format("proxy {}: route {} had no healthy server before this deployment", name, route));
       return;
     }
     const auto label = action != keep     ? to_text(action)

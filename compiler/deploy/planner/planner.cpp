@@ -160,6 +160,28 @@ void guard_excluded_jobs(Draft& draft) {
   }
 }
 
+/// Refuses to add a host that the firewalls of the hosts outside the scope would block.
+void guard_firewalls(Draft& draft) {
+  std::vector<std::string> blocked, blocking;
+  for (const auto& other : draft.scope.cluster.hosts) {
+    const auto* firewall = draft.find(other.name, Report::Kind::host);
+    if (draft.scope.hosts.contains(other.name) || firewall == nullptr || firewall->admits.empty()) continue;
+    auto unknown = draft.scope.hosts;
+    for (const auto& name : firewall->admits) unknown.erase(name);
+    std::erase_if(unknown, [&](const auto& host) {
+      const auto* identity = draft.find(host, Report::Kind::host);
+      return identity == nullptr || !identity->is_new;
+    });
+    if (unknown.empty()) continue;
+    blocked.assign(unknown.begin(), unknown.end());
+    blocking.push_back(other.name);
+  }
+  if (!blocking.empty())
+    draft.plan.refusals.push_back(fmt::format(
+        "the ports with `allow_from = \"cluster\"` on {0} do not admit {1} yet; add {0} to --limit",
+        backend::describe_hosts(blocking), backend::describe_hosts(blocked)));
+}
+
 /// Returns the hosts that take part in deploying each service, agent pool, app and job, by its name.
 std::map<std::string, Names> hosts_by_name(const Scope& scope) {
   std::map<std::string, Names> hosts;
@@ -235,6 +257,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
     guard_former_hosts(service, draft);
   }
   guard_excluded_jobs(draft);
+  guard_firewalls(draft);
   guard_names(draft);
   if (target != nullptr) run_plan_checks(*target, draft);
   draft.plan.stages = order_steps(draft);
@@ -316,7 +339,15 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
     return completed.contains(entry.first) || scope.cluster.unpinned.contains(entry.first);
   });
   const auto is_gone = [&](const std::string& name) { return is_complete && !declared.contains(name); };
-  std::erase_if(record.data, [&](const auto& entry) { return scope.prune && is_gone(entry.first); });
+  // A removed service leaves its data behind, which stays on record until a successor has taken its volumes.
+  std::erase_if(record.data, [&](const auto& entry) {
+    const auto is_successor = [&](const Deployment::Service& service) {
+      return std::ranges::all_of(entry.second, [&](const auto& on_host) {
+        return std::ranges::includes(service.volumes, on_host.second);
+      });
+    };
+    return scope.prune && is_gone(entry.first) && std::ranges::any_of(scope.cluster.services, is_successor);
+  });
   for (auto& version : record.versions) {
     std::erase_if(version.names, [&](const auto& name) { return completed.contains(name) || is_gone(name); });
     if (version.sources == sources) started.merge(std::exchange(version.names, {}));

@@ -10,16 +10,17 @@ namespace herdc::deploy {
 namespace {
 
 // Both are in the order of their enumeration.
-constexpr std::array kind_names = {"host",      "lock",    "files",        "setup", "service",
-                                   "container", "members", "certificates", "image", "agent",
-                                   "launcher",  "app",     "job"};
+constexpr std::array kind_names = {"host",      "lock",     "files",        "setup",  "service",
+                                   "container", "members",  "certificates", "routes", "image",
+                                   "agent",     "launcher", "app",          "job"};
 constexpr std::array action_names = {"keep",    "add", "update", "update in place", "reload",   "restart",
                                      "replace", "run", "remove", "provision",       "take over"};
 
 constexpr std::pair<const char*, bool Report::*> flag_members[] = {
     {"running", &Report::running},         {"unfinished", &Report::unfinished},
     {"needs_image", &Report::needs_image}, {"needs_docker", &Report::needs_docker},
-    {"claimable", &Report::claimable},     {"has_data", &Report::has_data}};
+    {"claimable", &Report::claimable},     {"is_new", &Report::is_new},
+    {"has_data", &Report::has_data}};
 constexpr std::pair<const char*, std::string Report::*> string_members[] = {
     {"resource", &Report::resource},
     {"health", &Report::health},
@@ -42,9 +43,9 @@ constexpr std::pair<const char*, std::string Report::*> string_members[] = {
     {"since", &Report::since}};
 constexpr std::pair<const char*, Report::Strings Report::*> list_members[] = {
     {"changes", &Report::changes},   {"notes", &Report::notes},       {"linked", &Report::linked},
-    {"drained", &Report::drained},   {"abandons", &Report::abandons}, {"volumes", &Report::volumes},
-    {"joining", &Report::joining},   {"leaving", &Report::leaving},   {"removals", &Report::removals},
-    {"restarts", &Report::restarts}, {"drift", &Report::drift}};
+    {"admits", &Report::admits},     {"drained", &Report::drained},   {"abandons", &Report::abandons},
+    {"volumes", &Report::volumes},   {"joining", &Report::joining},   {"leaving", &Report::leaving},
+    {"removals", &Report::removals}, {"restarts", &Report::restarts}, {"drift", &Report::drift}};
 
 std::optional<Report> parse_line(std::string_view line) {
   const auto object = json::parse(line);

@@ -24,6 +24,7 @@ struct Report {
     container,
     members,
     certificates,
+    routes,
     image,
     agent,
     launcher,
@@ -52,13 +53,13 @@ struct Report {
   std::string health = {}, waiting = {}, error = {};
 
   bool running = false, unfinished = false, needs_image = false, needs_docker = false;
-  bool claimable = false, has_data = false;
+  bool claimable = false, has_data = false, is_new = false;
   std::string service = {}, image = {}, record = {}, last_run = {}, next_run = {};
   std::string restart_count = {}, last_success = {};
   std::string scheduler = {}, id = {}, summary = {};
   std::string token = {}, user = {}, machine = {}, pid = {}, since = {};
   Strings linked = {}, drained = {}, abandons = {}, volumes = {}, joining = {}, leaving = {};
-  Strings removals = {}, restarts = {}, drift = {};
+  Strings removals = {}, restarts = {}, drift = {}, admits = {};
 
   /// Returns whether the resource works. A job does unless its last run has failed.
   bool is_healthy() const;

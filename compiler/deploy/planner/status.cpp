@@ -76,6 +76,9 @@ class StatusTable {
     if (const auto* certificates = report_.find(Kind::certificates, service.name))
       for (const auto& problem : certificates->notes)
         add_problem(service.name + " (certificate)", "unhealthy", problem);
+    if (const auto* routes = report_.find(Kind::routes, service.name))
+      for (const auto& route : routes->notes)
+        add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");
   }
 
   void add_strays(bool may_lack_docker) {

@@ -11,6 +11,7 @@
 #include "compiler/frontend/eval/hosts.h"
 #include "compiler/frontend/eval/requirements.h"
 #include "compiler/frontend/lower/declarations.h"
+#include "compiler/frontend/lower/default_clients.h"
 #include "compiler/frontend/lower/default_schedulers.h"
 #include "compiler/frontend/lower/edges.h"
 #include "compiler/frontend/lower/inventory.h"
@@ -119,6 +120,7 @@ Model build_model(Evaluator& ev) {
   add_hosts(ev, model);
   mark_used_declarations(model);
   add_settings_to_env(ev, model);
+  restrict_unauthenticated_ports(ev, model);
   check_emitted_names(ev, model);
   check_requirements(ev, model);
   add_input_files(ev, model);  // Requirements can read data files.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/schedulers.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
@@ -37,13 +38,23 @@ std::optional<std::int64_t> reachable_number(model::PortView port) {
   return (port.host_port() && !is_private(port) ? port.host_port() : port.listen()).optional();
 }
 
-bool is_restricted(model::PortView port) {
-  return port.allow_from() &&
-         std::ranges::none_of(port.allow_from(), [](auto network) { return network->ends_with("/0"); });
+bool is_restricted(Clients allow_from) {
+  return allow_from &&
+         std::ranges::none_of(allow_from, [](auto network) { return network->ends_with("/0"); });
+}
+
+std::optional<AgentPort> agent_port(const model::Model& model, const model::Declaration& group,
+                                    model::HostId host) {
+  const auto pool = model::as<model::SlavesView>(group);
+  if (!pool || !model::runs_on(model, group, "marathon")) return std::nullopt;
+  const auto flag = pool.flags().at(host)["port"].at(host);
+  const auto number =
+      flag.as_string() ? parse_integer(*flag.as_string()) : flag.as<std::int64_t>().optional();
+  return AgentPort{number.value_or(5051), flag.span(), "mesos-"};
 }
 
 bool admits(model::PortView port, const model::Host& host) {
-  return !is_restricted(port) || std::ranges::any_of(port.allow_from(), [&](auto network) {
+  return !is_restricted(port.allow_from()) || std::ranges::any_of(port.allow_from(), [&](auto network) {
     return *network == cluster_clients || is_in_network(host.address, *network);
   });
 }

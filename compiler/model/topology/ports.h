@@ -21,8 +21,22 @@ bool has_private_port(model::ServiceView service);
 /// that have none.
 std::optional<std::int64_t> reachable_number(model::PortView port);
 
-/// Returns whether the port's `allow_from` excludes any client.
-bool is_restricted(model::PortView port);
+using Clients = model::ListView<model::Typed<std::string>>;
+
+/// Returns whether an `allow_from` excludes any client.
+bool is_restricted(Clients allow_from);
+
+/// The port on which a Mesos agent takes commands without authentication.
+struct AgentPort {
+  std::int64_t number;
+  Span span;                     ///< unknown for the default
+  std::string_view unit_prefix;  ///< of the systemd unit that listens on it
+};
+
+/// Returns the port of the agent on `host`, or std::nullopt if `group` is not a pool of Mesos agents.
+/// Source of the default: Mesos 1.11, `src/slave/flags.cpp`.
+std::optional<AgentPort> agent_port(const model::Model& model, const model::Declaration& group,
+                                    model::HostId host);
 
 /// Returns whether the port's `allow_from` lets `host`, a host of the cluster, connect.
 bool admits(model::PortView port, const model::Host& host);

@@ -61,6 +61,31 @@ assert_output "web: rolled back"
 assert_site_works
 change cluster.herd ', args = ["gunicorn", "--bind=127.0.0.1:8000", "app"]' ''
 
+log "a mistyped check is rolled back before it reaches the second proxy"
+change cluster.herd 'check = "/health"' 'check = "/healthz"'
+refused herdc deploy --yes
+assert_output "no server passes the health check of route"
+assert_site_works
+change cluster.herd 'check = "/healthz"' 'check = "/health"'
+
+log "a new password for the database alone"
+new_password db-password
+refused herdc deploy --yes --only db
+assert_output "no server passes the health check of route"
+refused herdc status
+assert_output "has no healthy server"
+deploy
+assert_site_works
+
+log "an emptied data directory"
+rows=$(on ops100 docker inspect --format '{{range .Mounts}}{{if eq .Destination "/data"}}{{.Source}}{{end}}{{end}}' db)
+on ops100 sh -c "docker stop db && find $rows -mindepth 1 -delete"
+refused herdc deploy --yes
+assert_output "which is now empty"
+refused herdc deploy --yes --service-option=--init-volume # the tables are missing
+expect 0 workstation herdc run migrate
+assert_site_works
+
 log "a service that crashes after its first health check, and a job that hangs"
 cat >>"$source/cluster.herd" <<'END'
 service late { image = app, on = servers, memory = 64MiB, cpus = 1, args = ["sleep", "999"], health { command = ["true"], interval = 1s }, init = true }

@@ -150,6 +150,7 @@ finish() {
   [[ $action == keep ]] || show_manual_steps
   record_volumes rename
   record_anonymous_volumes
+  record_filled_volumes
   report_process
   report_service
 }

@@ -86,6 +86,33 @@ record_anonymous_volumes() {
   fi
 }
 
+# --- Emptied volumes ---
+#
+# A database starts afresh in an empty directory. A running service may empty its volume, so only a stopped one is refused.
+
+filled_record() { printf '%s' "$owners/$deployment/filled/$service"; }
+
+# Records the volumes that hold data.
+record_filled_volumes() {
+  local path volume
+  local -a paths=()
+  for path in "${!declared_volumes[@]}"; do ! find_data "$path" || paths+=("$path"); done
+  if ((${#paths[@]} == 0)); then
+    rm -f -- "$(filled_record)"
+  elif ! has_contents "$(filled_record)" "$(printf '%s\n' "${paths[@]}")"; then
+    write_record "$deployment/filled/$service" "${paths[@]}"
+  fi
+}
+
+require_filled_volumes() {
+  local path volume
+  [[ -z $init_volume && -f $(filled_record) && " ${container_rows[*]} " != *" $service running "* ]] || return 0
+  while IFS= read -r path; do
+    [[ -z ${declared_volumes[$path]-} ]] || find_data "$path" ||
+      die "$could_not_run" "$service had data in $path, which is now empty; nothing was changed. Restore the data, or use --init-volume to start $service with an empty volume"
+  done <"$(filled_record)"
+}
+
 # --- Other writers ---
 
 exclusive_paths=() # the sources of the writable volumes without `shared = true`
@@ -118,7 +145,7 @@ require_only_writer() {
 init_env=()          # their names, set by the service's script
 allow_init_change='' # set by --allow-init-change
 
-# Exits if one of them changes. A value that names a mounted secret stands for the contents of that secret.
+# Exits if one of them changes. If a value is the path of a mounted secret, its contents are compared.
 require_same_init_env() {
   local -A live=() wanted=()
   local entry name i source

@@ -43,12 +43,18 @@ admit() {
 
 identify() { # SERVICE...
   local line='' action=keep
+  local -a admitted
   admit "$@"
   [[ -z $conflict ]] || action='take over'
   [[ ! -f $owners/$present_name/record ]] || IFS= read -r line <"$owners/$present_name/record" || true
   report_string action "$action"
   report_list changes ${conflict:+"$conflict"}
   report_string record "$line"
+  grep -qsxF -- "# herd begin $present_name" /etc/hosts || report_flag is_new
+  if grep -qsF -- "@$present_name " /etc/herd/firewall/*.rules; then
+    mapfile -t admitted < <(sed -n "/^# herd begin $present_name\$/,/^# herd end /s/^[0-9.]* //p" /etc/hosts | tr ' ' '\n')
+    report_list admits "${admitted[@]}"
+  fi
   print_report host "$host"
 }
 
@@ -283,7 +289,7 @@ deploy_main() {
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
-    drain | recheck | resume | hand_over | certificates | run_job | run_script) admit ;;
+    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script) admit ;;
     take_over | deliver) require_lock ;;
     run | update | revert | remove | pull | load | launch)
       require_lock

@@ -7,8 +7,25 @@
 
 cluster_network='' # name of the network; empty if the service does not need it; see `identify_service`
 
-# Prints the name of the network's interface, which can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
+# A service script redefines this function to call `restrict` for each port with `allow_from`.
+restrictions() { return 0; }
+
+# restrict 'ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT' CLIENT...: prints the firewall rules for a port of the container.
+restrict() {
+  local at protocol port listen forwarded
+  read -r at protocol port listen <<<"$1"
+  [[ $at != 0.0.0.0 ]] || at=''
+  if [[ $(flag_value network) == host ]]; then
+    restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${@:2}"
+    return
+  fi
+  allow_only "4 -A HERD-INPUT${at:+ -d $at} -p $protocol --dport $port" "${@:2}"
+  # Docker has already rewritten the destination, so only conntrack knows the published port.
+  forwarded="4 -A HERD-FORWARD -p $protocol -m conntrack"
+  allow_only "$forwarded --ctstate DNAT${at:+ --ctorigdst $at} --ctorigdstport $port" "${@:2}"
+  # Docker also accepts packets that a neighbor routes directly to the container's address.
+  echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
+}
 
 # Before version 28, Docker forwards packets that a neighbor routes directly to the address of a container.
 cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }

@@ -30,6 +30,11 @@ probe() { # OWNER BREAK RELEASE KIND:RESOURCE=COMMAND...
   done
   [[ -n $has_docker ]] || return 0
   report_containers
+  for entry in haproxy/*.cfg; do
+    [[ -f $entry ]] || continue
+    entry=${entry#*/}
+    routes "${entry%.cfg}"
+  done
   for entry in haproxy/*.settings; do
     [[ -f $entry ]] || continue
     entry=${entry#*/}
@@ -108,11 +113,15 @@ report_containers() {
 }
 
 report_volumes() { # SERVICE
-  local i volume
+  local i volume path
   local -a volumes=()
   read_volume_names "$1"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
     ! find_data "${live_mounts[i]}" || volumes+=("$volume")
+    # An anonymous volume is named by its mount point. Those of jobs have no record, because they are not kept.
+    is_anonymous "${live_mounts[i]}" && [[ -e $owners/$deployment/anonymous/$1 ]] || continue
+    path=$(docker volume inspect --format '{{.Mountpoint}}' "${live_mounts[i]}") || continue
+    ! find_data "$path" || volumes+=("${live_mounts[i + 1]}")
   done
   report_list volumes "${volumes[@]}"
 }

@@ -173,6 +173,43 @@ hand_over() {
   done
 }
 
+# dead_routes PROXY [settled]: prints each backend whose enabled servers all failed their last check, which is field 37.
+# While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
+dead_routes() {
+  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '!/^#/ && $37 != "" && $18 !~ /^MAINT/ {
+      checked[$1]
+      if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
+    }
+    END { for (backend in checked) if (!(backend in alive)) print backend }' | sort
+}
+
+routes_work() { ! grep -qxFf <(printf '%s\n' "${@:2}") <<<"$(dead_routes "$1" settled)"; } # PROXY BACKEND...
+
+# Prints the longest interval between two health checks of a proxy, in whole seconds. Source: HAProxy's manual, 2.5.
+check_interval() {
+  awk 'BEGIN { longest = 2; unit["ms"] = unit[""] = 0.001; unit["s"] = 1; unit["m"] = 60; unit["h"] = 3600 }
+    { for (i = 1; i < NF; ++i) if ($i == "inter") {
+        name = $(i + 1); sub(/^[0-9]+/, "", name)
+        if ($(i + 1) * unit[name] > longest) longest = $(i + 1) * unit[name] } }
+    END { print int(longest) + 1 }' "/var/lib/herd/config/$1/$1.cfg"
+}
+
+# routes PROXY [SECONDS BACKEND...]: reports the routes of a running proxy that have no healthy server, after waiting up
+# to SECONDS for the BACKENDs to pass a new check. A reload carries over the previous results.
+routes() {
+  local interval
+  local -a dead
+  is_running "$1" || return 0
+  if (($# > 2)); then
+    interval=$(check_interval "$1")
+    sleep "$((interval < $2 ? interval : $2))"
+    wait_until "$2" routes_work "$1" "${@:3}" || true
+  fi
+  mapfile -t dead < <(dead_routes "$1")
+  report_list notes "${dead[@]}"
+  print_report routes "$1"
+}
+
 # certificates PROXY SECONDS: reports the problems with the certificates of a running proxy, after waiting
 # up to SECONDS for its first ACME orders. Fails if the proxy is not running, or if its image has no such check.
 certificates() {

@@ -253,6 +253,7 @@ prepare_volumes() {
   check_volumes
   ((${#abandoned[@]} == 0)) ||
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed. Stop it and move the data, or use ${abandoned[*]/#/--allow-data-change=}"
+  require_filled_volumes
   if [[ $mode == up ]]; then
     claim "$service"
     record_volumes

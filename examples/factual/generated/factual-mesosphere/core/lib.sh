@@ -820,6 +820,7 @@ prepare_volumes() {
   check_volumes
   ((${#abandoned[@]} == 0)) ||
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed. Stop it and move the data, or use ${abandoned[*]/#/--allow-data-change=}"
+  require_filled_volumes
   if [[ $mode == up ]]; then
     claim "$service"
     record_volumes
@@ -914,6 +915,33 @@ record_anonymous_volumes() {
   fi
 }
 
+# --- Emptied volumes ---
+#
+# A database starts afresh in an empty directory. A running service may empty its volume, so only a stopped one is refused.
+
+filled_record() { printf '%s' "$owners/$deployment/filled/$service"; }
+
+# Records the volumes that hold data.
+record_filled_volumes() {
+  local path volume
+  local -a paths=()
+  for path in "${!declared_volumes[@]}"; do ! find_data "$path" || paths+=("$path"); done
+  if ((${#paths[@]} == 0)); then
+    rm -f -- "$(filled_record)"
+  elif ! has_contents "$(filled_record)" "$(printf '%s\n' "${paths[@]}")"; then
+    write_record "$deployment/filled/$service" "${paths[@]}"
+  fi
+}
+
+require_filled_volumes() {
+  local path volume
+  [[ -z $init_volume && -f $(filled_record) && " ${container_rows[*]} " != *" $service running "* ]] || return 0
+  while IFS= read -r path; do
+    [[ -z ${declared_volumes[$path]-} ]] || find_data "$path" ||
+      die "$could_not_run" "$service had data in $path, which is now empty; nothing was changed. Restore the data, or use --init-volume to start $service with an empty volume"
+  done <"$(filled_record)"
+}
+
 # --- Other writers ---
 
 exclusive_paths=() # the sources of the writable volumes without `shared = true`
@@ -946,7 +974,7 @@ require_only_writer() {
 init_env=()          # their names, set by the service's script
 allow_init_change='' # set by --allow-init-change
 
-# Exits if one of them changes. A value that names a mounted secret stands for the contents of that secret.
+# Exits if one of them changes. If a value is the path of a mounted secret, its contents are compared.
 require_same_init_env() {
   local -A live=() wanted=()
   local entry name i source
@@ -993,38 +1021,43 @@ require_safe_start() {
 readonly firewall_dir=/etc/herd/firewall firewall_state=/run/herd/firewall.loaded
 readonly firewall_drop_in=/etc/systemd/system/docker.service.d/herd-firewall.conf
 
-# A service script redefines this function to call `restrict` for each port with `allow_from`.
-restrictions() { return 0; }
+# Prints the name of the interface of the cluster's Docker network, which can have at most 15 characters.
+cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
 
-# restrict 'ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT' NETWORK...: prints the rules that let only the NETWORKs and this
-# host, including its containers, connect to a port. The first word of each line is the IP version.
-restrict() {
-  local at protocol port listen forwarded
-  read -r at protocol port listen <<<"$1"
-  [[ $at != 0.0.0.0 ]] || at=''
-  allow_only "4 -A HERD-INPUT${at:+ -d $at} -p $protocol --dport $port" "${@:2}"
-  if [[ $(flag_value network) == host ]]; then
-    allow_only "6 -A HERD-INPUT -p $protocol --dport $port"
-    return
-  fi
-  # Docker has already rewritten the destination, so only conntrack knows the published port.
-  forwarded="4 -A HERD-FORWARD -p $protocol -m conntrack"
-  allow_only "$forwarded --ctstate DNAT${at:+ --ctorigdst $at} --ctorigdstport $port" "${@:2}"
-  # Docker also accepts packets that a neighbor routes directly to the container's address.
-  echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
+# restrict_host_port MATCH CLIENT...: prints the rules for a port on which a process of the host listens.
+restrict_host_port() {
+  allow_only "4 -A HERD-INPUT $1" "${@:2}"
+  allow_only "6 -A HERD-INPUT ${1#-d * }"
 }
 
-allow_only() { # MATCH NETWORK...
+# allow_only MATCH CLIENT...: prints the rules that admit only the CLIENTs and this host, including its containers. The
+# first word of each line is the IP version. A CLIENT is a network, or `cluster`; see `expand_clients`.
+allow_only() {
   local client
   for client in lo docker0 "$(cluster_bridge)"; do echo "$1 -i $client -j RETURN"; done
-  for client in "${@:2}"; do echo "$1 -s $client -j RETURN"; done
+  for client in "${@:2}"; do
+    if [[ $client == cluster ]]; then echo "@$deployment ${1#4 }"; else echo "$1 -s $client -j RETURN"; fi
+  done
   echo "$1 -j DROP"
 }
 
-# Rebuilds the chains from the files. This function and the next two are also copied into the script that runs at boot.
+# Replaces each line `@DEPLOYMENT MATCH` with a rule for each address that prepare.sh has written to /etc/hosts. A
+# deployment runs prepare.sh first, so a new host is admitted before any of its services needs a port of another host.
+expand_clients() {
+  awk 'BEGIN {
+      while ((getline < "/etc/hosts") > 0)
+        if (/^# herd (begin|end) /) block = $3 == "begin" ? "@" $4 : ""
+        else if (block != "" && $1 ~ /^[0-9.]+$/) addresses[block] = addresses[block] " " $1 "/32"
+    }
+    function emit(rule) { if (!seen[rule]++) print rule }
+    !/^@/ { emit($0); next }
+    { count = split(addresses[$1], list, " "); $1 = 4; for (i = 1; i <= count; ++i) emit($0 " -s " list[i] " -j RETURN") }'
+}
+
+# Rebuilds the chains from the files. This function and those that it calls are also copied into the script that runs at boot.
 load_firewall() {
   local rules
-  rules=$(find "$firewall_dir" -name '*.rules*' -print0 | sort -z | xargs -0 -r cat) || return
+  rules=$(find "$firewall_dir" -name '*.rules*' -print0 | sort -z | xargs -0 -r cat | expand_clients) || return
   load_chains iptables "$(sed -n 's/^4 //p' <<<"$rules")" || return
   if [[ -e /proc/net/if_inet6 ]]; then
     load_chains ip6tables "$(sed -n 's/^6 //p' <<<"$rules")" || return
@@ -1061,7 +1094,7 @@ list_chains() {
 firewall_script() {
   printf '%s\n' '#!/bin/bash' '# Generated by herdc. Loads the firewall rules in this directory.' 'set -uo pipefail' \
     'export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin' "firewall_dir=$firewall_dir firewall_state=$firewall_state"
-  declare -f load_firewall load_chains list_chains
+  declare -f expand_clients load_firewall load_chains list_chains
   echo load_firewall
 }
 
@@ -1124,8 +1157,25 @@ drop_rules() { # FILE...
 
 cluster_network='' # name of the network; empty if the service does not need it; see `identify_service`
 
-# Prints the name of the network's interface, which can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
+# A service script redefines this function to call `restrict` for each port with `allow_from`.
+restrictions() { return 0; }
+
+# restrict 'ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT' CLIENT...: prints the firewall rules for a port of the container.
+restrict() {
+  local at protocol port listen forwarded
+  read -r at protocol port listen <<<"$1"
+  [[ $at != 0.0.0.0 ]] || at=''
+  if [[ $(flag_value network) == host ]]; then
+    restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${@:2}"
+    return
+  fi
+  allow_only "4 -A HERD-INPUT${at:+ -d $at} -p $protocol --dport $port" "${@:2}"
+  # Docker has already rewritten the destination, so only conntrack knows the published port.
+  forwarded="4 -A HERD-FORWARD -p $protocol -m conntrack"
+  allow_only "$forwarded --ctstate DNAT${at:+ --ctorigdst $at} --ctorigdstport $port" "${@:2}"
+  # Docker also accepts packets that a neighbor routes directly to the container's address.
+  echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
+}
 
 # Before version 28, Docker forwards packets that a neighbor routes directly to the address of a container.
 cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }
@@ -3069,6 +3119,7 @@ finish() {
   [[ $action == keep ]] || show_manual_steps
   record_volumes rename
   record_anonymous_volumes
+  record_filled_volumes
   report_process
   report_service
 }

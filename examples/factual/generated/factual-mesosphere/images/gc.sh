@@ -26,7 +26,7 @@ images=(
   registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518
   registry.example.com:5000/postgres-plain:a1fe9df69e03bd8a17e88347a01818fc
   registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093
-  registry.example.com:5000/ruby:e6fadee5c16c057b0692a0640351f98b
+  registry.example.com:5000/ruby:57dde1454e9862e9bb30023b735a2ef2
   registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22
   registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
 )

@@ -613,12 +613,18 @@ admit() {
 
 identify() { # SERVICE...
   local line='' action=keep
+  local -a admitted
   admit "$@"
   [[ -z $conflict ]] || action='take over'
   [[ ! -f $owners/$present_name/record ]] || IFS= read -r line <"$owners/$present_name/record" || true
   report_string action "$action"
   report_list changes ${conflict:+"$conflict"}
   report_string record "$line"
+  grep -qsxF -- "# herd begin $present_name" /etc/hosts || report_flag is_new
+  if grep -qsF -- "@$present_name " /etc/herd/firewall/*.rules; then
+    mapfile -t admitted < <(sed -n "/^# herd begin $present_name\$/,/^# herd end /s/^[0-9.]* //p" /etc/hosts | tr ' ' '\n')
+    report_list admits "${admitted[@]}"
+  fi
   print_report host "$host"
 }
 
@@ -853,7 +859,7 @@ deploy_main() {
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
-    drain | recheck | resume | hand_over | certificates | run_job | run_script) admit ;;
+    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script) admit ;;
     take_over | deliver) require_lock ;;
     run | update | revert | remove | pull | load | launch)
       require_lock
@@ -897,6 +903,11 @@ probe() { # OWNER BREAK RELEASE KIND:RESOURCE=COMMAND...
   done
   [[ -n $has_docker ]] || return 0
   report_containers
+  for entry in haproxy/*.cfg; do
+    [[ -f $entry ]] || continue
+    entry=${entry#*/}
+    routes "${entry%.cfg}"
+  done
   for entry in haproxy/*.settings; do
     [[ -f $entry ]] || continue
     entry=${entry#*/}
@@ -975,11 +986,15 @@ report_containers() {
 }
 
 report_volumes() { # SERVICE
-  local i volume
+  local i volume path
   local -a volumes=()
   read_volume_names "$1"
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
     ! find_data "${live_mounts[i]}" || volumes+=("$volume")
+    # An anonymous volume is named by its mount point. Those of jobs have no record, because they are not kept.
+    is_anonymous "${live_mounts[i]}" && [[ -e $owners/$deployment/anonymous/$1 ]] || continue
+    path=$(docker volume inspect --format '{{.Mountpoint}}' "${live_mounts[i]}") || continue
+    ! find_data "$path" || volumes+=("${live_mounts[i + 1]}")
   done
   report_list volumes "${volumes[@]}"
 }
@@ -1156,6 +1171,43 @@ hand_over() {
     is_running "$proxy" || continue
     timeout "$(($1 + 60))" docker exec "$proxy" /usr/local/bin/haproxy-start handover "$1" || (($? == 126 || $? == 127)) || return 1
   done
+}
+
+# dead_routes PROXY [settled]: prints each backend whose enabled servers all failed their last check, which is field 37.
+# While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
+dead_routes() {
+  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '!/^#/ && $37 != "" && $18 !~ /^MAINT/ {
+      checked[$1]
+      if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
+    }
+    END { for (backend in checked) if (!(backend in alive)) print backend }' | sort
+}
+
+routes_work() { ! grep -qxFf <(printf '%s\n' "${@:2}") <<<"$(dead_routes "$1" settled)"; } # PROXY BACKEND...
+
+# Prints the longest interval between two health checks of a proxy, in whole seconds. Source: HAProxy's manual, 2.5.
+check_interval() {
+  awk 'BEGIN { longest = 2; unit["ms"] = unit[""] = 0.001; unit["s"] = 1; unit["m"] = 60; unit["h"] = 3600 }
+    { for (i = 1; i < NF; ++i) if ($i == "inter") {
+        name = $(i + 1); sub(/^[0-9]+/, "", name)
+        if ($(i + 1) * unit[name] > longest) longest = $(i + 1) * unit[name] } }
+    END { print int(longest) + 1 }' "/var/lib/herd/config/$1/$1.cfg"
+}
+
+# routes PROXY [SECONDS BACKEND...]: reports the routes of a running proxy that have no healthy server, after waiting up
+# to SECONDS for the BACKENDs to pass a new check. A reload carries over the previous results.
+routes() {
+  local interval
+  local -a dead
+  is_running "$1" || return 0
+  if (($# > 2)); then
+    interval=$(check_interval "$1")
+    sleep "$((interval < $2 ? interval : $2))"
+    wait_until "$2" routes_work "$1" "${@:3}" || true
+  fi
+  mapfile -t dead < <(dead_routes "$1")
+  report_list notes "${dead[@]}"
+  print_report routes "$1"
 }
 
 # certificates PROXY SECONDS: reports the problems with the certificates of a running proxy, after waiting

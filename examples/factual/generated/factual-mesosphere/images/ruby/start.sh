@@ -4,7 +4,8 @@
 #   GITHUB_REPO      Repository to clone into /app, https://... or git@host:path (default: use /app from the image)
 #   GIT_BRANCH       Branch or tag (default: master)
 #   GIT_PATH         Directory of the application within the repository
-#   GIT_KNOWN_HOSTS  Host keys of the SSH server, as printed by ssh-keyscan (default: accept any key)
+#   GIT_KNOWN_HOSTS  Host keys of the SSH server, as printed by ssh-keyscan (default: accept any key if GITHUB_REPO
+#                    uses SSH, and otherwise none)
 #   PORT             Port of a Rack application (default: $PORT0 from Marathon, or 8080)
 #   RACK_ENV         Environment of the application (default: production)
 #
@@ -28,7 +29,9 @@ require_port() { # VALUE
 
 # Bundler uses the same settings for gems from git.
 configure_ssh() {
-  export GIT_SSH_COMMAND='ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new'
+  local checking=accept-new # the compiler has required a suppression for this
+  [[ ${GITHUB_REPO:-https://} != https://* ]] || checking=yes
+  export GIT_SSH_COMMAND="ssh -o BatchMode=yes -o StrictHostKeyChecking=$checking"
   if [[ -n ${GIT_KNOWN_HOSTS-} ]]; then
     printf '%s\n' "$GIT_KNOWN_HOSTS" >"$HOME/known-hosts"
     GIT_SSH_COMMAND="ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=$HOME/known-hosts"

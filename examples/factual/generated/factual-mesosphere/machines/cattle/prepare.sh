@@ -221,208 +221,212 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    cow00001) address=10.0.1.1 ;;
-    cow00002) address=10.0.1.2 ;;
-    cow00003) address=10.0.1.3 ;;
-    cow00004) address=10.0.1.4 ;;
-    cow00005) address=10.0.1.5 ;;
-    cow00006) address=10.0.1.6 ;;
-    cow00007) address=10.0.1.7 ;;
-    cow00008) address=10.0.1.8 ;;
-    cow00009) address=10.0.1.9 ;;
-    cow00010) address=10.0.1.10 ;;
-    cow00011) address=10.0.1.11 ;;
-    cow00012) address=10.0.1.12 ;;
-    cow00013) address=10.0.1.13 ;;
-    cow00014) address=10.0.1.14 ;;
-    cow00015) address=10.0.1.15 ;;
-    cow00016) address=10.0.1.16 ;;
-    cow00017) address=10.0.1.17 ;;
-    cow00018) address=10.0.1.18 ;;
-    cow00019) address=10.0.1.19 ;;
-    cow00020) address=10.0.1.20 ;;
-    cow00021) address=10.0.1.21 ;;
-    cow00022) address=10.0.1.22 ;;
-    cow00023) address=10.0.1.23 ;;
-    cow00024) address=10.0.1.24 ;;
-    cow00025) address=10.0.1.25 ;;
-    cow00026) address=10.0.1.26 ;;
-    cow00027) address=10.0.1.27 ;;
-    cow00028) address=10.0.1.28 ;;
-    cow00029) address=10.0.1.29 ;;
-    cow00030) address=10.0.1.30 ;;
-    cow00031) address=10.0.1.31 ;;
-    cow00032) address=10.0.1.32 ;;
-    cow00033) address=10.0.1.33 ;;
-    cow00034) address=10.0.1.34 ;;
-    cow00035) address=10.0.1.35 ;;
-    cow00036) address=10.0.1.36 ;;
-    cow00037) address=10.0.1.37 ;;
-    cow00038) address=10.0.1.38 ;;
-    cow00039) address=10.0.1.39 ;;
-    cow00040) address=10.0.1.40 ;;
-    cow00041) address=10.0.1.41 ;;
-    cow00042) address=10.0.1.42 ;;
-    cow00043) address=10.0.1.43 ;;
-    cow00044) address=10.0.1.44 ;;
-    cow00045) address=10.0.1.45 ;;
-    cow00046) address=10.0.1.46 ;;
-    cow00047) address=10.0.1.47 ;;
-    cow00048) address=10.0.1.48 ;;
-    cow00049) address=10.0.1.49 ;;
-    cow00050) address=10.0.1.50 ;;
-    cow00051) address=10.0.1.51 ;;
-    cow00052) address=10.0.1.52 ;;
-    cow00053) address=10.0.1.53 ;;
-    cow00054) address=10.0.1.54 ;;
-    cow00055) address=10.0.1.55 ;;
-    cow00056) address=10.0.1.56 ;;
-    cow00057) address=10.0.1.57 ;;
-    cow00058) address=10.0.1.58 ;;
-    cow00059) address=10.0.1.59 ;;
-    cow00060) address=10.0.1.60 ;;
-    cow00061) address=10.0.1.61 ;;
-    cow00062) address=10.0.1.62 ;;
-    cow00063) address=10.0.1.63 ;;
-    cow00064) address=10.0.1.64 ;;
-    cow00065) address=10.0.1.65 ;;
-    cow00066) address=10.0.1.66 ;;
-    cow00067) address=10.0.1.67 ;;
-    cow00068) address=10.0.1.68 ;;
-    cow00069) address=10.0.1.69 ;;
-    cow00070) address=10.0.1.70 ;;
-    cow00071) address=10.0.1.71 ;;
-    cow00072) address=10.0.1.72 ;;
-    cow00073) address=10.0.1.73 ;;
-    cow00074) address=10.0.1.74 ;;
-    cow00075) address=10.0.1.75 ;;
-    cow00076) address=10.0.1.76 ;;
-    cow00077) address=10.0.1.77 ;;
-    cow00078) address=10.0.1.78 ;;
-    cow00079) address=10.0.1.79 ;;
-    cow00080) address=10.0.1.80 ;;
-    cow00081) address=10.0.1.81 ;;
-    cow00082) address=10.0.1.82 ;;
-    cow00083) address=10.0.1.83 ;;
-    cow00084) address=10.0.1.84 ;;
-    cow00085) address=10.0.1.85 ;;
-    cow00086) address=10.0.1.86 ;;
-    cow00087) address=10.0.1.87 ;;
-    cow00088) address=10.0.1.88 ;;
-    cow00089) address=10.0.1.89 ;;
-    cow00090) address=10.0.1.90 ;;
-    cow00091) address=10.0.1.91 ;;
-    cow00092) address=10.0.1.92 ;;
-    cow00093) address=10.0.1.93 ;;
-    cow00094) address=10.0.1.94 ;;
-    cow00095) address=10.0.1.95 ;;
-    cow00096) address=10.0.1.96 ;;
-    cow00097) address=10.0.1.97 ;;
-    cow00098) address=10.0.1.98 ;;
-    cow00099) address=10.0.1.99 ;;
-    cow00100) address=10.0.1.100 ;;
-    cow00101) address=10.0.1.101 ;;
-    cow00102) address=10.0.1.102 ;;
-    cow00103) address=10.0.1.103 ;;
-    cow00104) address=10.0.1.104 ;;
-    cow00105) address=10.0.1.105 ;;
-    cow00106) address=10.0.1.106 ;;
-    cow00107) address=10.0.1.107 ;;
-    cow00108) address=10.0.1.108 ;;
-    cow00109) address=10.0.1.109 ;;
-    cow00110) address=10.0.1.110 ;;
-    cow00111) address=10.0.1.111 ;;
-    cow00112) address=10.0.1.112 ;;
-    cow00113) address=10.0.1.113 ;;
-    cow00114) address=10.0.1.114 ;;
-    cow00115) address=10.0.1.115 ;;
-    cow00116) address=10.0.1.116 ;;
-    cow00117) address=10.0.1.117 ;;
-    cow00118) address=10.0.1.118 ;;
-    cow00119) address=10.0.1.119 ;;
-    cow00120) address=10.0.1.120 ;;
-    cow00121) address=10.0.1.121 ;;
-    cow00122) address=10.0.1.122 ;;
-    cow00123) address=10.0.1.123 ;;
-    cow00124) address=10.0.1.124 ;;
-    cow00125) address=10.0.1.125 ;;
-    cow00126) address=10.0.1.126 ;;
-    cow00127) address=10.0.1.127 ;;
-    cow00128) address=10.0.1.128 ;;
-    cow00129) address=10.0.1.129 ;;
-    cow00130) address=10.0.1.130 ;;
-    cow00131) address=10.0.1.131 ;;
-    cow00132) address=10.0.1.132 ;;
-    cow00133) address=10.0.1.133 ;;
-    cow00134) address=10.0.1.134 ;;
-    cow00135) address=10.0.1.135 ;;
-    cow00136) address=10.0.1.136 ;;
-    cow00137) address=10.0.1.137 ;;
-    cow00138) address=10.0.1.138 ;;
-    cow00139) address=10.0.1.139 ;;
-    cow00140) address=10.0.1.140 ;;
-    cow00141) address=10.0.1.141 ;;
-    cow00142) address=10.0.1.142 ;;
-    cow00143) address=10.0.1.143 ;;
-    cow00144) address=10.0.1.144 ;;
-    cow00145) address=10.0.1.145 ;;
-    cow00146) address=10.0.1.146 ;;
-    cow00147) address=10.0.1.147 ;;
-    cow00148) address=10.0.1.148 ;;
-    cow00149) address=10.0.1.149 ;;
-    cow00150) address=10.0.1.150 ;;
-    cow00151) address=10.0.1.151 ;;
-    cow00152) address=10.0.1.152 ;;
-    cow00153) address=10.0.1.153 ;;
-    cow00154) address=10.0.1.154 ;;
-    cow00155) address=10.0.1.155 ;;
-    cow00156) address=10.0.1.156 ;;
-    cow00157) address=10.0.1.157 ;;
-    cow00158) address=10.0.1.158 ;;
-    cow00159) address=10.0.1.159 ;;
-    cow00160) address=10.0.1.160 ;;
-    cow00161) address=10.0.1.161 ;;
-    cow00162) address=10.0.1.162 ;;
-    cow00163) address=10.0.1.163 ;;
-    cow00164) address=10.0.1.164 ;;
-    cow00165) address=10.0.1.165 ;;
-    cow00166) address=10.0.1.166 ;;
-    cow00167) address=10.0.1.167 ;;
-    cow00168) address=10.0.1.168 ;;
-    cow00169) address=10.0.1.169 ;;
-    cow00170) address=10.0.1.170 ;;
-    cow00171) address=10.0.1.171 ;;
-    cow00172) address=10.0.1.172 ;;
-    cow00173) address=10.0.1.173 ;;
-    cow00174) address=10.0.1.174 ;;
-    cow00175) address=10.0.1.175 ;;
-    cow00176) address=10.0.1.176 ;;
-    cow00177) address=10.0.1.177 ;;
-    cow00178) address=10.0.1.178 ;;
-    cow00179) address=10.0.1.179 ;;
-    cow00180) address=10.0.1.180 ;;
-    cow00181) address=10.0.1.181 ;;
-    cow00182) address=10.0.1.182 ;;
-    cow00183) address=10.0.1.183 ;;
-    cow00184) address=10.0.1.184 ;;
-    cow00185) address=10.0.1.185 ;;
-    cow00186) address=10.0.1.186 ;;
-    cow00187) address=10.0.1.187 ;;
-    cow00188) address=10.0.1.188 ;;
-    cow00189) address=10.0.1.189 ;;
-    cow00190) address=10.0.1.190 ;;
-    cow00191) address=10.0.1.191 ;;
-    cow00192) address=10.0.1.192 ;;
-    cow00193) address=10.0.1.193 ;;
-    cow00194) address=10.0.1.194 ;;
-    cow00195) address=10.0.1.195 ;;
-    cow00196) address=10.0.1.196 ;;
-    cow00197) address=10.0.1.197 ;;
-    cow00198) address=10.0.1.198 ;;
-    cow00199) address=10.0.1.199 ;;
-    cow00200) address=10.0.1.200 ;;
+    cow00001) address=10.0.1.1 agent_port=5051 ;;
+    cow00002) address=10.0.1.2 agent_port=5051 ;;
+    cow00003) address=10.0.1.3 agent_port=5051 ;;
+    cow00004) address=10.0.1.4 agent_port=5051 ;;
+    cow00005) address=10.0.1.5 agent_port=5051 ;;
+    cow00006) address=10.0.1.6 agent_port=5051 ;;
+    cow00007) address=10.0.1.7 agent_port=5051 ;;
+    cow00008) address=10.0.1.8 agent_port=5051 ;;
+    cow00009) address=10.0.1.9 agent_port=5051 ;;
+    cow00010) address=10.0.1.10 agent_port=5051 ;;
+    cow00011) address=10.0.1.11 agent_port=5051 ;;
+    cow00012) address=10.0.1.12 agent_port=5051 ;;
+    cow00013) address=10.0.1.13 agent_port=5051 ;;
+    cow00014) address=10.0.1.14 agent_port=5051 ;;
+    cow00015) address=10.0.1.15 agent_port=5051 ;;
+    cow00016) address=10.0.1.16 agent_port=5051 ;;
+    cow00017) address=10.0.1.17 agent_port=5051 ;;
+    cow00018) address=10.0.1.18 agent_port=5051 ;;
+    cow00019) address=10.0.1.19 agent_port=5051 ;;
+    cow00020) address=10.0.1.20 agent_port=5051 ;;
+    cow00021) address=10.0.1.21 agent_port=5051 ;;
+    cow00022) address=10.0.1.22 agent_port=5051 ;;
+    cow00023) address=10.0.1.23 agent_port=5051 ;;
+    cow00024) address=10.0.1.24 agent_port=5051 ;;
+    cow00025) address=10.0.1.25 agent_port=5051 ;;
+    cow00026) address=10.0.1.26 agent_port=5051 ;;
+    cow00027) address=10.0.1.27 agent_port=5051 ;;
+    cow00028) address=10.0.1.28 agent_port=5051 ;;
+    cow00029) address=10.0.1.29 agent_port=5051 ;;
+    cow00030) address=10.0.1.30 agent_port=5051 ;;
+    cow00031) address=10.0.1.31 agent_port=5051 ;;
+    cow00032) address=10.0.1.32 agent_port=5051 ;;
+    cow00033) address=10.0.1.33 agent_port=5051 ;;
+    cow00034) address=10.0.1.34 agent_port=5051 ;;
+    cow00035) address=10.0.1.35 agent_port=5051 ;;
+    cow00036) address=10.0.1.36 agent_port=5051 ;;
+    cow00037) address=10.0.1.37 agent_port=5051 ;;
+    cow00038) address=10.0.1.38 agent_port=5051 ;;
+    cow00039) address=10.0.1.39 agent_port=5051 ;;
+    cow00040) address=10.0.1.40 agent_port=5051 ;;
+    cow00041) address=10.0.1.41 agent_port=5051 ;;
+    cow00042) address=10.0.1.42 agent_port=5051 ;;
+    cow00043) address=10.0.1.43 agent_port=5051 ;;
+    cow00044) address=10.0.1.44 agent_port=5051 ;;
+    cow00045) address=10.0.1.45 agent_port=5051 ;;
+    cow00046) address=10.0.1.46 agent_port=5051 ;;
+    cow00047) address=10.0.1.47 agent_port=5051 ;;
+    cow00048) address=10.0.1.48 agent_port=5051 ;;
+    cow00049) address=10.0.1.49 agent_port=5051 ;;
+    cow00050) address=10.0.1.50 agent_port=5051 ;;
+    cow00051) address=10.0.1.51 agent_port=5051 ;;
+    cow00052) address=10.0.1.52 agent_port=5051 ;;
+    cow00053) address=10.0.1.53 agent_port=5051 ;;
+    cow00054) address=10.0.1.54 agent_port=5051 ;;
+    cow00055) address=10.0.1.55 agent_port=5051 ;;
+    cow00056) address=10.0.1.56 agent_port=5051 ;;
+    cow00057) address=10.0.1.57 agent_port=5051 ;;
+    cow00058) address=10.0.1.58 agent_port=5051 ;;
+    cow00059) address=10.0.1.59 agent_port=5051 ;;
+    cow00060) address=10.0.1.60 agent_port=5051 ;;
+    cow00061) address=10.0.1.61 agent_port=5051 ;;
+    cow00062) address=10.0.1.62 agent_port=5051 ;;
+    cow00063) address=10.0.1.63 agent_port=5051 ;;
+    cow00064) address=10.0.1.64 agent_port=5051 ;;
+    cow00065) address=10.0.1.65 agent_port=5051 ;;
+    cow00066) address=10.0.1.66 agent_port=5051 ;;
+    cow00067) address=10.0.1.67 agent_port=5051 ;;
+    cow00068) address=10.0.1.68 agent_port=5051 ;;
+    cow00069) address=10.0.1.69 agent_port=5051 ;;
+    cow00070) address=10.0.1.70 agent_port=5051 ;;
+    cow00071) address=10.0.1.71 agent_port=5051 ;;
+    cow00072) address=10.0.1.72 agent_port=5051 ;;
+    cow00073) address=10.0.1.73 agent_port=5051 ;;
+    cow00074) address=10.0.1.74 agent_port=5051 ;;
+    cow00075) address=10.0.1.75 agent_port=5051 ;;
+    cow00076) address=10.0.1.76 agent_port=5051 ;;
+    cow00077) address=10.0.1.77 agent_port=5051 ;;
+    cow00078) address=10.0.1.78 agent_port=5051 ;;
+    cow00079) address=10.0.1.79 agent_port=5051 ;;
+    cow00080) address=10.0.1.80 agent_port=5051 ;;
+    cow00081) address=10.0.1.81 agent_port=5051 ;;
+    cow00082) address=10.0.1.82 agent_port=5051 ;;
+    cow00083) address=10.0.1.83 agent_port=5051 ;;
+    cow00084) address=10.0.1.84 agent_port=5051 ;;
+    cow00085) address=10.0.1.85 agent_port=5051 ;;
+    cow00086) address=10.0.1.86 agent_port=5051 ;;
+    cow00087) address=10.0.1.87 agent_port=5051 ;;
+    cow00088) address=10.0.1.88 agent_port=5051 ;;
+    cow00089) address=10.0.1.89 agent_port=5051 ;;
+    cow00090) address=10.0.1.90 agent_port=5051 ;;
+    cow00091) address=10.0.1.91 agent_port=5051 ;;
+    cow00092) address=10.0.1.92 agent_port=5051 ;;
+    cow00093) address=10.0.1.93 agent_port=5051 ;;
+    cow00094) address=10.0.1.94 agent_port=5051 ;;
+    cow00095) address=10.0.1.95 agent_port=5051 ;;
+    cow00096) address=10.0.1.96 agent_port=5051 ;;
+    cow00097) address=10.0.1.97 agent_port=5051 ;;
+    cow00098) address=10.0.1.98 agent_port=5051 ;;
+    cow00099) address=10.0.1.99 agent_port=5051 ;;
+    cow00100) address=10.0.1.100 agent_port=5051 ;;
+    cow00101) address=10.0.1.101 agent_port=5051 ;;
+    cow00102) address=10.0.1.102 agent_port=5051 ;;
+    cow00103) address=10.0.1.103 agent_port=5051 ;;
+    cow00104) address=10.0.1.104 agent_port=5051 ;;
+    cow00105) address=10.0.1.105 agent_port=5051 ;;
+    cow00106) address=10.0.1.106 agent_port=5051 ;;
+    cow00107) address=10.0.1.107 agent_port=5051 ;;
+    cow00108) address=10.0.1.108 agent_port=5051 ;;
+    cow00109) address=10.0.1.109 agent_port=5051 ;;
+    cow00110) address=10.0.1.110 agent_port=5051 ;;
+    cow00111) address=10.0.1.111 agent_port=5051 ;;
+    cow00112) address=10.0.1.112 agent_port=5051 ;;
+    cow00113) address=10.0.1.113 agent_port=5051 ;;
+    cow00114) address=10.0.1.114 agent_port=5051 ;;
+    cow00115) address=10.0.1.115 agent_port=5051 ;;
+    cow00116) address=10.0.1.116 agent_port=5051 ;;
+    cow00117) address=10.0.1.117 agent_port=5051 ;;
+    cow00118) address=10.0.1.118 agent_port=5051 ;;
+    cow00119) address=10.0.1.119 agent_port=5051 ;;
+    cow00120) address=10.0.1.120 agent_port=5051 ;;
+    cow00121) address=10.0.1.121 agent_port=5051 ;;
+    cow00122) address=10.0.1.122 agent_port=5051 ;;
+    cow00123) address=10.0.1.123 agent_port=5051 ;;
+    cow00124) address=10.0.1.124 agent_port=5051 ;;
+    cow00125) address=10.0.1.125 agent_port=5051 ;;
+    cow00126) address=10.0.1.126 agent_port=5051 ;;
+    cow00127) address=10.0.1.127 agent_port=5051 ;;
+    cow00128) address=10.0.1.128 agent_port=5051 ;;
+    cow00129) address=10.0.1.129 agent_port=5051 ;;
+    cow00130) address=10.0.1.130 agent_port=5051 ;;
+    cow00131) address=10.0.1.131 agent_port=5051 ;;
+    cow00132) address=10.0.1.132 agent_port=5051 ;;
+    cow00133) address=10.0.1.133 agent_port=5051 ;;
+    cow00134) address=10.0.1.134 agent_port=5051 ;;
+    cow00135) address=10.0.1.135 agent_port=5051 ;;
+    cow00136) address=10.0.1.136 agent_port=5051 ;;
+    cow00137) address=10.0.1.137 agent_port=5051 ;;
+    cow00138) address=10.0.1.138 agent_port=5051 ;;
+    cow00139) address=10.0.1.139 agent_port=5051 ;;
+    cow00140) address=10.0.1.140 agent_port=5051 ;;
+    cow00141) address=10.0.1.141 agent_port=5051 ;;
+    cow00142) address=10.0.1.142 agent_port=5051 ;;
+    cow00143) address=10.0.1.143 agent_port=5051 ;;
+    cow00144) address=10.0.1.144 agent_port=5051 ;;
+    cow00145) address=10.0.1.145 agent_port=5051 ;;
+    cow00146) address=10.0.1.146 agent_port=5051 ;;
+    cow00147) address=10.0.1.147 agent_port=5051 ;;
+    cow00148) address=10.0.1.148 agent_port=5051 ;;
+    cow00149) address=10.0.1.149 agent_port=5051 ;;
+    cow00150) address=10.0.1.150 agent_port=5051 ;;
+    cow00151) address=10.0.1.151 agent_port=5051 ;;
+    cow00152) address=10.0.1.152 agent_port=5051 ;;
+    cow00153) address=10.0.1.153 agent_port=5051 ;;
+    cow00154) address=10.0.1.154 agent_port=5051 ;;
+    cow00155) address=10.0.1.155 agent_port=5051 ;;
+    cow00156) address=10.0.1.156 agent_port=5051 ;;
+    cow00157) address=10.0.1.157 agent_port=5051 ;;
+    cow00158) address=10.0.1.158 agent_port=5051 ;;
+    cow00159) address=10.0.1.159 agent_port=5051 ;;
+    cow00160) address=10.0.1.160 agent_port=5051 ;;
+    cow00161) address=10.0.1.161 agent_port=5051 ;;
+    cow00162) address=10.0.1.162 agent_port=5051 ;;
+    cow00163) address=10.0.1.163 agent_port=5051 ;;
+    cow00164) address=10.0.1.164 agent_port=5051 ;;
+    cow00165) address=10.0.1.165 agent_port=5051 ;;
+    cow00166) address=10.0.1.166 agent_port=5051 ;;
+    cow00167) address=10.0.1.167 agent_port=5051 ;;
+    cow00168) address=10.0.1.168 agent_port=5051 ;;
+    cow00169) address=10.0.1.169 agent_port=5051 ;;
+    cow00170) address=10.0.1.170 agent_port=5051 ;;
+    cow00171) address=10.0.1.171 agent_port=5051 ;;
+    cow00172) address=10.0.1.172 agent_port=5051 ;;
+    cow00173) address=10.0.1.173 agent_port=5051 ;;
+    cow00174) address=10.0.1.174 agent_port=5051 ;;
+    cow00175) address=10.0.1.175 agent_port=5051 ;;
+    cow00176) address=10.0.1.176 agent_port=5051 ;;
+    cow00177) address=10.0.1.177 agent_port=5051 ;;
+    cow00178) address=10.0.1.178 agent_port=5051 ;;
+    cow00179) address=10.0.1.179 agent_port=5051 ;;
+    cow00180) address=10.0.1.180 agent_port=5051 ;;
+    cow00181) address=10.0.1.181 agent_port=5051 ;;
+    cow00182) address=10.0.1.182 agent_port=5051 ;;
+    cow00183) address=10.0.1.183 agent_port=5051 ;;
+    cow00184) address=10.0.1.184 agent_port=5051 ;;
+    cow00185) address=10.0.1.185 agent_port=5051 ;;
+    cow00186) address=10.0.1.186 agent_port=5051 ;;
+    cow00187) address=10.0.1.187 agent_port=5051 ;;
+    cow00188) address=10.0.1.188 agent_port=5051 ;;
+    cow00189) address=10.0.1.189 agent_port=5051 ;;
+    cow00190) address=10.0.1.190 agent_port=5051 ;;
+    cow00191) address=10.0.1.191 agent_port=5051 ;;
+    cow00192) address=10.0.1.192 agent_port=5051 ;;
+    cow00193) address=10.0.1.193 agent_port=5051 ;;
+    cow00194) address=10.0.1.194 agent_port=5051 ;;
+    cow00195) address=10.0.1.195 agent_port=5051 ;;
+    cow00196) address=10.0.1.196 agent_port=5051 ;;
+    cow00197) address=10.0.1.197 agent_port=5051 ;;
+    cow00198) address=10.0.1.198 agent_port=5051 ;;
+    cow00199) address=10.0.1.199 agent_port=5051 ;;
+    cow00200) address=10.0.1.200 agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -1217,6 +1221,143 @@ configure_boot_host() {
   reload_units
 }
 
+# --- Firewall ---
+#
+# All rules are in two chains: HERD-FORWARD, which DOCKER-USER calls for traffic to containers, and HERD-INPUT, for
+# host networking and Docker's userland proxy. They only drop packets, so they never open a port that another rule
+# closes. Each cluster and each service keeps its rules in a file, from which both chains are rebuilt atomically.
+
+readonly firewall_dir=/etc/herd/firewall firewall_state=/run/herd/firewall.loaded
+readonly firewall_drop_in=/etc/systemd/system/docker.service.d/herd-firewall.conf
+
+# Prints the name of the interface of the cluster's Docker network, which can have at most 15 characters.
+cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
+
+# restrict_host_port MATCH CLIENT...: prints the rules for a port on which a process of the host listens.
+restrict_host_port() {
+  allow_only "4 -A HERD-INPUT $1" "${@:2}"
+  allow_only "6 -A HERD-INPUT ${1#-d * }"
+}
+
+# allow_only MATCH CLIENT...: prints the rules that admit only the CLIENTs and this host, including its containers. The
+# first word of each line is the IP version. A CLIENT is a network, or `cluster`; see `expand_clients`.
+allow_only() {
+  local client
+  for client in lo docker0 "$(cluster_bridge)"; do echo "$1 -i $client -j RETURN"; done
+  for client in "${@:2}"; do
+    if [[ $client == cluster ]]; then echo "@$deployment ${1#4 }"; else echo "$1 -s $client -j RETURN"; fi
+  done
+  echo "$1 -j DROP"
+}
+
+# Replaces each line `@DEPLOYMENT MATCH` with a rule for each address that prepare.sh has written to /etc/hosts. A
+# deployment runs prepare.sh first, so a new host is admitted before any of its services needs a port of another host.
+expand_clients() {
+  awk 'BEGIN {
+      while ((getline < "/etc/hosts") > 0)
+        if (/^# herd (begin|end) /) block = $3 == "begin" ? "@" $4 : ""
+        else if (block != "" && $1 ~ /^[0-9.]+$/) addresses[block] = addresses[block] " " $1 "/32"
+    }
+    function emit(rule) { if (!seen[rule]++) print rule }
+    !/^@/ { emit($0); next }
+    { count = split(addresses[$1], list, " "); $1 = 4; for (i = 1; i <= count; ++i) emit($0 " -s " list[i] " -j RETURN") }'
+}
+
+# Rebuilds the chains from the files. This function and those that it calls are also copied into the script that runs at boot.
+load_firewall() {
+  local rules
+  rules=$(find "$firewall_dir" -name '*.rules*' -print0 | sort -z | xargs -0 -r cat | expand_clients) || return
+  load_chains iptables "$(sed -n 's/^4 //p' <<<"$rules")" || return
+  if [[ -e /proc/net/if_inet6 ]]; then
+    load_chains ip6tables "$(sed -n 's/^6 //p' <<<"$rules")" || return
+  fi
+  mkdir -p "${firewall_state%/*}" && list_chains >"$firewall_state"
+}
+
+load_chains() { # COMMAND RULES
+  local jump chain
+  local -a jumps=(INPUT:HERD-INPUT)
+  [[ -n $2 ]] || "$1" --wait -S HERD-INPUT &>/dev/null || return 0
+  {
+    printf '%s\n' '*filter' ':HERD-INPUT - [0:0]' ':HERD-FORWARD - [0:0]'
+    for chain in HERD-INPUT HERD-FORWARD; do echo "-A $chain -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN"; done
+    printf '%s\n' "$2" COMMIT
+  } | "$1-restore" --wait --noflush || return
+  if [[ $1 == iptables ]]; then
+    # At boot dockerd has not created its chain yet. It keeps an existing one.
+    iptables --wait -S DOCKER-USER &>/dev/null || iptables --wait -N DOCKER-USER || return
+    jumps+=(DOCKER-USER:HERD-FORWARD FORWARD:DOCKER-USER)
+  fi
+  for jump in "${jumps[@]}"; do
+    "$1" --wait -C "${jump%:*}" -j "${jump#*:}" 2>/dev/null || "$1" --wait -I "${jump%:*}" -j "${jump#*:}" || return
+  done
+}
+
+# Prints the loaded rules and the jumps that lead to them, in an order that a restart of dockerd does not change.
+list_chains() {
+  iptables --wait -S 2>/dev/null | grep -E 'HERD-(INPUT|FORWARD)|-j DOCKER-USER$' | sort --stable -k 2,2 || true
+  ip6tables --wait -S 2>/dev/null | grep HERD-INPUT || true
+}
+
+# Prints the script that dockerd runs before each start. If it fails, dockerd does not start any container.
+firewall_script() {
+  printf '%s\n' '#!/bin/bash' '# Generated by herdc. Loads the firewall rules in this directory.' 'set -uo pipefail' \
+    'export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin' "firewall_dir=$firewall_dir firewall_state=$firewall_state"
+  declare -f expand_clients load_firewall load_chains list_chains
+  echo load_firewall
+}
+
+firewall_unit() { printf '%s\n' '# Generated by herdc.' '[Service]' "ExecStartPre=$firewall_dir/load"; }
+
+has_contents() { if [[ -r $1 ]]; then [[ $(<"$1") == "$2" ]]; else [[ -z $2 ]]; fi; } # FILE TEXT
+
+has_systemd() { [[ -d /run/systemd/system ]]; }
+
+# Tests whether the rules are loaded and will be restored at boot. Only root can list the rules.
+firewall_is_active() {
+  [[ -x $firewall_dir/load ]] || return 1
+  ! has_systemd || has_contents "$firewall_drop_in" "$(firewall_unit)" || return 1
+  ((EUID != 0)) || { [[ -s $firewall_state ]] && cached chains list_chains && has_contents "$firewall_state" "$answer"; }
+}
+
+# Loads the files and arranges for them to be loaded at boot. Without any rules, undoes that arrangement.
+activate_firewall() {
+  rm -f -- "$firewall_state" # so that the next run tries again after a failure
+  load_firewall || return
+  if ! compgen -G "$firewall_dir/*.rules*" >/dev/null; then
+    rm -f -- "$firewall_drop_in"
+    ! has_systemd || systemctl daemon-reload || return
+    rm -f -- "$firewall_dir/load"
+    return 0
+  fi
+  has_systemd || [[ -e $firewall_dir/load ]] || log "systemd is not running; at boot, run $firewall_dir/load before dockerd starts"
+  write_durably "$firewall_dir/load" 0755 "$(firewall_script)" || return
+  if has_systemd && ! has_contents "$firewall_drop_in" "$(firewall_unit)"; then
+    write_durably "$firewall_drop_in" 0644 "$(firewall_unit)" && systemctl daemon-reload
+  fi
+}
+
+# with_network_lock COMMAND...: serializes changes to the firewall and the networks, which all services share.
+with_network_lock() (
+  mkdir -p /run/herd && exec 8>/run/herd/network.lock && flock --wait 60 8 && "$@"
+)
+
+# set_rules NAME RULES: loads the rules of a cluster or a service. The previous rules stay in effect behind them until
+# `drop_rules`, because the previous container may publish other ports, and a rollback starts it again.
+set_rules() {
+  local file=$firewall_dir/$1.rules
+  if ! has_contents "$file" "$2"; then
+    rm -f -- "$firewall_state"
+    [[ ! -e $file ]] || write_durably "$file.old" 0644 "$(cat -- "$file" "$file.old" 2>/dev/null)" || return
+    if [[ -n $2 ]]; then write_durably "$file" 0644 "$2"; else rm -f -- "$file"; fi || return
+  fi
+  firewall_is_active || activate_firewall
+}
+
+drop_rules() { # FILE...
+  rm -f -- "$@" && activate_firewall
+}
+
 # --- Preparing a host ---
 
 mode=up
@@ -1238,7 +1379,8 @@ Prepare this host to run the containers of cluster $cluster. The script is idemp
 
 It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, creates the declared
 directories, installs, holds and configures Docker, sets up time synchronization, installs a unit that starts the
-services at boot, and enables memory accounting in the kernel.
+services at boot, and enables memory accounting in the kernel. It admits the cluster's hosts to the ports with
+allow_from = "cluster", and restricts the port of a Mesos agent.
 
 Options:
   --plan       Show what would be done (dry run)
@@ -1346,7 +1488,35 @@ prepare_names() {
   [[ -n $change ]] || return 0
   printf '%s\n' "$desired" >/etc/hosts.herd-new
   chmod 0644 /etc/hosts.herd-new
+  ! uses_cluster_clients || rm -f -- "$firewall_state" # so that `prepare_firewall` loads the new addresses
   mv -T /etc/hosts.herd-new /etc/hosts
+}
+
+# --- Firewall ---
+
+uses_cluster_clients() { grep -qsF -- "@$deployment " "$firewall_dir"/*.rules; }
+
+# Prints the drop-in that keeps the agent from starting before its rules are loaded.
+agent_unit() { printf '%s\n' '# Generated by herdc.' '[Service]' "ExecStartPre=/bin/sh -c '[ ! -e $firewall_dir/load ] || $firewall_dir/load'"; }
+
+restrict_agent() { # RULES
+  local file=$firewall_dir/$first_name.agent.port.rules # no service has this name
+  local drop_in=/etc/systemd/system/${agent_units-}.service.d/herd-firewall.conf
+  if has_contents "$file" "$1" && [[ ! -e $file.old ]] && { [[ -z $1 ]] || has_contents "$drop_in" "$(agent_unit)"; }; then return 0; fi
+  begin_change "update in place: allow_from of the agent: ${agent_clients[*]-all}" || return 0
+  [[ -z $1 ]] || write_durably "$drop_in" 0644 "$(agent_unit)" || return
+  with_network_lock set_rules "$first_name.agent.port" "$1" && with_network_lock drop_rules "$file.old" &&
+    { ! has_systemd || systemctl daemon-reload; }
+}
+
+prepare_firewall() {
+  local rules=''
+  [[ -z ${agent_port-} ]] || rules=$(restrict_host_port "-p tcp --dport $agent_port" "${agent_clients[@]}")
+  restrict_agent "$rules" || die "$failed" "failed to restrict the port of the agent"
+  [[ -n $rules ]] || uses_cluster_clients || return 0
+  if [[ -e $firewall_dir/load ]] && ! firewall_is_active && begin_change "update in place: load the firewall rules"; then
+    with_network_lock activate_firewall || die "$failed" "failed to load the firewall rules"
+  fi
 }
 
 # --- Directories ---
@@ -1471,6 +1641,7 @@ prepare_host() {
   prepare_directories
   prepare_daemon # first, so that a newly installed dockerd starts with these settings
   prepare_docker
+  prepare_firewall # after Docker, which brings iptables
   apply_log_limits
   prepare_clock
   prepare_boot

@@ -30,6 +30,32 @@ directories() {
   directory /disk/ssd/log/zookeeper 2181:2181 0750 volume=zookeeper-data-log
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.0.0.100/32
+    10.0.0.110/32
+    10.0.0.120/32
+  )
+  restrict "$address"' tcp 2181 2181' "${clients[@]}"
+  clients=(
+    cluster
+    10.0.0.100/32
+    10.0.0.110/32
+    10.0.0.120/32
+  )
+  restrict "$address"' tcp 3888 3888' "${clients[@]}"
+  clients=(
+    cluster
+    10.0.0.100/32
+    10.0.0.110/32
+    10.0.0.120/32
+  )
+  restrict "$address"' tcp 2888 2888' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

@@ -36,6 +36,26 @@ directories() {
   directory /srv/zookeeper/log 2181:2181 0750 volume=zookeeper-log
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    192.168.1.10/32
+  )
+  restrict "$address"' tcp 2181 2181' "${clients[@]}"
+  clients=(
+    cluster
+    192.168.1.10/32
+  )
+  restrict "$address"' tcp 3888 3888' "${clients[@]}"
+  clients=(
+    cluster
+    192.168.1.10/32
+  )
+  restrict "$address"' tcp 2888 2888' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

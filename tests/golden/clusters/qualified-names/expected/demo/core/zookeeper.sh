@@ -39,6 +39,41 @@ directories() {
   directory /srv/zookeeper/log 2181:2181 0750 volume=zookeeper-log
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.0.0.1/32
+    10.0.0.2/32
+    10.0.0.3/32
+    10.0.1.1/32
+    10.0.2.1/32
+    10.0.1.2/32
+  )
+  restrict "$address"' tcp 2181 2181' "${clients[@]}"
+  clients=(
+    cluster
+    10.0.0.1/32
+    10.0.0.2/32
+    10.0.0.3/32
+    10.0.1.1/32
+    10.0.2.1/32
+    10.0.1.2/32
+  )
+  restrict "$address"' tcp 3888 3888' "${clients[@]}"
+  clients=(
+    cluster
+    10.0.0.1/32
+    10.0.0.2/32
+    10.0.0.3/32
+    10.0.1.1/32
+    10.0.2.1/32
+    10.0.1.2/32
+  )
+  restrict "$address"' tcp 2888 2888' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

@@ -37,6 +37,18 @@ directories() {
   return 0
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.1.0.1/32
+    10.1.0.2/32
+    10.1.0.3/32
+  )
+  restrict "$address"' tcp 5050 5050' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

@@ -37,6 +37,32 @@ directories() {
   return 0
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.1.0.1/32
+    10.1.0.2/32
+    10.1.0.3/32
+  )
+  restrict "$address"' tcp 2181 2181' "${clients[@]}"
+  clients=(
+    cluster
+    10.1.0.1/32
+    10.1.0.2/32
+    10.1.0.3/32
+  )
+  restrict "$address"' tcp 3888 3888' "${clients[@]}"
+  clients=(
+    cluster
+    10.1.0.1/32
+    10.1.0.2/32
+    10.1.0.3/32
+  )
+  restrict "$address"' tcp 2888 2888' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

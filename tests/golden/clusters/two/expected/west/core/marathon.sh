@@ -36,6 +36,25 @@ directories() {
   return 0
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.2.0.1/32
+    10.2.0.2/32
+    10.2.0.3/32
+  )
+  restrict "$address"' tcp 8080 8080' "${clients[@]}"
+  clients=(
+    cluster
+    10.2.0.1/32
+    10.2.0.2/32
+    10.2.0.3/32
+  )
+  restrict "$address"' tcp 15101 15101' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

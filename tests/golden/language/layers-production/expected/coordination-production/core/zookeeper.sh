@@ -32,6 +32,38 @@ directories() {
   directory /disk/nvme/zookeeper/log 2181:2181 0750 volume=zookeeper-txn-log
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.1.0.11/32
+    10.1.0.12/32
+    10.1.0.13/32
+    10.1.0.14/32
+    10.1.0.15/32
+  )
+  restrict "$address"' tcp 2181 2181' "${clients[@]}"
+  clients=(
+    cluster
+    10.1.0.11/32
+    10.1.0.12/32
+    10.1.0.13/32
+    10.1.0.14/32
+    10.1.0.15/32
+  )
+  restrict "$address"' tcp 3888 3888' "${clients[@]}"
+  clients=(
+    cluster
+    10.1.0.11/32
+    10.1.0.12/32
+    10.1.0.13/32
+    10.1.0.14/32
+    10.1.0.15/32
+  )
+  restrict "$address"' tcp 2888 2888' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

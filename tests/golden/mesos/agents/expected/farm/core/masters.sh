@@ -37,6 +37,18 @@ directories() {
   directory /disk/work 5050:5050 0750 volume=work
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.66.0.1/32
+    10.66.0.2/32
+    10.66.0.3/32
+  )
+  restrict "$address"' tcp 5050 5050' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

@@ -27,6 +27,17 @@ directories() {
   directory /disk/registry 5000:5000 0750 volume=registry-data
 }
 
+# Restricted ports, each with the networks that may connect to it.
+restrictions() {
+  local -a clients
+  clients=(
+    cluster
+    10.0.0.1/32
+    10.0.0.2/32
+  )
+  restrict "$address"' tcp 5000 5000' "${clients[@]}"
+}
+
 # Arguments for `docker create`.
 definition() {
   flags=(

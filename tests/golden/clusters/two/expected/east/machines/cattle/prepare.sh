@@ -21,28 +21,32 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    east-cow001) address='' ;;
-    east-cow002) address='' ;;
-    east-cow003) address='' ;;
-    east-cow004) address='' ;;
-    east-cow005) address='' ;;
-    east-cow006) address='' ;;
-    east-cow007) address='' ;;
-    east-cow008) address='' ;;
-    east-cow009) address='' ;;
-    east-cow010) address='' ;;
-    east-cow011) address='' ;;
-    east-cow012) address='' ;;
-    east-cow013) address='' ;;
-    east-cow014) address='' ;;
-    east-cow015) address='' ;;
-    east-cow016) address='' ;;
-    east-cow017) address='' ;;
-    east-cow018) address='' ;;
-    east-cow019) address='' ;;
-    east-cow020) address='' ;;
+    east-cow001) address='' agent_port=5051 ;;
+    east-cow002) address='' agent_port=5051 ;;
+    east-cow003) address='' agent_port=5051 ;;
+    east-cow004) address='' agent_port=5051 ;;
+    east-cow005) address='' agent_port=5051 ;;
+    east-cow006) address='' agent_port=5051 ;;
+    east-cow007) address='' agent_port=5051 ;;
+    east-cow008) address='' agent_port=5051 ;;
+    east-cow009) address='' agent_port=5051 ;;
+    east-cow010) address='' agent_port=5051 ;;
+    east-cow011) address='' agent_port=5051 ;;
+    east-cow012) address='' agent_port=5051 ;;
+    east-cow013) address='' agent_port=5051 ;;
+    east-cow014) address='' agent_port=5051 ;;
+    east-cow015) address='' agent_port=5051 ;;
+    east-cow016) address='' agent_port=5051 ;;
+    east-cow017) address='' agent_port=5051 ;;
+    east-cow018) address='' agent_port=5051 ;;
+    east-cow019) address='' agent_port=5051 ;;
+    east-cow020) address='' agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -64,6 +68,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

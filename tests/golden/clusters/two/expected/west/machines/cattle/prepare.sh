@@ -21,12 +21,16 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    west-cow001) address='' ;;
-    west-cow002) address='' ;;
-    west-cow003) address='' ;;
-    west-cow004) address='' ;;
+    west-cow001) address='' agent_port=5051 ;;
+    west-cow002) address='' agent_port=5051 ;;
+    west-cow003) address='' agent_port=5051 ;;
+    west-cow004) address='' agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -48,6 +52,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

@@ -28,12 +28,16 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    cow1) address=127.0.3.1 ;;
-    cow2) address=127.0.3.2 ;;
-    cow3) address=127.0.3.3 ;;
-    cow4) address=127.0.3.4 ;;
+    cow1) address=127.0.3.1 agent_port=5051 ;;
+    cow2) address=127.0.3.2 agent_port=5051 ;;
+    cow3) address=127.0.3.3 agent_port=5051 ;;
+    cow4) address=127.0.3.4 agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -55,6 +59,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

@@ -19,14 +19,18 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    worker1) address='' ;;
-    worker2) address='' ;;
-    worker3) address='' ;;
-    worker4) address='' ;;
-    worker5) address='' ;;
-    worker6) address='' ;;
+    worker1) address='' agent_port=5051 ;;
+    worker2) address='' agent_port=5051 ;;
+    worker3) address='' agent_port=5051 ;;
+    worker4) address='' agent_port=5051 ;;
+    worker5) address='' agent_port=5051 ;;
+    worker6) address='' agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -48,6 +52,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

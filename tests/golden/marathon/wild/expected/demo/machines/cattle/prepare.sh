@@ -21,48 +21,52 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    cow001) address='' ;;
-    cow002) address='' ;;
-    cow003) address='' ;;
-    cow004) address='' ;;
-    cow005) address='' ;;
-    cow006) address='' ;;
-    cow007) address='' ;;
-    cow008) address='' ;;
-    cow009) address='' ;;
-    cow010) address='' ;;
-    cow011) address='' ;;
-    cow012) address='' ;;
-    cow013) address='' ;;
-    cow014) address='' ;;
-    cow015) address='' ;;
-    cow016) address='' ;;
-    cow017) address='' ;;
-    cow018) address='' ;;
-    cow019) address='' ;;
-    cow020) address='' ;;
-    cow021) address='' ;;
-    cow022) address='' ;;
-    cow023) address='' ;;
-    cow024) address='' ;;
-    cow025) address='' ;;
-    cow026) address='' ;;
-    cow027) address='' ;;
-    cow028) address='' ;;
-    cow029) address='' ;;
-    cow030) address='' ;;
-    cow031) address='' ;;
-    cow032) address='' ;;
-    cow033) address='' ;;
-    cow034) address='' ;;
-    cow035) address='' ;;
-    cow036) address='' ;;
-    cow037) address='' ;;
-    cow038) address='' ;;
-    cow039) address='' ;;
-    cow040) address='' ;;
+    cow001) address='' agent_port=5051 ;;
+    cow002) address='' agent_port=5051 ;;
+    cow003) address='' agent_port=5051 ;;
+    cow004) address='' agent_port=5051 ;;
+    cow005) address='' agent_port=5051 ;;
+    cow006) address='' agent_port=5051 ;;
+    cow007) address='' agent_port=5051 ;;
+    cow008) address='' agent_port=5051 ;;
+    cow009) address='' agent_port=5051 ;;
+    cow010) address='' agent_port=5051 ;;
+    cow011) address='' agent_port=5051 ;;
+    cow012) address='' agent_port=5051 ;;
+    cow013) address='' agent_port=5051 ;;
+    cow014) address='' agent_port=5051 ;;
+    cow015) address='' agent_port=5051 ;;
+    cow016) address='' agent_port=5051 ;;
+    cow017) address='' agent_port=5051 ;;
+    cow018) address='' agent_port=5051 ;;
+    cow019) address='' agent_port=5051 ;;
+    cow020) address='' agent_port=5051 ;;
+    cow021) address='' agent_port=5051 ;;
+    cow022) address='' agent_port=5051 ;;
+    cow023) address='' agent_port=5051 ;;
+    cow024) address='' agent_port=5051 ;;
+    cow025) address='' agent_port=5051 ;;
+    cow026) address='' agent_port=5051 ;;
+    cow027) address='' agent_port=5051 ;;
+    cow028) address='' agent_port=5051 ;;
+    cow029) address='' agent_port=5051 ;;
+    cow030) address='' agent_port=5051 ;;
+    cow031) address='' agent_port=5051 ;;
+    cow032) address='' agent_port=5051 ;;
+    cow033) address='' agent_port=5051 ;;
+    cow034) address='' agent_port=5051 ;;
+    cow035) address='' agent_port=5051 ;;
+    cow036) address='' agent_port=5051 ;;
+    cow037) address='' agent_port=5051 ;;
+    cow038) address='' agent_port=5051 ;;
+    cow039) address='' agent_port=5051 ;;
+    cow040) address='' agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -84,6 +88,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

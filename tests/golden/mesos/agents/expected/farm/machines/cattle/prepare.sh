@@ -21,11 +21,15 @@ names=(
 directories=(
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    cow1) address='' ;;
-    cow2) address='' ;;
-    cow3) address='' ;;
+    cow1) address='' agent_port=5051 ;;
+    cow2) address='' agent_port=5051 ;;
+    cow3) address='' agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -47,6 +51,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

@@ -23,10 +23,14 @@ directories=(
   '/disk/two words'
 )
 
+# The clients that may connect to the agent.
+agent_clients=(cluster)
+agent_units=mesos-
+
 at_host() {
   case $1 in
-    cow1) address=10.0.1.1 ;;
-    cow2) address=10.0.1.2 ;;
+    cow1) address=10.0.1.1 agent_port=5051 ;;
+    cow2) address=10.0.1.2 agent_port=5051 ;;
     *) return 1 ;;
   esac
 }
@@ -48,6 +52,8 @@ at_host() {
 <<< embedded: compiler/backend/docker/scripts/clock.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 

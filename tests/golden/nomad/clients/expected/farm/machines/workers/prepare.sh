@@ -49,6 +49,8 @@ at_host() {
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 
 prepare_main "$@"

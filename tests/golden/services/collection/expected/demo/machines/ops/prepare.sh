@@ -46,6 +46,8 @@ at_host() {
 
 <<< embedded: compiler/backend/docker/scripts/boot.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
 
 boot_unit=herd-demo-ops.service
