@@ -106,6 +106,15 @@ EvalResult record_attribute(Evaluator& ev, const Value& whole, const std::string
   const bool has_name =
       is_port && record.owner.valid() && ev.instance(record.owner).kind() == schema::BlockType::service;
   if (has_name && !check_private_port(ev, model::PortView(whole), name, span, frame)) return std::nullopt;
+  // For other readers, the Docker backend reports this; it skips a service that has a missing value.
+  if (has_name && name.starts_with("endpoint") && frame.instance == record.owner &&
+      !model::PortView(whole).listen()) {
+    ev.sink()
+        .report(catalog::missing_field, whole.span, fmt::format("port `{}`", record.key), "`listen`")
+        .with_hint(
+            fmt::format("to change one field of an inherited port, omit the `=`: `{} {{ … }}`", record.key));
+    return std::nullopt;
+  }
   if (has_name && name == "endpoint") return named_endpoint(ev, model::PortView(whole), span);
   if (is_port && name == "endpoints") return port_endpoints(ev, record, span);
   if (const auto field = schema::find_field(record.shape, name)) {
