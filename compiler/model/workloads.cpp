@@ -84,13 +84,13 @@ std::vector<const Declaration*> image_ancestry(const Model& model, const Value* 
 }
 
 std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload) {
+  // Before `declare_inline_bases`, a reference can be a string.
+  const auto id_of = [](View reference) { return AnyView(reference.raw()).as<DeclId>().value_or(DeclId{}); };
   std::vector<DeclId> ids;
-  for (auto id = Workload(workload).image().value_or(DeclId{});
-       id.valid() && std::ranges::count(ids, id) == 0;) {
+  for (auto id = id_of(Workload(workload).image()); id.valid() && std::ranges::count(ids, id) == 0;) {
     ids.push_back(id);
     const auto from = model.dockerfile_bases.find(id);
-    id = from != model.dockerfile_bases.end() ? from->second
-                                              : as<ImageView>(model[id]).base().value_or(DeclId{});
+    id = from != model.dockerfile_bases.end() ? from->second : id_of(as<ImageView>(model[id]).base());
   }
   return ids;
 }

@@ -77,8 +77,10 @@ class Debs(Repository):
 
     def source(self, more="", key="key.asc"):
         self.cluster(more=f'image tool {{ base = std.debian.base, steps = [{{ package = {{ repository = "{self.url}", '
-                          f'suite = "stable", name = "tool"{more} }} }}] }}\n' +
-                          (f'change demo {{ apt_keys {{ "{self.url}" = "{key}" }} }}\n' if key else ""))
+                          f'suite = "stable", name = "tool"{more} }} }}] }}\n')
+        if key:
+            text = (self.directory / "cluster.herd").read_text()
+            self.write("cluster.herd", text.replace("cluster demo {", f'cluster demo {{ apt_keys {{ "{self.url}" = "{key}" }},'))
 
     def pins(self):
         return list(json.loads((self.directory / "herd.lock").read_text()).get("debs", {}).values())

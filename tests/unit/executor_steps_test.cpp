@@ -75,7 +75,7 @@ TEST_CASE("a version that fails its route's check is rolled back") {
   FakeRollout rollout(3);
   rollout.status_of = [](const auto& call) { return call == "resume@h1"; };
   CHECK_FALSE(rollout.succeeds());
-  CHECK(join(rollout.calls, " ") == "drain@h1 update@h1 recheck@h1 resume@h1 revert@h1");
+  CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1 revert@h1");
 }
 
 TEST_CASE("a host that its gate refuses is updated after the others") {
@@ -105,7 +105,7 @@ TEST_CASE("a failure or an interrupt returns the host to the proxy, and ends the
     rollout.status_of = [](const auto& call) { return call == "update@h1" ? std::raise(SIGTERM) : 0; };
   }
   CHECK_FALSE(rollout.succeeds());
-  CHECK(join(rollout.calls, " ") == "drain@h1 update@h1 recheck@h1 resume@h1");
+  CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1");
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ END
 prepare_agent() { compile && tar -C "$tree" -c machines | on ops120 tar -C /root -x && on ops120 /root/machines/cattle/prepare.sh "$@"; }
 on ops120 tee /etc/systemd/system/mesos-agent.service >/dev/null <<'END'
 [Service]
-ExecStart=perl -MIO::Socket::INET -e '$$s = IO::Socket::INET->new(LocalPort => 5052, Listen => 9); $$s->accept while 1'
+ExecStart=perl -MIO::Socket::INET -e '$$s = IO::Socket::INET->new(LocalPort => 5052, Listen => 9, ReuseAddr => 1); $$s->accept while 1'
 [Install]
 WantedBy=multi-user.target
 END
