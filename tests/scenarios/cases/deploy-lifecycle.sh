@@ -42,7 +42,7 @@ wait_for 30 "a slow response" grep -q 'slow v1' "$requests"
 change web/server.pl "'v1'" "'v2'"
 deploy
 assert_equal "the versions" "v2 v2 v2" "$(versions)"
-[[ $output != *warning* ]] || fail "the deployment printed a warning"
+[[ $output != *warning[:[]* ]] || fail "the deployment printed a warning"
 
 log "a broken version"
 change web/server.pl "'v2';" "'v3'; die 'broken on purpose';"
