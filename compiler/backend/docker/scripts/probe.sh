@@ -119,7 +119,8 @@ report_volumes() { # SERVICE
   for ((i = 0; i < ${#live_mounts[@]}; i += 2)); do
     ! find_data "${live_mounts[i]}" || volumes+=("$volume")
     # An anonymous volume is named by its mount point. Those of jobs have no record, because they are not kept.
-    is_anonymous "${live_mounts[i]}" && [[ -e $owners/$deployment/anonymous/$1 ]] || continue
+    [[ -e $owners/$deployment/anonymous/$1 ]] || continue
+    is_anonymous "${live_mounts[i]}" || continue
     path=$(docker volume inspect --format '{{.Mountpoint}}' "${live_mounts[i]}") || continue
     ! find_data "$path" || volumes+=("${live_mounts[i + 1]}")
   done
