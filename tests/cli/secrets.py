@@ -48,6 +48,7 @@ RECORDS = {
     "device": ("service", "devices = [{{ {field} }}]"),
     "gpus": ("service", "gpus {{ {field} }}"),
     "settings_env": ("image", "settings_env {{ {field} }}"),
+    "safeguard": ("image", "safeguards {{ Y {{ {field} }} }}"),
     "capabilities": ("service", "capabilities {{ {field} }}"),
     "tmpfs": ("service", 'tmpfs {{ "/tmp" = {{ {field} }} }}'),
     "config": ("service", 'config {{ files = ["x"], to = "/etc/x", {field} }}'),
