@@ -40,6 +40,8 @@ nav:
       - how-to/local.md
       - how-to/images.md
       - how-to/dockerfile.md
+      - how-to/registry.md
+      - how-to/arm64.md
       - how-to/audit.md
       - how-to/config.md
       - how-to/secrets.md
@@ -65,6 +67,7 @@ nav:
       - how-to/replace-machine.md
       - how-to/adopt.md
       - how-to/zookeeper.md
+      - how-to/upgrade-debian.md
       - how-to/upgrade-docker.md
       - how-to/troubleshoot.md
   - Reference:

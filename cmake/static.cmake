@@ -21,6 +21,9 @@ set(archives "")
 herdc_collect_archives(compiler)
 herdc_collect_archives(grammar)
 
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(STATIC_RE2 REQUIRED re2) # newer versions need Abseil
+
 add_executable(herdc_static compiler/main.cpp compiler/static_libraries.cpp)
 set_target_properties(herdc_static PROPERTIES OUTPUT_NAME herdc RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/static)
 target_include_directories(herdc_static PRIVATE ${CMAKE_SOURCE_DIR})
@@ -29,13 +32,14 @@ add_dependencies(herdc_static ${archives})
 list(TRANSFORM archives REPLACE "(.+)" "$<TARGET_FILE:\\1>")
 target_link_libraries(
   herdc_static PRIVATE herdc_options -Wl,--start-group ${archives} -Wl,--end-group
-                       -lantlr4-runtime -luuid -larchive -lz -lzstd -lbz2 -llzma -lnettle -lyaml-cpp -lre2 -lutf8proc)
+                       -lantlr4-runtime -luuid -larchive -lz -lzstd -lbz2 -llzma -lnettle -lyaml-cpp -lutf8proc
+                       -Wl,--start-group ${STATIC_RE2_STATIC_LDFLAGS} -Wl,--end-group)
 target_link_options(herdc_static PRIVATE -static -s -Wl,--gc-sections)
 
 set(tarball ${CMAKE_BINARY_DIR}/herdc-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}.tar.gz)
 add_custom_command(
   OUTPUT ${tarball}
-  COMMAND ${CMAKE_SOURCE_DIR}/cmake/tarball.sh $<TARGET_FILE:herdc_static> ${tarball}
+  COMMAND ${CMAKE_SOURCE_DIR}/cmake/tarball.sh $<TARGET_FILE:herdc_static> ${tarball} ${CMAKE_CROSSCOMPILING_EMULATOR}
   DEPENDS herdc_static cmake/tarball.sh LICENSE
   VERBATIM)
 add_custom_target(tarball ALL DEPENDS ${tarball})

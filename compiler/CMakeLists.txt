@@ -28,7 +28,7 @@ herdc_layer(frontend/lower INCLUDES eval)
 
 herdc_layer(checks INCLUDES topology validation)
 
-herdc_layer(backend/image INCLUDES graph artifact)
+herdc_layer(backend/image INCLUDES graph topology artifact)
 herdc_layer(backend/launcher INCLUDES image)
 add_subdirectory(backend)
 herdc_layer(backend/local INCLUDES backend)

@@ -1,8 +1,13 @@
-find_package(Catch2 2 REQUIRED)
+find_package(Catch2 REQUIRED)
 
-# Catch2's main takes 16 s to compile, so all tests share it.
+# The main function of Catch2 2 takes 16 s to compile, so all tests share it. Version 3 has it in a library.
 add_library(catch_main STATIC unit/catch_main.cpp)
-target_link_libraries(catch_main PUBLIC Catch2::Catch2)
+if(Catch2_VERSION VERSION_LESS 3)
+  target_link_libraries(catch_main PUBLIC Catch2::Catch2)
+else()
+  target_link_libraries(catch_main PUBLIC Catch2::Catch2WithMain)
+endif()
+target_include_directories(catch_main PRIVATE ${CMAKE_SOURCE_DIR})
 # Optimizing Catch2's macros takes far longer than running the unit tests. The code under test keeps its flags.
 target_compile_options(catch_main PUBLIC -O0)
 

@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
-# Creates a tarball of a minimal Debian bookworm in build/cache/, and prints its path.
+# Usage: tests/debian.sh [RELEASE]
+# Creates a tarball of a minimal Debian in build/cache/, and prints its path. RELEASE is bookworm or trixie, and defaults
+# to $HERDC_DEBIAN or else to trixie.
 #
 # Uses this host's apt mirror. Requires root, because debootstrap creates device nodes and sets file owners.
 set -euo pipefail
@@ -7,17 +9,18 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # The tarball is rebuilt after a week, so that tests use current packages.
 keep_days=7
-suite=bookworm
+suite=${1:-${HERDC_DEBIAN:-trixie}}
 cache=$PWD/build/cache
 tarball=$cache/$suite-minbase.tar
 
 mirror() {
-  local uri
+  local uri own
+  own=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   # shellcheck disable=SC2016  # apt expands these, not the shell
   uri=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
-    awk -v suite="$suite" '$2 == suite && $3 == "main" { print $1; exit }')
+    awk -v suite="$own" '$2 == suite && $3 == "main" { print $1; exit }')
   if [[ -z $uri ]]; then
-    printf 'debian.sh: no apt source on this host provides %s main\n' "$suite" >&2
+    printf 'debian.sh: no apt source on this host provides %s main\n' "$own" >&2
     return 2
   fi
   printf '%s\n' "$uri"

@@ -2,7 +2,7 @@
 # Runs the README's two commands in a minimal Debian with only git installed, from a fresh clone. This verifies that the
 # package list is complete and that nothing outside the repository is needed.
 #
-#   tests/fresh.sh                   Run both commands as root
+#   tests/fresh.sh [RELEASE]         Run both commands as root, on bookworm or trixie (default)
 #   tests/fresh.sh --only WHICH      Run only `examples` or `tests`
 #   tests/fresh.sh --sudo            Run as a regular user with sudo
 #   tests/fresh.sh --run COMMAND     Run another command in the clone
@@ -21,6 +21,7 @@ user=root
 keep=false
 extra=()
 package=
+release=trixie
 
 while (($#)); do
   case $1 in
@@ -34,6 +35,7 @@ while (($#)); do
       ;;
     --run) commands=("${2:?--run needs a command}") && shift ;;
     --package) package=$(realpath "${2:?--package needs a file}") && shift ;;
+    bookworm | trixie) release=$1 ;;
     --sudo) user=builder ;;
     --keep) keep=true ;;
     --) shift && extra=("$@") && break ;;
@@ -79,18 +81,13 @@ fi
 work=$HERDC_FRESH
 root=$work/root
 
-log "a minimal Debian"
-tarball=$(tests/debian.sh)
+log "a minimal Debian $release"
+tarball=$(tests/debian.sh "$release")
 mkdir "$root"
 tar --numeric-owner -C "$root" -xf "$tarball"
 
-# Copy this host's apt sources, keys and proxies, so that a local mirror is used.
-rm -rf "$root/etc/apt/sources.list" "$root/etc/apt/sources.list.d"
-for item in sources.list sources.list.d trusted.gpg trusted.gpg.d keyrings auth.conf.d; do
-  if [[ -e /etc/apt/$item ]]; then cp -a "/etc/apt/$item" "$root/etc/apt/"; fi
-done
-mkdir -p "$root/usr/share/keyrings"
-cp -an /usr/share/keyrings/. "$root/usr/share/keyrings/"
+# debootstrap has configured this host's mirror, which may need its credentials and proxies.
+if [[ -e /etc/apt/auth.conf.d ]]; then cp -a /etc/apt/auth.conf.d "$root/etc/apt/"; fi
 apt-config dump Acquire | grep -Ei '^Acquire::(ftp|https?)::' >"$root/etc/apt/apt.conf.d/01host" || true
 cp -L /etc/resolv.conf "$root/etc/resolv.conf"
 printf 'fresh\n' >"$root/etc/hostname"

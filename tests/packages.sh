@@ -4,6 +4,7 @@
 #   tests/packages.sh build         Install the packages for building herdc
 #   tests/packages.sh build test    Also install the packages for the full test suite
 #   tests/packages.sh boot          Install QEMU, its firmware and the Debian installer, for the network boot tests
+#   tests/packages.sh cross         Install the compiler and the emulator for arm64
 #   tests/packages.sh docs          Install the tools that build the documentation site
 #   tests/packages.sh tidy          Install clang-tidy
 #   tests/packages.sh fuzz          Install Clang and libFuzzer
@@ -13,6 +14,13 @@
 # would otherwise leave daemons running.
 set -euo pipefail
 
+# Prints "ID VERSION" of this system, such as "debian 13".
+system() (
+  # shellcheck source=/dev/null
+  [[ ! -r /etc/os-release ]] || . /etc/os-release
+  echo "${ID:-$(uname -s)} ${VERSION_ID-}"
+)
+
 build_set=(
   g++ cmake ninja-build pkg-config
   libbz2-dev liblzma-dev                # libarchive needs them for archives in build contexts
@@ -20,7 +28,7 @@ build_set=(
   libfmt-dev nlohmann-json3-dev libyaml-cpp-dev libboost-graph-dev libcli11-dev nettle-dev libmimalloc-dev
   libre2-dev libtomlplusplus-dev libutf8proc-dev
   libarchive-dev zlib1g-dev libzstd-dev # `herdc audit`
-  catch2 python3                        # CMake always configures the tests
+  python3                               # CMake always configures the tests
 )
 
 test_set=(
@@ -55,6 +63,13 @@ test_set=(
 # Virtual machines that boot from the network. About 500 MB, so only the tests that need them install them.
 boot_set=(qemu-system-x86 qemu-utils ovmf ipxe ipxe-qemu tftpd-hpa debian-installer-12-netboot-amd64)
 
+if [[ $(system) == 'debian 12' ]]; then
+  build_set+=(catch2)
+else
+  build_set+=(libcatch2-dev)
+  test_set+=(docker-cli docker-buildx)
+fi
+
 # Units that installing these packages would enable.
 units=(
   haproxy.service postgresql.service docker.service docker.socket containerd.service docker-registry.service
@@ -72,11 +87,12 @@ wanted() {
     case $set in
       build) printf '%s\n' "${build_set[@]}" ;;
       boot) printf '%s\n' "${boot_set[@]}" ;;
+      cross) printf '%s\n' g++-aarch64-linux-gnu qemu-user-static ;;
       docs) printf '%s\n' mkdocs mkdocs-material ;;
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
       tidy) printf '%s\n' clang-tidy-22 ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "unknown package set '$set'; expected build, test, boot, docs, tidy or fuzz" ;;
+      *) fail "unknown package set '$set'; expected build, test, boot, cross, docs, tidy or fuzz" ;;
     esac
   done
 }
@@ -121,11 +137,15 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "a package set is required: build, test, boot, docs, tidy or fuzz"
+  (($# > 0)) || fail "a package set is required: build, test, boot, cross, docs, tidy or fuzz"
   local list name
   local -a missing=()
   list=$(wanted "$@")
-  command -v dpkg-query >/dev/null || fail "dpkg is required; on other systems, install these manually: ${list//$'\n'/ }"
+  [[ -z ${HERDC_NO_PACKAGES-} ]] || return 0
+  [[ $(system) == debian\ 1[23] ]] || fail "this is $(system), but herdc is built and tested on Debian 12 and 13.
+Build it in a Debian container, as docs/how-to/install.md shows. Or install GCC 12 or later, CMake 3.25, ANTLR 4.9 and the
+equivalents of these Debian packages, and run the command again with HERDC_NO_PACKAGES=1:
+${list//$'\n'/ }"
   for name in $list; do
     installed "$name" || missing+=("$name")
   done

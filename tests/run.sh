@@ -55,7 +55,7 @@ elif ! $selected; then
 fi
 
 sets=(build test)
-if $all || [[ $tier == *e2e* ]]; then sets+=(boot); fi
+if $all || [[ $tier == *e2e* ]]; then sets+=(boot cross); fi
 if $packages; then tests/packages.sh "${sets[@]}"; fi
 tests/build.sh "$preset"
 

@@ -37,7 +37,9 @@ jobs:
         run: |
           cmake --build build/release --target deb tarball
           mkdir build/dist
-          cp build/release/herdc_*.deb build/release/herdc-*.tar.gz build/dist/
+          tests/packages.sh cross
+          cmake/arm64.sh
+          cp build/release/herdc_*.deb build/{release,arm64}/herdc-*.tar.gz build/dist/
           cd build/dist
           sha256sum herdc* >SHA256SUMS
       - uses: actions/upload-artifact@v4

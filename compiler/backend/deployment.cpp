@@ -7,8 +7,10 @@
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/agent_secrets.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
@@ -80,11 +82,13 @@ class DeploymentBuilder {
 
   Deployment build() && {
     result_.name = tree_.name;
+    result_.has_registry = bool(model::ClusterView(model_[model_.cluster]).registry());
     for (const auto kind : {BlockType::machines, BlockType::slaves})
       for (const auto group : model_.of_kind(kind))
         for (const auto host : model_.hosts_of(group))
           result_.hosts.push_back({model_.hosts[host].name, model_[group].name, kind == BlockType::slaves,
-                                   topology::ssh_target(model_, host)});
+                                   topology::ssh_target(model_, host),
+                                   topology::architecture_of(model_[group])});
     for (const auto id : input_.graph.start_order) add_service(id);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
@@ -110,12 +114,16 @@ class DeploymentBuilder {
       std::ranges::copy(paths_by_owner_[owner], std::back_inserter(service.files));
     service.origins = origins_of(view, service);
     service.secrets = secrets_of(view, service.origins);
+    add_passwords(id, service.secrets, service.origins);
     for (const auto image : {view.image(), view.rolling_update().image()}) {
       if (!image) continue;
       const auto built = model::as<model::ImageView>(model_[*image]);
       if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end())
-        service.images.push_back(
-            {built->name, found->second.reference, found->second.build.value_or(model::Build{}).id});
+        for (const auto& architecture : topology::host_architectures(model_, id)) {
+          const auto* build = found->second.build_for(architecture);
+          service.images.push_back({built->name, found->second.reference, architecture,
+                                    build == nullptr ? "" : build->id, found->second.release(architecture)});
+        }
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
@@ -195,6 +203,8 @@ class DeploymentBuilder {
       launcher.workloads[view->name] = {
           view->kind == BlockType::job, writable_volumes(view),
           topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view, launcher.origins)};
+      if (source.engine == "kubernetes")  // other schedulers pull through their agents
+        add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets, launcher.origins);
     };
     for (const auto id : source.workloads)
       if (model_[id].kind == BlockType::app)
@@ -225,15 +235,17 @@ class DeploymentBuilder {
 
   /// Adds a secret to `names` and records its source, unless it is already on the hosts.
   void add_secret(model::SecretView secret, Span use, Deployment::Names& names, std::vector<Span>& origins) {
-    Deployment::Secret source;
-    if (const auto variable = secret.from_env()) source.variable = *variable;
-    for (const auto word : secret.command()) source.command.push_back(*word);
-    if (const auto vault = secret.vault()) source.vault_file = vault.file()->path;
-    if (const auto key = secret.vault().key()) source.vault_key = *key;
     origins.insert(origins.end(), {use, secret->span});
-    if (source.variable.empty() && source.command.empty() && source.vault_file.empty()) return;
-    names.insert(secret->name);
-    result_.secrets[secret->name] = std::move(source);
+    if (auto source = source_of(secret)) {
+      names.insert(secret->name);
+      result_.secrets[secret->name] = std::move(*source);
+    }
+  }
+
+  /// Adds the passwords of the registries that a workload's images come from.
+  void add_passwords(DeclId workload, Deployment::Names& names, std::vector<Span>& origins) {
+    for (const auto& [registry, login] : topology::logins_of(model_, workload))
+      add_secret(topology::password_of(model_, login), login.password().span(), names, origins);
   }
 
   void add_routes(model::ProxyView proxy) {
@@ -288,6 +300,16 @@ bool Deployment::Service::runs_on(const std::string& host) const {
 const Deployment::Service* Deployment::find_service(const std::string& wanted) const {
   const auto found = std::ranges::find(services, wanted, &Service::name);
   return found == services.end() ? nullptr : &*found;
+}
+
+std::optional<Deployment::Secret> source_of(model::SecretView secret) {
+  Deployment::Secret source;
+  if (const auto variable = secret.from_env()) source.variable = *variable;
+  for (const auto word : secret.command()) source.command.push_back(*word);
+  if (const auto vault = secret.vault()) source.vault_file = vault.file()->path;
+  if (const auto key = secret.vault().key()) source.vault_key = *key;
+  if (source.variable.empty() && source.command.empty() && source.vault_file.empty()) return std::nullopt;
+  return source;
 }
 
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {

@@ -25,6 +25,7 @@ struct Deployment {
     std::string name, group;
     bool is_agent = false;  ///< `group` is an agent pool
     topology::SshTarget ssh = {};
+    std::string architecture = {};
   };
 
   /// A route from which the hosts of a service are drained during an update.
@@ -34,10 +35,11 @@ struct Deployment {
     std::vector<Span> origins = {};
   };
 
-  /// An image that herdc builds.
+  /// An image that herdc builds, for one architecture.
   struct Image {
-    std::string name, reference;
-    std::string id;  ///< empty unless herd.lock records a build
+    std::string name, reference, architecture;
+    std::string id;       ///< empty unless herd.lock records a build
+    std::string release;  ///< the tag of that build
   };
 
   /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
@@ -104,10 +106,14 @@ struct Deployment {
   /// The missing pins of each service, agent pool and app that must be skipped because of them.
   std::map<std::string, std::string> unpinned;
   std::vector<std::string> urls;  ///< of all routes
+  bool has_registry = false;
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;
 };
+
+/// Returns the source of a secret, or std::nullopt if it is already on the hosts.
+std::optional<Deployment::Secret> source_of(model::SecretView secret);
 
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree);

@@ -99,7 +99,7 @@ class CycleFinder {
   void add_registry_dependency() {
     const auto registry = cluster_.registry();
     if (!registry) return;
-    const auto route = route_targets_.find(registry->substr(0, registry->find(':')));
+    const auto route = route_targets_.find(registry->substr(0, registry->find_first_of(":/")));
     if (route != route_targets_.end() && model_[route->second].kind == schema::BlockType::app)
       dependencies_.push_back({route->second, route->second, *registry, registry.span(), true, true});
   }

@@ -12,8 +12,10 @@
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/model/units.h"
 #include "compiler/model/validation/string_types.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::checks {
@@ -340,6 +342,44 @@ void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
         .with_hint("list the program and its arguments: `command = [\"pass\", \"show\", \"NAME\"]`");
 }
 
+void validate_logins(const Model& model, DiagnosticSink& sink) {
+  for (const auto& [registry, login] : topology::all_logins(model)) {
+    if (const auto host = topology::registry_host(registry); host != registry)
+      sink.report(catalog::out_of_range, login.key_span(), "login", "named after host[:port]", registry)
+          .with_hint(fmt::format("write `login \"{}\"`", host));
+    if (const auto& name = *login.username();
+        name.empty() || name.find(':') != name.npos || printable(name) != name)
+      sink.report(catalog::out_of_range, login.username().span(), "username", "a name without `:`",
+                  fmt::format("\"{}\"", printable(name)));
+    if (const auto secret = topology::password_of(model, login); secret.file() || secret.marathon())
+      sink.report(catalog::out_of_range, login.password().span(), "password",
+                  "a secret with `from_env`, `vault` or `command`", fmt::format("`{}`", secret->path))
+          .with_hint(
+              "without a `login`, Docker uses the credentials that `docker login` has stored on each "
+              "machine");
+  }
+}
+
+/// The standard library's images are declared once for all clusters, with the tag of the first one.
+void validate_debian_tag(const Model& model, DiagnosticSink& sink) {
+  if (!model.cluster.valid()) return;
+  const auto tag = model::ClusterView(model[model.cluster]).debian_tag();
+  const auto first = std::ranges::find(model.declarations, schema::BlockType::cluster, &Declaration::kind);
+  const auto shared = model::ClusterView(*first).debian_tag();
+  if (!tag || !shared) return;
+  // The other tags move from one release to the next, or do not name it.
+  static const Regex named("[a-z]+(-.*)?"), moving("(latest|sid|testing|experimental|rc|[a-z]*stable)(-.*)?");
+  if (!named.matches(*tag) || moving.matches(*tag))
+    sink.report(catalog::out_of_range, tag.span(), "debian_tag",
+                "a tag that starts with the code name of a release", fmt::format("\"{}\"", *tag))
+        .with_hint("for Debian 13, write \"trixie-slim\"; herd.lock pins its digest");
+  else if (*tag != *shared)
+    sink.report(catalog::out_of_range, tag.span().known() ? tag.span() : model[model.cluster].span,
+                "debian_tag", fmt::format("\"{}\", as in the cluster `{}`", *shared, first->path),
+                fmt::format("\"{}\"", *tag))
+        .with_hint("the clusters of a project share the images of the standard library");
+}
+
 }  // namespace
 
 std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
@@ -350,6 +390,8 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
     if (sink.mark() != mark) invalid.push_back(model.id_of(*view));
   };
   validate_addresses(model, sink);
+  validate_logins(model, sink);
+  validate_debian_tag(model, sink);
   // The parser skips Dockerfile instructions in a source file, so an image may lack its base for that reason.
   const bool lines_were_skipped = sink.find(catalog::other_language.code) != nullptr;
   for (const auto image : all<ImageView>(model))

@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "compiler/cli/project.h"
+#include "compiler/cli/registry_logins.h"
 
 /// The steps of `herdc lock` that `herdc deploy` also runs.
 namespace herdc::cli {
@@ -18,14 +18,10 @@ sema::Lock with_project_id(sema::Lock lock);
 int update_lock(const Project& project, const Options& options, Environment& environment,
                 const LockWriter& write);
 
-/// Returns whether herd.lock records a build of the image's current source. Requires `image::hash_checkout`.
-inline bool is_recorded(const image::Context& context) {
-  return context.build && context.build->context == context.checkout_digest;
-}
-
 /// Audits the images in the images/built.json of `cluster`, and records them in `lock`. Reports invalid
 /// images to the sink of `run`, and fails if the file cannot be read. Requires `image::hash_checkout`.
 Status record_builds(const pipeline::Cluster& cluster, const std::string& directory, CompiledProject& run,
-                     sema::Lock& lock, const Options& options, Environment& environment);
+                     sema::Lock& lock, RegistryLogins& logins, const Options& options,
+                     Environment& environment);
 
 }  // namespace herdc::cli

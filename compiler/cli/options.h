@@ -42,6 +42,7 @@ struct RemoteOptions {
   std::vector<std::string> service_options, provision_options, launch_options;
   std::string launch_host;
   std::string build_network;
+  std::vector<std::string> build_hosts;
   std::size_t parallel = 32;
   int wait = 120;  ///< in seconds
   bool verbose = false;

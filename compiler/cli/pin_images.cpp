@@ -10,6 +10,7 @@
 
 #include "compiler/cli/project.h"
 #include "compiler/formats/oci/history.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
@@ -23,17 +24,18 @@ using Uses = std::vector<const ThirdPartyImage*>;
 
 constexpr std::size_t max_recorded_command = 200;
 
-/// Extracts the message from skopeo's log line: `time="…" level=fatal msg="…"`.
-std::string skopeo_message(std::string_view log) {
-  constexpr std::string_view label = "msg=";
-  const auto at = log.rfind(label);
-  const auto line = at == std::string_view::npos ? log : log.substr(at + label.size());
-  const auto text = json::parse(line);
-  return text && text->text() != nullptr ? *text->text() : std::string(line);
-}
+/// The way to the registries.
+struct Registries {
+  RegistryLogins& logins;
+  Environment& environment;
+};
 
-Result<std::string> run_skopeo(const std::vector<std::string>& command, Environment& environment) {
-  auto answer = environment.run(command);
+/// Runs `skopeo COMMAND docker://REFERENCE`.
+Result<std::string> run_skopeo(std::vector<std::string> command, const std::string& reference,
+                               const Registries& registries) {
+  std::ranges::move(registries.logins.skopeo_options(reference), std::back_inserter(command));
+  command.push_back("docker://" + reference);
+  auto answer = registries.environment.run(command);
   if (answer.exit_code == 127)
     return Failure{"`skopeo` is required to query registries; install it with `apt-get install skopeo`"};
   if (answer.exit_code != 0) return Failure{skopeo_message(answer.errors)};
@@ -42,8 +44,8 @@ Result<std::string> run_skopeo(const std::vector<std::string>& command, Environm
 
 /// Resolves a tag to its digest, which for a multi-platform image is that of the index. Hashes the raw
 /// manifest, so the result does not depend on how skopeo selects a platform.
-Result<std::string> resolve_tag(const std::string& reference, Environment& environment) {
-  const auto manifest = run_skopeo({"skopeo", "inspect", "--raw", "docker://" + reference}, environment);
+Result<std::string> resolve_tag(const std::string& reference, const Registries& registries) {
+  const auto manifest = run_skopeo({"skopeo", "inspect", "--raw"}, reference, registries);
   if (!manifest) return manifest.failure();
   return "sha256:" + sha256(*manifest);
 }
@@ -51,14 +53,14 @@ Result<std::string> resolve_tag(const std::string& reference, Environment& envir
 /// Fetches the configuration of `reference` for `platform`, which has the form OS/ARCHITECTURE[/VARIANT].
 /// skopeo verifies the chain of digests from the index to the configuration.
 Result<std::string> fetch_config(const std::string& reference, const std::string& platform,
-                                 Environment& environment) {
+                                 const Registries& registries) {
   constexpr std::array flags = {"--override-os=", "--override-arch=", "--override-variant="};
   std::vector<std::string> command{"skopeo"};
   const auto parts = split(platform, "/");
   for (std::size_t i = 0; i < std::min(parts.size(), flags.size()); ++i)
     command.push_back(flags[i] + parts[i]);
-  command.insert(command.end(), {"inspect", "--config", "--raw", "docker://" + reference});
-  return run_skopeo(command, environment);
+  command.insert(command.end(), {"inspect", "--config", "--raw"});
+  return run_skopeo(command, reference, registries);
 }
 
 model::Inspection unknown_because(std::string evidence) {
@@ -69,17 +71,25 @@ model::Inspection unknown_because(std::string evidence) {
   return found;
 }
 
+model::Inspection unavailable_because(std::string evidence) {
+  auto found = unknown_because(std::move(evidence));
+  found.is_available = false;
+  return found;
+}
+
 Result<model::Inspection> inspect(const ThirdPartyImage& use, const std::string& reference,
-                                  Environment& environment) {
-  const auto text = fetch_config(reference, use.platform, environment);
-  // Dockerfiles often have a stage for each architecture, and the builder skips the others.
-  if (!text && !use.is_needed && text.failure().message.find("no image found in") != std::string::npos)
-    return unknown_because("it has no image for this platform");
+                                  const Registries& registries) {
+  const auto text = fetch_config(reference, use.platform, registries);
+  if (!text && text.failure().message.find("no image found in") != std::string::npos)
+    return unavailable_because("it has no image for this platform");
   if (!text) return text.failure();
   if (text->empty()) return unknown_because("its manifest has no configuration");  // Docker's schema 1
   // A configuration that cannot be read may be hiding its history, so it does not count as `unknown`.
   const auto config = oci::parse_config(*text);
   if (!config) return Failure{"invalid image configuration: " + config.failure().message};
+  // For a tag without an index, skopeo ignores the platform.
+  if (!config->architecture.empty() && config->architecture != topology::platform_architecture(use.platform))
+    return unavailable_because(fmt::format("it exists only for {:.20}", printable(config->architecture)));
   const auto result = oci::classify(*config, use.name.repository);
   model::Inspection found;
   found.verdict = oci::verdict_name(result.verdict);
@@ -103,8 +113,8 @@ std::string recorded_digest(const dockerfile::ImageName& name, const sema::Lock&
 
 class ImagePinner {
  public:
-  ImagePinner(const Options& options, sema::Lock& lock, Environment& environment)
-      : options_(options), lock_(lock), environment_(environment) {}
+  ImagePinner(RegistryLogins& logins, const Options& options, sema::Lock& lock, Environment& environment)
+      : options_(options), lock_(lock), environment_(environment), registries_{logins, environment} {}
 
   /// Pins one reference for all its `uses`. Returns false after a failure that leaves work undone.
   bool pin(const Uses& uses, std::string_view progress) {
@@ -114,13 +124,13 @@ class ImagePinner {
     if (!resolves && missing_verdicts(uses, before).empty()) return true;
     if (environment_.terminal && !options_.quiet)
       environment_.err << fmt::format("{} querying {}\n", progress, name.text());
-    const auto digest = resolves ? resolve_tag(name.text(), environment_) : Result<std::string>(before);
+    const auto digest = resolves ? resolve_tag(name.text(), registries_) : Result<std::string>(before);
     if (!digest) return fail(fmt::format("cannot resolve `{}`: {}", name.text(), digest.failure().message));
     if (const auto added = add_verdicts(uses, *digest); !added) {
       const auto message =
           fmt::format("cannot read the history of `{}`: {}", name.text(), added.failure().message);
       // The image can be used with what herd.lock already has, so `herdc lock` still works offline.
-      const auto is_usable = [](const auto* use) { return use->trusted || use->inspection; };
+      const auto is_usable = [](const auto* use) { return use->is_pinned(); };
       if (resolves || !std::ranges::all_of(uses, is_usable)) return fail(message);
       environment_.err << fmt::format("herdc: warning: {}\n", printable(message));
       return true;
@@ -142,15 +152,14 @@ class ImagePinner {
            });
   }
 
-  /// Returns one use for each platform that has no verdict or no settings, preferring a use that is needed.
+  /// Returns one use for each platform that has no verdict or no settings.
   std::map<std::string, const ThirdPartyImage*> missing_verdicts(const Uses& uses,
                                                                  const std::string& digest) const {
     const auto known = lock_.verdicts.find(uses.front()->name.repository + "@" + digest);
     std::map<std::string, const ThirdPartyImage*> missing;
     for (const auto* use : uses)
-      if ((known == lock_.verdicts.end() || !known->second.contains(use->platform) ||
-           !known->second.at(use->platform).settings) &&
-          (use->is_needed || !missing.contains(use->platform)))
+      if (known == lock_.verdicts.end() || !known->second.contains(use->platform) ||
+          !known->second.at(use->platform).settings)
         missing[use->platform] = use;
     return missing;
   }
@@ -159,7 +168,7 @@ class ImagePinner {
     const auto reference = uses.front()->name.repository + "@" + digest;
     std::map<std::string, model::Inspection> added;
     for (const auto& [platform, use] : missing_verdicts(uses, digest)) {
-      auto found = inspect(*use, reference, environment_);
+      auto found = inspect(*use, reference, registries_);
       if (!found) return found.failure();
       added[platform] = std::move(*found);
     }
@@ -185,9 +194,18 @@ class ImagePinner {
   const Options& options_;
   sema::Lock& lock_;
   Environment& environment_;
+  const Registries registries_;
 };
 
 }  // namespace
+
+std::string skopeo_message(std::string_view log) {
+  constexpr std::string_view label = "msg=";
+  const auto at = log.rfind(label);
+  const auto line = at == std::string_view::npos ? log : log.substr(at + label.size());
+  const auto text = json::parse(line);
+  return text && text->text() != nullptr ? *text->text() : std::string(line);
+}
 
 bool names_image(const std::string& written, const dockerfile::ImageName& name) {
   if (written == name.text()) return true;
@@ -196,11 +214,11 @@ bool names_image(const std::string& written, const dockerfile::ImageName& name) 
   return parsed && written.ends_with(":" + name.tag) && parsed->text() == name.text();
 }
 
-bool pin_images(const std::vector<ThirdPartyImage>& images, const Options& options, sema::Lock& lock,
-                Environment& environment) {
+bool pin_images(const std::vector<ThirdPartyImage>& images, RegistryLogins& logins, const Options& options,
+                sema::Lock& lock, Environment& environment) {
   std::map<std::string, Uses> references;
   for (const auto& use : images) references[use.name.text()].push_back(&use);
-  ImagePinner pinner(options, lock, environment);
+  ImagePinner pinner(logins, options, lock, environment);
   bool complete = true;
   std::size_t count = 0;
   for (const auto& [reference, uses] : references)

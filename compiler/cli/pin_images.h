@@ -3,11 +3,14 @@
 #include <vector>
 
 #include "compiler/backend/image/third_party.h"
-#include "compiler/cli/options.h"
+#include "compiler/cli/registry_logins.h"
 #include "compiler/model/lock/lock.h"
 
 /// The part of `herdc lock` that queries registries, through skopeo.
 namespace herdc::cli {
+
+/// Extracts the message from skopeo's log line: `time="…" level=fatal msg="…"`.
+std::string skopeo_message(std::string_view log);
 
 /// Returns whether `--refresh` names the image `name`, in any spelling that Docker accepts.
 bool names_image(const std::string& written, const dockerfile::ImageName& name);
@@ -17,8 +20,8 @@ bool names_image(const std::string& written, const dockerfile::ImageName& name);
 ///
 /// Continues after a failure, so that one unreachable registry does not block the others. Returns false if an
 /// image could not be pinned or updated; its entries are then unchanged.
-bool pin_images(const std::vector<image::ThirdPartyImage>& images, const Options& options, sema::Lock& lock,
-                Environment& environment);
+bool pin_images(const std::vector<image::ThirdPartyImage>& images, RegistryLogins& logins,
+                const Options& options, sema::Lock& lock, Environment& environment);
 
 /// Removes the digests and verdicts that none of `images` uses, and prints each removed pin.
 void prune_pins(const std::vector<image::ThirdPartyImage>& images, const Options& options, sema::Lock& lock,

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "compiler/cli/project.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
@@ -27,6 +28,7 @@ struct PackageQuery {
   std::string name;
   std::optional<std::string> version;
   std::optional<std::string> key = {};  ///< The contents of the key file; if absent, nothing is verified.
+  std::string architecture = topology::default_architecture;
 };
 
 constexpr const char* download_function = R"(set -o pipefail
@@ -111,13 +113,13 @@ std::string as_directory(const std::string& url) {
   return url.ends_with('/') ? url : url + "/";
 }
 
-/// Downloads the indexes for amd64. Source: sources.list(5).
+/// Downloads the indexes for the architecture. Source: sources.list(5).
 Result<std::string> fetch_indexes(const PackageQuery& query, Environment& environment) {
   const bool is_flat = query.suite.ends_with('/');
   const auto suite = query.repository + (is_flat ? query.suite : "dists/" + query.suite + "/");
   std::string all;
   for (const auto& component : is_flat ? std::vector<std::string>{""} : query.components) {
-    const auto path = is_flat ? "Packages" : component + "/binary-amd64/Packages";
+    const auto path = is_flat ? "Packages" : component + "/binary-" + query.architecture + "/Packages";
     const auto index = query.key ? fetch_signed_index(suite, path, *query.key, environment)
                                  : fetch_index(suite + path, environment);
     if (!index) return index;
@@ -143,12 +145,12 @@ Result<model::DebPin> resolve_package(const PackageQuery& query, Environment& en
   const auto index = fetch_indexes(query, environment);
   if (!index) return index.failure();
   for (auto& entry : parse_package_index(*index, query.name))
-    if ((entry["Architecture"] == "amd64" || entry["Architecture"] == "all") &&
+    if ((entry["Architecture"] == query.architecture || entry["Architecture"] == "all") &&
         (query.version ? query.version == entry["Version"] : is_newer(entry["Version"])))
       best = {entry["Version"], query.repository + entry["Filename"], "sha256:" + entry["SHA256"]};
   if (!has_dpkg)
     return Failure{"`dpkg` is required to find the newest version; install it, or set `version`"};
-  if (!best) return Failure{"the repository does not list it for amd64"};
+  if (!best) return Failure{"the repository does not list it for " + query.architecture};
   if (!sema::is_valid(*best))
     return Failure{"its entry in the index has no valid version, file name or SHA-256"};
   return *best;
@@ -190,6 +192,7 @@ PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Mod
   const auto source = package.source;
   PackageQuery query{as_directory(*source.repository()), *source.suite(), source.components().to_vector(),
                      *source.name(), source.version().optional()};
+  query.architecture = package.architecture;
   const bool may_be_unsigned = std::ranges::count(options.unsigned_packages, query.name) > 0;
   for (const auto& [repository, file] : model::ClusterView(model[model.cluster]).apt_keys())
     if (!may_be_unsigned && as_directory(repository) == query.repository && !file->files.empty())

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/image/source_context.h"
-#include "compiler/cli/lock_steps.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -47,22 +46,25 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
       fmt::format("unknown cluster `{}`; {}", wanted, suggest(wanted, names, "the clusters are").text)};
 }
 
-Result<std::vector<std::string>> outdated_images(const Project& project, pipeline::Cluster& cluster) {
+Result<std::vector<OutdatedBuild>> outdated_builds(const Project& project, pipeline::Cluster& cluster) {
   if (const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
       !hashed)
     return hashed.failure();
-  std::vector<std::string> names;
-  for (const auto id : cluster.graph.build_order)
-    if (const auto found = cluster.images.contexts.find(id); found != cluster.images.contexts.end() &&
-                                                             !is_recorded(found->second) &&
-                                                             !cluster.images.missing_pins.contains(id))
-      names.push_back(cluster.model[id].name);
-  return names;
+  std::vector<OutdatedBuild> builds;
+  for (const auto id : cluster.graph.build_order) {
+    const auto found = cluster.images.contexts.find(id);
+    if (found == cluster.images.contexts.end() || cluster.images.missing_pins.contains(id)) continue;
+    for (const auto& architecture : found->second.architectures)
+      if (!found->second.is_recorded(architecture))
+        builds.push_back({id, architecture, image::build_key(cluster.model[id].name, architecture)});
+  }
+  return builds;
 }
 
-deploy::SecretSettings secret_settings(const Project& project, const Options& options) {
-  const auto& directory = options.remote.secrets_directory;
-  return {directory.empty() ? project.root : directory, options.remote.vault_password_files};
+std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds) {
+  std::vector<std::string> keys;
+  for (const auto& build : builds) keys.push_back(build.key);
+  return keys;
 }
 
 Remote::Remote(const Options& options, Environment& environment)

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "compiler/cli/project.h"
+#include "compiler/cli/registry_logins.h"
 #include "compiler/deploy/executor/hosts.h"
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/deploy/transport/ssh.h"
@@ -14,12 +15,17 @@ namespace herdc::cli {
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
 
-/// Returns the images that herd.lock has no up-to-date build of, in build order, except those that
-/// lack a pin. Reads their contexts.
-Result<std::vector<std::string>> outdated_images(const Project& project, pipeline::Cluster& cluster);
+struct OutdatedBuild {
+  model::DeclId image;
+  std::string architecture, key;
+};
 
-/// Translates the options about secrets.
-deploy::SecretSettings secret_settings(const Project& project, const Options& options);
+/// Returns the builds that herd.lock lacks or has for another source, in build order, except those that
+/// lack a pin. Reads their contexts.
+Result<std::vector<OutdatedBuild>> outdated_builds(const Project& project, pipeline::Cluster& cluster);
+
+/// Returns the `image::build_key` of each build.
+std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds);
 
 /// The output and the connections of one command, as its options configure them.
 class Remote {

@@ -140,6 +140,9 @@ void add_deploy(CLI::App& app, Options& options) {
       ->type_name("SECONDS");
   app.add_option("--build-network", remote.build_network, "Network for image builds, such as host")
       ->type_name("MODE");
+  add_names(app, "--build-host", "HOST", remote.build_hosts,
+            "Build the images for the architecture of this host on it; by default, the first host does if "
+            "this machine has another one");
   app.add_flag("-v,--verbose", remote.verbose, "Show the logs of the builds and the scripts");
   app.add_option("--format", options.format, "Output format; json prints one event per line")
       ->check(one_of({"text", "json"}))

@@ -157,6 +157,7 @@ struct Inspection {
   std::vector<std::string> layers;    ///< The digests of the uncompressed layers (`rootfs.diff_ids`).
   std::vector<std::string> on_build;  ///< Its `ONBUILD` instructions, which become part of derived images.
   std::optional<ImageSettings> settings = {};  ///< Absent if an older herdc has inspected the image.
+  bool is_available = true;  ///< False if the image does not exist for the platform; `evidence` says why.
 
   bool operator==(const Inspection&) const = default;
 };
@@ -197,7 +198,7 @@ struct Model {
   ImagePins pins;
   std::map<std::string, Ordinals> ordinals;          ///< By name, for services that read `host.ordinal`.
   std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.
-  std::map<std::string, Build> builds;               ///< By image name.
+  std::map<std::string, Build> builds;               ///< By `image::build_key`.
   std::map<std::string, std::int64_t> rebuilds;      ///< The number of requested rebuilds, by image name.
   /// The Kubernetes node ports through which proxies reach apps, by app and port name.
   std::map<std::pair<DeclId, std::string>, std::int64_t> node_ports;

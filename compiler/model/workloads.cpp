@@ -128,8 +128,9 @@ const ImageSettings* settings_of(const Model& model, DeclId base) {
   if (!name) return nullptr;
   const auto known = model.pins.verdicts.find(name->repository + "@" + digest_for(model, *name));
   if (known == model.pins.verdicts.end()) return nullptr;
-  const auto row = known->second.find(std::string(dockerfile::default_platform));
-  return row == known->second.end() || !row->second.settings ? nullptr : &*row->second.settings;
+  for (const auto& [platform, inspection] : known->second)
+    if (inspection.is_available && inspection.settings) return &*inspection.settings;
+  return nullptr;
 }
 
 Replication replication_of(const Model& model, const Declaration& workload) {

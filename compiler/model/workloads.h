@@ -82,8 +82,8 @@ std::optional<dockerfile::ImageName> name_of_base(const Declaration& base);
 /// Returns the digest in `name`, or else the one that herd.lock pins for it, or else "".
 std::string digest_for(const Model& model, const dockerfile::ImageName& name);
 
-/// Returns what herd.lock records about `base` for the default platform. Returns null if it records nothing,
-/// or if the declaration is an `image`.
+/// Returns what herd.lock records about `base`, for the first platform that has it. Returns null if it
+/// records nothing, or if the declaration is an `image`.
 const ImageSettings* settings_of(const Model& model, DeclId base);
 
 /// Describes how several instances of a service or an app relate to each other.

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "compiler/backend/image/architecture_checks.h"
 #include "compiler/backend/image/installers.h"
 #include "compiler/backend/image/packages.h"
 #include "compiler/backend/registry.h"
@@ -120,7 +121,8 @@ void drop_outdated_builds(Compilation& c) {
   for (const auto& cluster : c.clusters) {
     if (trees.erase(cluster.tree.name) == 0) continue;
     for (const auto& [id, context] : cluster.images.contexts)
-      if (context.build) trees[cluster.tree.name][cluster.model[id].name] = *context.build;
+      for (const auto& [architecture, build] : context.builds)
+        trees[cluster.tree.name][image::build_key(cluster.model[id].name, architecture)] = build;
   }
 }
 
@@ -181,6 +183,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     if (c.lock.usable)
       with_instance_notes(cluster.model, sink, [&] {
         image::check_third_party(cluster.model, cluster.third_party, sink);
+        image::check_architectures(cluster.model, cluster.third_party, sink);
         image::check_package_pins(cluster.model, sink);
         image::check_installer_pins(cluster.model, sink);
       });

@@ -15,6 +15,7 @@ readonly state=${PULL_STATE:-/var/lib/herd}
 readonly data=$state/kea # Kea's working directory: leases, control socket and effective configuration
 readonly user=6767
 export KEA_PIDFILE_DIR=. KEA_LOCKFILE_DIR=none
+export KEA_DHCP_DATA_DIR=$data KEA_CONTROL_SOCKET_DIR=$data # since 2.6.3, Kea refuses other directories
 
 die() {
   printf 'kea-hook: %s\n' "$*" >&2

@@ -67,6 +67,7 @@ set(subjects
     plan_names
     plan_reasons
     plan_several
+    platforms
     pre_commit
     pxe
     reads

@@ -1,7 +1,7 @@
 """Tests how image IDs from images/build.sh are recorded in herd.lock, and how long they stay valid."""
 import json
 
-from archives import BASE, docker_archive, oci_files, tar
+from archives import BASE, docker_archive
 from herdc import Case, main
 
 CLUSTER = """\
@@ -77,7 +77,7 @@ class Taken(Builds):
         script = self.text(TREE + "core/site.sh")
         self.assertIn(f"recorded_id={self.ids['b']}\nrecorded_digest={digest('d')}\n", script)
         self.assertEqual([line for line in script.splitlines() if not line.startswith("recorded_")], before.splitlines())
-        self.assertIn(f"[tool]='{self.ids['a']} {digest('d')}'", self.text(TREE + "images/build.sh"))
+        self.assertIn(f"[tool]={self.ids['a']},{digest('d')},", self.text(TREE + "images/build.sh"))
 
     def test_a_second_time_changes_nothing(self):
         self.built()
@@ -96,18 +96,6 @@ class Taken(Builds):
         self.built(pushed="")  # built but not pushed
         self.fine("lock", "--built")
         self.assertEqual(self.locked()["images"]["demo"]["web"]["digest"], digest("d"))
-
-    def test_containerd_image_ids_need_a_registry(self):
-        for registry in True, False:
-            if not registry:
-                self.write("cluster.herd", self.text("cluster.herd").replace(', registry = "registry.example.com:5000"', ""))
-            self.fine("build")
-            self.built(pushed="")
-            files = oci_files(BASE.build(self.text(TREE + "images/tool/Dockerfile"), b"a"))
-            manifest = json.loads(files["index.json"])["manifests"][0]["digest"]
-            self.write(TREE + "images/bundle/tool.tar", tar(files))
-            self.write(TREE + "images/built.json", self.text(TREE + "images/built.json").replace(self.ids["a"], manifest))
-            self.assertEqual(self.fine("lock", "--built").err.count("containerd image store"), 0 if registry else 1)
 
     def test_a_build_keeps_the_file_and_the_bundles(self):
         self.built()

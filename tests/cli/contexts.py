@@ -18,7 +18,7 @@ CONTEXT = "generated/demo/images/app"
 # Keeps a copy of the last build context. Images are looked up by ID only, and every ID exists.
 DOCKER = """#!/bin/bash
 case "$1 $2" in
-  version*) echo "$VERSION" ;;
+  version*) [[ $3 == *Arch* ]] && echo amd64 || echo "$VERSION" ;;
   buildx*) exit "$BUILDX" ;;
   'image inspect') [[ ${!#} == *sha256:* ]] && echo "${!#}" ;;
   build*)

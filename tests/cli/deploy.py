@@ -42,9 +42,10 @@ def tag(image, name): path(name).write_bytes(pickle.dumps(image))
 print(*words, file=open(state / "docker.log", "a"))
 (state / "images").mkdir(exist_ok=True)
 match words:
+    case ["version", _, "{{.Server.Arch}}"]: print("amd64")
     case ["version", *_]: print("20.10.24")
     case ["image", "inspect", _, "{{.Id}}", name]: print(load(name).id)
-    case ["image", "inspect", *_] | ["push", _]: pass
+    case ["image", "inspect", *_] | ["push", _] | ["info", *_]: pass
     case ["tag", source, name]: tag(load(source), name)
     case ["save", name]: sys.stdout.buffer.write(docker_archive(load(name)))
     case ["build", *_] if "BROKEN_BUILD" not in os.environ:

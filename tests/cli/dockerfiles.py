@@ -120,6 +120,7 @@ class Dockerfiles(Case):
         self.assert_reports("error 6022", "FROM debian\n", fields='build_args { BUILDKIT_SYNTAX = "docker/dockerfile:1" }')
 
     def test_copy_has_expanded_references(self):
+        self.write("herd.lock", json.dumps({"bases": BASES, "verdicts": {DEBIAN: {"linux/arm64": {"verdict": "unknown"}}}, "version": 1}))
         lines = self.generated('ARG BASE=alpine\nFROM "${BASE}" AS on-arm64\nFROM on-$TARGETARCH\n'
                                'RUN --mount="from=${BASE},target=/x" cat << EOF\nFROM $BASE\nEOF\n',
                                'build_args { BASE = "debian" }, platform = "linux/arm64"')

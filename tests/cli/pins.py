@@ -114,7 +114,7 @@ class Dockerfiles(Pins):
         self.push(POSTGRES)
         self.push("docker.io/library/debian:12", arm64=BUILT)
         self.dockerfile("FROM postgres:16 AS other\nFROM debian:12\nCOPY --from=other /a /a\n", 'platform = "linux/arm64"')
-        self.assertIn("no image found", self.run_lock(code=2).err)
+        self.assertIn("HERD6074", self.run_lock(code=1).err)
         self.dockerfile("FROM postgres:16 AS other\nFROM debian:12\n", 'platform = "linux/arm64"')
         self.run_lock()
 

@@ -33,7 +33,7 @@ done
 "$WORK/bin/ssh" cow1 "$fakes/marathon.py 8080 127.0.0.1" &
 
 cd "$WORK/project"
-cp "$here/deploy_apps/cluster.herd" "$root/examples/one-machine/herd.lock" .
+cp "$here/deploy_apps/cluster.herd" "$root/examples/factual/herd.lock" .
 cat "$here/deploy_apps/secrets.herd" >>cluster.herd
 sed -i '/^secret login/d' cluster.herd
 cat >variables.yml <<'END'

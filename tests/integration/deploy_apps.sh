@@ -33,7 +33,7 @@ done
 "$WORK/bin/ssh" cow1 "$fakes/marathon.py 8080 127.0.0.1" &
 
 cd "$WORK/project"
-cp "$here/deploy_apps/cluster.herd" "$root/examples/one-machine/herd.lock" .
+cp "$here/deploy_apps/cluster.herd" "$root/examples/factual/herd.lock" .
 options=(--launch-host cow1 --launch-option={marathon,chronos}'=--marathon=http://127.0.0.1:8080' --provision-option={--wait,0})
 
 keys='' # typed at the confirmation prompt

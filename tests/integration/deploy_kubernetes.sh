@@ -14,7 +14,7 @@ mount -t tmpfs tmpfs /dev/shm # to see whether secrets are left there
 mkdir "$WORK/project"
 cd "$WORK/project"
 cp "$here/deploy_kubernetes.herd" cluster.herd
-cp "$root/examples/one-machine/herd.lock" .
+cp "$root/examples/factual/herd.lock" .
 import_busybox "docker.io/library/debian@$(jq -r '.bases[]' herd.lock)"
 export HOME=$WORK
 

@@ -9,13 +9,13 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/kubernetes/lib.sh"
 
 require_herdc
-require curl
+require curl skopeo docker-registry
 isolate_with_kubernetes "$@"
 start_kubernetes node 10.81.0.5/24
 
 mkdir "$WORK/project" "$WORK/secrets"
 cd "$WORK/project"
-cp "$root/examples/web/herd.lock" .
+cp "$root/examples/factual/herd.lock" .
 export HERD_SECRETS=$WORK/secrets
 
 kube() { on_node kubectl --namespace lab "$@"; }
@@ -67,4 +67,6 @@ source "$here/kubernetes/updates.sh"
 source "$here/kubernetes/jobs.sh"
 # shellcheck source=tests/integration/kubernetes/pruning.sh
 source "$here/kubernetes/pruning.sh"
+# shellcheck source=tests/integration/kubernetes/login.sh
+source "$here/kubernetes/login.sh"
 log passed

@@ -79,7 +79,7 @@ isolate() {
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
   mkdir -m 0755 "$work"
-  "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" "${unshare[@]}" "$0" "$@" &
+  "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" HERDC_DEBIAN="${HERDC_DEBIAN-}" "${unshare[@]}" "$0" "$@" &
   inner=$!
   wait "$inner" || status=$?
   inner=''
@@ -167,6 +167,15 @@ CONFIG
   start registry docker-registry serve "$directory/config.yml"
   registry_pid=$started
   wait_for 20 "the registry on loopback" bash -c ": </dev/tcp/127.0.0.1/$port"
+}
+
+# private_registry ADDRESS DATA PASSWORD [HTTP_SETTINGS]: writes the configuration of a docker-registry that admits only the
+# user `ci`, and prints its path.
+private_registry() {
+  perl -e 'print "ci:", crypt(<STDIN> =~ s/\n//r, q($2b$04$abcdefghijklmnopqrstuu)), "\n"' <<<"$3" >"$WORK/htpasswd"
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $2 } }, auth: { htpasswd: { realm: test, path: $WORK/htpasswd } },
+    http: { addr: '$1', ${4-} } }" >"$WORK/private-registry.yml"
+  echo "$WORK/private-registry.yml"
 }
 
 # mirror_for_skopeo HOME: configures $registry as the mirror of docker.io for programs that run with this HOME.

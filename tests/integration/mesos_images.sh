@@ -17,7 +17,7 @@ export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 registry "$WORK/registry"
 engine building
 debian=$registry/library/debian:bookworm-20260824-slim
-base "$debian"
+HERDC_DEBIAN=bookworm base "$debian"
 
 log "publish the fake base images and the fake package"
 # Both bases run a program that prints its arguments and its environment. The paths are those of the makers' Dockerfiles

@@ -4,10 +4,12 @@
 # images/build.sh. They are cached in $cache under a hash of their inputs.
 
 cache=${HERDC_CACHE:-/var/cache/herdc-tests}
-base_tag=library/debian:bookworm-20260824-slim
+base_tags=(bookworm-20260824-slim trixie-20261123-slim) # the default, and that of `herdc init`; both name one image
 
 # Packages that a host has before prepare.sh runs, in addition to Debian's essential ones.
-machine_packages=(docker.io iproute2 chrony procps)
+docker_packages=(docker.io docker-cli)
+[[ ${HERDC_DEBIAN-} != bookworm ]] || docker_packages=(docker.io)
+machine_packages=("${docker_packages[@]}" iproute2 chrony procps)
 
 # cached KIND KEY FUNCTION: sets $cached to a cache directory. On a cache miss, calls FUNCTION DIRECTORY to fill it.
 cached() {
@@ -46,7 +48,7 @@ prepare_base() {
   mkdir -p "$cache"
   debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
   stamp=$(stat -c '%s %Y' "$debian")
-  cached base "$(key_of <<<"$stamp $base_tag")" make_base
+  cached base "$(key_of <<<"$stamp ${base_tags[*]}")" make_base
   base=$cached
 }
 
@@ -69,11 +71,16 @@ make_machine_tree() {
 
 # Creates a registry that contains the base image, and a herd.lock with its digest.
 make_base() {
+  local tag
   builder "$1/registry"
-  base "$registry/$base_tag"
-  "$docker" push --quiet "$registry/$base_tag" >/dev/null
+  base debian
   mirror_for_skopeo "$WORK/home"
-  cp "$scenarios/cluster.herd" "$1/"
+  echo 'cluster e2e {}' >"$1/cluster.herd"
+  for tag in "${base_tags[@]}"; do
+    "$docker" tag debian "$registry/library/debian:$tag"
+    "$docker" push --quiet "$registry/library/debian:$tag" >/dev/null
+    echo "base ${tag%%-*} { repository = \"docker.io/library/debian\", tag = \"$tag\" }" >>"$1/cluster.herd"
+  done
   HOME=$WORK/home "$HERDC" lock "$1/cluster.herd"
   end_builder
 }

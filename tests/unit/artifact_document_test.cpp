@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/formats/artifact/document.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::artifact {
 namespace {

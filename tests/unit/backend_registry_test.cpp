@@ -1,7 +1,7 @@
 #include <array>
-#include <catch2/catch.hpp>
 
 #include "compiler/backend/registry.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::backend {
 namespace {

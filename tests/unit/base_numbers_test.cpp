@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/support/base/decimal.h"
+#include "tests/unit/catch.h"
 
 namespace herdc {
 namespace {

@@ -1,9 +1,8 @@
-#include <catch2/catch.hpp>
-
 #include <stdexcept>
 #include <vector>
 
 #include "compiler/support/base/parallel.h"
+#include "tests/unit/catch.h"
 
 namespace herdc {
 namespace {

@@ -1,10 +1,9 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
+#include "tests/unit/catch.h"
 
 namespace herdc {
 namespace {

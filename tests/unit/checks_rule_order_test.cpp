@@ -1,4 +1,3 @@
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -8,6 +7,7 @@
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/diagnostics/render_text.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::pipeline {
 namespace {
@@ -38,7 +38,7 @@ std::string read_source(const std::filesystem::path& path) {
 std::optional<Compilation> compile_for_rules(const std::string& source) {
   MemoryFileSystem files;
   files.add("cluster.herd", source);
-  files.add("herd.lock", read_source("examples/one-machine/herd.lock"));
+  files.add("herd.lock", read_source("examples/factual/herd.lock"));
   DiagnosticSink sink;
   auto compilation = compile({files, standard_library(), "cluster.herd"}, Phase::graph, sink);
   for (const auto& diagnostic : sink.sorted())
@@ -79,9 +79,10 @@ service zookeeper from std.zookeeper.server {
   REQUIRE(compilation);
   auto rules = every_rule();
   if (GENERATE(false, true)) std::ranges::reverse(rules);
-  CHECK_THAT(findings_of(rules, *compilation), Catch::Contains("HERD4124") && !Catch::Contains("HERD4114"));
+  CHECK_THAT(findings_of(rules, *compilation),
+             Catch::ContainsSubstring("HERD4124") && !Catch::ContainsSubstring("HERD4114"));
   std::erase_if(rules, [](const auto& rule) { return rule.name == "zookeeper-id"; });
-  CHECK_THAT(findings_of(rules, *compilation), Catch::Contains("HERD4114"));
+  CHECK_THAT(findings_of(rules, *compilation), Catch::ContainsSubstring("HERD4114"));
 }
 
 }  // namespace

@@ -1,11 +1,10 @@
-#include <catch2/catch.hpp>
-
 #include <sstream>
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::cli {
 namespace {

@@ -1,8 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 #include "compiler/support/diagnostics/render_text.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::diagnostics {
 namespace {

@@ -1,8 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/tools/diagram/labels.h"
 #include "compiler/tools/diagram/layout.h"
 #include "compiler/tools/diagram/svg.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::diagram {
 namespace {

@@ -1,7 +1,6 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
+#include "tests/unit/catch.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::test {

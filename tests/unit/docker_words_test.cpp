@@ -1,11 +1,11 @@
 #include <array>
-#include <catch2/catch.hpp>
 #include <cstdio>
 #include <memory>
 #include <random>
 
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/image/limits.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::docker {
 namespace {

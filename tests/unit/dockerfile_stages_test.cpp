@@ -1,7 +1,6 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/formats/dockerfile/expand.h"
 #include "compiler/formats/dockerfile/stages.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::dockerfile {
 namespace {

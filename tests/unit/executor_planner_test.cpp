@@ -1,12 +1,11 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/support/base/text.h"
+#include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
 
 namespace herdc::deploy {
 namespace {
 
-using Catch::Contains;
+using Catch::ContainsSubstring;
 using Action = Report::Action;
 using Kind = Report::Kind;
 
@@ -118,7 +117,7 @@ TEST_CASE("a service does not lose its data unless an option names the volume") 
     }
   }
   shop.scope.changeable_volumes = {"other"};
-  CHECK_THAT(refusals_of(shop, record), Contains("--allow-data-change rows"));
+  CHECK_THAT(refusals_of(shop, record), ContainsSubstring("--allow-data-change rows"));
   shop.scope.changeable_volumes = {"rows"};
   CHECK(refusals_of(shop, record) == "");
 }
@@ -136,7 +135,7 @@ TEST_CASE("an ensemble loses a member only with --prune") {
   for (const auto* host : {"h1", "h2"})
     shop.report(host,
                 {.kind = Kind::members, .resource = "web", .action = Action::update, .leaving = {"h9"}});
-  CHECK_THAT(refusals_of(shop), Contains("--prune"));
+  CHECK_THAT(refusals_of(shop), ContainsSubstring("--prune"));
   shop.scope.prune = true;
   CHECK(batches_of(shop) == "change the members web@h1");
 }
@@ -148,7 +147,7 @@ TEST_CASE("a selection does not bypass a migration") {
   shop.scope.only = {"web"};
   CHECK_THAT(batches_of(shop), Catch::StartsWith("run migrate@h1"));
   shop.scope.hosts = {"h2"};
-  CHECK_THAT(refusals_of(shop), Contains("job migrate must succeed first"));
+  CHECK_THAT(refusals_of(shop), ContainsSubstring("job migrate must succeed first"));
 }
 
 TEST_CASE("an app that moves stops only after its successor has the traffic") {
@@ -166,10 +165,10 @@ TEST_CASE("an app that moves stops only after its successor has the traffic") {
   }
   SECTION("not without its data") {
     shop.cluster.launchers.back().workloads["api"].volumes = {"files"};
-    CHECK_THAT(refusals_of(shop), Contains("--allow-data-change files"));
+    CHECK_THAT(refusals_of(shop), ContainsSubstring("--allow-data-change files"));
     former.has_data = true;
     CHECK(batches_of(shop) == "reload edge@h1");
-    CHECK_THAT(join(shop.plan().notes, "\n"), Contains("marathon=--destroy=/api"));
+    CHECK_THAT(join(shop.plan().notes, "\n"), ContainsSubstring("marathon=--destroy=/api"));
   }
 }
 
@@ -203,6 +202,14 @@ TEST_CASE("the record keeps a version until its last host is updated") {
   CHECK(update_record(record, shop.scope, {}, second).versions.size() == 1);
 }
 
+TEST_CASE("the record keeps the data of a pruned service") {
+  Shop shop;
+  shop.scope.prune = true;
+  Record record;
+  record.data["deleted"]["h2"] = {"files"};
+  CHECK(update_record(record, shop.scope, {}, {"entry", "shop"}).data.contains("deleted"));
+}
+
 TEST_CASE("host patterns select as in Ansible") {
   Shop shop(4);
   shop.cluster.hosts.push_back({"app1.example.org", "far-away"});
@@ -217,8 +224,8 @@ TEST_CASE("host patterns select as in Ansible") {
   CHECK(selected("~h(1|3)") == "h1 h3");
   for (const auto* pattern : {"a*", "app1", "far_away", "!h?"})
     CHECK(selected(pattern) == "app1.example.org");
-  CHECK_THAT(selected("x*"), Contains("selects no host"));
-  CHECK_THAT(selected("all:!h9"), Contains("unknown host"));
+  CHECK_THAT(selected("x*"), ContainsSubstring("selects no host"));
+  CHECK_THAT(selected("all:!h9"), ContainsSubstring("unknown host"));
 }
 
 }  // namespace

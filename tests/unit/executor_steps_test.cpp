@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
-#include <catch2/catch.hpp>
 #include <csignal>
 
 #include "compiler/deploy/executor/executor.h"
 #include "compiler/support/base/text.h"
+#include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
 
 namespace herdc::deploy {
@@ -22,6 +22,8 @@ struct FakeRollout : Transport {
         status_of(call),
         fmt::format(R"({{"kind": "service", "running": true, "restart_count": "{}"}})", restarts), ""};
   }
+
+  std::string shell_command(const Deployment::Host&, const Words&) override { return "false"; }
 
   bool succeeds() {
     artifact::Tree tree;

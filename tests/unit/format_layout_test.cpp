@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/frontend/format/format.h"
+#include "tests/unit/catch.h"
 
 /// The layout rules are tested in tests/format. These are the cases that need more than a pair of files.
 namespace herdc::format {

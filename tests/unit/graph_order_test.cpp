@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/model/graph/dependency_graph.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::graph {
 namespace {

@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/haproxy/render.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::haproxy {
 namespace {

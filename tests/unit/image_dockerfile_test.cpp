@@ -1,4 +1,3 @@
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 
@@ -7,6 +6,7 @@
 #include "compiler/formats/dockerfile/parse.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/formats/dockerfile/steps.h"
+#include "tests/unit/catch.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::dockerfile {

@@ -1,7 +1,6 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/formats/dockerfile/ignore_file.h"
 #include "compiler/support/base/text.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::dockerfile {
 namespace {

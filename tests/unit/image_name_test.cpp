@@ -1,6 +1,5 @@
 #include "compiler/formats/dockerfile/image_name.h"
-
-#include <catch2/catch.hpp>
+#include "tests/unit/catch.h"
 
 using herdc::dockerfile::parse_image_name;
 

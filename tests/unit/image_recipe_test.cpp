@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/image/quoting.h"
+#include "tests/unit/catch.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::test {

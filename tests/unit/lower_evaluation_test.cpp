@@ -1,10 +1,9 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/frontend/eval/builtins/arithmetic.h"
 #include "compiler/frontend/lower/session.h"
 #include "compiler/model/lock/lock.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/diagnostics/render_text.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::sema {
 namespace {

@@ -1,10 +1,9 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/formats/artifact/document.h"
 #include "farm.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::marathon {
 namespace {

@@ -1,7 +1,6 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/backend/mesos/flag_syntax.h"
+#include "tests/unit/catch.h"
 #include "tests/unit/farm.h"
 
 namespace herdc::test {

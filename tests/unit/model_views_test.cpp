@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <array>
-#include <catch2/catch.hpp>
 
 #include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::model {
 namespace {
@@ -123,7 +123,7 @@ TEST_CASE("a broken invariant ends in an internal error") {
   const auto [status, message] = run_in_child([&] { *ServiceView(declaration).memory(); });
   CHECK(status == exit_internal_error);
   CHECK_THAT(message, Catch::StartsWith("herdc: internal error, please report"));
-  CHECK_THAT(message, Catch::Contains("`service.memory` must exist"));
+  CHECK_THAT(message, Catch::ContainsSubstring("`service.memory` must exist"));
   CHECK(run_in_child([&] { AppView{declaration}; }).first == exit_internal_error);
 }
 

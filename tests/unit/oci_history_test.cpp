@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/formats/oci/history.h"
+#include "tests/unit/catch.h"
 
 // The histories are reduced from the named public sources. tests/integration/pets.sh covers the images that
 // dockerd and buildah can make offline.

@@ -1,7 +1,6 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/formats/oci/created_by.h"
 #include "compiler/formats/oci/match.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::oci {
 namespace {

@@ -1,7 +1,6 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/output/manifest.h"
 #include "compiler/support/base/hash.h"
+#include "tests/unit/catch.h"
 
 using namespace herdc;
 using output::Manifest;

@@ -2,7 +2,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -11,6 +10,7 @@
 #include "compiler/backend/output/exchange.h"
 #include "compiler/backend/output/write.h"
 #include "compiler/support/base/hash.h"
+#include "tests/unit/catch.h"
 
 using namespace herdc;
 namespace fs = std::filesystem;

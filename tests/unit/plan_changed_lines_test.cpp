@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/deploy/plan/changed_lines.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::plan {
 namespace {

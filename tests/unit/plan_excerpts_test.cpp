@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/deploy/plan/excerpts.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::plan {
 namespace {

@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/deploy/plan/source_outline.h"
+#include "tests/unit/catch.h"
 
 using herdc::plan::SourceOutline;
 

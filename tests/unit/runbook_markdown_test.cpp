@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/backend/runbook/markdown.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::runbook {
 namespace {

@@ -1,8 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include <set>
 
 #include "compiler/model/schema/schema.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::schema {
 namespace {

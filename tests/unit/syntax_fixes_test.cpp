@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "syntax_source.h"
+#include "tests/unit/catch.h"
 
 // Fixes for missing brackets and quotes. Each test compares the source after applying the suggested fix.
 

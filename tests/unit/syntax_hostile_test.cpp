@@ -1,9 +1,9 @@
 #include <pthread.h>
 
-#include <catch2/catch.hpp>
 #include <functional>
 
 #include "syntax_source.h"
+#include "tests/unit/catch.h"
 
 namespace {
 

@@ -1,6 +1,5 @@
-#include <catch2/catch.hpp>
-
 #include "syntax_source.h"
+#include "tests/unit/catch.h"
 
 namespace {
 

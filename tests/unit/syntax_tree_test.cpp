@@ -1,9 +1,9 @@
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
 #include "syntax_source.h"
+#include "tests/unit/catch.h"
 
 namespace {
 

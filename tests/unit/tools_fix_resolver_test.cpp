@@ -1,8 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include <functional>
 
 #include "compiler/tools/fix/fix_resolver.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::tools {
 namespace {

@@ -1,8 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include "compiler/model/validation/host_pattern.h"
 #include "compiler/model/validation/quantity.h"
 #include "compiler/model/validation/string_types.h"
+#include "tests/unit/catch.h"
 
 namespace herdc::sema {
 namespace {
@@ -128,7 +127,7 @@ TEST_CASE("names of domains, registries and repositories") {
               "a-.com", std::string(64, 'a') + ".com", "example.com/x", "example.com\n"});
   check_type(Scalar::registry, {"registry.example.com:5000", "localhost:5000", "10.0.0.1:5000", "docker.io"},
              {"", ":5000", "r:", "r:0", "r:65536", "r:05000", "https://r", "r/x", "user@r", "r:5000:1", "R",
-              "r:5000/x"});
+              "r:5000/X"});
   check_type(Scalar::repository, {"docker.io/library/debian", "localhost/x", "r.example.com:5000/a/b__c-d"},
              {"", "debian", "library/debian", "docker.io/library/debian:12",
               "docker.io/library/debian@sha256:aa", "docker.io/", "docker.io//x", "docker.io/X",

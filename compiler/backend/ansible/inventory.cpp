@@ -4,6 +4,7 @@
 #include <set>
 
 #include "compiler/backend/ansible/documents.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/ssh.h"
 #include "compiler/model/views.h"
@@ -37,6 +38,9 @@ Document inventory_group(const backend::Input& input, model::DeclId id) {
   auto group = Document::object(declaration.span);
   auto& shared = group.object_at("vars", declaration.span);
   shared.put("herd_group", Document::string(declaration.name, declaration.span));
+  if (const auto architecture = topology::architecture_field(declaration);
+      architecture && architecture != topology::default_architecture)
+    shared.put("herd_bundle_suffix", Document::string("@" + *architecture, architecture.span()));
   if (const auto user = ssh.user()) shared.put("ansible_user", Document::string(*user, user.span()));
   if (const auto jump = ssh.jump_host())
     shared.put("ansible_ssh_common_args", Document::string("-o ProxyJump=" + *jump, jump.span()));

@@ -9,6 +9,7 @@
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
 #include "compiler/backend/image/users.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {
@@ -57,9 +58,19 @@ class Emitter {
   void add_images() {
     ImageBuilds builds{
         cluster_->name, cluster_.registry().value_or(""), cluster_.registry().span(), cluster_->span, {}, {}};
-    for (const auto id : model_.of_kind(schema::BlockType::base))
-      if (const auto found = images_.references.find(id); images_.host_bases.contains(id))
-        builds.bases.push_back({"", found->second, image_origins(id)});
+    for (const auto kind :
+         {schema::BlockType::machines, schema::BlockType::slaves, schema::BlockType::kubernetes})
+      for (const auto id : model_.of_kind(kind))
+        builds.architecture_origins.push_back(topology::architecture_field(model_[id]).span());
+    for (const auto id : model_.of_kind(schema::BlockType::base)) {
+      const auto needed = images_.host_bases.find(id);
+      if (needed == images_.host_bases.end()) continue;
+      auto origins = image_origins(id);
+      std::ranges::copy(builds.architecture_origins, std::back_inserter(origins));
+      origins.push_back(model::BaseView(model_[id]).tag().span());
+      for (const auto& architecture : needed->second)
+        builds.bases.push_back({architecture, images_.references.at(id), origins});
+    }
     for (const auto id : graph_.build_order)
       if (const auto found = images_.contexts.find(id); found != images_.contexts.end()) {
         std::vector<std::string> parents;
@@ -70,7 +81,7 @@ class Emitter {
       }
     builds.blocked = image::blocked(model_, images_.missing_pins, schema::BlockType::image);
     if (builds.images.empty() && builds.bases.empty()) return;
-    put(images_library(cluster_->span), "images/lib.sh", cluster_owner(), false);
+    put(images_library(model_), "images/lib.sh", cluster_owner(), false);
     put(build_script(builds), "images/build.sh", cluster_owner());
     put(image_removal_script(builds, identity_), "images/gc.sh", cluster_owner());
   }
@@ -99,7 +110,7 @@ class Emitter {
   void add_services() {
     const auto services = model_.of_kind(schema::BlockType::service);
     if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty())
-      put(library(identity_), "core/lib.sh", cluster_owner(), false);
+      put(library(model_, identity_), "core/lib.sh", cluster_owner(), false);
     for (const auto id : services) {
       if (tree_.is_too_large()) return;
       const auto& service = model_[id];
@@ -155,6 +166,8 @@ class Emitter {
                      {},
                      {},
                      ""};
+    result.architecture = topology::architecture_of(model_[id]);
+    result.architecture_span = topology::architecture_field(model_[id]).span();
     result.agent = agent_restriction(model_, id);
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
     for (const auto group : groups(model_))

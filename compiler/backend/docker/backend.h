@@ -28,6 +28,9 @@ namespace field = schema::field;
 inline constexpr std::array fields = {
     field::cluster::domain,
     field::cluster::registry,
+    field::cluster::login,
+    field::machines::architecture,
+    field::slaves::architecture,
     field::machines::hosts,
     field::machines::address,
     field::machines::directories,

@@ -4,6 +4,7 @@
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/formats/dockerfile/ignore_file.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 
@@ -57,19 +58,22 @@ Words assignments_of(const ImageBuilds::Image& image) {
   assignments.add_array("image_flags", flags);
   assignments.add_array("features", features);
   if (context.source != nullptr) add_source(assignments, *context.source, image.fields.dockerfile()->path);
-  if (context.build) assignments.add("recorded_context", context.build->context);
+  if (context.architectures != Words{topology::default_architecture})
+    assignments.add_array("architectures", {context.architectures});
   return assignments.lines;
 }
 
 }  // namespace
 
-void add_build_options(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
+void add_build_options(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images,
+                       const std::vector<Span>& architecture_origins) {
   lines.add("").add("# Build options of each image. lib.sh describes the variables.");
   lines.add("options_of() {").add("  case $1 in");
   for (const auto& image : images) {
     const auto assignments = assignments_of(image);
     if (assignments.empty()) continue;
     auto origins = image.origins;
+    origins.insert(origins.end(), architecture_origins.begin(), architecture_origins.end());
     for (const auto& flag : image.context->flags) origins.push_back(flag.span);
     for (const auto& parent : images)
       if (std::ranges::count(image.parents, parent.directory) > 0)

@@ -9,6 +9,7 @@
 #include "compiler/backend/image/quoting.h"
 #include "compiler/backend/image/run_options.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/spelling.h"
@@ -78,14 +79,20 @@ std::vector<std::string> former_hosts_of(const model::Model& model, const Contai
   return hosts;
 }
 
-/// Returns the reference of an image or base and its recorded build. The reference is empty if the image
+/// Returns the reference of an image or base and its recorded builds. The reference is empty if the image
 /// has errors.
-std::pair<std::string, std::optional<model::Build>> resolve_image(const image::Contexts& images,
-                                                                  model::DeclId id) {
+std::pair<std::string, RecordedBuilds> resolve_image(const ContainerBuilder& builder,
+                                                     const image::Contexts& images, model::DeclId id) {
+  RecordedBuilds builds;
+  if (const auto context = images.contexts.find(id); context != images.contexts.end()) {
+    const auto needed =
+        topology::host_architectures(builder.model(), builder.model().id_of(builder.service()));
+    for (const auto& architecture : needed)
+      if (const auto* build = context->second.build_for(architecture))
+        builds[needed.size() == 1 ? "" : architecture] = *build;
+  }
   const auto reference = images.references.find(id);
-  const auto context = images.contexts.find(id);
-  return {reference == images.references.end() ? "" : reference->second,
-          context == images.contexts.end() ? std::nullopt : context->second.build};
+  return {reference == images.references.end() ? "" : reference->second, std::move(builds)};
 }
 
 void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
@@ -96,7 +103,7 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.environment = builder.model().environment;
   container.cluster_span = cluster.span;
   container.service = service->name;
-  std::tie(container.image, container.build) = resolve_image(images, *service.image());
+  std::tie(container.image, container.builds) = resolve_image(builder, images, *service.image());
   if (const auto pins = images.missing_pins.find(builder.model().id_of(service));
       pins != images.missing_pins.end())
     container.missing_pins = pins->second;
@@ -274,9 +281,9 @@ void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images
     return result;
   };
   const auto image = update.image() ? update.image() : builder.service().image();
-  auto [reference, build] = resolve_image(images, *image);
-  builder.container.gate = Gate{std::move(reference),    std::move(build), words(update.gate()),
-                                words(update.members()), update.span(),    image.span()};
+  auto [reference, builds] = resolve_image(builder, images, *image);
+  builder.container.gate = Gate{std::move(reference),    std::move(builds), words(update.gate()),
+                                words(update.members()), update.span(),     image.span()};
 }
 
 bool uses_column(const Row& row, const ShellWord& word) {

@@ -81,10 +81,14 @@ struct SecretVariable {
   std::vector<Secret> secrets;  ///< One for each row of the host table.
 };
 
+/// The builds of an image that herd.lock records for the hosts of a service, by architecture. The key is
+/// empty if all hosts have the same one.
+using RecordedBuilds = std::map<std::string, model::Build>;
+
 /// The rolling-update gate, which must pass before a running container is replaced.
 struct Gate {
   std::string image;
-  std::optional<model::Build> build;  ///< The build recorded in herd.lock.
+  RecordedBuilds builds;
   std::vector<Word> words;
   std::vector<Word> members;  ///< The command that changes the ensemble's membership; may be empty.
   Span span;
@@ -121,7 +125,7 @@ struct Container {
   std::string environment;  ///< Empty if there is none.
   std::string service;
   std::string image;
-  std::optional<model::Build> build;  ///< The build recorded in herd.lock.
+  RecordedBuilds builds;
   std::set<std::string>
       missing_pins;  ///< The pins that its images lack; the script refuses to start it if there are any.
   Span cluster_span;

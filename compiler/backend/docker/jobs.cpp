@@ -66,7 +66,8 @@ bool reads_checkout(const image::Contexts& images, model::DeclId id) {
 std::string image_source(const image::Contexts& images, model::DeclId id) {
   const auto found = images.contexts.find(id);
   if (found == images.contexts.end() || !reads_checkout(images, id)) return recipe_digest(images, id);
-  return found->second.build ? recipe_digest(images, id) + " " + found->second.build->context : "";
+  const auto* build = found->second.any_build();
+  return build != nullptr ? recipe_digest(images, id) + " " + build->context : "";
 }
 
 /// Returns whether a change of the property runs a job again. This mirrors `find_job_key` in scripts/job.sh.

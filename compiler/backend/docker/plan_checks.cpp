@@ -372,7 +372,9 @@ void check_host_renames(const backend::PlanContext& context) {
 
 void check_recorded_builds(const backend::PlanContext& context) {
   for (const auto& [id, image] : context.after.images.contexts) {
-    if (!image.build || image.build->context == image.checkout_digest) continue;
+    if (std::ranges::all_of(image.builds,
+                            [&](const auto& entry) { return entry.second.context == image.checkout_digest; }))
+      continue;
     const auto& declaration = context.after.model[id];
     context.sink
         .report(catalog::image_out_of_date, declaration.span, declaration.name,

@@ -8,6 +8,7 @@
 
 #include "compiler/backend/docker/build_options.h"
 #include "compiler/backend/image/contexts.h"
+#include "compiler/backend/image/login_table.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 
@@ -82,12 +83,15 @@ std::vector<Row> rows_of(const std::vector<HostAddress>& hosts) {
 /// The default of scripts/containers.sh.
 const auto default_settle_seconds = Container{}.settle_seconds;
 
-/// Adds PREFIX_id and PREFIX_digest, which identify the recorded build of an image.
-void add_build(artifact::Lines& lines, const std::string& prefix, const std::optional<model::Build>& build,
-               std::initializer_list<Span> spans) {
-  if (!build) return;
-  lines.add(prefix + "_id=" + build->id, spans);
-  if (!build->digest.empty()) lines.add(prefix + "_digest=" + build->digest, spans);
+/// Adds PREFIX_id and PREFIX_digest, which identify the recorded build of an image for this host.
+void add_builds(artifact::Lines& lines, const std::string& prefix, const RecordedBuilds& builds,
+                std::initializer_list<Span> spans) {
+  for (const auto& [architecture, build] : builds) {
+    const auto condition = architecture.empty() ? "" : "[[ $architecture != " + architecture + " ]] || ";
+    lines.add(condition + prefix + "_id=" + build.id, spans);
+    if (!build.digest.empty()) lines.add(condition + prefix + "_digest=" + build.digest, spans);
+    if (!architecture.empty()) lines.add(prefix + "_ids+=" + build.id, spans);
+  }
 }
 
 void add_names(artifact::Lines& lines, const Container& container) {
@@ -96,7 +100,7 @@ void add_names(artifact::Lines& lines, const Container& container) {
   lines.add("cluster=" + literal(container.cluster), container.cluster_span);
   lines.add("service=" + literal(container.service), container.span);
   lines.add("image=" + literal(container.image), container.image_span);
-  add_build(lines, "recorded", container.build, {container.image_span});
+  add_builds(lines, "recorded", container.builds, {container.image_span});
   lines.add("hosts=" + literals(hosts), container.hosts_span);
   if (!container.former_hosts.empty())
     lines.add("former_hosts=" + literals(container.former_hosts),
@@ -189,7 +193,7 @@ void add_gate(artifact::Lines& lines, const Gate& gate) {
   lines.add("", gate.span)
       .add("# Rolling-update gate, which must pass before a running container is replaced.", gate.span);
   lines.add("gate_image=" + literal(gate.image), {gate.image_span, gate.span});
-  add_build(lines, "gate", gate.build, {gate.image_span, gate.span});
+  add_builds(lines, "gate", gate.builds, {gate.image_span, gate.span});
   add_program(lines, "gate", gate.words, gate.span);
 }
 
@@ -317,26 +321,21 @@ void add_images(artifact::Lines& lines, std::string_view name,
                 const std::vector<ImageBuilds::Image>& images) {
   lines.add(fmt::format("{}=(", name));
   for (const auto& image : images) {
-    const auto row = image.directory.empty() ? image.reference : image.directory + " " + image.reference;
-    lines.add("  " + literal(row), image.origins);
+    lines.add("  " + literal(image.directory + " " + image.reference), image.origins);
   }
   lines.add(")");
 }
 
 /// Adds the image IDs and registry digests that herd.lock records, if there are any.
 void add_recorded(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
-  const bool any =
-      std::any_of(images.begin(), images.end(), [](const auto& i) { return i.context->build.has_value(); });
-  if (!any) return;
-  lines.add("").add("# Builds recorded in herd.lock: image ID and registry digest.");
+  if (std::ranges::all_of(images, [](const auto& image) { return image.context->builds.empty(); })) return;
+  lines.add("").add("# Builds recorded in herd.lock: image ID, registry digest and checkout digest.");
   lines.add("recorded=(");
   for (const auto& image : images)
-    if (image.context->build) {
-      const auto& build = *image.context->build;
-      const auto digest = build.digest.empty() ? "" : " " + build.digest;
-      lines.add(fmt::format("  [{}]={}", literal(image.directory), literal(build.id + digest)),
+    for (const auto& [architecture, build] : image.context->builds)
+      lines.add(fmt::format("  [{}]={},{},{}", literal(image::build_key(image.directory, architecture)),
+                            build.id, build.digest, build.context),
                 image.origins);
-    }
   lines.add(")");
 }
 
@@ -370,19 +369,21 @@ artifact::Lines library_head(Span cluster) {
 
 }  // namespace
 
-artifact::Lines library(const Identity& identity) {
+artifact::Lines library(const model::Model& model, const Identity& identity) {
   auto lines = library_head(identity.span);
   add_owner(lines.add(""), identity);
   add_parts(lines, {"log",      "report",  "host",       "owner", "inventory", "image",   "volumes", "data",
                     "firewall", "network", "containers", "apply", "health",    "start",   "roll",    "leave",
                     "inputs",   "secrets", "commands",   "job",   "timer",     "members", "group"});
+  lines.append(image::login_table(model, topology::all_logins(model)));
   image::add_require_pins(lines);
   return lines;
 }
 
-artifact::Lines images_library(Span cluster) {
-  auto lines = library_head(cluster);
+artifact::Lines images_library(const model::Model& model) {
+  auto lines = library_head(model[model.cluster].span);
   add_parts(lines, {"log", "report", "image", "context", "builder", "build", "gc"});
+  lines.append(image::login_table(model, topology::all_logins(model)));
   image::add_require_pins(lines);
   return lines;
 }
@@ -442,6 +443,8 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
   lines.add("").add("cluster=" + literal(host_setup.cluster), {host_setup.span, host_setup.cluster_span});
   add_owner(lines, identity);
   lines.add("group=" + literal(host_setup.group));
+  lines.add("declared_architecture=" + host_setup.architecture,
+            {host_setup.span, host_setup.architecture_span});
   lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
   const auto entries = hosts_entries(host_setup.machines, host_setup.domain);
   for (std::size_t i = 0; i < entries.size(); ++i)
@@ -479,13 +482,13 @@ artifact::Lines build_script(const ImageBuilds& builds) {
   add_library(lines);
   lines.add("").add("cluster=" + literal(builds.cluster));
   lines.add("registry=" + literal(builds.registry), builds.registry_span);
-  lines.add("").add("# Third-party images, pinned by digest.");
+  lines.add("").add("# Architecture and reference of each third-party image.");
   add_images(lines, "bases", builds.bases);
   lines.add("").add("# Directory and reference of each image, in build order.");
   add_images(lines, "images", builds.images);
   add_recorded(lines, builds.images);
   add_uncached(lines, builds.images);
-  add_build_options(lines, builds.images);
+  add_build_options(lines, builds.images, builds.architecture_origins);
   image::add_missing_pins(lines, builds.blocked);
   lines.add("").add("build_main \"$@\"");
   return lines;
@@ -499,11 +502,12 @@ artifact::Lines image_removal_script(const ImageBuilds& builds, const Identity& 
   add_library(lines);
   lines.add("").add("cluster=" + literal(builds.cluster));
   add_owner(lines, identity);
-  lines.add("").add("# The current images of this cluster: reference and, if recorded, image ID.");
+  lines.add("").add("# The current images of this cluster: reference and recorded image IDs.");
   lines.add("images=(");
   for (const auto& image : builds.images) {
-    const auto id = image.context->build ? " " + image.context->build->id : "";
-    lines.add("  " + literal(image.reference + id), image.origins);
+    auto row = image.reference;
+    for (const auto& [architecture, build] : image.context->builds) row += " " + build.id;
+    lines.add("  " + literal(row), image.origins);
   }
   lines.add(")");
   lines.add("").add("gc_main \"$@\"");

@@ -24,10 +24,10 @@ struct Identity {
 artifact::Lines deploy_script(const Identity& identity);
 
 /// Renders core/lib.sh, the functions that all service scripts share.
-artifact::Lines library(const Identity& identity);
+artifact::Lines library(const model::Model& model, const Identity& identity);
 
 /// Renders images/lib.sh, the functions that the image scripts share.
-artifact::Lines images_library(Span cluster);
+artifact::Lines images_library(const model::Model& model);
 
 /// Renders core/SERVICE.sh.
 artifact::Lines service_script(const Container& container);
@@ -99,6 +99,8 @@ struct HostSetup {
   std::string boot_unit;                ///< The unit's file name; empty if the group runs no services.
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
   std::optional<AgentRestriction> agent = {};
+  std::string architecture = {};
+  Span architecture_span = {};
 };
 /// Renders machines/GROUP/prepare.sh.
 artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity);
@@ -117,9 +119,10 @@ struct ImageBuilds {
   std::string registry;  ///< Empty if the cluster has none.
   Span registry_span;
   Span span;
-  std::vector<Image> bases;                  ///< `directory` is empty.
-  std::vector<Image> images;                 ///< In build order.
-  std::vector<image::Blocked> blocked = {};  ///< The images that lack a pin.
+  std::vector<Image> bases;                     ///< `directory` is the architecture that needs it.
+  std::vector<Image> images;                    ///< In build order.
+  std::vector<image::Blocked> blocked = {};     ///< The images that lack a pin.
+  std::vector<Span> architecture_origins = {};  ///< The `architecture` of each group.
 };
 /// Renders images/build.sh.
 artifact::Lines build_script(const ImageBuilds& builds);

@@ -96,12 +96,12 @@ void add_image(const Container& container, const image::Context* image, std::vec
     properties.push_back(
         {std::move(name), std::move(value), Effect::replace, container.image_span, {}, true});
   };
-  const auto& build = container.build;
+  std::vector<std::string> ids;
+  for (const auto& [architecture, build] : container.builds)
+    ids.push_back(build.context == image->checkout_digest ? build.id : "(next build)");
   properties.push_back({"image", container.image, Effect::replace, container.image_span});
-  add_if_known("image-id", !build                                     ? ""
-                           : build->context == image->checkout_digest ? build->id
-                                                                      : "(next build)");
-  add_if_known("image context", build || image == nullptr ? "" : image->checkout_digest.substr(0, 19));
+  add_if_known("image-id", join(ids, " "));
+  add_if_known("image context", !ids.empty() || image == nullptr ? "" : image->checkout_digest.substr(0, 19));
 }
 
 /// Returns the effect of changing a configuration file or a secret; see scripts/inputs.sh.

@@ -61,7 +61,7 @@ void check_hermetic(model::ImageView image, const dockerfile::File& file, FileId
 void add_build_inputs(const model::Model& model, model::DeclId id, Context& context, DiagnosticSink& sink) {
   const model::ImageView image(model[id]);
   const auto mark = sink.mark();
-  context.options = model::build_options(image);
+  context.options = model::build_options(image, context.architectures.front());
   context.flags = build_flags(model, image, sink);
   if (const auto source = model.source_contexts.find(id); source != model.source_contexts.end())
     context.source = source->second.get();

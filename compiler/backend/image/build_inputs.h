@@ -5,7 +5,8 @@
 
 namespace herdc::image {
 
-/// Sets `source`, `options`, `flags` and `features` of the valid image `id`.
+/// Sets `source`, `options`, `flags` and `features` of the valid image `id`, for the first of the
+/// context's `architectures`.
 ///
 /// Reports an unknown `target`, secrets in `build_args`, network access in a hermetic image, and the findings
 /// of `check_source_context`.

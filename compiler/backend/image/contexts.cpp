@@ -13,6 +13,7 @@
 #include "compiler/backend/image/user_dockerfile.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
@@ -29,7 +30,7 @@ constexpr std::size_t tag_digits = 32;
 class ContextBuilder {
  public:
   ContextBuilder(const model::Model& model, const SourceMap& sources, DiagnosticSink& sink)
-      : model_(model), sources_(sources), sink_(sink) {}
+      : model_(model), sources_(sources), architectures_(model), sink_(sink) {}
 
   Contexts run(const std::vector<DeclId>& order, const std::vector<ThirdPartyImage>& third_party,
                std::size_t max_size) {
@@ -47,9 +48,7 @@ class ContextBuilder {
     for (const auto kind : {schema::BlockType::base, schema::BlockType::image})
       for (const auto id : model_.of_kind(kind)) result_.references[id] = model_[id].name;
     for (const auto id : valid_of_kind(model_, schema::BlockType::image)) {
-      Context context;
-      add_build_inputs(model_, id, context, sink_);
-      context.files = files_of(id, context);
+      const auto context = context_of(id, architectures_.of(id), sink_);
       check_paths(model_[id], context);
     }
   }
@@ -63,7 +62,9 @@ class ContextBuilder {
         missing[use.base.valid() ? use.base : use.user].insert("image " + use.name.text());
       if (!use.base.valid()) continue;
       result_.references[use.base] = use.pinned_reference();
-      if (use.is_needed && use.platform == dockerfile::default_platform) result_.host_bases.insert(use.base);
+      const auto architecture = topology::platform_architecture(use.platform);
+      if (use.is_needed && std::ranges::count(architectures_.of(use.base), architecture) > 0)
+        result_.host_bases[use.base].insert(architecture);
     }
     for (const auto& use : uses)
       if (missing.contains(use.base)) {
@@ -81,10 +82,9 @@ class ContextBuilder {
 
   void add_image(DeclId id) {
     const auto& image = model_[id];
-    Context context;
-    add_build_inputs(model_, id, context, sink_);
-    context.files = files_of(id, context);
+    auto context = context_of(id, architectures_.of(id), sink_);
     if (context.files.empty()) return;
+    if (!result_.missing_pins.contains(id)) check_shared_dockerfile(id, context);
     for (const auto parent : parents_[id])
       if (result_.contexts.contains(parent)) context.parents.push_back(parent);
     check_paths(image, context);
@@ -92,30 +92,47 @@ class ContextBuilder {
     context.no_cache = rebuilds != model_.rebuilds.end();
     context.digest = digest_of(context, context.no_cache ? rebuilds->second : 0);
     context.reference = reference_of(image, context.digest);
-    const auto build = model_.builds.find(image.name);
-    if (build != model_.builds.end() && build->second.reference == context.reference)
-      context.build = build->second;
+    for (const auto& architecture : context.architectures)
+      if (const auto build = model_.builds.find(build_key(image.name, architecture));
+          build != model_.builds.end() && build->second.reference == context.reference)
+        context.builds[architecture] = build->second;
     result_.references[id] =
         result_.missing_pins.contains(id) ? unpinned_reference(image.name) : context.reference;
     for (const auto& file : context.files) result_.size += file.bytes.size();
     result_.contexts[id] = std::move(context);
   }
 
-  std::vector<Artifact> files_of(DeclId id, const Context& context) {
+  /// Returns the inputs and the files of an image, for the first of `architectures`.
+  Context context_of(DeclId id, std::vector<std::string> architectures, DiagnosticSink& sink) {
+    Context context;
+    context.architectures = std::move(architectures);
+    add_build_inputs(model_, id, context, sink);
     const bool is_user_written = model::ImageView(model_[id]).dockerfile().exists();
-    const auto mark = sink_.mark();
-    auto files = is_user_written ? user_context(model_[id], context) : generated_context(id);
-    model::attach_owner(model_[id], mark, sink_);
-    return files;
+    const auto mark = sink.mark();
+    context.files =
+        is_user_written ? user_context(model_[id], context, sink) : generated_context(id, context, sink);
+    model::attach_owner(model_[id], mark, sink);
+    return context;
+  }
+
+  /// All architectures are built from one Dockerfile, whose pins must therefore not depend on them.
+  void check_shared_dockerfile(DeclId id, const Context& context) {
+    DiagnosticSink repeated;
+    for (const auto& other : std::span(context.architectures).subspan(1))
+      if (context_of(id, {other}, repeated).files.front().bytes != context.files.front().bytes)
+        sink_
+            .report(catalog::wrong_architecture, model_[id].span, model_[id].name, other,
+                    "its Dockerfile pins a package or an image for " + context.architectures.front())
+            .with_hint("declare an image for each architecture, or run it on hosts of one architecture");
   }
 
   static std::string owner_of(const Declaration& image) { return "image " + image.path; }
 
-  std::vector<Artifact> generated_context(DeclId id) {
+  std::vector<Artifact> generated_context(DeclId id, const Context& context, DiagnosticSink& sink) {
     const auto& image = model_[id];
     const auto from = result_.references.find(*model::ImageView(image).base());
     if (from == result_.references.end()) return {};  // The error in the parent has been reported.
-    const auto recipe = image::recipe(model_, id, from->second, sink_);
+    const auto recipe = image::recipe(model_, id, from->second, context.architectures.front(), sink);
     artifact::Lines lines(image.span);
     lines.add(banner);
     for (const auto& instruction : recipe.instructions)
@@ -127,13 +144,13 @@ class ContextBuilder {
     return files;
   }
 
-  std::vector<Artifact> user_context(const Declaration& image, const Context& context) {
+  std::vector<Artifact> user_context(const Declaration& image, const Context& context, DiagnosticSink& sink) {
     const auto dockerfile = model::ImageView(image).dockerfile();
     const auto resolve = [&](const dockerfile::Reference& reference, Span span) {
       const auto declared =
           result_.references.find(declared_image(model_, model_.id_of(image), reference.text));
       return declared != result_.references.end() ? declared->second
-                                                  : pin_reference(model_, reference.text, span, sink_);
+                                                  : pin_reference(model_, reference.text, span, sink);
     };
     DockerfileContext surroundings{image.span, image.name, {}, context.options, resolve};
     if (context.source != nullptr)
@@ -143,7 +160,7 @@ class ContextBuilder {
     for (const auto id : dockerfile->files) {
       const auto& file = model_.files[id];
       if (file.path == dockerfile->path)
-        files.front() = rewrite_user_dockerfile(sources_, file.source, surroundings, sink_)
+        files.front() = rewrite_user_dockerfile(sources_, file.source, surroundings, sink)
                             .finish(std::string(default_dockerfile), owner_of(image), false);
       else if (context.source == nullptr)  // a file of the standard library
         files.push_back(artifact::copy(file.path.substr(dockerfile->path.rfind('/') + 1), owner_of(image),
@@ -188,12 +205,33 @@ class ContextBuilder {
 
   const model::Model& model_;
   const SourceMap& sources_;
+  const topology::Architectures architectures_;
   DiagnosticSink& sink_;
   std::map<DeclId, std::vector<DeclId>> parents_;
   Contexts result_;
 };
 
 }  // namespace
+
+const model::Build* Context::build_for(const std::string& architecture) const {
+  const auto found = builds.find(architecture);
+  return found == builds.end() ? nullptr : &found->second;
+}
+
+bool Context::is_recorded(const std::string& architecture) const {
+  const auto* build = build_for(architecture);
+  return build != nullptr && build->context == checkout_digest;
+}
+
+std::string Context::release(const std::string& architecture) const {
+  const auto* build = build_for(architecture);
+  return reference + (build != nullptr && !build->context.empty() ? "-" + build->id.substr(7, 12) : "") +
+         (architecture == topology::default_architecture ? "" : "-" + architecture);
+}
+
+std::string build_key(const std::string& image, const std::string& architecture) {
+  return architecture == topology::default_architecture ? image : image + "@" + architecture;
+}
 
 Contexts build_contexts(const model::Model& model, const graph::DependencyGraph& graph,
                         const std::vector<ThirdPartyImage>& third_party, const SourceMap& sources,

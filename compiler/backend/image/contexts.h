@@ -44,18 +44,26 @@ struct Context {
   dockerfile::BuildOptions options;
   std::vector<BuildFlag> flags;               ///< `options` and `hermetic` as arguments of the builder.
   std::vector<dockerfile::Feature> features;  ///< The Dockerfile features that old builders lack.
-  std::string digest;                 ///< The SHA-256 of `flags` and `files`. It does not cover `source`.
-  std::string reference;              ///< "REGISTRY/NAME:TAG", where TAG is the first 32 digits of `digest`.
-  std::optional<model::Build> build;  ///< The build of `reference`, if herd.lock records one.
-  bool no_cache = false;              ///< Set if `herdc lock --refresh` has requested a rebuild.
-  std::string checkout_digest;        ///< The current value for `Build::context`; see `hash_checkout`.
+  std::string digest;     ///< The SHA-256 of `flags` and `files`. It does not cover `source`.
+  std::string reference;  ///< "REGISTRY/NAME:TAG", where TAG is the first 32 digits of `digest`.
+  std::vector<std::string> architectures;      ///< Those that it is built for. Schedulers pull the first.
+  std::map<std::string, model::Build> builds;  ///< The builds of `reference` in herd.lock, by architecture.
+  bool no_cache = false;                       ///< Set if `herdc lock --refresh` has requested a rebuild.
+  std::string checkout_digest;  ///< The current value for `Build::context`; see `hash_checkout`.
 
-  /// Returns the tag under which images/build.sh pushes `build`. Unlike `reference`, it differs for each
-  /// build of the checkout.
-  std::string release() const {
-    return build && !build->context.empty() ? reference + "-" + build->id.substr(7, 12) : reference;
-  }
+  /// Returns the recorded build for `architecture`, or null.
+  const model::Build* build_for(const std::string& architecture) const;
+  /// Returns the first recorded build, or null.
+  const model::Build* any_build() const { return builds.empty() ? nullptr : &builds.begin()->second; }
+  /// Returns whether herd.lock records a build of the current source. Requires `hash_checkout`.
+  bool is_recorded(const std::string& architecture) const;
+  /// Returns the tag under which images/build.sh pushes a build. Unlike `reference`, it differs for each
+  /// build of the checkout and for each architecture.
+  std::string release(const std::string& architecture) const;
 };
+
+/// Returns the name of a build in herd.lock, in built.json and among the bundles: "web" or "web@arm64".
+std::string build_key(const std::string& image, const std::string& architecture);
 
 /// The context of each image, and the reference of each image and base ("docker.io/library/debian@sha256:…").
 struct Contexts {
@@ -63,9 +71,10 @@ struct Contexts {
   std::map<model::DeclId, std::string> references;
   /// The images and workloads that depend on a missing pin. Their `references` are placeholders.
   MissingPins missing_pins;
-  std::set<model::DeclId> host_bases;  ///< The pinned bases that are needed for the default platform.
-  std::size_t size = 0;                ///< The total bytes of all files in `contexts`.
-  Lineage lineage;                     ///< Set by the caller of `build_contexts`; see `trace_lineage`.
+  /// The pinned bases that are needed, with the architectures of the builders that need them.
+  std::map<model::DeclId, std::set<std::string>> host_bases;
+  std::size_t size = 0;  ///< The total bytes of all files in `contexts`.
+  Lineage lineage;       ///< Set by the caller of `build_contexts`; see `trace_lineage`.
 };
 
 /// Renders the Dockerfile and context of each image, in build order because FROM contains the parent's tag.

@@ -5,11 +5,14 @@
 #include "compiler/backend/image/missing_pins.h"
 #include "compiler/backend/image/users.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/architectures.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::image {
 
 std::string ThirdPartyPackage::key() const {
-  return fmt::format("{} {} {}{}", *source.repository(), *source.suite(), *source.name(),
+  return fmt::format("{} {} {}{}{}", *source.repository(), *source.suite(), *source.name(),
+                     architecture == topology::default_architecture ? "" : ":" + architecture,
                      source.version() ? "=" + *source.version() : "");
 }
 
@@ -20,13 +23,24 @@ const model::DebPin* ThirdPartyPackage::pin(const model::Model& model) const {
 
 std::vector<ThirdPartyPackage> third_party_packages(const model::Model& model) {
   std::vector<ThirdPartyPackage> found;
-  const auto add = [&](model::AptPackageView source, model::DeclId user) {
-    if (source && !source.key()) found.push_back({source, user});
+  const auto add = [&](model::AptPackageView source, model::DeclId user, const std::string& architecture) {
+    if (source && !source.key()) found.push_back({source, user, architecture});
   };
+  const topology::Architectures architectures(model);
   for (const auto id : model::valid_of_kind(model, schema::BlockType::image))
-    for (const auto step : model::ImageView(model[id]).steps()) add(step.package(), id);
-  for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves))
-    add(model::SlavesView(model[id]).package(), id);
+    for (const auto step : model::ImageView(model[id]).steps())
+      for (const auto& architecture : architectures.of(id)) add(step.package(), id, architecture);
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves)) {
+    const model::SlavesView pool(model[id]);
+    const auto architecture = topology::architecture_of(*pool);
+    add(pool.package(), id, architecture);
+    if (pool.package() || !pool.masters()) continue;
+    // The pool installs the package of its masters, which may have another architecture.
+    for (const auto* image :
+         model::image_ancestry(model, model::ServiceView(model[*pool.masters()]).image().raw()))
+      if (std::ranges::count(architectures.of(model.id_of(*image)), architecture) == 0)
+        for (const auto step : model::ImageView(*image).steps()) add(step.package(), id, architecture);
+  }
   return found;
 }
 

@@ -13,8 +13,10 @@ namespace herdc::image {
 struct ThirdPartyPackage {
   model::AptPackageView source;
   model::DeclId user;  ///< The image or agent pool that installs it.
+  std::string architecture;
 
-  /// Returns its key in herd.lock: "REPOSITORY SUITE NAME", with "=VERSION" if the source sets a version.
+  /// Returns its key in herd.lock: "REPOSITORY SUITE NAME", with ":ARCHITECTURE" unless that is the default,
+  /// and with "=VERSION" if the source sets a version.
   std::string key() const;
   /// Returns its pin, or null if herd.lock has none.
   const model::DebPin* pin(const model::Model& model) const;

@@ -31,8 +31,8 @@ model::Typed<std::string> inherited_user(const model::Model& model, ImageView im
 
 class RecipeBuilder {
  public:
-  RecipeBuilder(const model::Model& model, ImageView image, DiagnosticSink& sink)
-      : model_(model), image_(image), sink_(sink) {}
+  RecipeBuilder(const model::Model& model, ImageView image, std::string architecture, DiagnosticSink& sink)
+      : model_(model), image_(image), architecture_(std::move(architecture)), sink_(sink) {}
 
   Recipe run(std::string_view from) {
     add("FROM", std::string(from), {image_.base().span(), image_->span});
@@ -134,7 +134,7 @@ class RecipeBuilder {
   }
 
   void add_package(model::AptPackageView source) {
-    const auto* pin = ThirdPartyPackage{source, {}}.pin(model_);
+    const auto* pin = ThirdPartyPackage{source, {}, architecture_}.pin(model_);
     if (pin == nullptr)  // the step fails even if the Dockerfile is built without images/build.sh
       return add("RUN",
                  fmt::format("echo {} && false", posix_word("run herdc lock to pin " + *source.name())),
@@ -189,6 +189,7 @@ class RecipeBuilder {
 
   const model::Model& model_;
   ImageView image_;
+  const std::string architecture_;
   DiagnosticSink& sink_;
   Recipe recipe_;
   std::set<std::string> taken_;
@@ -197,8 +198,9 @@ class RecipeBuilder {
 
 }  // namespace
 
-Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, DiagnosticSink& sink) {
-  return RecipeBuilder(model, ImageView(model[image]), sink).run(from);
+Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from,
+              const std::string& architecture, DiagnosticSink& sink) {
+  return RecipeBuilder(model, ImageView(model[image]), architecture, sink).run(from);
 }
 
 }  // namespace herdc::image

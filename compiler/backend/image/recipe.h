@@ -32,6 +32,7 @@ struct Recipe {
 
 /// Translates the fields of a valid image without a `dockerfile`. `from` is the reference of its base.
 /// Reports values that a Dockerfile cannot express, secrets and unsafe steps.
-Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from, DiagnosticSink& sink);
+Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from,
+              const std::string& architecture, DiagnosticSink& sink);
 
 }  // namespace herdc::image

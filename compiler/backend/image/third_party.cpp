@@ -11,6 +11,7 @@
 #include "compiler/backend/image/users.h"
 #include "compiler/model/build_options.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -48,7 +49,7 @@ bool is_trusted(const Model& model, const std::string& repository) {
 
 class ThirdPartyFinder {
  public:
-  explicit ThirdPartyFinder(const Model& model) : model_(model) {
+  explicit ThirdPartyFinder(const Model& model) : model_(model), architectures_(model) {
     for (const auto& declaration : model.declarations)
       if (const auto base = model::as<model::BaseView>(declaration);
           base.repository() && !base->is_inline && (base->in_use || !base->library))
@@ -56,29 +57,32 @@ class ThirdPartyFinder {
   }
 
   std::vector<ThirdPartyImage> run() && {
-    for (const auto id : model_.of_kind(schema::BlockType::image)) add_dockerfile(id);
-    for (const auto& edge : model_.edges)
-      if (edge.kind == model::EdgeKind::builds && model_[edge.to].kind == schema::BlockType::base &&
-          !model::as<model::ImageView>(model_[edge.from]).dockerfile())
-        add_base(edge.to, edge.from, edge.span, platform_of(edge.from));
+    for (const auto id : model_.of_kind(schema::BlockType::image))
+      for (const auto& architecture : architectures_.of(id)) add_dockerfile(id, architecture);
+    for (const auto& edge : model_.edges) {
+      const auto image = model::as<model::ImageView>(model_[edge.from]);
+      if (edge.kind != model::EdgeKind::builds || model_[edge.to].kind != schema::BlockType::base ||
+          image.dockerfile())
+        continue;
+      // A block such as `proxy` has no hosts of its own, unlike the service that runs it.
+      const bool has_runner = schema::has_runner(model_[edge.from].kind);
+      for (const auto& architecture : architectures_.of(has_runner ? edge.to : edge.from))
+        add_base(edge.to, edge.from, edge.span, image.platform().value_or("linux/" + architecture));
+    }
     for (const auto id : model_.of_kind(schema::BlockType::base))
-      if (!used_.contains(id)) add_base(id, {}, model_[id].span, "");
+      if (!used_.contains(id)) add_base(id, {}, model_[id].span, "linux/" + architectures_.of(id).front());
     return std::move(found_);
   }
 
  private:
-  std::string platform_of(DeclId user) const {
-    return model::as<model::ImageView>(model_[user]).platform().value_or("");
-  }
-
-  void add_dockerfile(DeclId id) {
+  void add_dockerfile(DeclId id, const std::string& architecture) {
     const model::ImageView image(model_[id]);
     if (!image.dockerfile()) return;
     for (const auto file_id : image.dockerfile()->files) {
       const auto& file = model_.files[file_id];
       if (file.path != image.dockerfile()->path) continue;
       for (const auto& reference :
-           dockerfile::references(dockerfile::parse(file.bytes), model::build_options(image)))
+           dockerfile::references(dockerfile::parse(file.bytes), model::build_options(image, architecture)))
         if (dockerfile::is_image(reference))
           add_reference(id, reference, span_in(file.source, reference.range));
     }
@@ -136,6 +140,7 @@ class ThirdPartyFinder {
   }
 
   const Model& model_;
+  const topology::Architectures architectures_;
   std::multimap<std::string, model::BaseView> declared_;  ///< by repository
   std::set<DeclId> used_;
   std::vector<ThirdPartyImage> found_;
@@ -159,7 +164,9 @@ class ProvenanceCheck {
       locate(sink_.report(catalog::latest_tag, image_.span, image_.name.repository))
           .with_hint("add a version tag; otherwise `herdc lock --update` can move to any later release");
     if (!image_.trusted && image_.source.empty()) report_without_source();
-    if (!image_.trusted && image_.inspection && image_.verdict() != "dockerfile") report_other_builder();
+    if (!image_.trusted && image_.inspection && image_.inspection->is_available &&
+        image_.verdict() != "dockerfile")
+      report_other_builder();
     model::attach_owner(model_[owner()], mark, sink_);
   }
 
@@ -241,10 +248,17 @@ std::vector<ThirdPartyImage> third_party_images(const Model& model) {
 
 void check_third_party(const Model& model, const std::vector<ThirdPartyImage>& images, DiagnosticSink& sink) {
   std::set<std::pair<DeclId, std::string>> checked;  // A declared base is checked once for all its users.
-  for (const auto& image : images)
-    if (!image.base.valid() || model[image.base].is_inline ||
-        checked.emplace(image.base, image.platform).second)
-      ProvenanceCheck(model, image, sink).run();
+  const ThirdPartyImage* reported = nullptr;
+  for (const auto& image : images) {
+    const bool is_declared = image.base.valid() && !model[image.base].is_inline;
+    const bool differs_only_in_platform =
+        reported != nullptr && reported->span == image.span && reported->verdict() == image.verdict();
+    if ((is_declared && !checked.emplace(image.base, image.platform).second) || differs_only_in_platform)
+      continue;
+    const auto mark = sink.mark();
+    ProvenanceCheck(model, image, sink).run();
+    if (sink.mark() != mark) reported = &image;
+  }
 }
 
 std::string base_digest(const Model& model, DeclId base) {

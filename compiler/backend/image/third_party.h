@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "compiler/formats/dockerfile/image_name.h"
+#include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/model.h"
 #include "compiler/support/diagnostics/sink.h"
 
@@ -31,9 +32,11 @@ struct ThirdPartyImage {
   std::string pinned_reference() const { return name.repository + "@" + digest; }
   /// Returns the recorded verdict, or "unknown" if there is none.
   std::string verdict() const { return inspection ? inspection->verdict : "unknown"; }
-  /// Returns whether herd.lock has all that is needed to use it: a digest and, unless it is trusted, a
-  /// verdict.
-  bool is_pinned() const { return !digest.empty() && (trusted || inspection); }
+  /// Returns whether herd.lock has all that is needed to use it: a digest, and a verdict unless it is
+  /// trusted and for the default platform. The verdict also tells whether the image exists for the platform.
+  bool is_pinned() const {
+    return !digest.empty() && (inspection || (trusted && platform == dockerfile::default_platform));
+  }
 };
 
 /// Lists each use of a third-party image in the cluster, including the references in Dockerfiles. Skips

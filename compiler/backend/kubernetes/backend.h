@@ -32,14 +32,9 @@ inline constexpr std::array<backend::PlanCheck, 1> plan_checks = {&check_claim_c
 namespace honoured {
 namespace field = schema::field;
 inline constexpr std::array fields = {
-    field::kubernetes::context,
-    field::kubernetes::namespace_,
-    field::kubernetes::nodes,
-    field::kubernetes::node_ports,
-    field::kubernetes::storage_class,
-    field::kubernetes::ingress_class,
-    field::kubernetes::image_pull_secrets,
-    field::volume::size,
+    field::kubernetes::context,       field::kubernetes::namespace_,         field::kubernetes::nodes,
+    field::kubernetes::architecture,  field::kubernetes::node_ports,         field::kubernetes::storage_class,
+    field::kubernetes::ingress_class, field::kubernetes::image_pull_secrets, field::volume::size,
 };
 }  // namespace honoured
 

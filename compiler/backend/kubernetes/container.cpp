@@ -8,6 +8,7 @@
 #include "compiler/backend/image/release.h"
 #include "compiler/backend/image/run_options.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
 
@@ -37,6 +38,10 @@ void build_command(Builder& builder) {
   for (const auto name : builder.target.image_pull_secrets())
     append(builder.pod, "spec.imagePullSecrets", Document::object(name.span()))
         .put("name", text(*name, name.span()));
+  // launch.sh creates this Secret. The names of other objects have no dot.
+  if (const auto logins = topology::logins_of(builder.model, builder.id); !logins.empty())
+    append(builder.pod, "spec.imagePullSecrets", Document::object(logins.begin()->second.key_span()))
+        .put("name", with_origins(builder.name_with(".registry"), {logins.begin()->second.key_span()}));
   if (const auto cmd = builder.app.cmd()) {
     for (const std::string_view word : {"/bin/sh", "-c", ""})
       append(builder.container, "command", literal(builder, word.empty() ? *cmd : word, cmd.span()));

@@ -5,6 +5,7 @@
 
 #include "compiler/backend/launcher/script.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/logins.h"
 
 namespace herdc::kubernetes {
 
@@ -13,7 +14,7 @@ artifact::Artifact launch_script(const backend::Input& input, const std::vector<
   launcher::Script script{.engine = "kubernetes",
                           .marker = input.tree,
                           .scheduler_columns = "namespace, context",
-                          .workload_columns = "keys of the Secret",
+                          .workload_columns = "keys of the Secret, @REGISTRY for each login",
                           .uses_http = false};
   for (const auto target : model::all<model::KubernetesView>(model))
     script.schedulers.push_back(
@@ -31,6 +32,11 @@ artifact::Artifact launch_script(const backend::Input& input, const std::vector<
       origins.insert(origins.end(), entry.origins.begin(), entry.origins.end());
       if (entry.secret.file())
         script.secret_files.emplace(entry.secret->name, launcher::Row{*entry.secret.file(), entry.origins});
+    }
+    for (const auto& [registry, login] : topology::logins_of(model, row.workload)) {
+      words += " @" + registry;
+      origins.push_back(login.key_span());
+      script.logins.emplace(registry, login);
     }
     script.workloads.push_back({words, origins});
   }

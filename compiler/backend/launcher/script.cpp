@@ -4,6 +4,7 @@
 #include <herdc/embedded_launcher_scripts.h>
 
 #include "compiler/backend/image/contexts.h"
+#include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/model/schedulers.h"
 
@@ -56,6 +57,7 @@ artifact::Artifact generate(const Script& script, const model::Model& model, con
       "identity=" + posix_word(fmt::format("{}/{}/{}", cluster.name, model.environment, model.project_id)) +
       " # cluster, environment and project");
   add_tables(lines, script);
+  if (!script.logins.empty()) lines.append(image::login_table(model, script.logins));
   std::vector<image::Blocked> blocked;
   for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
     for (const auto id : model::of_kind_on(model, kind, script.engine))

@@ -8,6 +8,7 @@
 #include "compiler/backend/image/missing_pins.h"
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/model/model.h"
+#include "compiler/model/topology/logins.h"
 
 /// The frame of every ENGINE/launch.sh: options, retries, ownership, reports and pruning. scripts/frame.sh
 /// lists the shell functions that an engine supplies.
@@ -29,6 +30,7 @@ struct Script {
   std::vector<Row> schedulers = {};              ///< "NAME WORD..."
   std::vector<Row> workloads = {};               ///< "NAME SCHEDULER app|job WORD...", in launch order
   std::map<std::string, Row> secret_files = {};  ///< the path of each secret that has a `file`, by name
+  topology::Logins logins = {};                  ///< those that the script passes to the scheduler
   std::vector<std::string_view> code = {};       ///< shell files whose first line is a shellcheck directive
 };
 

@@ -14,6 +14,7 @@
 #include "compiler/model/host_paths.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/support/base/hash.h"
@@ -379,7 +380,8 @@ class Generator {
       for (const auto id : input_.graph.build_order) {
         if (!images_.contains(id)) continue;
         auto& context = contexts.at(id);
-        if (!is_locked) context.build.reset();
+        if (!is_locked) context.builds.clear();
+        context.architectures.assign(topology::all_architectures.begin(), topology::all_architectures.end());
         std::vector<std::string> parents;
         for (const auto parent : context.parents) parents.push_back(model_[parent].name);
         builds.images.push_back({model_[id].name,

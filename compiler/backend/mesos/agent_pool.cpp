@@ -4,12 +4,14 @@
 
 #include <algorithm>
 
+#include "compiler/backend/image/login_table.h"
 #include "compiler/backend/mesos/app_support.h"
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
@@ -124,6 +126,7 @@ class PoolBuilder {
     disable_systemd_support();
     enable_docker();
     add_flags_for_apps();
+    add_logins();
     check_variables();
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
     return std::move(result_);
@@ -226,6 +229,14 @@ class PoolBuilder {
             marathon.valid() ? model::ServiceView(model_[marathon]).provides().span() : Span{};
         return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span(), engine}});
       }
+  }
+
+  void add_logins() {
+    const auto logins = topology::logins_of(model_, model_.id_of(*pool_));
+    result_.logins = image::login_table(model_, logins);
+    for (const auto& [registry, login] : logins)
+      add_default(
+          {"docker_config", std::string("file://") + topology::agent_logins_file, {login.key_span()}});
   }
 
   void add_flags_for_apps() {

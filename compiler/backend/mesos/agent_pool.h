@@ -66,6 +66,7 @@ struct AgentPool {
   std::vector<AgentHost> hosts;
   std::optional<Package> package;
   std::vector<backend::PrivateEntry> private_entries;
+  artifact::Lines logins{{}};  ///< see `image::login_table`
 };
 
 /// Returns whether the agents of `pool` run ClusterD, according to `targets.layout` or else to their package.

@@ -7,6 +7,7 @@
 #include "compiler/backend/image/packages.h"
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog.h"
 
@@ -150,7 +151,8 @@ std::optional<Package> read_package(const model::Model& model, model::SlavesView
   if (source.version() && !is_package_version(package.version))
     sink.report(catalog::bad_package_version, source.version().span(), package.version)
         .with_hint("use one exact version as shown by `apt-cache policy`: \"1.11.0-2.0.1\"");
-  if (const auto* pin = image::ThirdPartyPackage{source, {}}.pin(model); pin != nullptr && !source.key()) {
+  if (const auto* pin = image::ThirdPartyPackage{source, {}, topology::architecture_of(*pool)}.pin(model);
+      pin != nullptr && !source.key()) {
     package.version = pin->version;
     package.url = pin->url;
     package.sha256 = pin->digest.substr(pin->digest.find(':') + 1);

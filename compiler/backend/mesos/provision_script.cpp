@@ -113,6 +113,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_flags(lines, agents);
   add_package(lines, agents);
   backend::add_private_entries(lines, agents.private_entries);
+  lines.append(agents.logins);
   add_table(lines, agents);
   add_part(lines, embedded::mesos_report, "report");
   for (const auto* part :

@@ -7,6 +7,7 @@
 
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_nomad.h"
@@ -59,6 +60,9 @@ class ClientPoolBuilder {
     for (const auto id : model_.of_kind(schema::BlockType::job)) add_needs(model::JobView(model_[id]));
     auto& allowed = set("plugin.docker.config.allow_caps", Document::array(span_));
     for (const auto& [name, span] : capabilities_) allowed.add(Document::string(name, span));
+    for (const auto& [registry, login] : topology::logins_of(model_, model_.id_of(*pool_)))
+      set("plugin.docker.config.auth.config",
+          Document::string(topology::agent_logins_file, login.key_span()));
     merge(result_.config, pool_.nomad(), "");
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
     return std::move(result_);

@@ -7,9 +7,11 @@
 
 #include <algorithm>
 
+#include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/packages.h"
 #include "compiler/backend/nomad/client_pool.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::nomad {
@@ -31,7 +33,8 @@ std::string_view script_body(const auto& files, std::string_view path) {
 
 /// Returns the pin of the clients' package, whose members are empty if herd.lock has none.
 model::DebPin client_pin(const model::Model& model, const ClientPool& clients) {
-  const auto* pin = image::ThirdPartyPackage{clients.package, {}}.pin(model);
+  const auto* pin =
+      image::ThirdPartyPackage{clients.package, {}, topology::architecture_of(*clients.pool)}.pin(model);
   return pin == nullptr ? model::DebPin{} : *pin;
 }
 
@@ -39,7 +42,7 @@ void add_client_package(Lines& lines, const model::Model& model, const ClientPoo
   const auto pin = client_pin(model, clients);
   const auto& source = clients.package;
   const std::vector origins{source.span(), source.repository().span(), source.version().span(),
-                            clients.pool.masters().span()};
+                            clients.pool.architecture().span(), clients.pool.masters().span()};
   lines.add("").add("# The package that contains the Nomad binary, as herd.lock pins it.");
   lines.add("package_name=" + shell_literal(*source.name()), origins);
   lines.add("package_version=" + shell_literal(pin.version), origins);
@@ -100,6 +103,7 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
     lines.add(fmt::format("  {} {}", shell_literal(path), shell_literal(own.owner)), own.origins);
   lines.add(")");
   backend::add_private_entries(lines, clients.private_entries);
+  lines.append(image::login_table(model, topology::logins_of(model, model.id_of(*pool))));
   add_client_hosts(lines, model, pool);
   lines.add("").add(script_body(embedded::client_report, "report.sh"));
   for (const auto* part : {"log.sh", "host.sh", "private.sh"})

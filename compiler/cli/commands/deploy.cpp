@@ -12,6 +12,7 @@
 #include "compiler/cli/remote.h"
 #include "compiler/deploy/executor/deploy.h"
 #include "compiler/deploy/executor/images.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -82,7 +83,11 @@ Status check_names(const model::Model& model, const std::vector<std::string>& na
 class DeployCommand {
  public:
   DeployCommand(Project& project, Remote& remote, const Options& options, Environment& environment)
-      : project_(project), remote_(remote), options_(options), environment_(environment) {
+      : project_(project),
+        remote_(remote),
+        options_(options),
+        environment_(environment),
+        logins_(project, options, environment) {
     if (!options.dry_run) return;
     auto overlay = std::make_unique<OverlayFileSystem>(std::move(project.files));
     overlay_ = overlay.get();
@@ -196,18 +201,20 @@ class DeployCommand {
   }
 
   bool reach_hosts() {
-    auto secrets = deploy::resolve_secrets(deploy::needed_secrets(remote_.scope()),
-                                           secret_settings(project_, options_), environment_);
+    logins_.add(cluster_->model);
+    auto sources = deploy::needed_secrets(remote_.scope());
+    if (!outdated_.empty()) sources.merge(logins_.password_sources());
+    auto secrets = deploy::resolve_secrets(sources, secret_settings(project_, options_), environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
-    if (!check(remote_.accept_host_keys())) return false;
+    if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
     auto identities = deploy::identify_hosts(remote_.hosts(), remote_.emit);
     if (identities) identities_ = std::move(*identities);
     return identities.has_value();
   }
 
   bool find_outdated_images() {
-    const auto images = outdated_images(project_, *cluster_);
+    const auto images = outdated_builds(project_, *cluster_);
     if (!images) return fail(images.failure().message);
     outdated_ = *images;
     return true;
@@ -221,7 +228,7 @@ class DeployCommand {
       return fail(fmt::format("`--locked`: {}; deploy without `--locked`, and commit the changes", reason));
     };
     if (!outdated_.empty())
-      return refuse(fmt::format("herd.lock has no up-to-date build of {}", enumerate(outdated_)));
+      return refuse(fmt::format("herd.lock has no up-to-date build of {}", enumerate(keys_of(outdated_))));
     if (!is_lock_current()) return refuse("herd.lock is out of date");
     return is_generated(project_, *cluster_, options_) || refuse(tree() + " is out of date");
   }
@@ -230,11 +237,12 @@ class DeployCommand {
   bool preview_images() {
     if (outdated_.empty()) return true;
     auto lock = run_->compilation.lowered.lock;
-    for (const auto& image : outdated_) remote_.emit({Type::output, "", image, "would build image " + image});
-    for (const auto& [id, context] : cluster_->images.contexts)
-      if (const auto& name = cluster_->model[id].name; std::ranges::count(outdated_, name) > 0)
-        lock.builds[cluster_->tree.name][name] = {context.reference, "sha256:" + std::string(64, '0'), "",
-                                                  context.checkout_digest};
+    for (const auto& [id, architecture, key] : outdated_) {
+      remote_.emit({Type::output, "", key, "would build image " + key});
+      const auto& context = cluster_->images.contexts.at(id);
+      lock.builds[cluster_->tree.name][key] = {context.reference, "sha256:" + std::string(64, '0'), "",
+                                               context.checkout_digest};
+    }
     return write_lock(lock, run_->compilation.lock) == exit_success && compile();
   }
 
@@ -255,18 +263,54 @@ class DeployCommand {
   }
 
   bool provide_images() {
-    return outdated_.empty() || (build_images() && record_images() && compile() && generate());
+    const auto build = [&](const char* architecture) { return build_images(architecture); };
+    return outdated_.empty() || (std::ranges::all_of(topology::all_architectures, build) && record_images() &&
+                                 compile() && generate());
   }
 
-  bool build_images() {
-    std::vector<std::string> words = {"--outdated", "--project=" + project_.root};
-    if (model::ClusterView(cluster_->model[cluster_->model.cluster]).registry()) words.push_back("--push");
+  /// Returns the host that builds for an architecture, or "" for the local Docker engine.
+  Result<std::string> choose_builder(const std::string& architecture) {
+    const auto& named = options_.remote.build_hosts;
+    const auto chosen = named.empty() ? deploy::Names{} : remote_.find_hosts(named, "--build-host");
+    if (!chosen) return chosen.failure();
+    const auto& scope = remote_.scope();
+    std::vector<std::string> candidates;
+    for (const auto& host : scope.cluster.hosts)
+      if (host.architecture == architecture && scope.hosts.contains(host.name))
+        candidates.push_back(host.name);
+    for (const auto& host : candidates)
+      if (chosen->contains(host)) return host;
+    const auto engine = environment_.run({"docker", "version", "--format", "{{.Server.Arch}}"});
+    const auto local = trim(engine.output, "\n");
+    if (engine.exit_code != 0 || local == architecture)
+      return std::string();  // the script explains a failure
+    if (!candidates.empty()) return candidates.front();
+    return Failure{
+        fmt::format("the images for {0} cannot be built: the Docker engine is {1}, and no selected host is "
+                    "{0}; set DOCKER_HOST "
+                    "to an engine for {0}, or select such a host",
+                    architecture, local)};
+  }
+
+  bool build_images(const std::string& architecture) {
+    auto builds = outdated_;
+    std::erase_if(builds, [&](const auto& build) { return build.architecture != architecture; });
+    if (builds.empty()) return true;
+    const auto host = choose_builder(architecture);
+    if (!host) return fail(host.failure().message);
+    const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
+                                   host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
+    if (!host->empty() && !options_.remote.yes &&
+        !remote_.confirm(title + ", and install Docker there if it is missing?"))
+      return false;
+
+    deploy::ImageBuild build{tree(), {"--outdated", "--project=" + project_.root}, {}, *host};
+    if (remote_.scope().cluster.has_registry) build.options.emplace_back("--push");
     if (const auto& network = options_.remote.build_network; !network.empty())
-      words.push_back("--network=" + network);
-    remote_.emit(
-        {Type::phase, "", "",
-         fmt::format("Build {} ({})", count_noun(outdated_.size(), "image"), join(outdated_, ", "))});
-    const bool is_built = deploy::build_images(cluster_->tree, tree(), words, remote_.emit);
+      build.options.push_back("--network=" + network);
+    for (const auto& [name, source] : logins_.password_sources()) build.passwords[name] = secrets_.at(name);
+    remote_.emit({Type::phase, "", "", title});
+    const bool is_built = deploy::build_images(cluster_->tree, remote_.hosts(), build, remote_.emit);
     remote_.output.flush();
     return is_built;
   }
@@ -276,8 +320,8 @@ class DeployCommand {
     if (!find_outdated_images()) return false;  // hashes the contexts of the latest compilation
     run_->sink.take_since(0);                   // the warnings have been printed
     auto lock = run_->compilation.lowered.lock;
-    if (!check(record_builds(*cluster_, output_directory(project_, options_), *run_, lock, quiet_options(),
-                             environment_)))
+    if (!check(record_builds(*cluster_, output_directory(project_, options_), *run_, lock, logins_,
+                             quiet_options(), environment_)))
       return false;
     return accept_compilation() && write_lock(lock, run_->compilation.lock) == exit_success;
   }
@@ -286,12 +330,13 @@ class DeployCommand {
   Remote& remote_;
   const Options& options_;
   Environment& environment_;
+  RegistryLogins logins_;
   OverlayFileSystem* overlay_ = nullptr;  ///< set for a dry run
   Project collected_;
   deploy::SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
   std::unique_ptr<CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
-  std::vector<std::string> outdated_;
+  std::vector<OutdatedBuild> outdated_;
   deploy::Secrets secrets_;
   deploy::HostReports identities_;
 };

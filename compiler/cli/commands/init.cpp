@@ -46,6 +46,9 @@ std::string starter_inventory(const std::vector<NewHost>& hosts, bool is_local) 
     lines.push_back(fmt::format(R"(  "{}" = {{ address = "{}" }})", host.name, host.address));
   lines.push_back("}");
   if (is_local) lines.push_back(R"(connection = "local" # remove this line to deploy over SSH)");
+#ifdef __aarch64__
+  if (is_local) lines.emplace_back(R"(architecture = "arm64")");
+#endif
   // The user's known_hosts and SSH configuration refer to such hosts by name.
   if (std::ranges::all_of(hosts, &NewHost::is_resolved)) ssh.push_back("host = host.name");
   if (!hosts.front().user.empty()) ssh.push_back(fmt::format(R"(user = "{}")", hosts.front().user));
@@ -118,7 +121,9 @@ void show_first_steps(const Options& options, const std::vector<NewHost>& hosts,
     if (!platform::is_installed(program, environment.variable("PATH").value_or("")))
       missing.push_back(package);
   };
-  need("docker", "docker.io");
+  // Since Debian 13, docker.io only recommends its client.
+  const bool has_daemon = platform::is_installed("dockerd", environment.variable("PATH").value_or(""));
+  need("docker", has_daemon ? "docker-cli docker-buildx" : "docker.io");
   need("skopeo", "skopeo");
   if (!is_local) need("ssh", "openssh-client");
   if (!missing.empty()) environment.out << fmt::format("next: apt-get install {}\n", join(missing, " "));

@@ -10,6 +10,7 @@
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/pin_images.h"
 #include "compiler/cli/pin_packages.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/pipeline/node_ports.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/random.h"
@@ -107,7 +108,9 @@ void force_rebuilds(const std::set<std::string>& images, const Options& options,
   for (const auto& image : images) {
     if (!refresh_names(options, image)) continue;
     ++lock.rebuilds[image];
-    for (auto& [tree, builds] : lock.builds) builds.erase(image);
+    for (auto& [tree, builds] : lock.builds)
+      for (const auto* architecture : topology::all_architectures)
+        builds.erase(image::build_key(image, architecture));
   }
 }
 
@@ -136,10 +139,10 @@ bool sees_all_users(const Project& project, const pipeline::Compilation& c, cons
 /// Compiles with the new herd.lock, and prints the diagnostics about third-party images. Returns the exit
 /// status.
 int report_provenance(const Project& project, const Options& options, Environment& environment) {
-  constexpr std::array codes = {catalog::handcrafted_image.code.number,
-                                catalog::undeclared_provenance.code.number,
-                                catalog::not_from_dockerfile.code.number, catalog::latest_tag.code.number,
-                                catalog::bad_image_reference.code.number};
+  constexpr std::array codes = {
+      catalog::handcrafted_image.code.number,   catalog::undeclared_provenance.code.number,
+      catalog::not_from_dockerfile.code.number, catalog::latest_tag.code.number,
+      catalog::bad_image_reference.code.number, catalog::wrong_architecture.code.number};
   int status = exit_success;
   const auto check = check_project(project, options, environment);
   for (const auto& [diagnostic, run] : check.found) {
@@ -173,7 +176,10 @@ int update_lock(const Project& project, const Options& options, Environment& env
   auto lock = with_new_ordinals(check);
   if (!options.quiet) print_packages(lock, pinnable.packages, environment);
   lock.packages = pinnable.packages;
-  bool complete = pin_images(pinnable.third_party, options, lock, environment);
+  RegistryLogins logins(project, options, environment);
+  for (const auto& run : check.runs)
+    for (const auto& cluster : run->compilation.clusters) logins.add(cluster.model);
+  bool complete = pin_images(pinnable.third_party, logins, options, lock, environment);
   complete &= pin_files(pinnable.debs, options, lock.debs, environment);
   complete &= pin_files(pinnable.installers, options, lock.installers, environment);
   const bool pinned_any = lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts ||

@@ -8,6 +8,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/image_sources.h"
 #include "compiler/cli/lock_steps.h"
+#include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_audit.h"
 
@@ -34,28 +35,30 @@ class BuildImporter {
     for (const auto& [id, context] : cluster.images.contexts) {
       if (cluster.images.missing_pins.contains(id)) continue;  // build.sh skips it
       const auto& image = cluster.model[id];
-      const auto found = built_.find(image.name);
-      if (found != built_.end() && found->second.reference == context.reference &&
-          found->second.context == context.checkout_digest)
-        taken[image.name] = merged(image.name, context.build, found->second);
-      else if (is_recorded(context))  // build.sh --outdated skips it
-        taken[image.name] = *context.build;
-      else
-        report_not_built(image);
+      for (const auto& architecture : context.architectures) {
+        const auto key = image::build_key(image.name, architecture);
+        const auto found = built_.find(key);
+        if (found != built_.end() && found->second.reference == context.reference &&
+            found->second.context == context.checkout_digest)
+          taken[key] = merged(image.name, context.build_for(architecture), found->second);
+        else if (context.is_recorded(architecture))  // build.sh --outdated skips it
+          taken[key] = context.builds.at(architecture);
+        else
+          report_not_built(image, key);
+      }
     }
     return taken;
   }
 
  private:
-  void report_not_built(const model::Declaration& image) {
-    sink_.report(catalog::not_built, image.span, image.name)
+  void report_not_built(const model::Declaration& image, const std::string& key) {
+    sink_.report(catalog::not_built, image.span, key)
         .with_hint(fmt::format("run `herdc build` and then images/build.sh, which writes `{}`", path_));
   }
 
   /// Replaces a recorded image ID only after a change of its context, because machines may be running that
   /// image.
-  model::Build merged(const std::string& image, const std::optional<model::Build>& known,
-                      model::Build built) {
+  model::Build merged(const std::string& image, const model::Build* known, model::Build built) {
     if (!known || known->context != built.context) return built;
     if (known->id != built.id)
       sink_.report(catalog::built_twice, place_, image, shortened(known->id), shortened(built.id), path_)
@@ -74,85 +77,108 @@ class BuildImporter {
   DiagnosticSink& sink_;
 };
 
-/// Reads a build from the first source that has it: the bundle, the Docker engine or the registry. The
-/// failure has one line for each source.
-Result<oci::Image> fetch_build(const tools::ExpectedBuild& expected, const model::Build& build,
-                               const std::string& bundle, const Options& options, Environment& environment) {
-  const auto from_registry = [&]() -> Images {
+/// Checks new builds against their Dockerfiles.
+class BuildAuditor {
+ public:
+  BuildAuditor(CompiledProject& run, const std::string& directory, RegistryLogins& logins,
+               const Options& options, Environment& environment)
+      : expectations_(tools::expectations_of(run.compilation)),
+        sink_(run.sink),
+        directory_(directory),
+        logins_(logins),
+        options_(options),
+        environment_(environment) {}
+
+  /// Audits the builds of `cluster` that are not among the `known` ones, which have already passed.
+  void audit_new(const pipeline::Cluster& cluster, const Builds& builds, const Builds& known) {
+    for (const auto& expected : expectations_.builds) {
+      const auto key = image::build_key(expected.name, expected.architecture);
+      if (expected.cluster != cluster.tree.name || !builds.contains(key)) continue;
+      const auto& build = builds.at(key);
+      const auto before = known.find(key);
+      if (before == known.end() || before->second.id != build.id ||
+          before->second.reference != build.reference)
+        audit(expected, build, key);
+    }
+  }
+
+ private:
+  Images from_registry(const model::Build& build, const std::string& architecture) {
     if (build.digest.empty()) return Failure{"the image was not pushed"};
     const auto repository = build.reference.substr(0, build.reference.rfind(':'));
-    std::vector<std::string> command{"skopeo", "copy", "--quiet",
+    std::vector<std::string> command{"skopeo",
+                                     "copy",
+                                     "--quiet",
                                      fmt::format("docker://{}@{}", repository, build.digest),
-                                     "docker-archive:/dev/stdout"};
-    if (const auto parts = split(expected.options.platform, "/"); parts.size() > 1)
-      command.push_back("--override-arch=" + parts[1]);
-    auto images = read_images_from(command, options, environment);
+                                     "docker-archive:/dev/stdout",
+                                     "--override-arch=" + architecture};
+    std::ranges::move(logins_.skopeo_options(repository), std::back_inserter(command));
+    auto images = read_images_from(command, options_, environment_);
     if (images) images->front().digests.insert(build.digest);  // skopeo has verified it
     return images;
-  };
-  const std::pair<std::string_view, std::function<Images()>> sources[] = {
-      {"bundle", [&] { return read_images_at(bundle, options, environment); }},
-      {"Docker engine",
-       [&] {
-         return read_images_from({"docker", "save", build.id}, options, environment);
-       }},
-      {"registry", from_registry}};
-  std::vector<std::string> reasons;
-  for (const auto& [name, read] : sources) {
-    auto images = read();
-    if (images)
-      for (auto& image : *images)
-        if (tools::has_digest(image, build.id)) return std::move(image);
-    reasons.push_back(
-        fmt::format("{}: {}", name, images ? "it has another image" : images.failure().message));
   }
-  return Failure{join(reasons, "\n")};
-}
 
-/// Reports an error unless `build` matches the Dockerfile of `expected`. Returns the image's ID in Docker's
-/// classic image store, which is the digest of its configuration.
-std::string audit_build(const tools::ExpectedBuild& expected, const model::Build& build,
-                        const tools::Expectations& expectations, const std::string& directory,
-                        DiagnosticSink& sink, const Options& options, Environment& environment) {
-  if (environment.terminal && !options.quiet) environment.err << fmt::format("auditing {}\n", expected.name);
-  const auto bundle = fmt::format("{}/{}/images/bundle/{}.tar", directory, expected.cluster, expected.name);
-  auto image = fetch_build(expected, build, bundle, options, environment);
-  if (!image) {
-    auto& diagnostic = sink.report(catalog::built_image_unavailable, expected.span, expected.name,
-                                   tools::short_digest(build.id));
-    for (auto& reason : split(image.failure().message, "\n")) diagnostic.with_note({}, std::move(reason));
-    diagnostic.with_hint("run `herdc lock --built` on the build host, or set DOCKER_HOST to its engine")
-        .with_hint(
-            "or run images/build.sh with --push or --bundle, and copy built.json and the bundles again");
-    return build.id;
+  /// The containerd image store does not know the ID.
+  Images from_engine(const model::Build& build) {
+    auto images = read_images_from({"docker", "save", build.id}, options_, environment_);
+    if (images || images.failure().error_number == 0) return images;
+    auto tagged = read_images_from({"docker", "save", build.reference}, options_, environment_);
+    return tagged ? tagged : images;
   }
-  image->names = {build.reference};
-  for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations).diagnostics)
-    sink.add(std::move(diagnostic));
-  return image->id;
-}
 
-/// Audits the builds of `cluster` that are not among the `known` ones, which have already passed.
-void audit_new_builds(const pipeline::Cluster& cluster, const Builds& builds, const Builds& known,
-                      const std::string& directory, CompiledProject& run, const Options& options,
-                      Environment& environment) {
-  const auto expectations = tools::expectations_of(run.compilation);
-  for (const auto& expected : expectations.builds) {
-    if (expected.cluster != cluster.tree.name || !builds.contains(expected.name)) continue;
-    const auto& build = builds.at(expected.name);
-    const auto before = known.find(expected.name);
-    if (before != known.end() && before->second.id == build.id && before->second.reference == build.reference)
-      continue;
-    const auto classic_id =
-        audit_build(expected, build, expectations, directory, run.sink, options, environment);
-    if (classic_id != build.id && !model::ClusterView(cluster.model[cluster.model.cluster]).registry())
-      environment.err << fmt::format(
-          "herdc: warning: image `{}` has an ID of Docker's containerd image store, so hosts with the "
-          "classic "
-          "store will reject it; give the cluster a `registry`, or build with the classic store\n",
-          expected.name);
+  /// Reads a build from the first source that has it: the bundle, the Docker engine or the registry. The
+  /// failure has one line for each source.
+  Result<oci::Image> fetch(const model::Build& build, const std::string& bundle,
+                           const std::string& architecture) {
+    const std::pair<std::string_view, std::function<Images()>> sources[] = {
+        {"bundle", [&] { return read_images_at(bundle, options_, environment_); }},
+        {"Docker engine", [&] { return from_engine(build); }},
+        {"registry", [&] { return from_registry(build, architecture); }}};
+    std::vector<std::string> reasons;
+    for (const auto& [name, read] : sources) {
+      auto images = read();
+      if (images)
+        for (auto& image : *images)
+          if (tools::has_digest(image, build.id)) return std::move(image);
+      reasons.push_back(
+          fmt::format("{}: {}", name, images ? "it has another image" : images.failure().message));
+    }
+    return Failure{join(reasons, "\n")};
   }
-}
+
+  void audit(const tools::ExpectedBuild& expected, const model::Build& build, const std::string& key) {
+    if (environment_.terminal && !options_.quiet) environment_.err << fmt::format("auditing {}\n", key);
+    const auto architecture = topology::platform_architecture(expected.options.platform);
+    auto image = fetch(build, fmt::format("{}/{}/images/bundle/{}.tar", directory_, expected.cluster, key),
+                       architecture);
+    if (!image) {
+      auto& diagnostic =
+          sink_.report(catalog::built_image_unavailable, expected.span, key, tools::short_digest(build.id));
+      for (auto& reason : split(image.failure().message, "\n")) diagnostic.with_note({}, std::move(reason));
+      diagnostic.with_hint("run `herdc lock --built` on the build host, or set DOCKER_HOST to its engine")
+          .with_hint(
+              "or run images/build.sh with --push or --bundle, and copy built.json and the bundles again");
+      return;
+    }
+    if (const auto& actual = image->config.architecture; !actual.empty() && actual != architecture) {
+      sink_
+          .report(catalog::wrong_architecture, expected.span, expected.name, architecture,
+                  fmt::format("its build is for {:.20}", printable(actual)))
+          .with_hint("build it with a Docker engine of that architecture, on a base that exists for it");
+      return;
+    }
+    image->names = {build.reference};
+    for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations_).diagnostics)
+      sink_.add(std::move(diagnostic));
+  }
+
+  const tools::Expectations expectations_;
+  DiagnosticSink& sink_;
+  const std::string& directory_;
+  RegistryLogins& logins_;
+  const Options& options_;
+  Environment& environment_;
+};
 
 void show(const Builds& builds, const Builds& before, Environment& environment) {
   for (const auto& [image, build] : builds) {
@@ -168,7 +194,8 @@ void show(const Builds& builds, const Builds& before, Environment& environment) 
 }  // namespace
 
 Status record_builds(const pipeline::Cluster& cluster, const std::string& directory, CompiledProject& run,
-                     sema::Lock& lock, const Options& options, Environment& environment) {
+                     sema::Lock& lock, RegistryLogins& logins, const Options& options,
+                     Environment& environment) {
   const auto trees = environment.open(directory);
   if (!trees) return trees.failure();
   const auto name = join_path(cluster.tree.name, output::builds_name);
@@ -183,7 +210,8 @@ Status record_builds(const pipeline::Cluster& cluster, const std::string& direct
   }
   auto& builds = lock.builds[cluster.tree.name];
   auto taken = BuildImporter(run.compilation, path, *built, run.sink).take(cluster);
-  if (!run.sink.has_errors()) audit_new_builds(cluster, taken, builds, directory, run, options, environment);
+  if (!run.sink.has_errors())
+    BuildAuditor(run, directory, logins, options, environment).audit_new(cluster, taken, builds);
   if (!options.quiet && !run.sink.has_errors()) show(taken, builds, environment);
   builds = std::move(taken);
   return success();
@@ -209,7 +237,10 @@ int run_lock_built(const Options& options, Environment& environment) {
     const auto name = fmt::format("{}/{}", cluster.tree.name, output::builds_name);
     if ((*trees)->status(name).kind == FileKind::missing) continue;
     any = true;
-    if (const auto recorded = record_builds(cluster, directory, *run, lock, options, environment); !recorded)
+    RegistryLogins logins(*project, options, environment);
+    logins.add(cluster.model);
+    if (const auto recorded = record_builds(cluster, directory, *run, lock, logins, options, environment);
+        !recorded)
       return report_fatal(recorded.failure().message, environment);
   }
   if (!any)

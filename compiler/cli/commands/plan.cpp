@@ -305,13 +305,14 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
 Status hash_contexts(const Project& project, CompiledProject& run, bool is_baseline) {
   for (auto& cluster : run.compilation.clusters) {
     auto& contexts = cluster.images.contexts;
-    const auto is_recorded = [](const auto& entry) { return entry.second.build.has_value(); };
+    const auto is_recorded = [](const auto& entry) { return !entry.second.builds.empty(); };
     if (!is_baseline || !std::ranges::all_of(contexts, is_recorded)) {
       const auto status = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
       if (!status && !is_baseline) return status;  // An unknown digest in the baseline is not a change.
     }
     for (auto& [id, context] : contexts)
-      if (is_baseline && context.build) context.checkout_digest = context.build->context;
+      if (const auto* build = context.any_build(); is_baseline && build != nullptr)
+        context.checkout_digest = build->context;
   }
   return success();
 }

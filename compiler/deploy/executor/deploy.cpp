@@ -360,7 +360,17 @@ std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& e
     return hosts.call(host, {concat({{"identify"}, hosts.take_over_option(host), hosts.claims(host)})});
   });
   HostReports reports;
-  return collect(answers, reports, emit) ? std::optional(std::move(reports)) : std::nullopt;
+  bool is_valid = collect(answers, reports, emit);
+  for (const auto& [name, report] : reports) {
+    const auto& host = hosts[name];
+    const auto* line = report.find(Report::Kind::host);
+    if (line == nullptr || line->architecture.empty() || line->architecture == host.architecture) continue;
+    emit({Event::Type::error, name, "",
+          fmt::format("this host is {}, but the `architecture` of {} is {}", line->architecture, host.group,
+                      host.architecture)});
+    is_valid = false;
+  }
+  return is_valid ? std::optional(std::move(reports)) : std::nullopt;
 }
 
 bool deploy(const Hosts& hosts, const Request& request, const EventSink& emit) {

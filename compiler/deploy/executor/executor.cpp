@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <atomic>
-#include <filesystem>
 #include <ranges>
 
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/streams.h"
 
 namespace herdc::deploy {
 namespace {
@@ -420,7 +418,7 @@ class Executor {
       case Kind::setup:
         return in_release("run", {"machines/" + group + "/prepare.sh"});
       case Kind::images:
-        return deliver_images(step);
+        return deliver_images(hosts_, host, step.arguments, archives_, emit_);
       case Kind::resume:
         return call(host, {"resume", "0"});
       case Kind::service:
@@ -448,43 +446,6 @@ class Executor {
         return in_release("run", {"images/gc.sh"});
     }
     return {};
-  }
-
-  /// Lets the host pull its images, and sends those that it cannot find. Its report only selects among its
-  /// own images.
-  Answer deliver_images(const Step& step) {
-    const auto pull = [&] {
-      return call(step.host, concat({{"pull", hosts_.release(step.host)}, step.arguments}));
-    };
-    const auto pulled = pull();
-    Names sent;
-    for (const auto& name : step.arguments)
-      for (const auto& image : cluster_.find_service(name)->images) {
-        if (pulled.report.find(Report::Kind::image, image.reference) == nullptr || sent.contains(image.id))
-          continue;
-        if (auto loaded = send_image(step, image); !loaded.ok()) return loaded;
-        sent.insert(image.id);
-      }
-    return sent.empty() ? pulled : pull();
-  }
-
-  Answer send_image(const Step& step, const Deployment::Image& image) {
-    tell(Type::progress, step, "exporting " + image.name);
-    const auto path = archives_.find(image);
-    const auto archive = path ? platform::open_stream(*path) : path.failure();
-    if (!archive) return {1, {}, archive.failure().message};
-    const auto size = std::max<std::uint64_t>(1, std::filesystem::file_size(*path));
-    const auto message = fmt::format("sending {}, {}", image.name, format_size(size));
-    std::uint64_t sent = 0, shown = 0;
-    const auto input = [&] {
-      const auto chunk = (*archive)();
-      sent += chunk ? chunk->size() : 0;
-      if (const auto percent = sent * 20 / size * 5; std::exchange(shown, percent) != percent)
-        tell(Type::progress, step, message, {fmt::format("{} %", percent)});
-      return chunk;
-    };
-    tell(Type::progress, step, message);
-    return hosts_.call(step.host, {.words = {"load", hosts_.release(step.host)}, .input = input});
   }
 
   Plan& plan_;

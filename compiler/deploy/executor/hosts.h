@@ -58,6 +58,11 @@ class Hosts {
   /// Runs a launcher on this machine, with `files` in addition to its own.
   Answer launch_locally(const Deployment::Launcher& launcher, const Words& arguments, Files files) const;
 
+  /// Returns a Bash command that connects its standard streams to the Docker engine of a host.
+  std::string engine_tunnel(const std::string& host) const {
+    return transport_.shell_command(hosts_.at(host), {"docker", "system", "dial-stdio"});
+  }
+
   /// Examines a host with one command. `lock` is the OWNER and BREAK of the operation. Sends no secrets for
   /// `--status`.
   Answer probe(const std::string& host, const std::string& mode, const Words& lock = {"", ""}) const;

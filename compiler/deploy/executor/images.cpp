@@ -5,6 +5,7 @@
 #include <deque>
 #include <filesystem>
 
+#include "compiler/backend/image/quoting.h"
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
@@ -17,6 +18,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t shown_log_lines = 60;
+constexpr int status_rejected = 1, status_not_sent = 2;  ///< the outcomes of sending an archive
 constexpr const char *builds_file = "/images/built.json", *bundle_directory = "/images/bundle";
 
 Status copy_builds(const std::string& from, const std::string& to) {
@@ -24,14 +26,19 @@ Status copy_builds(const std::string& from, const std::string& to) {
   return builds ? platform::replace_file(to + builds_file, *builds) : success();
 }
 
+Status write_file(const std::string& path, const File& file) {
+  fs::create_directories(parent_path(path));
+  auto written = platform::replace_cache_file(path, file.bytes);
+  if (written) fs::permissions(path, fs::perms(file.is_executable ? 0755 : 0644));
+  return written;
+}
+
 Status write_build_directory(const artifact::Tree& tree, const std::string& directory,
                              const std::string& copy) {
   for (const auto& [path, file] : tree.artifacts) {
     if (!path.starts_with("images/")) continue;
-    const auto target = join_path(copy, path);
-    fs::create_directories(parent_path(target));
-    if (auto written = platform::replace_cache_file(target, file.bytes); !written) return written;
-    fs::permissions(target, fs::perms(file.executable ? 0755 : 0644));
+    if (auto written = write_file(join_path(copy, path), {file.bytes, file.executable}); !written)
+      return written;
   }
   for (const auto& entry :
        fs::recursive_directory_iterator(copy))  // the modes enter the images, whatever the umask is
@@ -40,11 +47,84 @@ Status write_build_directory(const artifact::Tree& tree, const std::string& dire
   return copy_builds(directory, copy);
 }
 
+/// Writes the passwords to `in_memory` and a program to `copy`, and returns the variables that refer to them.
+Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& build,
+                                      const std::string& in_memory, const std::string& copy) {
+  Files files;
+  for (const auto& [name, value] : build.passwords) files[join_path(in_memory, name)] = {value};
+  Words variables = {"HERD_SECRETS=" + in_memory};
+  if (!build.host.empty()) {
+    // For such a DOCKER_HOST, the client starts the first `ssh` on its PATH and talks to the engine through
+    // it. The directory in memory may not allow programs.
+    const auto tunnel = in_memory + "/.tunnel";
+    files[tunnel] = {hosts.engine_tunnel(build.host)};
+    files[copy + "/bin/ssh"] = {"#!/usr/bin/env bash\nPATH=${PATH#*:}\n. " + image::posix_word(tunnel) + "\n",
+                                true};
+    const char* path = std::getenv("PATH");
+    variables.insert(variables.end(), {fmt::format("PATH={}/bin:{}", copy, path ? path : "/usr/bin:/bin"),
+                                       "DOCKER_HOST=ssh://" + build.host, "DOCKER_CONTEXT="});
+  }
+  for (const auto& [path, file] : files)
+    if (auto written = write_file(path, file); !written) return written.failure();
+  return variables;
+}
+
+Status install_docker(const Hosts& hosts, const std::string& host) {
+  const auto script = "machines/" + hosts[host].group + "/prepare.sh";
+  const auto answer = hosts.call(host, {{"run_script", script, "--docker"}, hosts.release_files(host)});
+  if (answer.ok() || answer.status == status_waiting)
+    return success();  // the deployment lists the manual steps
+  return Failure{fmt::format("cannot install Docker on {}: {}", host, answer.reason())};
+}
+
+/// Sends one image to a host.
+class ImageSender {
+ public:
+  ImageSender(const Hosts& hosts, const std::string& host, ImageArchives& archives, const EventSink& emit)
+      : hosts_(hosts), host_(host), archives_(archives), emit_(emit) {}
+
+  /// Unless `is_complete`, omits the layers that the host reports to have.
+  Answer send(const Deployment::Image& image, bool is_complete) const {
+    tell("exporting " + image.name);
+    const auto layers = archives_.unpack(image);
+    if (!layers) return {status_not_sent, {}, layers.failure().message};
+    const auto count = is_complete ? "" : hosts_.read(host_, {concat({{"count_layers"}, *layers})}).log;
+    const auto omitted = std::min<std::size_t>(parse_integer(trim(count, "\n")).value_or(0), layers->size());
+    const auto path = archives_.archive(image, omitted);
+    const auto archive = path ? platform::open_stream(*path) : path.failure();
+    if (!archive) return {status_not_sent, {}, archive.failure().message};
+
+    const auto size = std::max<std::uint64_t>(1, fs::file_size(*path));
+    const auto message = fmt::format("sending {}, {} of {}, {}", image.name, layers->size() - omitted,
+                                     count_noun(layers->size(), "layer"), format_size(size));
+    std::uint64_t sent = 0, shown = 0;
+    const auto input = [&] {
+      const auto chunk = (*archive)();
+      sent += chunk ? chunk->size() : 0;
+      if (const auto percent = sent * 20 / size * 5; std::exchange(shown, percent) != percent)
+        tell(message, {fmt::format("{} %", percent)});
+      return chunk;
+    };
+    tell(message);
+    return hosts_.call(host_, {.words = {"load", hosts_.release(host_)}, .input = input});
+  }
+
+ private:
+  void tell(std::string message, Words details = {}) const {
+    emit_({Event::Type::progress, host_, "images", std::move(message), std::move(details)});
+  }
+
+  const Hosts& hosts_;
+  const std::string& host_;
+  ImageArchives& archives_;
+  const EventSink& emit_;
+};
+
 }  // namespace
 
-bool build_images(const artifact::Tree& tree, const std::string& directory, const Words& options,
+bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
                   const EventSink& emit) {
-  const platform::TemporaryDirectory copy;
+  const platform::TemporaryDirectory copy, environment(platform::memory_directory());
   Event current{Event::Type::progress};
   std::deque<std::string> log;
   const auto on_line = [&](bool is_stderr, std::string_view line) {
@@ -63,39 +143,68 @@ bool build_images(const artifact::Tree& tree, const std::string& directory, cons
     if (log.size() > shown_log_lines) log.pop_front();
   };
 
-  auto status = write_build_directory(tree, directory, copy.path());
-  if (status) {
-    const auto result =
-        platform::run({.words = concat({{"bash", copy.path() + "/images/build.sh", "--json"}, options}),
-                       .on_line = on_line});
-    status =
-        copy_builds(copy.path(), directory);  // also after a failure, so that the finished images are reused
+  auto status = write_build_directory(tree, build.directory, copy.path());
+  if (status && !build.host.empty()) status = install_docker(hosts, build.host);
+  const auto variables =
+      status ? write_build_environment(hosts, build, environment.path(), copy.path()) : status.failure();
+  if (variables) {
+    if (!build.host.empty()) fs::create_directories(build.directory + bundle_directory);
+    const auto result = platform::run(
+        {.words = concat({{"env"},
+                          *variables,
+                          {"bash", copy.path() + "/images/build.sh", "--json"},
+                          build.options,
+                          build.host.empty() ? Words{} : Words{"--builder=docker", "--bundle"}}),
+         .on_line = on_line});
+    // This follows a failure too, so that the finished images are reused.
+    status = copy_builds(copy.path(), build.directory);
     if (result.exit_code == platform::interrupted_status) return false;
     if (result.exit_code != 0)
       status = Failure{"the images were not built; --verbose shows the whole log\n" + result.errors};
+  } else {
+    status = variables.failure();
   }
   if (!status) emit({Event::Type::error, "", "", status.failure().message, {log.begin(), log.end()}});
   return status.ok();
 }
 
-Result<std::string> ImageArchives::find(const Deployment::Image& image) {
-  const auto bundle = fmt::format("{}{}/{}.tar", directory_, bundle_directory, image.name);
-  const auto label = platform::read_file(bundle + ".sha256");
-  // A link could name any file of this machine.
-  if (label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(fs::symlink_status(bundle)))
-    return bundle;
+Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& services,
+                      ImageArchives& archives, const EventSink& emit) {
+  Names secrets;
+  std::map<std::string, Deployment::Image> own;  // the host's report only selects among these
+  for (const auto& name : services) {
+    const auto& service = *hosts.scope.cluster.find_service(name);
+    secrets.merge(Names(service.secrets));
+    for (const auto& image : service.images)
+      if (image.architecture == hosts[host].architecture) own[image.reference] = image;
+  }
+  const auto pull = [&] {
+    return hosts.call(host, {concat({{"pull", hosts.release(host)}, services}), hosts.secret_files(secrets)});
+  };
+  const auto announce = [&](const std::string& name, const std::string& reason) {
+    emit({Event::Type::finding, host, "", fmt::format("warning: {}: sending {}", host, name + reason)});
+  };
 
-  const std::lock_guard lock(mutex_);
-  const auto path = join_path(exports_.path(), image.name);
-  if (fs::exists(path)) return path;
-  const auto saved = platform::run(
-      {{"bash", "-o", "pipefail", "-c", R"(docker save "$1" | gzip -1 >"$2.new" && mv "$2.new" "$2")",
-        "herdc", image.id, path}});
-  if (saved.exit_code == 0) return path;
-  return Failure{fmt::format(
-      "image {0} ({1}) is not on this host or in the registry, and the deploying machine cannot export it; "
-      "to build it again, run `herdc deploy --rebuild {0}`\n{2}",
-      image.name, image.id, saved.errors)};
+  const ImageSender sender(hosts, host, archives, emit);
+  auto pulled = pull();
+  // The containerd image store may have the layers in another compression, so that it needs them again.
+  for (const bool is_complete : {false, true}) {
+    bool has_sent = false;
+    for (const auto& [reference, image] : own) {
+      const auto* missing = pulled.report.find(Report::Kind::image, reference);
+      if (missing == nullptr) continue;
+      if (is_complete)
+        announce(image.name, " again with all layers, because the host could not reuse its own");
+      else if (hosts.scope.cluster.has_registry)
+        announce(image.name, " over SSH, because the host cannot pull it: " + missing->summary);
+      if (auto loaded = sender.send(image, is_complete);
+          !loaded.ok() && (is_complete || loaded.status != status_rejected))
+        return loaded;
+      has_sent = true;
+    }
+    if (has_sent) pulled = pull();
+  }
+  return pulled;
 }
 
 }  // namespace herdc::deploy

@@ -1,34 +1,27 @@
 #pragma once
 
-#include <mutex>
+#include "compiler/deploy/executor/image_archives.h"
 
-#include "compiler/deploy/executor/hosts.h"
-
-/// The work on images that a deployment does on this machine.
+/// Building images, and delivering them to hosts.
 namespace herdc::deploy {
 
-/// Runs images/build.sh of `tree` with `options`, and reports its progress. Returns false after an error
-/// event or an interrupt.
-///
-/// The script runs in a private copy, so nothing in `directory`, the generated directory, is executed or
-/// enters an image. Only images/built.json, which is updated, and the bundles are taken from there.
-bool build_images(const artifact::Tree& tree, const std::string& directory, const Words& options,
+/// One run of images/build.sh, which builds for the architecture of its Docker engine.
+struct ImageBuild {
+  /// The generated directory. The script runs in a private copy, so nothing in it is executed or enters an
+  /// image. Only images/built.json, which is updated, and the bundles are taken from there.
+  std::string directory;
+  Words options;
+  Secrets passwords;  ///< of the registries
+  std::string host;   ///< the host whose engine is used; empty for the local engine
+};
+
+/// Runs a build, and reports its progress. Installs Docker on its host if that has none, and saves the images
+/// from there to bundles. Returns false after an error event or an interrupt.
+bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
                   const EventSink& emit);
 
-/// The archives of the images that are sent to hosts. Each is made once. Several threads may use this at
-/// once.
-class ImageArchives {
- public:
-  /// `directory` is the generated directory, which may have bundles.
-  explicit ImageArchives(std::string directory) : directory_(std::move(directory)) {}
-
-  /// Returns the path of the image's bundle, or else of an archive from the local Docker engine.
-  Result<std::string> find(const Deployment::Image& image);
-
- private:
-  const std::string directory_;
-  std::mutex mutex_;
-  platform::TemporaryDirectory exports_;
-};
+/// Lets a host pull the images of `services`, and sends the missing layers of those that it cannot pull.
+Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& services,
+                      ImageArchives& archives, const EventSink& emit);
 
 }  // namespace herdc::deploy

@@ -101,7 +101,7 @@ Status check_version(const Record::Version& version, const Target& target, const
                                          [](const auto& one) { return one.model[one.model.cluster].name; });
   if (cluster == old->clusters.end()) return Failure{"it has no cluster " + sources.cluster};
   for (auto& [id, context] : cluster->images.contexts)
-    if (context.build) context.checkout_digest = context.build->context;
+    if (const auto* build = context.any_build()) context.checkout_digest = build->context;
 
   // The hosts explain the changes, so these revisions need no provenance.
   const ProvenanceGraph no_origins;

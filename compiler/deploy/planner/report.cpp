@@ -29,6 +29,7 @@ constexpr std::pair<const char*, std::string Report::*> string_members[] = {
     {"service", &Report::service},
     {"image", &Report::image},
     {"record", &Report::record},
+    {"architecture", &Report::architecture},
     {"last_run", &Report::last_run},
     {"next_run", &Report::next_run},
     {"last_success", &Report::last_success},

@@ -55,7 +55,7 @@ struct Report {
   bool running = false, unfinished = false, needs_image = false, needs_docker = false;
   bool claimable = false, has_data = false, is_new = false;
   std::string service = {}, image = {}, record = {}, last_run = {}, next_run = {};
-  std::string restart_count = {}, last_success = {};
+  std::string restart_count = {}, last_success = {}, architecture = {};
   std::string scheduler = {}, id = {}, summary = {};
   std::string token = {}, user = {}, machine = {}, pid = {}, since = {};
   Strings linked = {}, drained = {}, abandons = {}, volumes = {}, joining = {}, leaving = {};

@@ -78,6 +78,12 @@ std::string command_script(const Command& command, std::size_t archive_size) {
                            : "");
 }
 
+std::string exec_line(const Words& words) {
+  std::string line = "exec";
+  for (const auto& word : words) line += " " + image::posix_word(word);
+  return line;
+}
+
 std::string last_line(std::string_view text) {
   text = trim(text, " \r\n");
   return std::string(text.substr(text.rfind('\n') + 1));
@@ -118,23 +124,34 @@ SshTransport::~SshTransport() {
   });
 }
 
+Words SshTransport::on_host(const backend::Deployment::Host& host, Command::User user, bool sends_password,
+                            Words words) const {
+  words.insert(words.begin(), {"sh", "-c", privilege_script(user, sends_password), "herd"});
+  if (host.ssh.is_local) return words;
+  // The socket is named after the host, because two hosts behind different jump hosts can have one address.
+  auto ssh = ssh_words(host.ssh, settings_,
+                       {"-oControlMaster=auto", "-oControlPersist=300",
+                        fmt::format("-oControlPath={}/{:.16}", sockets_.path(), sha256(host.name))});
+  ssh.push_back(exec_line(words));
+  return ssh;
+}
+
+std::string SshTransport::shell_command(const backend::Deployment::Host& host, const Words& words) {
+  const std::lock_guard lock(mutex_);
+  const bool sends_password = need_password_.contains(host.name);
+  const auto line = exec_line(on_host(host, Command::User::root, sends_password, words));
+  if (!sends_password) return line;
+  return fmt::format("{} < <(printf '%s\\n' {}; exec cat)", line,
+                     image::posix_word(*settings_.sudo_password));
+}
+
 SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
                                             bool sends_password) {
   const auto password = sends_password ? *settings_.sudo_password + "\n" : "";
   const auto archive = command.files.empty() ? "" : pack(command.files);
-  Words words = {"sh", "-c", privilege_script(command.user, sends_password), "herd",
-                 "sh", "-c", command_script(command, archive.size()),        "herd"};
+  Words words = {"sh", "-c", command_script(command, archive.size()), "herd"};
   words.insert(words.end(), command.words.begin(), command.words.end());
-  if (!host.ssh.is_local) {
-    std::string line = "exec";
-    for (const auto& word : words) line += " " + image::posix_word(word);
-    // The socket is named after the host, because two hosts behind different jump hosts can have one address.
-    words = ssh_words(host.ssh, settings_,
-                      {"-oControlMaster=auto", "-oControlPersist=300",
-                       fmt::format("-oControlPath={}/{:.16}", sockets_.path(), sha256(host.name))});
-    words.push_back(line);
-  }
-  platform::Subprocess program{.words = words,
+  platform::Subprocess program{.words = on_host(host, command.user, sends_password, words),
                                .input = {stream_of(password), stream_of(archive)},
                                .keeps_input_open = command.on_line && command.files.empty(),
                                .blocks_sigint = command.user != Command::User::any,

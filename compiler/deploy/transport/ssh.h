@@ -23,12 +23,17 @@ class SshTransport : public Transport {
   ~SshTransport() override;
 
   Result<platform::ProgramResult> run(const backend::Deployment::Host& host, const Command& command) override;
+  std::string shell_command(const backend::Deployment::Host& host,
+                            const std::vector<std::string>& words) override;
 
  private:
   struct Attempt {
     platform::ProgramResult result;
     bool has_started = false;  ///< SSH and sudo have worked
   };
+  /// Returns the command that runs `words` on a host as `user`.
+  std::vector<std::string> on_host(const backend::Deployment::Host& host, Command::User user,
+                                   bool sends_password, std::vector<std::string> words) const;
   Attempt attempt(const backend::Deployment::Host& host, const Command& command, bool sends_password);
 
   SshSettings settings_;

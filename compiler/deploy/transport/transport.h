@@ -47,6 +47,11 @@ class Transport {
   /// interrupted. In the last two cases, the program may still be running.
   virtual Result<platform::ProgramResult> run(const backend::Deployment::Host& host,
                                               const Command& command) = 0;
+
+  /// Returns a Bash command that runs `words` as root on a host that has been reached, with the standard
+  /// streams of its caller. It may contain the sudo password.
+  virtual std::string shell_command(const backend::Deployment::Host& host,
+                                    const std::vector<std::string>& words) = 0;
 };
 
 /// Returns `files` as a gzip-compressed tar archive. Those in `secrets/` are readable only by their owner.

@@ -76,8 +76,9 @@ File parse(std::string_view text);
 /// The options of `docker build` that change the meaning of a Dockerfile.
 struct BuildOptions {
   std::map<std::string, std::string> build_args;
-  std::string target;    ///< The name of a stage, or empty for the last stage.
-  std::string platform;  ///< "linux/arm64", or empty for `default_platform`.
+  std::string target;               ///< The name of a stage, or empty for the last stage.
+  std::string platform;             ///< "linux/arm64", or empty for `default_platform`.
+  std::string build_platform = {};  ///< That of the builder, or empty for `default_platform`.
 };
 
 /// The platform that is assumed for the builder, and for an image that does not specify one.
@@ -105,6 +106,10 @@ inline bool is_image(const Reference& reference) {
 ///
 /// Each stage starts with its FROM. The result is empty if the target does not exist.
 std::vector<Instruction> stage_chain(const File& file, const BuildOptions& options);
+
+/// Returns the image that the first instruction of `stage_chain` names. All members are empty if there is
+/// none.
+Reference first_from(const File& file, const BuildOptions& options);
 
 /// A construct that old builders do not support, with the first versions that do, such as "23.0".
 struct Feature {

@@ -35,7 +35,7 @@ Variables predefined_arguments(const BuildOptions& options, const std::string& p
                       {prefix + "ARCH", parts[1]},
                       {prefix + "VARIANT", parts[2]}});
   };
-  add("BUILD", default_platform);
+  add("BUILD", options.build_platform.empty() ? default_platform : options.build_platform);
   add("TARGET", platform);
   for (auto& [name, value] : variables) value = find_variable(options.build_args, name).value_or(value);
   return variables;
@@ -269,6 +269,15 @@ std::vector<std::size_t> target_chain(const Build& build) {
 
 std::vector<Reference> references(const File& file, const BuildOptions& options) {
   return resolve_stages(file, options).references;
+}
+
+Reference first_from(const File& file, const BuildOptions& options) {
+  const auto chain = stage_chain(file, options);
+  if (chain.empty()) return {};
+  const auto from = chain.front().range;
+  for (const auto& reference : references(file, options))
+    if (reference.range.begin >= from.begin && reference.range.end <= from.end) return reference;
+  return {};
 }
 
 std::vector<Instruction> stage_chain(const File& file, const BuildOptions& options) {

@@ -28,6 +28,9 @@ EvalResult enclosing_cluster(Evaluator& ev, Span span, const Frame& frame) {
   if (ev.context().in_header && !instantiate_clusters(ev, span)) return std::nullopt;
   const auto cluster = ev.instances().cluster_of(frame.instance);
   if (cluster.valid()) return Value{cluster, span};
+  // The clusters share the standard library's images, so they must agree on the fields that those read.
+  if (frame.module != nullptr && frame.module->is_standard() && !ev.instances().clusters().empty())
+    return Value{ev.instances().clusters().front(), span};
   if (ev.instances().clusters().size() > 1)
     ev.report(frame, catalog::ambiguous_cluster, span)
         .with_hint("refer to a cluster by its name, or move this code into a `cluster` block");

@@ -95,6 +95,7 @@ class LockReader {
     if (const auto* settings = row.member("settings"))
       found.settings = {settings->texts_at("volumes"), settings->text_at("user"),
                         settings->texts_at("health")};
+    found.is_available = !row.is_true_at("unavailable");
     if (!std::ranges::all_of(found.layers, is_digest) || (!found.id.empty() && !is_digest(found.id)))
       return report_invalid(
           fmt::format("the ID or a layer of `{}` is not \"sha256:\" and 64 hexadecimal digits", image));
@@ -247,6 +248,7 @@ json::Value to_json(const model::Inspection& found) {
   if (!found.on_build.empty())
     row["on_build"] = json::Value::Array(found.on_build.begin(), found.on_build.end());
   if (found.settings) row["settings"] = to_json(*found.settings);
+  if (!found.is_available) row["unavailable"] = true;
   if (found.layer > 0) row["layer"] = found.layer;
   if (!found.created_by.empty()) row["created_by"] = found.created_by;
   return row;

@@ -24,7 +24,7 @@ struct Lock {
   /// reused.
   std::map<std::string, std::map<std::string, model::Ordinals>> ordinals = {};
   std::map<std::string, std::string> packages = {};  ///< "vendor/metrics" → "sha256:…" of all its files
-  /// Recorded image builds by output tree and image name.
+  /// Recorded image builds by output tree and `image::build_key`.
   std::map<std::string, std::map<std::string, model::Build>> builds = {};
   /// The number of rebuilds requested with `--refresh`, by image name.
   std::map<std::string, std::int64_t> rebuilds = {};

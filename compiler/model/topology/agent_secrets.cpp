@@ -5,6 +5,7 @@
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/nomad.h"
 
 namespace herdc::topology {
@@ -19,6 +20,8 @@ std::vector<SecretUse> secret_uses(const model::Model& model, const model::Decla
   };
   for (const auto reference : app ? app.secrets() : pool.secrets()) add(reference, "");
   for (const auto& [name, value] : app ? app.env() : pool.env()) add(value.as<model::DeclId>(), name);
+  if (pool)
+    for (const auto& [registry, login] : logins_of(model, model.id_of(owner))) add(login.password(), "");
   return uses;
 }
 

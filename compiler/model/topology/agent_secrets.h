@@ -8,6 +8,9 @@
 /// The secrets that provision.sh installs on agents, for apps and for the agents themselves.
 namespace herdc::topology {
 
+/// The file on an agent with the logins of those registries, in the format of Docker's config.json.
+inline constexpr const char* agent_logins_file = "/var/lib/herd/agent/secrets/docker+config.json";
+
 /// One use of a secret.
 struct SecretUse {
   model::SecretView secret;
@@ -15,7 +18,8 @@ struct SecretUse {
   Span span;
 };
 
-/// Returns the uses in `secrets` and `env` of an app or a pool, except for secrets that Marathon stores.
+/// Returns the uses in `secrets` and `env` of an app or a pool, except for secrets that Marathon stores. A
+/// pool also uses the passwords of the registries that it pulls from.
 std::vector<SecretUse> secret_uses(const model::Model& model, const model::Declaration& owner);
 
 /// Returns the directory on the agents that holds the app's `secrets/` and its `environment` file.

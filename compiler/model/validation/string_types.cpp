@@ -117,7 +117,6 @@ std::string validate_mac(std::string_view text) {
 
 std::string validate_registry(std::string_view text) {
   if (text.find("://") != std::string_view::npos) return "remove the scheme: a registry is host[:port]";
-  if (text.find('/') != std::string_view::npos) return "remove the path: a registry is host[:port]";
   const auto colon = text.find(':');
   if (colon != std::string_view::npos &&
       (!is_number_up_to(text.substr(colon + 1), 65535) || text.substr(colon + 1) == "0"))
@@ -146,6 +145,12 @@ std::string validate_repository(std::string_view text) {
   return valid ? ""
                : "each part must consist of lowercase letters and digits, separated by single dots, dashes "
                  "or underscores";
+}
+
+std::string validate_registry_or_namespace(std::string_view text) {
+  const bool has_path =
+      text.find('/') != std::string_view::npos && text.find("://") == std::string_view::npos;
+  return has_path ? validate_repository(text) : validate_registry(text);
 }
 
 /// Validates a registry, or a prefix of a repository that ends at a `/`.
@@ -439,7 +444,7 @@ constexpr std::array string_types = {
     StringType{Scalar::env_name, "an environment variable name", validate_env_name},
     StringType{Scalar::label_name, "a label name", validate_label_name},
     StringType{Scalar::port_name, "a port name", validate_port_name},
-    StringType{Scalar::registry, "a registry", validate_registry},
+    StringType{Scalar::registry, "a registry", validate_registry_or_namespace},
     StringType{Scalar::repository, "a repository", validate_repository},
     StringType{Scalar::publisher, "a publisher", validate_publisher},
     StringType{Scalar::tag, "a tag", validate_tag},

@@ -1,6 +1,7 @@
 #include "compiler/support/base/hash.h"
 
 #include <nettle/base16.h>
+#include <nettle/base64.h>
 #include <nettle/sha2.h>
 
 namespace herdc {
@@ -24,6 +25,12 @@ std::string Sha256::finish() {
   std::string digits(BASE16_ENCODE_LENGTH(sizeof digest), '0');
   nettle_base16_encode_update(digits.data(), sizeof digest, digest);
   return digits;
+}
+
+std::string base64(std::string_view bytes) {
+  std::string text(BASE64_ENCODE_RAW_LENGTH(bytes.size()), '\0');
+  base64_encode_raw(text.data(), bytes.size(), reinterpret_cast<const std::uint8_t*>(bytes.data()));
+  return text;
 }
 
 std::string sha256(std::string_view bytes) {

@@ -216,6 +216,10 @@ std::string prompt(std::string_view question, bool is_secret) {
   return last == '\n' ? answer : "";
 }
 
+std::string memory_directory() {
+  return ::access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "";
+}
+
 TemporaryDirectory::TemporaryDirectory(const std::string& parent)
     : path_((parent.empty() ? std::filesystem::temp_directory_path().string() : parent) + "/herdc-XXXXXX") {
   if (::mkdtemp(path_.data()) == nullptr)

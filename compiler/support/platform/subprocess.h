@@ -62,6 +62,9 @@ void pause(std::chrono::milliseconds duration);
 /// "" after an interrupt. A secret answer is not echoed.
 std::string prompt(std::string_view question, bool is_secret = false);
 
+/// Returns a parent for a `TemporaryDirectory` with secrets: one in memory, or "" if there is none.
+std::string memory_directory();
+
 /// A directory that only the current user can access, and that is deleted with its contents.
 class TemporaryDirectory {
  public:

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_audit.h"
@@ -13,7 +14,7 @@ namespace {
 constexpr std::size_t max_files_shown = 8;
 
 bool is_recorded_build(const oci::Image& image, const ExpectedBuild& build) {
-  const auto& recorded = build.context->build;
+  const auto* recorded = build.context->build_for(build.architecture);
   return recorded && (has_digest(image, recorded->id) || has_digest(image, recorded->digest));
 }
 
@@ -64,12 +65,17 @@ class Assessor {
       if (image_.id == pin.id || has_digest(image_, pin.digest)) return accept_pin(pin);
     for (const auto& build : expectations_.builds)
       if (is_recorded_build(image_, build)) return compare_with_lock(build, true);
-    for (const auto& build : expectations_.builds)
-      if (is_named(build.context->reference, true) || is_named(build.context->release(), true))
+    auto candidates =
+        expectations_.builds | std::views::filter([&](const auto& build) {
+          return build.context->architectures.size() == 1 || build.architecture == image_.config.architecture;
+        });
+    for (const auto& build : candidates)
+      if (is_named(build.context->reference, true) ||
+          is_named(build.context->release(build.architecture), true))
         return compare_with_lock(build, true);
     const ExpectedBuild* closest = nullptr;
     std::size_t most_matched = 0;
-    for (const auto& build : expectations_.builds) {
+    for (const auto& build : candidates) {
       const auto mismatch = mismatch_with(build);
       if (!mismatch) return compare_with_lock(build, false);
       // An image in the repository of a build is probably that image, built from an older source.
@@ -132,7 +138,7 @@ class Assessor {
   void compare_with_lock(const ExpectedBuild& build, bool is_claimed) {
     compare_with(build, is_claimed);
     if (result_.level != Level::matches) return;
-    const auto& recorded = build.context->build;
+    const auto* recorded = build.context->build_for(build.architecture);
     if (is_recorded_build(image_, build)) {
       result_.level = Level::recorded;
     } else if (!recorded) {

@@ -7,16 +7,6 @@
 namespace herdc::tools {
 namespace {
 
-/// Returns the image that the target stage starts from, directly or through other stages.
-dockerfile::Reference first_from(const ExpectedBuild& build) {
-  const auto chain = dockerfile::stage_chain(build.dockerfile, build.options);
-  if (chain.empty()) return {};
-  const auto from = chain.front().range;
-  for (const auto& reference : dockerfile::references(build.dockerfile, build.options))
-    if (reference.range.begin >= from.begin && reference.range.end <= from.end) return reference;
-  return {};
-}
-
 void set_third_party_base(ExpectedBuild& build, const dockerfile::Reference& from,
                           const model::Verdicts& verdicts) {
   if (from.text == "scratch") {
@@ -36,24 +26,26 @@ void set_third_party_base(ExpectedBuild& build, const dockerfile::Reference& fro
 
 void add_expected_builds(const pipeline::Cluster& cluster, std::vector<ExpectedBuild>& builds) {
   const auto first = builds.size();
-  std::map<std::string, std::size_t> by_reference;
-  for (const auto& [id, context] : cluster.images.contexts) {
-    const auto& image = cluster.model[id];
-    by_reference[context.reference] = builds.size();
-    builds.push_back({cluster.tree.name,
-                      image.name,
-                      image.span,
-                      &context,
-                      dockerfile::parse(context.files.front().bytes),
-                      model::build_options(model::ImageView(image)),
-                      std::nullopt,
-                      {},
-                      ""});
-  }
+  std::map<std::pair<std::string, std::string>, std::size_t> by_reference;  // and by architecture
+  for (const auto& [id, context] : cluster.images.contexts)
+    for (const auto& architecture : context.architectures) {
+      const auto& image = cluster.model[id];
+      by_reference[{context.reference, architecture}] = builds.size();
+      builds.push_back({cluster.tree.name,
+                        image.name,
+                        image.span,
+                        &context,
+                        dockerfile::parse(context.files.front().bytes),
+                        model::build_options(model::ImageView(image), architecture),
+                        std::nullopt,
+                        {},
+                        "",
+                        architecture});
+    }
   const auto added = std::span(builds).subspan(first);
   for (auto& build : added) {
-    const auto from = first_from(build);
-    if (const auto parent = by_reference.find(from.text); parent != by_reference.end())
+    const auto from = dockerfile::first_from(build.dockerfile, build.options);
+    if (const auto parent = by_reference.find({from.text, build.architecture}); parent != by_reference.end())
       build.parent = parent->second;
     else
       set_third_party_base(build, from, cluster.model.pins.verdicts);

@@ -9,7 +9,7 @@
 
 namespace herdc::tools {
 
-/// An image that the project builds.
+/// An image that the project builds, for one architecture.
 struct ExpectedBuild {
   std::string cluster;  ///< The name of its generated directory.
   std::string name;
@@ -20,6 +20,7 @@ struct ExpectedBuild {
   std::optional<std::size_t> parent;  ///< The index of the project's image that it is built on.
   oci::BaseImage base;                ///< The third-party image below it and its parents.
   std::string base_repository;
+  std::string architecture;
 };
 
 /// A third-party image that the project pins.

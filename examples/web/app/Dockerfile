@@ -1,4 +1,4 @@
-# herdc replaces this name with Debian 12, pinned by digest in herd.lock.
+# herdc replaces this name with the Debian image of the cluster's `debian_tag`, pinned by digest in herd.lock.
 FROM std.debian.base
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends gunicorn python3-psycopg2 \

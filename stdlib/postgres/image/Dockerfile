@@ -1,4 +1,4 @@
-# PostgreSQL 15 from Debian 12.
+# The PostgreSQL version of the base's Debian release.
 FROM std.postgres.client
 # Fix the UID and GID before the package allocates them, because they own data on volumes.
 RUN groupadd --gid 5432 postgres && useradd --uid 5432 --gid postgres --no-create-home --home-dir /var/lib/postgresql \
@@ -6,13 +6,14 @@ RUN groupadd --gid 5432 postgres && useradd --uid 5432 --gid postgres --no-creat
 # Prevent the package from creating an unused default cluster.
 RUN apt-get update && apt-get install --yes --no-install-recommends postgresql-common \
     && sed -i 's/^#*create_main_cluster.*/create_main_cluster = false/' /etc/postgresql-common/createcluster.conf \
-    && apt-get install --yes --no-install-recommends postgresql-15 \
+    && apt-get install --yes --no-install-recommends postgresql \
+    && ln -s /usr/lib/postgresql/* /opt/postgresql \
     && rm -rf /var/lib/apt/lists/*
 RUN install -d -o 5432 -g 5432 /data /run/postgresql
 COPY --chown=0:0 start.sh /usr/local/bin/postgres-start
 COPY --chown=0:0 health.sh /usr/local/bin/postgres-health
 RUN chmod 0755 /usr/local/bin/postgres-start /usr/local/bin/postgres-health
-ENV PATH=/usr/lib/postgresql/15/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+ENV PATH=/opt/postgresql/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 # Fast shutdown: abort open transactions instead of waiting for clients to disconnect.
 STOPSIGNAL SIGINT
 HEALTHCHECK --interval=10s --timeout=5s --start-period=1m CMD ["/usr/local/bin/postgres-health"]

@@ -18,7 +18,8 @@
 set -euo pipefail
 export LC_ALL=C
 
-readonly version=15 data=/data/pgdata config=/run/postgresql/postgresql.conf
+version=$(basename "$(realpath /opt/postgresql)")
+readonly version data=/data/pgdata config=/run/postgresql/postgresql.conf
 readonly roles_file=/etc/postgres-roles ready_file=/run/postgresql/ready user=${PG_USER:-postgres}
 
 die() {

@@ -21,7 +21,8 @@ engine() {
   wait_for 60 "dockerd" "$docker" version
 }
 
-# base IMAGE: imports a minimal Debian, trimmed like the official slim images, that uses this host's apt mirror.
+# base IMAGE: imports a minimal Debian, trimmed like the official slim images, that uses this host's apt mirror. Its
+# release is that of tests/debian.sh whatever the tag says, so that HERDC_DEBIAN can run a test with either.
 base() {
   local tree=$WORK/base
   mkdir "$tree"

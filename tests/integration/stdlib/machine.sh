@@ -126,7 +126,7 @@ run postgres
 [[ $(query "$password" "select count(*) from pg_tables where tablename = 'cows'") == 0 ]] || fail "a partial database is served"
 printf '14\n' >/disk/data/postgres/pgdata/PG_VERSION
 "$docker" restart postgres >/dev/null
-wait_for 30 "the error about another version" bash -c "grep -q 'was created by PostgreSQL 14, but this is version 15' <<<\"\$($docker logs --tail 5 postgres 2>&1)\""
+wait_for 30 "the error about another version" bash -c "grep -q 'was created by PostgreSQL 14, but this is version 1[57]' <<<\"\$($docker logs --tail 5 postgres 2>&1)\""
 
 log "ruby: a program from the image, and one from a repository"
 run work

@@ -96,6 +96,25 @@ deploy --prune
 assert_matches '^Prune workers'
 ! allows_mounts || fail "a client kept a permission despite --prune"
 
+# The clients pull from a registry with a login, and forget it once no job needs it.
+private=127.0.0.1:5443
+registry_config=$(private_registry "$private" "$base/registry/data" "$secret_marker")
+for host in "${nomad_clients[@]}"; do
+  start "private-$host" nsenter --target "${machine_pid[$host]}" --net docker-registry serve "$registry_config"
+done
+cp "$source/cluster.herd" "$WORK/public.herd"
+echo "$secret_marker" >"$source/secrets/token"
+change cluster.herd 'cluster e2e {' "cluster e2e { trusted_publishers = [\"$private\"], login \"$private\" { username = \"ci\", password = token },"
+cat >>"$source/cluster.herd" <<END
+secret token { command = ["cat", "secrets/token"] }
+job private { on = nomad, image = "$private/library/debian@$(jq --raw-output 'first(.bases[])' "$base/herd.lock")", args = ["true"], memory = 64MiB, cpus = 0.1 }
+END
+deploy
+expect 0 workstation herdc run private
+cp "$WORK/public.herd" "$source/cluster.herd"
+deploy --prune
+assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
+
 on worker130 sh -c "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 's/^package_sha256=/&0/' /tmp/workers/provision.sh"
 expect 1 worker130 /tmp/workers/provision.sh
 assert_output "does not match its checksum"

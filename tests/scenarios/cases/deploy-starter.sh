@@ -68,6 +68,13 @@ assert_output "no server passes the health check of route"
 assert_site_works
 change cluster.herd 'check = "/healthz"' 'check = "/health"'
 
+log "a wrong port is no success"
+change cluster.herd 'listen = 8000' 'listen = 8001'
+refused herdc deploy --yes --wait 20
+change cluster.herd 'listen = 8001' 'listen = 8000'
+deploy
+assert_site_works
+
 log "a new password for the database alone"
 new_password db-password
 refused herdc deploy --yes --only db

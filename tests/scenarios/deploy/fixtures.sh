@@ -4,14 +4,14 @@
 # data directory with the images from the standard library.
 
 server_packages=(systemd systemd-sysv openssh-server sudo iproute2)
-repository_packages=(docker.io chrony curl jq python3) # only the benchmark installs Python, for Ansible's ping module
+repository_packages=("${docker_packages[@]}" chrony curl jq python3) # only the benchmark installs Python, for Ansible's ping module
 
 # Units that would change the real host's kernel or wait for hardware.
 masked_units=(
   systemd-{sysctl,binfmt,modules-load,timesyncd,udevd,random-seed,pstore}.service
   proc-sys-fs-binfmt_misc.{automount,mount} sys-kernel-{config,debug,tracing}.mount
   sys-fs-fuse-connections.mount dev-hugepages.mount getty.target console-getty.service
-  {fstrim,e2scrub_all,apt-daily,apt-daily-upgrade}.timer e2scrub_reap.service
+  {fstrim,e2scrub_all,apt-daily,apt-daily-upgrade}.timer e2scrub_reap.service tmp.mount apparmor.service
 )
 
 # Sets $server. Call prepare_base first.

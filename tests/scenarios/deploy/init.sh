@@ -70,5 +70,9 @@ protect_sys
 protect_proc
 protect_dev
 mount --make-rshared /
+# Since version 256, systemd refuses to start on cgroup v1 without these arguments.
+if (($# == 0)) && [[ -d /sys/fs/cgroup/memory ]]; then
+  set -- /lib/systemd/systemd SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0
+fi
 exec env -i container=other setpriv --bounding-set -sys_module,-sys_time,-sys_rawio,-syslog,-wake_alarm \
   "${@:-/lib/systemd/systemd}"

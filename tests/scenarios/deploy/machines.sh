@@ -8,7 +8,7 @@ home=$WORK/workstation/home # the workstation's /root
 # time, its disk already has the images from the standard library, unless it is `blank`.
 new_server() {
   local disk=$disks/$1 system=$disks/$1/root/upper
-  mkdir -p "$WORK/$1" "$disk/data" "$system/etc/ssh"
+  mkdir -p "$WORK/$1" "$disk"/{data,containerd} "$system/etc/ssh"
   if [[ ${2-} == blank ]]; then mkdir "$disk/docker"; else cp -a "$images/docker" "$disk/"; fi
   tr -d - </proc/sys/kernel/random/uuid >"$system/etc/machine-id"
   ssh-keygen -q -t ed25519 -N '' -f "$system/etc/ssh/ssh_host_ed25519_key"
@@ -23,7 +23,7 @@ boot_server() {
   cp "$scenarios/deploy/init.sh" "$WORK/$1/"
   start "$1" "$here/machine.sh" --name "$1" --address "$(address_of "$1")/24" --switch "$switch" --work "$WORK/$1" \
     --tree "$server/root" --disk "$disk/root" --bind "$disk/docker:/var/lib/docker" --bind "$disk/data:/disk/ssd" \
-    --bind "$images/layers:/var/lib/layers" -- "$WORK/$1/init.sh" "${WORK##*/}-$1"
+    --bind "$disk/containerd:/var/lib/containerd" --bind "$images/layers:/var/lib/layers" -- "$WORK/$1/init.sh" "${WORK##*/}-$1"
   machine_process[$1]=$started
   wait_for 60 "sshd on $1" runs_sshd "$1"
 }
@@ -62,4 +62,45 @@ start_workstation() {
   start workstation-dockerd on workstation dockerd --bridge=none --iptables=false --registry-mirror "http://$registry" \
     --cgroup-parent "/${WORK##*/}"
   wait_for 60 "dockerd on the workstation" on workstation docker version
+}
+
+# --- Servers without prepared images ---
+
+# Starts the switch, with a way to Debian's mirror.
+start_network() {
+  prepare_base
+  prepare_server
+  mkdir -p "$disks" "$home/.ssh"
+  mount -t tmpfs -o size=12g tmpfs "$disks"
+  ssh-keygen -q -t ed25519 -N '' -f "$home/.ssh/id_ed25519"
+  images=$WORK/no-images
+  mkdir -p "$images/layers"
+  start_switch
+  start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+}
+
+# new_online_server HOST: boots a blank server whose apt reaches Debian's mirror. Docker Hub is redirected to a registry
+# on its loopback interface, which has only the base image.
+new_online_server() {
+  local registry=127.0.0.1:5000
+  new_server "$1" blank
+  on "$1" ip route add default via "$network.1"
+  on "$1" sh -c "echo nameserver $network.1 >/etc/resolv.conf"
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }, http: { addr: '$registry' } }" \
+    >"$WORK/registry.yml"
+  start "$1-registry" nsenter --target "${machine_pid[$1]}" --net docker-registry serve "$WORK/registry.yml"
+  mirror_for_skopeo "$WORK/mirror-home"
+  on "$1" install -D /dev/stdin /root/.config/containers/registries.conf <"$WORK/mirror-home/.config/containers/registries.conf"
+  on "$1" install -D -m 0644 /dev/stdin /etc/docker/daemon.json <<<"{ \"registry-mirrors\": [\"http://$registry\"] }"
+}
+
+# new_desktop HOST: also installs herdc, and lets apt use the whole archive.
+new_desktop() {
+  local library
+  new_online_server "$1"
+  on "$1" sh -c "echo deb http://deb.debian.org/debian ${HERDC_DEBIAN:-trixie} main >/etc/apt/sources.list"
+  on "$1" install /dev/stdin /usr/bin/herdc <"$HERDC"
+  for library in $(on "$1" ldd /usr/bin/herdc | awk '/not found/ { print $1 }'); do
+    on "$1" install /dev/stdin "/usr/lib/$library" <"$(ldd "$HERDC" | awk -v name="$library" '$1 == name { print $3 }')"
+  done
 }

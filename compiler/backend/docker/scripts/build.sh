@@ -3,9 +3,9 @@
 
 cluster=''           # cluster name
 registry=''          # registry to push to; may be empty
-bases=()             # external base images, pinned by digest
+bases=()             # "architecture reference" of the external base images, pinned by digest
 images=()            # "directory reference", in build order
-declare -A recorded=() # "id [digest]" of the build that herd.lock records, by directory
+declare -A recorded=() # "id,digest,checkout digest" of the builds that herd.lock records, by `key`
 rebuild=()           # directories of the images to rebuild without the build cache
 
 images_directory=$(dirname -- "${BASH_SOURCE[0]}")
@@ -14,8 +14,8 @@ push=''
 outdated=''
 bundle='' # `all`, or image names with a space on both sides
 network=''
-declare -A built=() # image IDs by reference: images that this script built, or fetched for herd.lock
-declare -A built_from=() # the checkout digest of each image in `built`, by reference
+# The contents of built.json, by `key`: the images that this script built, or fetched for herd.lock.
+declare -A built=() built_from=() built_as=() pushed=() # their IDs, checkout digests, references and registry digests
 declare -A references=() checkout_digests=() # by directory
 declare -A needed=()  # by directory: set for the images that are out of date, and for their parents
 builds_file=$images_directory/built.json
@@ -25,7 +25,8 @@ build_usage() {
   cat <<END
 Usage: ${0##*/} [--plan] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
-Build the images of cluster $cluster in dependency order, and store them in the local Docker engine.
+Build the images of cluster $cluster in dependency order, and store them in the Docker engine. Only the images for
+the architecture of that engine are built. For another one, run the script again with DOCKER_HOST=ssh://HOST.
 
 The context of your own Dockerfile is read from the checkout, and its image is rebuilt when a file there changes. Image
 builds are not reproducible, so an up-to-date image that herd.lock records is fetched instead of rebuilt. The ID of each
@@ -43,6 +44,9 @@ Options:
   --bundle          Save each image to a file in bundle/, for hosts without access to a registry
   --bundle=IMAGE    Save only this image; can be repeated
   --help            Show this help and exit
+
+Environment:
+  HERD_SECRETS      Directory with a file for the password of each \`login\` [default: the credentials of \`docker login\`]
 
 Exit status: 0 success, 1 failure, 2 could not run.
 END
@@ -63,21 +67,25 @@ report_done() { # IMAGE [RESOURCE]
 
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
-  local base
-  for base in "${bases[@]}"; do
-    if ! find_local_image "$base"; then
+  local row base
+  for row in "${bases[@]}"; do
+    base=${row#* }
+    if [[ $row == "$architecture "* ]] && ! find_local_image "$base"; then
       print_line "$base: pull"
       report_step pull "$base"
-      [[ -n $plan ]] || docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
+      [[ -n $plan ]] || with_login "${base%%/*}" docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
       report_done "$base" "$base"
     fi
   done
 }
 
 # The current image: its row in `images`, its entry in `recorded`, and the variables that build.sh's `options_of` sets.
+# Fails if it is not needed for the architecture of the engine.
 select_image() { # ROW
   read -r directory reference <<<"$1"
-  read -r id digest <<<"${recorded[$directory]-}" || true
+  key=$directory$(architecture_suffix @)
+  IFS=, read -r id digest recorded_context <<<"${recorded[$key]-}" || true
+  architectures=(amd64) # of the hosts that need it
   parents=()            # directories of the images that it is built from
   image_flags=()        # for the builder; the first one of a hermetic image is --network=none
   features=()           # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
@@ -85,9 +93,9 @@ select_image() { # ROW
   source_dockerfile=''  # relative to the project
   ignore_digest=''      # SHA-256 of the ignore file without carriage returns
   ignore_rules=()       # triples: `ignore` or `keep`, regex for paths, regex for directories that can contain them
-  recorded_context=''   # checkout digest of the build that herd.lock records
   options_of "$directory"
   references[$directory]=$reference
+  [[ " ${architectures[*]} " == *" $architecture "* ]]
 }
 
 # Sets `checkout_digest`. Without a checkout, the recorded build is assumed to be up to date.
@@ -107,15 +115,14 @@ find_known_build() {
   checkout_digest=${checkout_digests[$directory]}
   [[ $recorded_context == "$checkout_digest" ]] || id='' digest=''
   known=$id
-  [[ -n $id || ${built_from[$reference]-} != "$checkout_digest" ]] || known=${built[$reference]-}
+  [[ -n $id || ${built_from[$key]-} != "$checkout_digest" ]] || known=${built[$key]-}
 }
 
 # Finds the images that must be built and chooses their builders, so that no build starts unless all are possible.
 inspect_images() {
   local row parent status=0
   for row in "${images[@]}"; do
-    select_image "$row"
-    [[ -z ${missing_pins[$directory]-} ]] || continue
+    select_image "$row" && [[ -z ${missing_pins[$directory]-} ]] || continue
     digest_image
     checkout_digests[$directory]=$checkout_digest
     find_known_build
@@ -130,11 +137,14 @@ inspect_images() {
 build_images() {
   local row
   for row in "${images[@]}"; do
-    select_image "$row"
+    if ! select_image "$row"; then
+      log "skip: it is for ${architectures[*]}, and this engine is $architecture; set DOCKER_HOST to such an engine"
+      continue
+    fi
     require_pins "$directory" || continue
     if [[ -n $outdated && -z ${needed[$directory]-} ]]; then
       # Another build of the same source in built.json would contradict herd.lock.
-      [[ ${built[$reference]-} == "$id" ]] || built[$reference]=''
+      [[ ${built[$key]-} == "$id" ]] || built[$key]=''
       continue
     fi
     provide_image
@@ -154,14 +164,15 @@ provide_image() {
   else
     build_image
   fi
+  known=$id
+  [[ -n $known || -n $plan ]] || known=$(configuration_of "$found_id") || die "$failed" "cannot export image $directory"
   # Editing the context does not change `reference`, so each build of it also gets a tag of its own.
-  known=${id:-$found_id}
-  release=$reference${checkout_digest:+-${known:7:12}}
+  release=$reference${checkout_digest:+-${known:7:12}}$(architecture_suffix -)
   [[ -z $plan ]] || return 0
   apply_tag "$reference"
   apply_tag "$release"
-  if [[ ${built[$reference]-} != "$found_id" || ${built_from[$reference]-} != "$checkout_digest" ]]; then
-    built[$reference]=$found_id built_from[$reference]=$checkout_digest
+  if [[ ${built[$key]-} != "$known" || ${built_from[$key]-} != "$checkout_digest" ]]; then
+    built[$key]=$known built_from[$key]=$checkout_digest built_as[$key]=$reference pushed[$key]=$digest
     write_builds # now, so that the build is not forgotten if a later step fails
   fi
 }
@@ -170,7 +181,7 @@ build_image() {
   local is_tag_foreign=''
   local -a flags=()
   [[ " ${rebuild[*]} " != *" $directory "* ]] || flags=(--no-cache)
-  if [[ -z $known && -n ${recorded[$directory]-}${built[$reference]-} ]]; then
+  if [[ -z $known && -n ${recorded[$key]-}${built[$key]-} ]]; then
     log "out of date: files in its context, or in that of a parent image, have changed"
   elif find_local_image "$reference"; then
     log "ignoring $found_id: it has the tag, but built.json has no record that this script built it"
@@ -200,14 +211,26 @@ apply_tag() { # REFERENCE
 
 # Marathon apps use `release` once herd.lock records a build, and `reference` until then.
 push_image() {
-  local name
+  local name unrecorded
   local -a names=("$release")
-  [[ $release == "$reference" || -n ${recorded[$directory]-} ]] || names+=("$reference")
-  [[ -z $plan ]] || names=("$reference") # the ID may not be known yet
+  unrecorded=$reference$(architecture_suffix -)
+  [[ $release == "$unrecorded" || -n ${recorded[$key]-} ]] || names+=("$unrecorded")
+  [[ -z $plan ]] || names=("$unrecorded") # the ID may not be known yet
   report_step push
   for name in "${names[@]}"; do
     log "push ($name)"
-    [[ -n $plan ]] || docker_quiet push "$name" || die "$failed" "failed to push $name (see Docker's error above)"
+    [[ -z $plan ]] || continue
+    apply_tag "$name"
+    with_login "${name%%/*}" docker_quiet push "$name" || die "$failed" "failed to push $name (see Docker's error above)"
+    pushed[$key]=$(registry_digest)
+  done
+}
+
+# Prints the digest of the current image in its repository, if the engine knows one.
+registry_digest() {
+  local name
+  for name in $(docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' "$found_id"); do
+    [[ ${name%@*} != "${reference%:*}" && docker.io/${name%@*} != "${reference%:*}" ]] || { echo "${name##*@}" && break; }
   done
 }
 
@@ -217,8 +240,7 @@ push_image() {
 bundle_image() {
   local file sum
   file=$(bundle_of "$reference")
-  find_local_image "${built[$reference]:-$id}" || true # with --plan it may not be built yet
-  if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$found_id $reference" ]] && checksum_matches "$file"; then
+  if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$known $reference" ]] && checksum_matches "$file"; then
     log "already saved to $file"
     return
   fi
@@ -229,43 +251,53 @@ bundle_image() {
   [[ -e $bundles/.gitignore ]] || printf '*\n' >"$bundles/.gitignore"
   docker_quiet save --output "$file.herd-new" "$reference" || die "$failed" "failed to save $reference"
   sum=$(sha256sum <"$file.herd-new")
-  printf '# %s %s\n%s  %s\n' "$found_id" "$reference" "${sum%% *}" "${file##*/}" >"$file.sha256.herd-new"
+  printf '# %s %s\n%s  %s\n' "$known" "$reference" "${sum%% *}" "${file##*/}" >"$file.sha256.herd-new"
   mv -T -- "$file.herd-new" "$file"
   mv -T -- "$file.sha256.herd-new" "$file.sha256"
 }
 
 # --- built.json ------------------------------------------------------------------------------------------------
 
-# Loads `built` from the file that describe_builds wrote, in which the reference is the last member of each image.
+# Reads the file that describe_builds wrote, except for the builds of other sources.
 read_builds() {
-  local text last='' from=''
+  local text name=''
   [[ -f $builds_file ]] || return 0
   while read -r text; do
-    if [[ $text =~ ^\"id\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
-      last=${BASH_REMATCH[1]}
-    elif [[ $text =~ ^\"context\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
-      from=${BASH_REMATCH[1]}
-    elif [[ $text =~ ^\"reference\":\ \"([^\"]+)\" ]]; then
-      built[${BASH_REMATCH[1]}]=$last built_from[${BASH_REMATCH[1]}]=$from
-      last='' from=''
+    if [[ $text =~ ^\"([a-z0-9@._-]+)\":\ \{ ]]; then
+      name=${BASH_REMATCH[1]}
+    elif [[ -n $name && $text =~ ^\"(id|context|digest)\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
+      case ${BASH_REMATCH[1]} in
+        id) built[$name]=${BASH_REMATCH[2]} ;;
+        context) built_from[$name]=${BASH_REMATCH[2]} ;;
+        digest) pushed[$name]=${BASH_REMATCH[2]} ;;
+      esac
+    elif [[ -n $name && $text =~ ^\"reference\":\ \"([^\"]+)\" ]]; then
+      built_as[$name]=${BASH_REMATCH[1]}
     fi
   done <"$builds_file"
+  for name in "${!built[@]}"; do
+    [[ " ${images[*]} " == *" ${name%@*} ${built_as[$name]-} "* ]] || built[$name]=''
+  done
 }
 
 describe_builds() {
-  local row comma='' names
+  local row name comma=''
   printf '{\n  "images": {'
   for row in "${images[@]}"; do
-    read -r directory reference <<<"$row"
-    [[ -n ${built[$reference]-} ]] || continue
-    find_local_image "${built[$reference]}" || continue
-    names=$(docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' "$found_id")
-    digest=$(grep -m 1 -F -- "${reference%:*}@" <<<"$names") || digest='' # not pushed
-    printf '%s\n    "%s": {\n' "$comma" "$directory"
-    [[ -z ${built_from[$reference]} ]] || printf '      "context": "%s",\n' "${built_from[$reference]}"
-    [[ -z $digest ]] || printf '      "digest": "%s",\n' "${digest##*@}"
-    printf '      "id": "%s",\n      "reference": "%s"\n    }' "$found_id" "$reference"
-    comma=,
+    select_image "$row" || true
+    for name in "$directory" "$directory@arm64"; do
+      [[ -n ${built[$name]-} ]] || continue
+      digest=${pushed[$name]-}
+      if [[ $name == "$key" ]]; then
+        find_local_image "$reference" "${built[$name]}" "$digest" || continue
+        uses_containerd_store || digest=$(registry_digest) # that store lists a digest even without a push
+      fi
+      printf '%s\n    "%s": {\n' "$comma" "$name"
+      [[ -z ${built_from[$name]-} ]] || printf '      "context": "%s",\n' "${built_from[$name]}"
+      [[ -z $digest ]] || printf '      "digest": "%s",\n' "$digest"
+      printf '      "id": "%s",\n      "reference": "%s"\n    }' "${built[$name]}" "$reference"
+      comma=,
+    done
   done
   printf '\n  },\n  "version": 1\n}\n'
 }
@@ -314,6 +346,7 @@ build_main() {
   fi
   [[ -d ${project:-.} ]] || die "$could_not_run" "--project: $project is not a directory"
   require_docker
+  architecture=$(docker version --format '{{.Server.Arch}}') || die "$could_not_run" "cannot determine the architecture of the Docker engine"
   read_builds
   inspect_images
   [[ -n $outdated ]] || fetch_bases # the builder pulls the ones that it needs

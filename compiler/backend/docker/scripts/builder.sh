@@ -57,11 +57,22 @@ choose_builder() {
 # Archives need no credentials, but buildah fails if $DOCKER_CONFIG has no config.json.
 buildah_archive() { env -u DOCKER_CONFIG buildah "$@"; }
 
+# The builder runs with the user's configuration, which has its plugins and proxies but not the cluster's logins. It
+# reports a missing base itself, because the target may not need each one.
+pull_private_bases() {
+  local name
+  while read -r name; do
+    print_docker_config "${HERD_SECRETS-}" "${name%%/*}" >/dev/null || continue
+    find_local_image "$name" || with_login "${name%%/*}" docker_quiet pull "$name" </dev/null || true
+  done < <(grep -oE '[^[:space:]=,]+@sha256:[0-9a-f]{64}' "$work/Dockerfile")
+}
+
 # The next two functions build $work/context with the given flags, and write the image ID to $work/id.
 
 build_with_docker() {
-  if has_buildkit; then
-    DOCKER_BUILDKIT=1 docker build "$@" "$work/context"
+  pull_private_bases
+  if has_buildkit; then # an attestation would give each build another digest in the containerd image store
+    DOCKER_BUILDKIT=1 BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build "$@" "$work/context"
     return
   fi
   log "using Docker's legacy builder, because the docker-buildx plugin is not installed"
@@ -78,7 +89,7 @@ build_with_buildah() {
       buildah_archive pull --quiet "docker-archive:$work/parent.tar" >/dev/null || return
   done
   # The OCI format cannot store HEALTHCHECK and SHELL.
-  buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" "$@" "$work/context" &&
+  with_login '' buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" "$@" "$work/context" &&
     buildah_archive push --quiet "$(<"$work/id")" "docker-archive:$work/image.tar:$reference" &&
     docker_quiet load --input "$work/image.tar"
 }

@@ -85,7 +85,12 @@ for_each_image() {
 
 pull() { for_each_image pull_or_report || return "$could_not_run"; }
 
-pull_or_report() { get_image "$@" || { print_report image "$1" && return 1; }; }
+pull_or_report() {
+  ! get_image "$@" || return 0
+  report_string summary "${tried[1]#registry: }"
+  print_report image "$1"
+  return 1
+}
 
 up() {
   acquire_lock "$first_name-$service"

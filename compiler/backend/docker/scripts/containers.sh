@@ -5,6 +5,7 @@ cluster=''    # cluster name
 service=''    # name of the service and of its container
 hosts=()      # hosts that run the service
 image=''      # image reference
+recorded_ids=''    # those for all architectures, if the hosts have several
 recorded_id=''     # image ID from herd.lock; may be empty
 recorded_digest='' # registry digest from herd.lock; may be empty
 flags=()      # flags for `docker create` on this host, each a single word: --name=value

@@ -154,6 +154,9 @@ require_same_init_env() {
   while IFS= read -r -d '' entry; do
     [[ $entry != ?*=* ]] || live[${entry%%=*}]=${entry#*=}
   done < <(docker container inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}")
+  while IFS= read -r -d '' entry; do # the defaults of the new image, if this host has it yet
+    [[ $entry != ?*=* || -z ${live[${entry%%=*}]+set} ]] || wanted[${entry%%=*}]=${entry#*=}
+  done < <(docker image inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "$image_id" 2>/dev/null)
   for entry in "${flags[@]}"; do
     [[ $entry == --env=* ]] || continue
     entry=${entry#--env=}

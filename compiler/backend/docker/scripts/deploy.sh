@@ -50,6 +50,7 @@ identify() { # SERVICE...
   report_string action "$action"
   report_list changes ${conflict:+"$conflict"}
   report_string record "$line"
+  report_string architecture "$architecture"
   grep -qsxF -- "# herd begin $present_name" /etc/hosts || report_flag is_new
   if grep -qsF -- "@$present_name " /etc/herd/firewall/*.rules; then
     mapfile -t admitted < <(sed -n "/^# herd begin $present_name\$/,/^# herd end /s/^[0-9.]* //p" /etc/hosts | tr ' ' '\n')
@@ -262,6 +263,14 @@ run_script() { capture as_log bash "$work/tree/$1" "${@:2}"; } # SCRIPT [ARG...]
 
 load() { docker load --quiet; }
 
+# Prints the number of these layers, from the bottom up, that an image on this host starts with.
+count_layers() { # DIGEST...
+  local chains count=$#
+  chains=$(docker image ls --all --quiet --no-trunc | sort -u | xargs -r docker image inspect --format '={{join .RootFS.Layers " "}}') || true
+  until ((count == 0)) || [[ $chains == *"=${*:1:count}"* ]]; do count=$((count - 1)); done
+  echo "$count" >&"$report_fd"
+}
+
 has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
 
 install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq; }
@@ -289,7 +298,7 @@ deploy_main() {
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
-    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script) admit ;;
+    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script | count_layers) admit ;;
     take_over | deliver) require_lock ;;
     run | update | revert | remove | pull | load | launch)
       require_lock

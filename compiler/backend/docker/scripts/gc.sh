@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # --- Removing unused images ---
 
-# In this script, each element of `images` is "reference [id]".
+# In this script, each element of `images` is "reference [id...]".
 declare -A kept=() # reason for keeping an image, by ID
 declare -A has_run=() # the images that a service on this host has run, by ID
 neighbors=() # the record directories of the other deployments on this host
@@ -43,11 +43,13 @@ find_kept() {
     done
   done
   for row in "${images[@]}"; do
-    read -r reference id <<<"$row"
-    [[ -z $id ]] || kept[$id]="in the current configuration"
+    read -r reference listed <<<"$row"
+    for id in $listed; do
+      ! find_local_image "$id" || kept[$found_id]="in the current configuration"
+    done
     tagged=$(id_of_image "$reference") || continue
     # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
-    [[ -n $id && -n ${has_run[$tagged]-} ]] || kept[$tagged]="in the current configuration"
+    [[ -n $listed && -n ${has_run[$tagged]-} ]] || kept[$tagged]="in the current configuration"
   done
   listed=$(docker ps --all --quiet --no-trunc) || die "$could_not_run" "failed to list containers"
   [[ -n $listed ]] || return 0
@@ -61,7 +63,7 @@ find_kept() {
 # or from a foreign repository, because images that are derived from ours inherit the label.
 own_name() {
   if [[ $2 != '<none>' ]]; then
-    [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?$ ]] && printf '%s' "$1:$2"
+    [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?(-arm64)?$ ]] && printf '%s' "$1:$2"
   elif [[ $1 != '<none>' ]]; then
     [[ " ${images[*]#docker.io/}" == *" $1:"* ]] && printf '%s' "$1@$3"
   else

@@ -7,6 +7,13 @@ export LC_ALL=C
 # Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
+# The CPU architecture of this machine, by Docker's name for it.
+case $HOSTTYPE in
+  x86_64*) architecture=amd64 ;;
+  aarch64*) architecture=arm64 ;;
+  *) architecture=$HOSTTYPE ;;
+esac
+
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
   local text=$*
@@ -39,6 +46,9 @@ remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_C
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
+  if ! command -v docker >/dev/null; then
+    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+    die "$could_not_run" "Docker is not installed on this host"
+  fi
   cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
 }

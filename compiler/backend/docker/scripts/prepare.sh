@@ -13,7 +13,7 @@ log() {
 
 prepare_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json]
+Usage: ${0##*/} [--plan] [--json] [--docker]
        ${0##*/} [--plan] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
@@ -26,6 +26,7 @@ allow_from = "cluster", and restricts the port of a Mesos agent.
 Options:
   --plan       Show what would be done (dry run)
   --json       Print a report as JSON, and the log on the standard error
+  --docker     Only install Docker if it is missing, so that images can be built here
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
   --help       Show this help and exit
 
@@ -178,7 +179,7 @@ prepare_directories() {
 
 # --- Docker ---
 
-readonly docker_packages=(docker.io docker-cli docker-ce containerd containerd.io runc)
+readonly docker_packages=(docker.io docker-cli containerd runc) # Docker's own docker-ce is left as it is
 
 # dpkg's abbreviated status of each package, such as `hi` for held and installed. Each query reads the whole database.
 declare -A package_status=()
@@ -211,10 +212,12 @@ install_docker() {
   install_package docker.io "${optional[@]}"
 }
 
+has_docker() { command -v dockerd >/dev/null && command -v docker >/dev/null; }
+
 prepare_docker() {
   local package
   read_packages
-  if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_half_installed docker.io; then
+  if ! has_docker || is_half_installed docker.io; then
     [[ $mode == up ]] || docker_version >/dev/null || report_flag needs_docker
     if begin_change "add: the package docker.io"; then
       install_docker ||
@@ -275,6 +278,13 @@ prepare_owner() { # SERVICE...
   if [[ -n $conflict ]] && begin_change "take over: $conflict"; then take_over_host "$@"; fi
 }
 
+prepare_builder() {
+  require_ownership
+  ! has_docker || return 0
+  prepare_daemon
+  prepare_docker
+}
+
 prepare_host() {
   require_ownership
   [[ $mode != up ]] || claim
@@ -290,13 +300,14 @@ prepare_host() {
 }
 
 prepare_main() {
-  local word action=keep
+  local word action=keep task=prepare_host
   local -a services=()
   for word in "$@"; do
     case $word in
       --plan) mode=plan ;;
       --json) start_reports ;;
-      --take-over) taking_over=yes ;;
+      --docker) task=prepare_builder ;;
+      --take-over) taking_over=yes task=prepare_owner ;;
       --help | -h) prepare_usage && return ;;
       *)
         [[ -n $taking_over && $word != -* ]] || die "$could_not_run" "unknown option $word; see --help"
@@ -308,7 +319,9 @@ prepare_main() {
   if [[ $mode == up && $EUID != 0 ]]; then
     die "$could_not_run" "run this script as root"
   fi
-  if [[ -n $taking_over ]]; then prepare_owner "${services[@]}"; else prepare_host; fi
+  [[ $architecture == "$declared_architecture" ]] ||
+    die "$could_not_run" "host $host is $architecture, but the \`architecture\` of $group is $declared_architecture"
+  "$task" "${services[@]}"
   [[ -z $quiet ]] || log keep
   [[ $mode == up ]] || result=$converged
   ((${#changes[@]} == 0)) || action=update

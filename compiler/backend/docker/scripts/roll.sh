@@ -42,7 +42,7 @@ find_roll_digest() {
     for name in "${hosts[@]}"; do
       at_host "$name"
       definition
-      printf '%s\0' herd-roll-2 "$name" "$image$recorded_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
+      printf '%s\0' herd-roll-2 "$name" "$image${recorded_ids:-$recorded_id}" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
   roll_digest=${roll_digest%% *}

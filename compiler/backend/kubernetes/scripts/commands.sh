@@ -56,10 +56,11 @@ await_job() {
 # --- Kubernetes: changing objects ---
 
 engine_apply() {
+  local object
   create_namespace
-  if [[ -n $secret ]]; then
-    printf '%s' "$secret" | kube "${apply[@]}" - >/dev/null || die "$failed" "Kubernetes rejected the Secret of $id"
-  fi
+  for object in "$secret" "$pull_secret"; do
+    [[ -z $object ]] || printf '%s' "$object" | kube "${apply[@]}" - >/dev/null || die "$failed" "Kubernetes rejected the Secret of $id"
+  done
   if [[ $method == run ]] && holds live 'workload | job_state == "failed"'; then delete "$(workload_object)"; fi
   apply_desired
   # This is the patch of `kubectl rollout restart`, which would choose another time if it were repeated.

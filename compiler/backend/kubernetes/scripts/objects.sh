@@ -13,6 +13,8 @@ instance=''             # the name of the objects of the current app or job
 manifest='' keys=''     # its file, and the keys of its Secret
 live_secret=''          # its Secret as JSON; no value is written to a file
 secret=''               # the new Secret, if that must be applied
+registries=()           # those that it pulls from with a login
+pull_secret=''          # the new Secret with these logins, if that must be applied
 
 readonly kinds=deployments,statefulsets,cronjobs,jobs,services,ingresses,poddisruptionbudgets,configmaps,secrets
 
@@ -81,7 +83,11 @@ engine_connect() {
 }
 
 engine_select() {
-  id=$scheduler/$name instance=${name//[._]/-} keys=$details manifest=$directory/$scheduler/${kind}s/$name.yaml
+  local word
+  id=$scheduler/$name instance=${name//[._]/-} manifest=$directory/$scheduler/${kind}s/$name.yaml keys='' registries=()
+  for word in $details; do
+    if [[ $word == @* ]]; then registries+=("${word#@}"); else keys+=${keys:+ }$word; fi
+  done
 }
 
 # An existing namespace may be shared, so it is never changed. A user who may not read it cannot create it either.
@@ -154,8 +160,23 @@ compare_secrets() {
       metadata: {$name, labels: $declared[0][-1].metadata.labels, annotations: {"herdc/secrets": $revision}}}')
 }
 
+# Sets `pull_secret` if the logins have changed. That replaces no pod.
+compare_pull_secret() {
+  local data live
+  pull_secret=''
+  [[ ${#registries[@]} != 0 && $mode == launch ]] || return 0
+  data=$(print_docker_config "${HERD_SECRETS-}" "${registries[@]}" | base64 | tr -d '\n') ||
+    die "$could_not_run" "$id needs the login of ${registries[*]}, but \$HERD_SECRETS does not have its password"
+  live=$(kube get secret "$instance.registry" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"
+  [[ $live != *"\"$data\""* ]] || return 0
+  pull_secret=$(printf '%s' "$data" | jq -R --slurpfile declared "$work/declared" --arg name "$instance.registry" \
+    '{apiVersion: "v1", kind: "Secret", type: "kubernetes.io/dockerconfigjson", data: {".dockerconfigjson": .},
+      metadata: {$name, labels: $declared[0][-1].metadata.labels}}')
+}
+
 compute_desired() {
   compare_secrets
+  compare_pull_secret
   query declared --arg revision "$revision" --arg record "$record" --arg count "$count" '
     map(if has_pods then .metadata.annotations["herdc/record"] = $record else . end
       | if is_app then .spec.replicas = ($count | tonumber) else . end
@@ -179,9 +200,11 @@ engine_compare() {
   compute_desired
   find_changes
   query owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
-    'map(select(declared_name == $name) | reference) - ($desired[0] | map(reference)) - [$secret] | .[]' >"$work/stale"
+    --arg logins "${registries[0]+secret/$instance.registry}" \
+    'map(select(declared_name == $name) | reference) - ($desired[0] | map(reference)) - [$secret, $logins] | .[]' >"$work/stale"
   sed 's/$/: remove/' "$work/stale" >>"$work/changes"
   [[ -z $secret ]] || add_change "secret/$instance: changed"
+  [[ -z $pull_secret ]] || add_change "secret/$instance.registry: changed"
   method=$(query live --slurpfile desired "$work/desired" --slurpfile result "$work/result" --arg mode "$mode" 'workload
     | if $mode == "launch" and ($desired[0] | workload.kind) == "Job" and job_state != "succeeded" then "run"
       elif .spec.template != ($result[0] | workload.spec.template) then "replace" else "keep" end')

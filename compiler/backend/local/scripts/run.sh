@@ -19,7 +19,7 @@ die() { # STATUS MESSAGE
 
 find_programs() {
   local output
-  command -v docker >/dev/null || die 2 "\`docker\` was not found; install it with \`apt-get install docker.io\`"
+  command -v docker >/dev/null || die 2 "\`docker\` was not found; on Debian, install docker.io, and since Debian 13 also docker-cli"
   if docker compose version >/dev/null 2>&1; then
     compose=(docker compose)
   elif output=$(docker-compose version --short 2>/dev/null) && [[ $output != 1.* ]]; then

@@ -7,6 +7,8 @@
 #   env-secrets/NAME  The value of a variable, for later runs without $HERD_SECRETS.
 #   environment       The variables: a shell script for the agent, and Docker's --env-file for an app.
 #
+# The agent also has the logins of the registries in secrets/docker+config.json.
+#
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 
 readonly private=/var/lib/herd/agent
@@ -55,6 +57,9 @@ read_private_entries() {
     ((${#only_apps[@]} == 0)) || [[ -n $app && " ${only_apps[*]} " == *" $app "* ]] || continue
     if [[ -n $secret ]]; then add_secret "$app" "$variable" "$secret" "$text"; else add_variable "" "$variable" "$text"; fi
   done
+  if ((${#only_apps[@]} == 0)) && text=$(print_docker_config "${HERD_SECRETS:-$private/secrets}"); then
+    private_environments["secrets/docker+config.json"]=$text
+  fi
 }
 
 print_private() { # PATH

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=bind
-image=registry.example.com:5000/bind:54feb8e236ac37d53874eaef354b6a80
+image=registry.example.com:5000/bind:12c189ef7a756581412181e91422332c
 hosts=(ops100 ops110 ops120)
 ready_port=53
 

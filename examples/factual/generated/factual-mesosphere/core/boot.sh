@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=boot
-image=registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22
+image=registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6
 hosts=(ops100 ops110 ops120)
 ready_port=8069
 

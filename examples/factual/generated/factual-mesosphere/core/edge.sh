@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=edge
-image=registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=registry.example.com:5000/haproxy:b430f5c522cb02ab6b6f93a36c7a66ed
 hosts=(ops100 ops110 ops120)
 ready_port=80
 

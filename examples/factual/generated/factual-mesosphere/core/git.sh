@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=git
-image=registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8
+image=registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
 hosts=(ops100 ops110 ops120)
 ready_port=8180
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=kea
-image=registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f
+image=registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
 hosts=(ops100 ops110 ops120)
 
 # Configuration files. Changing them does not replace the container.

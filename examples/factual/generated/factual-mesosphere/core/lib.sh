@@ -15,6 +15,13 @@ export LC_ALL=C
 # Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
+# The CPU architecture of this machine, by Docker's name for it.
+case $HOSTTYPE in
+  x86_64*) architecture=amd64 ;;
+  aarch64*) architecture=arm64 ;;
+  *) architecture=$HOSTTYPE ;;
+esac
+
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
   local text=$*
@@ -47,7 +54,10 @@ remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_C
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
+  if ! command -v docker >/dev/null; then
+    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+    die "$could_not_run" "Docker is not installed on this host"
+  fi
   cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
 }
 
@@ -441,14 +451,47 @@ tried=()    # each source that was tried, and why it failed
 
 id_of_image() { docker image inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
-# Looks up a local image and sets `found_id`. A match by digest is accepted with any ID, because Docker's containerd
-# image store and its classic store assign different IDs.
+# Sets `found_id` to the engine's ID of a local image. An image that was pulled by its digest is accepted with any ID.
 find_local_image() { # REFERENCE [ID [DIGEST]]
   found_id=''
   cached "image ${2:-$1}" id_of_image "${2:-$1}" ||
-    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } || return 1
+    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } ||
+    find_by_configuration "${2:-$1}" || return 1
   found_id=$answer
 }
+
+# --- Image stores ---
+#
+# herd.lock identifies an image by the digest of its configuration, which is its ID in Docker's classic image store. The
+# IDs of the containerd image store are digests of manifests, which differ with the way that the image has taken.
+
+uses_containerd_store() { cached store docker info --format '{{.DriverStatus}}' && [[ $answer == *io.containerd.snapshotter* ]]; }
+
+# Prints the digest of the configuration of a local image. That takes a whole export, so the results are kept.
+configuration_of() { # ENGINE_ID
+  local file=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${1#*:} text
+  uses_containerd_store || { echo "$1" && return; }
+  ((EUID != 0)) || file=/var/cache/herd/image-ids/${1#*:}
+  if ! read -r text 2>/dev/null <"$file"; then
+    text=$(docker save "$1" | tar -xO manifest.json) && [[ $text =~ \"Config\":\"blobs/sha256/([0-9a-f]{64})\" ]] || return 1
+    text=sha256:${BASH_REMATCH[1]}
+    { mkdir -p -- "${file%/*}" && echo "$text" >"$file"; } 2>/dev/null || true
+  fi
+  echo "$text"
+}
+
+# Sets `answer` to the engine's ID of an image that images/build.sh has built.
+find_by_configuration() { # ID
+  local candidate
+  [[ $1 == sha256:* ]] && uses_containerd_store || return 1
+  cached built docker image ls --all --quiet --no-trunc --filter label=org.herdc.built-for || return 1
+  for candidate in $answer; do
+    [[ $(configuration_of "$candidate" 2>/dev/null) != "$1" ]] || { answer=$candidate && return 0; }
+  done
+  return 1
+}
+
+# --- Sources ---
 
 # get_image REFERENCE ID DIGEST: makes the image available locally and sets `found_id`. ID and DIGEST may be empty.
 get_image() {
@@ -494,6 +537,24 @@ name_in_registry() { # REFERENCE DIGEST
   esac
 }
 
+# with_login REGISTRY COMMAND...: runs a command with the cluster's login for a registry, or for all if it is empty.
+# Without its password in $HERD_SECRETS, the user's credentials apply. `docker login` would leave the password on this machine.
+with_login() (
+  login=$(print_docker_config "${HERD_SECRETS-}" ${1:+"$1"}) || {
+    "${@:2}"
+    exit
+  }
+  configuration=$(mktemp -d -p /dev/shm 2>/dev/null || mktemp -d) || exit
+  trap 'rm -rf -- "$configuration"' EXIT
+  trap 'exit 143' HUP INT TERM
+  printf %s "$login" >"$configuration/config.json" || exit
+  if [[ -z ${DOCKER_HOST-} && -d ${DOCKER_CONFIG:-~/.docker}/contexts ]]; then # the context selects the engine
+    ln -s -- "$(realpath -- "${DOCKER_CONFIG:-~/.docker}/contexts")" "$configuration/" || exit
+    DOCKER_CONTEXT=$(docker context inspect --format '{{.Name}}') && export DOCKER_CONTEXT
+  fi
+  DOCKER_CONFIG=$configuration "${@:2}"
+)
+
 registry_is_reachable() { # NAME
   local place=${1%%/*} port=443
   if [[ $place == *:* ]]; then port=${place##*:} place=${place%:*}; fi
@@ -508,7 +569,7 @@ pull_image() { # REFERENCE ID DIGEST
     return 1
   fi
   log "image: pull $name"
-  if ! reason=$(docker pull --quiet "$name" 2>&1 >/dev/null); then
+  if ! reason=$(with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
     tried+=("registry: $name: ${reason##*$'\n'}")
     return 1
   fi
@@ -517,11 +578,14 @@ pull_image() { # REFERENCE ID DIGEST
 
 # --- Bundles ---
 #
-# images/bundle/IMAGE.tar is the output of `docker save`. IMAGE.tar.sha256 identifies the image and has the checksum.
+# images/bundle/IMAGE.tar or IMAGE@arm64.tar is the output of `docker save`. Its .sha256 file identifies the image and has the checksum.
+
+# Prints what is appended to the name of a build, unless it is for amd64.
+architecture_suffix() { [[ $architecture == amd64 ]] || printf %s "$1$architecture"; } # SEPARATOR
 
 bundle_of() { # REFERENCE
   local name=${1##*/}
-  printf '%s/%s.tar' "$bundles" "${name%%[:@]*}"
+  printf '%s/%s.tar' "$bundles" "${name%%[:@]*}$(architecture_suffix @)"
 }
 
 # Contents of the .sha256 file: the image's ID and reference, and the archive's checksum.
@@ -983,6 +1047,9 @@ require_same_init_env() {
   while IFS= read -r -d '' entry; do
     [[ $entry != ?*=* ]] || live[${entry%%=*}]=${entry#*=}
   done < <(docker container inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}")
+  while IFS= read -r -d '' entry; do # the defaults of the new image, if this host has it yet
+    [[ $entry != ?*=* || -z ${live[${entry%%=*}]+set} ]] || wanted[${entry%%=*}]=${entry#*=}
+  done < <(docker image inspect --format '{{range .Config.Env}}{{.}}{{"\x00"}}{{end}}' "$image_id" 2>/dev/null)
   for entry in "${flags[@]}"; do
     [[ $entry == --env=* ]] || continue
     entry=${entry#--env=}
@@ -1282,6 +1349,7 @@ cluster=''    # cluster name
 service=''    # name of the service and of its container
 hosts=()      # hosts that run the service
 image=''      # image reference
+recorded_ids=''    # those for all architectures, if the hosts have several
 recorded_id=''     # image ID from herd.lock; may be empty
 recorded_digest='' # registry digest from herd.lock; may be empty
 flags=()      # flags for `docker create` on this host, each a single word: --name=value
@@ -2054,7 +2122,7 @@ find_roll_digest() {
     for name in "${hosts[@]}"; do
       at_host "$name"
       definition
-      printf '%s\0' herd-roll-2 "$name" "$image$recorded_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
+      printf '%s\0' herd-roll-2 "$name" "$image${recorded_ids:-$recorded_id}" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
   roll_digest=${roll_digest%% *}
@@ -3054,7 +3122,12 @@ for_each_image() {
 
 pull() { for_each_image pull_or_report || return "$could_not_run"; }
 
-pull_or_report() { get_image "$@" || { print_report image "$1" && return 1; }; }
+pull_or_report() {
+  ! get_image "$@" || return 0
+  report_string summary "${tried[1]#registry: }"
+  print_report image "$1"
+  return 1
+}
 
 up() {
   acquire_lock "$first_name-$service"
@@ -3999,6 +4072,24 @@ group_main() {
   code=0
   handle_orphans || code=$?
   return "$(worse_of "$worst" "$code")"
+}
+
+# --- Registry logins ---
+
+logins=( # registry, user name, and the secret with the password
+)
+
+# print_docker_config DIRECTORY [REGISTRY...]: prints Docker's config.json with the logins whose passwords are in
+# DIRECTORY, by default for all registries. Fails if there is none.
+print_docker_config() {
+  local i key auths=''
+  for ((i = 0; i < ${#logins[@]}; i += 3)); do
+    key=${logins[i]}
+    [[ -n $1 && -r $1/${logins[i + 2]} && ($# == 1 || " ${*:2} " == *" $key "*) ]] || continue
+    [[ $key != docker.io ]] || key=https://index.docker.io/v1/
+    auths+=",\"$key\":{\"auth\":\"$(printf %s "${logins[i + 1]}:$(<"$1/${logins[i + 2]}")" | base64 | tr -d '\n')\"}"
+  done
+  [[ -n $auths ]] && printf '{"auths":{%s}}' "${auths#,}"
 }
 
 # --- Missing pins ---

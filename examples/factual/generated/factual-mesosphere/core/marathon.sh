@@ -20,7 +20,7 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=registry.example.com:5000/zookeeper:384a678ead5692feb0bf5774f2b1c532
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops100:2181,ops110:2181,ops120:2181'

@@ -11,28 +11,29 @@ set -euo pipefail
 cluster=factual-mesosphere
 registry=registry.example.com:5000
 
-# Third-party images, pinned by digest.
+# Architecture and reference of each third-party image.
 bases=(
-  docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
+  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
+  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
 )
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622'
-  'bind registry.example.com:5000/bind:54feb8e236ac37d53874eaef354b6a80'
+  'pull registry.example.com:5000/pull:3b1ffc0cbd9f9a0a58bc709bc642d3f3'
+  'bind registry.example.com:5000/bind:12c189ef7a756581412181e91422332c'
   'chronos registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803'
-  'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
-  'kea registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f'
+  'debian registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482'
+  'haproxy registry.example.com:5000/haproxy:b430f5c522cb02ab6b6f93a36c7a66ed'
+  'kea registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639'
   'marathon registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde'
   'mesos registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18'
-  'nginx-git registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8'
-  'postgres-client registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518'
-  'postgres-plain registry.example.com:5000/postgres-plain:a1fe9df69e03bd8a17e88347a01818fc'
-  'postgres registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093'
-  'ruby registry.example.com:5000/ruby:57dde1454e9862e9bb30023b735a2ef2'
-  'tftp registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22'
-  'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
+  'nginx-git registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc'
+  'postgres-client registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c'
+  'postgres-plain registry.example.com:5000/postgres-plain:b4218ef67cba7b70aec51693e6f94886'
+  'postgres registry.example.com:5000/postgres:8fdad3b7d1685dc7b2e5deb079c82c2b'
+  'ruby registry.example.com:5000/ruby:e5e8c5c7c383f38bf8f033edb7fab644'
+  'tftp registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6'
+  'zookeeper registry.example.com:5000/zookeeper:384a678ead5692feb0bf5774f2b1c532'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -12,23 +12,23 @@ cluster=factual-mesosphere
 deployment=factual-mesosphere
 identity=factual-mesosphere::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622
-  registry.example.com:5000/bind:54feb8e236ac37d53874eaef354b6a80
+  registry.example.com:5000/pull:3b1ffc0cbd9f9a0a58bc709bc642d3f3
+  registry.example.com:5000/bind:12c189ef7a756581412181e91422332c
   registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803
-  registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
-  registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f
+  registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
+  registry.example.com:5000/haproxy:b430f5c522cb02ab6b6f93a36c7a66ed
+  registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
   registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde
   registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18
-  registry.example.com:5000/nginx-git:f813471497d6e24974cfdb7754746be8
-  registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518
-  registry.example.com:5000/postgres-plain:a1fe9df69e03bd8a17e88347a01818fc
-  registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093
-  registry.example.com:5000/ruby:57dde1454e9862e9bb30023b735a2ef2
-  registry.example.com:5000/tftp:8fa3fd8a890744dd8dd1dc6233794a22
-  registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+  registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
+  registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
+  registry.example.com:5000/postgres-plain:b4218ef67cba7b70aec51693e6f94886
+  registry.example.com:5000/postgres:8fdad3b7d1685dc7b2e5deb079c82c2b
+  registry.example.com:5000/ruby:e5e8c5c7c383f38bf8f033edb7fab644
+  registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6
+  registry.example.com:5000/zookeeper:384a678ead5692feb0bf5774f2b1c532
 )
 
 gc_main "$@"

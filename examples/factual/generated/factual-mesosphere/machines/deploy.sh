@@ -17,6 +17,13 @@ export LC_ALL=C
 # Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
+# The CPU architecture of this machine, by Docker's name for it.
+case $HOSTTYPE in
+  x86_64*) architecture=amd64 ;;
+  aarch64*) architecture=arm64 ;;
+  *) architecture=$HOSTTYPE ;;
+esac
+
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
   local text=$*
@@ -49,7 +56,10 @@ remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_C
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
+  if ! command -v docker >/dev/null; then
+    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+    die "$could_not_run" "Docker is not installed on this host"
+  fi
   cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
 }
 
@@ -620,6 +630,7 @@ identify() { # SERVICE...
   report_string action "$action"
   report_list changes ${conflict:+"$conflict"}
   report_string record "$line"
+  report_string architecture "$architecture"
   grep -qsxF -- "# herd begin $present_name" /etc/hosts || report_flag is_new
   if grep -qsF -- "@$present_name " /etc/herd/firewall/*.rules; then
     mapfile -t admitted < <(sed -n "/^# herd begin $present_name\$/,/^# herd end /s/^[0-9.]* //p" /etc/hosts | tr ' ' '\n')
@@ -832,6 +843,14 @@ run_script() { capture as_log bash "$work/tree/$1" "${@:2}"; } # SCRIPT [ARG...]
 
 load() { docker load --quiet; }
 
+# Prints the number of these layers, from the bottom up, that an image on this host starts with.
+count_layers() { # DIGEST...
+  local chains count=$#
+  chains=$(docker image ls --all --quiet --no-trunc | sort -u | xargs -r docker image inspect --format '={{join .RootFS.Layers " "}}') || true
+  until ((count == 0)) || [[ $chains == *"=${*:1:count}"* ]]; do count=$((count - 1)); done
+  echo "$count" >&"$report_fd"
+}
+
 has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
 
 install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq; }
@@ -859,7 +878,7 @@ deploy_main() {
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
-    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script) admit ;;
+    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script | count_layers) admit ;;
     take_over | deliver) require_lock ;;
     run | update | revert | remove | pull | load | launch)
       require_lock

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:94b81a470d116a12267af65adf390610
+image=small/zookeeper:384a678ead5692feb0bf5774f2b1c532
 hosts=(box1)
 ready_port=2181
 members=(

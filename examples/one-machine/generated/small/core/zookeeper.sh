@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:94b81a470d116a12267af65adf390610
+image=small/zookeeper:384a678ead5692feb0bf5774f2b1c532
 hosts=(box1)
 ready_port=2181
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=small/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=small/zookeeper:384a678ead5692feb0bf5774f2b1c532
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -11,14 +11,14 @@ set -euo pipefail
 cluster=small
 registry=''
 
-# Third-party images, pinned by digest.
+# Architecture and reference of each third-party image.
 bases=(
-  docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
+  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
 )
 
 # Directory and reference of each image, in build order.
 images=(
-  'zookeeper small/zookeeper:94b81a470d116a12267af65adf390610'
+  'zookeeper small/zookeeper:384a678ead5692feb0bf5774f2b1c532'
 )
 
 # Build options of each image. lib.sh describes the variables.

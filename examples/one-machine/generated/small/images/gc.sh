@@ -12,9 +12,9 @@ cluster=small
 deployment=small
 identity=small::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
-  small/zookeeper:94b81a470d116a12267af65adf390610
+  small/zookeeper:384a678ead5692feb0bf5774f2b1c532
 )
 
 gc_main "$@"

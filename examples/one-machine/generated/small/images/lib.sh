@@ -12,6 +12,13 @@ export LC_ALL=C
 # Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
+# The CPU architecture of this machine, by Docker's name for it.
+case $HOSTTYPE in
+  x86_64*) architecture=amd64 ;;
+  aarch64*) architecture=arm64 ;;
+  *) architecture=$HOSTTYPE ;;
+esac
+
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
   local text=$*
@@ -44,7 +51,10 @@ remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_C
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
+  if ! command -v docker >/dev/null; then
+    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+    die "$could_not_run" "Docker is not installed on this host"
+  fi
   cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
 }
 
@@ -118,14 +128,47 @@ tried=()    # each source that was tried, and why it failed
 
 id_of_image() { docker image inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
-# Looks up a local image and sets `found_id`. A match by digest is accepted with any ID, because Docker's containerd
-# image store and its classic store assign different IDs.
+# Sets `found_id` to the engine's ID of a local image. An image that was pulled by its digest is accepted with any ID.
 find_local_image() { # REFERENCE [ID [DIGEST]]
   found_id=''
   cached "image ${2:-$1}" id_of_image "${2:-$1}" ||
-    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } || return 1
+    { [[ -n ${3-} ]] && answer=$(id_of_image "$(name_in_registry "$1" "$3")"); } ||
+    find_by_configuration "${2:-$1}" || return 1
   found_id=$answer
 }
+
+# --- Image stores ---
+#
+# herd.lock identifies an image by the digest of its configuration, which is its ID in Docker's classic image store. The
+# IDs of the containerd image store are digests of manifests, which differ with the way that the image has taken.
+
+uses_containerd_store() { cached store docker info --format '{{.DriverStatus}}' && [[ $answer == *io.containerd.snapshotter* ]]; }
+
+# Prints the digest of the configuration of a local image. That takes a whole export, so the results are kept.
+configuration_of() { # ENGINE_ID
+  local file=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${1#*:} text
+  uses_containerd_store || { echo "$1" && return; }
+  ((EUID != 0)) || file=/var/cache/herd/image-ids/${1#*:}
+  if ! read -r text 2>/dev/null <"$file"; then
+    text=$(docker save "$1" | tar -xO manifest.json) && [[ $text =~ \"Config\":\"blobs/sha256/([0-9a-f]{64})\" ]] || return 1
+    text=sha256:${BASH_REMATCH[1]}
+    { mkdir -p -- "${file%/*}" && echo "$text" >"$file"; } 2>/dev/null || true
+  fi
+  echo "$text"
+}
+
+# Sets `answer` to the engine's ID of an image that images/build.sh has built.
+find_by_configuration() { # ID
+  local candidate
+  [[ $1 == sha256:* ]] && uses_containerd_store || return 1
+  cached built docker image ls --all --quiet --no-trunc --filter label=org.herdc.built-for || return 1
+  for candidate in $answer; do
+    [[ $(configuration_of "$candidate" 2>/dev/null) != "$1" ]] || { answer=$candidate && return 0; }
+  done
+  return 1
+}
+
+# --- Sources ---
 
 # get_image REFERENCE ID DIGEST: makes the image available locally and sets `found_id`. ID and DIGEST may be empty.
 get_image() {
@@ -171,6 +214,24 @@ name_in_registry() { # REFERENCE DIGEST
   esac
 }
 
+# with_login REGISTRY COMMAND...: runs a command with the cluster's login for a registry, or for all if it is empty.
+# Without its password in $HERD_SECRETS, the user's credentials apply. `docker login` would leave the password on this machine.
+with_login() (
+  login=$(print_docker_config "${HERD_SECRETS-}" ${1:+"$1"}) || {
+    "${@:2}"
+    exit
+  }
+  configuration=$(mktemp -d -p /dev/shm 2>/dev/null || mktemp -d) || exit
+  trap 'rm -rf -- "$configuration"' EXIT
+  trap 'exit 143' HUP INT TERM
+  printf %s "$login" >"$configuration/config.json" || exit
+  if [[ -z ${DOCKER_HOST-} && -d ${DOCKER_CONFIG:-~/.docker}/contexts ]]; then # the context selects the engine
+    ln -s -- "$(realpath -- "${DOCKER_CONFIG:-~/.docker}/contexts")" "$configuration/" || exit
+    DOCKER_CONTEXT=$(docker context inspect --format '{{.Name}}') && export DOCKER_CONTEXT
+  fi
+  DOCKER_CONFIG=$configuration "${@:2}"
+)
+
 registry_is_reachable() { # NAME
   local place=${1%%/*} port=443
   if [[ $place == *:* ]]; then port=${place##*:} place=${place%:*}; fi
@@ -185,7 +246,7 @@ pull_image() { # REFERENCE ID DIGEST
     return 1
   fi
   log "image: pull $name"
-  if ! reason=$(docker pull --quiet "$name" 2>&1 >/dev/null); then
+  if ! reason=$(with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
     tried+=("registry: $name: ${reason##*$'\n'}")
     return 1
   fi
@@ -194,11 +255,14 @@ pull_image() { # REFERENCE ID DIGEST
 
 # --- Bundles ---
 #
-# images/bundle/IMAGE.tar is the output of `docker save`. IMAGE.tar.sha256 identifies the image and has the checksum.
+# images/bundle/IMAGE.tar or IMAGE@arm64.tar is the output of `docker save`. Its .sha256 file identifies the image and has the checksum.
+
+# Prints what is appended to the name of a build, unless it is for amd64.
+architecture_suffix() { [[ $architecture == amd64 ]] || printf %s "$1$architecture"; } # SEPARATOR
 
 bundle_of() { # REFERENCE
   local name=${1##*/}
-  printf '%s/%s.tar' "$bundles" "${name%%[:@]*}"
+  printf '%s/%s.tar' "$bundles" "${name%%[:@]*}$(architecture_suffix @)"
 }
 
 # Contents of the .sha256 file: the image's ID and reference, and the archive's checksum.
@@ -409,11 +473,22 @@ choose_builder() {
 # Archives need no credentials, but buildah fails if $DOCKER_CONFIG has no config.json.
 buildah_archive() { env -u DOCKER_CONFIG buildah "$@"; }
 
+# The builder runs with the user's configuration, which has its plugins and proxies but not the cluster's logins. It
+# reports a missing base itself, because the target may not need each one.
+pull_private_bases() {
+  local name
+  while read -r name; do
+    print_docker_config "${HERD_SECRETS-}" "${name%%/*}" >/dev/null || continue
+    find_local_image "$name" || with_login "${name%%/*}" docker_quiet pull "$name" </dev/null || true
+  done < <(grep -oE '[^[:space:]=,]+@sha256:[0-9a-f]{64}' "$work/Dockerfile")
+}
+
 # The next two functions build $work/context with the given flags, and write the image ID to $work/id.
 
 build_with_docker() {
-  if has_buildkit; then
-    DOCKER_BUILDKIT=1 docker build "$@" "$work/context"
+  pull_private_bases
+  if has_buildkit; then # an attestation would give each build another digest in the containerd image store
+    DOCKER_BUILDKIT=1 BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build "$@" "$work/context"
     return
   fi
   log "using Docker's legacy builder, because the docker-buildx plugin is not installed"
@@ -430,7 +505,7 @@ build_with_buildah() {
       buildah_archive pull --quiet "docker-archive:$work/parent.tar" >/dev/null || return
   done
   # The OCI format cannot store HEALTHCHECK and SHELL.
-  buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" "$@" "$work/context" &&
+  with_login '' buildah build --format docker --layers --pull=missing --ignorefile "$work/Dockerfile.dockerignore" "$@" "$work/context" &&
     buildah_archive push --quiet "$(<"$work/id")" "docker-archive:$work/image.tar:$reference" &&
     docker_quiet load --input "$work/image.tar"
 }
@@ -462,9 +537,9 @@ build() {
 
 cluster=''           # cluster name
 registry=''          # registry to push to; may be empty
-bases=()             # external base images, pinned by digest
+bases=()             # "architecture reference" of the external base images, pinned by digest
 images=()            # "directory reference", in build order
-declare -A recorded=() # "id [digest]" of the build that herd.lock records, by directory
+declare -A recorded=() # "id,digest,checkout digest" of the builds that herd.lock records, by `key`
 rebuild=()           # directories of the images to rebuild without the build cache
 
 images_directory=$(dirname -- "${BASH_SOURCE[0]}")
@@ -473,8 +548,8 @@ push=''
 outdated=''
 bundle='' # `all`, or image names with a space on both sides
 network=''
-declare -A built=() # image IDs by reference: images that this script built, or fetched for herd.lock
-declare -A built_from=() # the checkout digest of each image in `built`, by reference
+# The contents of built.json, by `key`: the images that this script built, or fetched for herd.lock.
+declare -A built=() built_from=() built_as=() pushed=() # their IDs, checkout digests, references and registry digests
 declare -A references=() checkout_digests=() # by directory
 declare -A needed=()  # by directory: set for the images that are out of date, and for their parents
 builds_file=$images_directory/built.json
@@ -484,7 +559,8 @@ build_usage() {
   cat <<END
 Usage: ${0##*/} [--plan] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
-Build the images of cluster $cluster in dependency order, and store them in the local Docker engine.
+Build the images of cluster $cluster in dependency order, and store them in the Docker engine. Only the images for
+the architecture of that engine are built. For another one, run the script again with DOCKER_HOST=ssh://HOST.
 
 The context of your own Dockerfile is read from the checkout, and its image is rebuilt when a file there changes. Image
 builds are not reproducible, so an up-to-date image that herd.lock records is fetched instead of rebuilt. The ID of each
@@ -502,6 +578,9 @@ Options:
   --bundle          Save each image to a file in bundle/, for hosts without access to a registry
   --bundle=IMAGE    Save only this image; can be repeated
   --help            Show this help and exit
+
+Environment:
+  HERD_SECRETS      Directory with a file for the password of each \`login\` [default: the credentials of \`docker login\`]
 
 Exit status: 0 success, 1 failure, 2 could not run.
 END
@@ -522,21 +601,25 @@ report_done() { # IMAGE [RESOURCE]
 
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
-  local base
-  for base in "${bases[@]}"; do
-    if ! find_local_image "$base"; then
+  local row base
+  for row in "${bases[@]}"; do
+    base=${row#* }
+    if [[ $row == "$architecture "* ]] && ! find_local_image "$base"; then
       print_line "$base: pull"
       report_step pull "$base"
-      [[ -n $plan ]] || docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
+      [[ -n $plan ]] || with_login "${base%%/*}" docker_quiet pull "$base" || die "$failed" "failed to pull $base (see Docker's error above)"
       report_done "$base" "$base"
     fi
   done
 }
 
 # The current image: its row in `images`, its entry in `recorded`, and the variables that build.sh's `options_of` sets.
+# Fails if it is not needed for the architecture of the engine.
 select_image() { # ROW
   read -r directory reference <<<"$1"
-  read -r id digest <<<"${recorded[$directory]-}" || true
+  key=$directory$(architecture_suffix @)
+  IFS=, read -r id digest recorded_context <<<"${recorded[$key]-}" || true
+  architectures=(amd64) # of the hosts that need it
   parents=()            # directories of the images that it is built from
   image_flags=()        # for the builder; the first one of a hermetic image is --network=none
   features=()           # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
@@ -544,9 +627,9 @@ select_image() { # ROW
   source_dockerfile=''  # relative to the project
   ignore_digest=''      # SHA-256 of the ignore file without carriage returns
   ignore_rules=()       # triples: `ignore` or `keep`, regex for paths, regex for directories that can contain them
-  recorded_context=''   # checkout digest of the build that herd.lock records
   options_of "$directory"
   references[$directory]=$reference
+  [[ " ${architectures[*]} " == *" $architecture "* ]]
 }
 
 # Sets `checkout_digest`. Without a checkout, the recorded build is assumed to be up to date.
@@ -566,15 +649,14 @@ find_known_build() {
   checkout_digest=${checkout_digests[$directory]}
   [[ $recorded_context == "$checkout_digest" ]] || id='' digest=''
   known=$id
-  [[ -n $id || ${built_from[$reference]-} != "$checkout_digest" ]] || known=${built[$reference]-}
+  [[ -n $id || ${built_from[$key]-} != "$checkout_digest" ]] || known=${built[$key]-}
 }
 
 # Finds the images that must be built and chooses their builders, so that no build starts unless all are possible.
 inspect_images() {
   local row parent status=0
   for row in "${images[@]}"; do
-    select_image "$row"
-    [[ -z ${missing_pins[$directory]-} ]] || continue
+    select_image "$row" && [[ -z ${missing_pins[$directory]-} ]] || continue
     digest_image
     checkout_digests[$directory]=$checkout_digest
     find_known_build
@@ -589,11 +671,14 @@ inspect_images() {
 build_images() {
   local row
   for row in "${images[@]}"; do
-    select_image "$row"
+    if ! select_image "$row"; then
+      log "skip: it is for ${architectures[*]}, and this engine is $architecture; set DOCKER_HOST to such an engine"
+      continue
+    fi
     require_pins "$directory" || continue
     if [[ -n $outdated && -z ${needed[$directory]-} ]]; then
       # Another build of the same source in built.json would contradict herd.lock.
-      [[ ${built[$reference]-} == "$id" ]] || built[$reference]=''
+      [[ ${built[$key]-} == "$id" ]] || built[$key]=''
       continue
     fi
     provide_image
@@ -613,14 +698,15 @@ provide_image() {
   else
     build_image
   fi
+  known=$id
+  [[ -n $known || -n $plan ]] || known=$(configuration_of "$found_id") || die "$failed" "cannot export image $directory"
   # Editing the context does not change `reference`, so each build of it also gets a tag of its own.
-  known=${id:-$found_id}
-  release=$reference${checkout_digest:+-${known:7:12}}
+  release=$reference${checkout_digest:+-${known:7:12}}$(architecture_suffix -)
   [[ -z $plan ]] || return 0
   apply_tag "$reference"
   apply_tag "$release"
-  if [[ ${built[$reference]-} != "$found_id" || ${built_from[$reference]-} != "$checkout_digest" ]]; then
-    built[$reference]=$found_id built_from[$reference]=$checkout_digest
+  if [[ ${built[$key]-} != "$known" || ${built_from[$key]-} != "$checkout_digest" ]]; then
+    built[$key]=$known built_from[$key]=$checkout_digest built_as[$key]=$reference pushed[$key]=$digest
     write_builds # now, so that the build is not forgotten if a later step fails
   fi
 }
@@ -629,7 +715,7 @@ build_image() {
   local is_tag_foreign=''
   local -a flags=()
   [[ " ${rebuild[*]} " != *" $directory "* ]] || flags=(--no-cache)
-  if [[ -z $known && -n ${recorded[$directory]-}${built[$reference]-} ]]; then
+  if [[ -z $known && -n ${recorded[$key]-}${built[$key]-} ]]; then
     log "out of date: files in its context, or in that of a parent image, have changed"
   elif find_local_image "$reference"; then
     log "ignoring $found_id: it has the tag, but built.json has no record that this script built it"
@@ -659,14 +745,26 @@ apply_tag() { # REFERENCE
 
 # Marathon apps use `release` once herd.lock records a build, and `reference` until then.
 push_image() {
-  local name
+  local name unrecorded
   local -a names=("$release")
-  [[ $release == "$reference" || -n ${recorded[$directory]-} ]] || names+=("$reference")
-  [[ -z $plan ]] || names=("$reference") # the ID may not be known yet
+  unrecorded=$reference$(architecture_suffix -)
+  [[ $release == "$unrecorded" || -n ${recorded[$key]-} ]] || names+=("$unrecorded")
+  [[ -z $plan ]] || names=("$unrecorded") # the ID may not be known yet
   report_step push
   for name in "${names[@]}"; do
     log "push ($name)"
-    [[ -n $plan ]] || docker_quiet push "$name" || die "$failed" "failed to push $name (see Docker's error above)"
+    [[ -z $plan ]] || continue
+    apply_tag "$name"
+    with_login "${name%%/*}" docker_quiet push "$name" || die "$failed" "failed to push $name (see Docker's error above)"
+    pushed[$key]=$(registry_digest)
+  done
+}
+
+# Prints the digest of the current image in its repository, if the engine knows one.
+registry_digest() {
+  local name
+  for name in $(docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' "$found_id"); do
+    [[ ${name%@*} != "${reference%:*}" && docker.io/${name%@*} != "${reference%:*}" ]] || { echo "${name##*@}" && break; }
   done
 }
 
@@ -676,8 +774,7 @@ push_image() {
 bundle_image() {
   local file sum
   file=$(bundle_of "$reference")
-  find_local_image "${built[$reference]:-$id}" || true # with --plan it may not be built yet
-  if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$found_id $reference" ]] && checksum_matches "$file"; then
+  if read_bundle "$file" && [[ "$bundled_id $bundled_reference" == "$known $reference" ]] && checksum_matches "$file"; then
     log "already saved to $file"
     return
   fi
@@ -688,43 +785,53 @@ bundle_image() {
   [[ -e $bundles/.gitignore ]] || printf '*\n' >"$bundles/.gitignore"
   docker_quiet save --output "$file.herd-new" "$reference" || die "$failed" "failed to save $reference"
   sum=$(sha256sum <"$file.herd-new")
-  printf '# %s %s\n%s  %s\n' "$found_id" "$reference" "${sum%% *}" "${file##*/}" >"$file.sha256.herd-new"
+  printf '# %s %s\n%s  %s\n' "$known" "$reference" "${sum%% *}" "${file##*/}" >"$file.sha256.herd-new"
   mv -T -- "$file.herd-new" "$file"
   mv -T -- "$file.sha256.herd-new" "$file.sha256"
 }
 
 # --- built.json ------------------------------------------------------------------------------------------------
 
-# Loads `built` from the file that describe_builds wrote, in which the reference is the last member of each image.
+# Reads the file that describe_builds wrote, except for the builds of other sources.
 read_builds() {
-  local text last='' from=''
+  local text name=''
   [[ -f $builds_file ]] || return 0
   while read -r text; do
-    if [[ $text =~ ^\"id\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
-      last=${BASH_REMATCH[1]}
-    elif [[ $text =~ ^\"context\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
-      from=${BASH_REMATCH[1]}
-    elif [[ $text =~ ^\"reference\":\ \"([^\"]+)\" ]]; then
-      built[${BASH_REMATCH[1]}]=$last built_from[${BASH_REMATCH[1]}]=$from
-      last='' from=''
+    if [[ $text =~ ^\"([a-z0-9@._-]+)\":\ \{ ]]; then
+      name=${BASH_REMATCH[1]}
+    elif [[ -n $name && $text =~ ^\"(id|context|digest)\":\ \"(sha256:[0-9a-f]{64})\" ]]; then
+      case ${BASH_REMATCH[1]} in
+        id) built[$name]=${BASH_REMATCH[2]} ;;
+        context) built_from[$name]=${BASH_REMATCH[2]} ;;
+        digest) pushed[$name]=${BASH_REMATCH[2]} ;;
+      esac
+    elif [[ -n $name && $text =~ ^\"reference\":\ \"([^\"]+)\" ]]; then
+      built_as[$name]=${BASH_REMATCH[1]}
     fi
   done <"$builds_file"
+  for name in "${!built[@]}"; do
+    [[ " ${images[*]} " == *" ${name%@*} ${built_as[$name]-} "* ]] || built[$name]=''
+  done
 }
 
 describe_builds() {
-  local row comma='' names
+  local row name comma=''
   printf '{\n  "images": {'
   for row in "${images[@]}"; do
-    read -r directory reference <<<"$row"
-    [[ -n ${built[$reference]-} ]] || continue
-    find_local_image "${built[$reference]}" || continue
-    names=$(docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' "$found_id")
-    digest=$(grep -m 1 -F -- "${reference%:*}@" <<<"$names") || digest='' # not pushed
-    printf '%s\n    "%s": {\n' "$comma" "$directory"
-    [[ -z ${built_from[$reference]} ]] || printf '      "context": "%s",\n' "${built_from[$reference]}"
-    [[ -z $digest ]] || printf '      "digest": "%s",\n' "${digest##*@}"
-    printf '      "id": "%s",\n      "reference": "%s"\n    }' "$found_id" "$reference"
-    comma=,
+    select_image "$row" || true
+    for name in "$directory" "$directory@arm64"; do
+      [[ -n ${built[$name]-} ]] || continue
+      digest=${pushed[$name]-}
+      if [[ $name == "$key" ]]; then
+        find_local_image "$reference" "${built[$name]}" "$digest" || continue
+        uses_containerd_store || digest=$(registry_digest) # that store lists a digest even without a push
+      fi
+      printf '%s\n    "%s": {\n' "$comma" "$name"
+      [[ -z ${built_from[$name]-} ]] || printf '      "context": "%s",\n' "${built_from[$name]}"
+      [[ -z $digest ]] || printf '      "digest": "%s",\n' "$digest"
+      printf '      "id": "%s",\n      "reference": "%s"\n    }' "${built[$name]}" "$reference"
+      comma=,
+    done
   done
   printf '\n  },\n  "version": 1\n}\n'
 }
@@ -773,6 +880,7 @@ build_main() {
   fi
   [[ -d ${project:-.} ]] || die "$could_not_run" "--project: $project is not a directory"
   require_docker
+  architecture=$(docker version --format '{{.Server.Arch}}') || die "$could_not_run" "cannot determine the architecture of the Docker engine"
   read_builds
   inspect_images
   [[ -n $outdated ]] || fetch_bases # the builder pulls the ones that it needs
@@ -784,7 +892,7 @@ build_main() {
 
 # --- Removing unused images ---
 
-# In this script, each element of `images` is "reference [id]".
+# In this script, each element of `images` is "reference [id...]".
 declare -A kept=() # reason for keeping an image, by ID
 declare -A has_run=() # the images that a service on this host has run, by ID
 neighbors=() # the record directories of the other deployments on this host
@@ -826,11 +934,13 @@ find_kept() {
     done
   done
   for row in "${images[@]}"; do
-    read -r reference id <<<"$row"
-    [[ -z $id ]] || kept[$id]="in the current configuration"
+    read -r reference listed <<<"$row"
+    for id in $listed; do
+      ! find_local_image "$id" || kept[$found_id]="in the current configuration"
+    done
     tagged=$(id_of_image "$reference") || continue
     # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
-    [[ -n $id && -n ${has_run[$tagged]-} ]] || kept[$tagged]="in the current configuration"
+    [[ -n $listed && -n ${has_run[$tagged]-} ]] || kept[$tagged]="in the current configuration"
   done
   listed=$(docker ps --all --quiet --no-trunc) || die "$could_not_run" "failed to list containers"
   [[ -n $listed ]] || return 0
@@ -844,7 +954,7 @@ find_kept() {
 # or from a foreign repository, because images that are derived from ours inherit the label.
 own_name() {
   if [[ $2 != '<none>' ]]; then
-    [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?$ ]] && printf '%s' "$1:$2"
+    [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?(-arm64)?$ ]] && printf '%s' "$1:$2"
   elif [[ $1 != '<none>' ]]; then
     [[ " ${images[*]#docker.io/}" == *" $1:"* ]] && printf '%s' "$1@$3"
   else
@@ -886,6 +996,24 @@ gc_main() {
   ((EUID == 0)) || die "$could_not_run" "run this script as root: it reads the rollback images of services from /var/lib/herd"
   find_kept
   remove_images
+}
+
+# --- Registry logins ---
+
+logins=( # registry, user name, and the secret with the password
+)
+
+# print_docker_config DIRECTORY [REGISTRY...]: prints Docker's config.json with the logins whose passwords are in
+# DIRECTORY, by default for all registries. Fails if there is none.
+print_docker_config() {
+  local i key auths=''
+  for ((i = 0; i < ${#logins[@]}; i += 3)); do
+    key=${logins[i]}
+    [[ -n $1 && -r $1/${logins[i + 2]} && ($# == 1 || " ${*:2} " == *" $key "*) ]] || continue
+    [[ $key != docker.io ]] || key=https://index.docker.io/v1/
+    auths+=",\"$key\":{\"auth\":\"$(printf %s "${logins[i + 1]}:$(<"$1/${logins[i + 2]}")" | base64 | tr -d '\n')\"}"
+  done
+  [[ -n $auths ]] && printf '{"auths":{%s}}' "${auths#,}"
 }
 
 # --- Missing pins ---

@@ -10,6 +10,7 @@ cluster=factual-mesosphere
 deployment=factual-mesosphere
 identity=factual-mesosphere::
 group=cattle
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(
@@ -439,6 +440,13 @@ export LC_ALL=C
 # Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
 
+# The CPU architecture of this machine, by Docker's name for it.
+case $HOSTTYPE in
+  x86_64*) architecture=amd64 ;;
+  aarch64*) architecture=arm64 ;;
+  *) architecture=$HOSTTYPE ;;
+esac
+
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
   local text=$*
@@ -471,7 +479,10 @@ remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_C
 docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
 
 require_docker() {
-  command -v docker >/dev/null || die "$could_not_run" "Docker is not installed on this host"
+  if ! command -v docker >/dev/null; then
+    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+    die "$could_not_run" "Docker is not installed on this host"
+  fi
   cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
 }
 
@@ -1372,7 +1383,7 @@ log() {
 
 prepare_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json]
+Usage: ${0##*/} [--plan] [--json] [--docker]
        ${0##*/} [--plan] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
@@ -1385,6 +1396,7 @@ allow_from = "cluster", and restricts the port of a Mesos agent.
 Options:
   --plan       Show what would be done (dry run)
   --json       Print a report as JSON, and the log on the standard error
+  --docker     Only install Docker if it is missing, so that images can be built here
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
   --help       Show this help and exit
 
@@ -1537,7 +1549,7 @@ prepare_directories() {
 
 # --- Docker ---
 
-readonly docker_packages=(docker.io docker-cli docker-ce containerd containerd.io runc)
+readonly docker_packages=(docker.io docker-cli containerd runc) # Docker's own docker-ce is left as it is
 
 # dpkg's abbreviated status of each package, such as `hi` for held and installed. Each query reads the whole database.
 declare -A package_status=()
@@ -1570,10 +1582,12 @@ install_docker() {
   install_package docker.io "${optional[@]}"
 }
 
+has_docker() { command -v dockerd >/dev/null && command -v docker >/dev/null; }
+
 prepare_docker() {
   local package
   read_packages
-  if ! command -v dockerd >/dev/null || ! command -v docker >/dev/null || is_half_installed docker.io; then
+  if ! has_docker || is_half_installed docker.io; then
     [[ $mode == up ]] || docker_version >/dev/null || report_flag needs_docker
     if begin_change "add: the package docker.io"; then
       install_docker ||
@@ -1634,6 +1648,13 @@ prepare_owner() { # SERVICE...
   if [[ -n $conflict ]] && begin_change "take over: $conflict"; then take_over_host "$@"; fi
 }
 
+prepare_builder() {
+  require_ownership
+  ! has_docker || return 0
+  prepare_daemon
+  prepare_docker
+}
+
 prepare_host() {
   require_ownership
   [[ $mode != up ]] || claim
@@ -1649,13 +1670,14 @@ prepare_host() {
 }
 
 prepare_main() {
-  local word action=keep
+  local word action=keep task=prepare_host
   local -a services=()
   for word in "$@"; do
     case $word in
       --plan) mode=plan ;;
       --json) start_reports ;;
-      --take-over) taking_over=yes ;;
+      --docker) task=prepare_builder ;;
+      --take-over) taking_over=yes task=prepare_owner ;;
       --help | -h) prepare_usage && return ;;
       *)
         [[ -n $taking_over && $word != -* ]] || die "$could_not_run" "unknown option $word; see --help"
@@ -1667,7 +1689,9 @@ prepare_main() {
   if [[ $mode == up && $EUID != 0 ]]; then
     die "$could_not_run" "run this script as root"
   fi
-  if [[ -n $taking_over ]]; then prepare_owner "${services[@]}"; else prepare_host; fi
+  [[ $architecture == "$declared_architecture" ]] ||
+    die "$could_not_run" "host $host is $architecture, but the \`architecture\` of $group is $declared_architecture"
+  "$task" "${services[@]}"
   [[ -z $quiet ]] || log keep
   [[ $mode == up ]] || result=$converged
   ((${#changes[@]} == 0)) || action=update

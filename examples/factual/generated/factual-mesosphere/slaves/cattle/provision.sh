@@ -60,6 +60,24 @@ private_entries=(
   web '' deploy-key '' ''
 )
 
+# --- Registry logins ---
+
+logins=( # registry, user name, and the secret with the password
+)
+
+# print_docker_config DIRECTORY [REGISTRY...]: prints Docker's config.json with the logins whose passwords are in
+# DIRECTORY, by default for all registries. Fails if there is none.
+print_docker_config() {
+  local i key auths=''
+  for ((i = 0; i < ${#logins[@]}; i += 3)); do
+    key=${logins[i]}
+    [[ -n $1 && -r $1/${logins[i + 2]} && ($# == 1 || " ${*:2} " == *" $key "*) ]] || continue
+    [[ $key != docker.io ]] || key=https://index.docker.io/v1/
+    auths+=",\"$key\":{\"auth\":\"$(printf %s "${logins[i + 1]}:$(<"$1/${logins[i + 2]}")" | base64 | tr -d '\n')\"}"
+  done
+  [[ -n $auths ]] && printf '{"auths":{%s}}' "${auths#,}"
+}
+
 # For each host: its position in the pool, its address (if set) and its own flags as name-value pairs.
 host_count=200
 at_host() {
@@ -1073,6 +1091,8 @@ remove_path() {
 #   env-secrets/NAME  The value of a variable, for later runs without $HERD_SECRETS.
 #   environment       The variables: a shell script for the agent, and Docker's --env-file for an app.
 #
+# The agent also has the logins of the registries in secrets/docker+config.json.
+#
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 
 readonly private=/var/lib/herd/agent
@@ -1121,6 +1141,9 @@ read_private_entries() {
     ((${#only_apps[@]} == 0)) || [[ -n $app && " ${only_apps[*]} " == *" $app "* ]] || continue
     if [[ -n $secret ]]; then add_secret "$app" "$variable" "$secret" "$text"; else add_variable "" "$variable" "$text"; fi
   done
+  if ((${#only_apps[@]} == 0)) && text=$(print_docker_config "${HERD_SECRETS:-$private/secrets}"); then
+    private_environments["secrets/docker+config.json"]=$text
+  fi
 }
 
 print_private() { # PATH

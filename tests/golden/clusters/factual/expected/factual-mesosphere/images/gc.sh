@@ -12,7 +12,7 @@ cluster=factual-mesosphere
 deployment=factual-mesosphere
 identity=factual-mesosphere::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.prod.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
 )

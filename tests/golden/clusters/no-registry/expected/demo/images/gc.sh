@@ -12,7 +12,7 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   demo/tool:d9e96f56fac3a63b3855bfdae5db0b1a
 )

@@ -12,7 +12,7 @@ cluster=small
 deployment=small
 identity=small::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   small/zookeeper:94b81a470d116a12267af65adf390610
 )

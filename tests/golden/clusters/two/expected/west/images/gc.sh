@@ -12,7 +12,7 @@ cluster=west
 deployment=west
 identity=west::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.west.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
   registry.west.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d

@@ -11,15 +11,15 @@ set -euo pipefail
 cluster=lab
 registry=registry.example.com:5000
 
-# Third-party images, pinned by digest.
+# Architecture and reference of each third-party image.
 bases=(
-  docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
+  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
 )
 
 # Directory and reference of each image, in build order.
 images=(
   'pull registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622'
-  'kea registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f'
+  'kea registry.example.com:5000/kea:09ff0ac9f8928a43fd6610f85257c97d'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -12,10 +12,10 @@ cluster=lab
 deployment=lab
 identity=lab::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622
-  registry.example.com:5000/kea:19ca2b188908978e51a1582120d4b54f
+  registry.example.com:5000/kea:09ff0ac9f8928a43fd6610f85257c97d
 )
 
 gc_main "$@"

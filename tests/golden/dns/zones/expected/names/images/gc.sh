@@ -12,7 +12,7 @@ cluster=names
 deployment=names
 identity=names::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   names/pull:813cbeb5177a7816a5575ea434546622
   names/bind:3010d6fb9c0b98393dc055633fdfc2fd

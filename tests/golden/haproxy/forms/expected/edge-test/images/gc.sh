@@ -12,7 +12,7 @@ cluster=edge-test
 deployment=edge-test
 identity=edge-test::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   edge-test/haproxy:3f0e3d99ee550258729ad0ab62b715a8
 )

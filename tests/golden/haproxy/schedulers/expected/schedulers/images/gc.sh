@@ -12,7 +12,7 @@ cluster=schedulers
 deployment=schedulers
 identity=schedulers::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.org/pull:813cbeb5177a7816a5575ea434546622
   registry.example.org/bind:16073b5af587e703371604b8b689b022

@@ -15,7 +15,7 @@ schedulers=(
   'k8s privileged prod'
 )
 
-# Apps and jobs in launch order: name, scheduler, kind, keys of the Secret.
+# Apps and jobs in launch order: name, scheduler, kind, keys of the Secret, @REGISTRY for each login.
 workloads=(
   'search k8s app'
   'shop k8s app'

@@ -12,7 +12,7 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
   demo/keepalived:828ae31bd041d04f4cfae26e25998728

@@ -12,7 +12,7 @@ cluster=old
 deployment=old
 identity=old::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
 )
 

@@ -12,7 +12,7 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
   registry.example.com/haproxy:3f0e3d99ee550258729ad0ab62b715a8

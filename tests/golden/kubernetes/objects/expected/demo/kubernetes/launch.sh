@@ -16,7 +16,7 @@ schedulers=(
   'system privileged production'
 )
 
-# Apps and jobs in launch order: name, scheduler, kind, keys of the Secret.
+# Apps and jobs in launch order: name, scheduler, kind, keys of the Secret, @REGISTRY for each login.
 workloads=(
   'db main app'
   'relay system app'

@@ -12,7 +12,7 @@ cluster=coordination
 deployment=coordination-production
 identity=coordination:production:
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
 )

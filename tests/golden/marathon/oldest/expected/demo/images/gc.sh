@@ -12,7 +12,7 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
 )

@@ -12,7 +12,7 @@ cluster=farm
 deployment=farm
 identity=farm::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   farm/mesos:cf460e54395c4e80a1573491efef0bbb
   farm/zookeeper:94b81a470d116a12267af65adf390610

@@ -12,7 +12,7 @@ cluster=boot
 deployment=boot
 identity=boot::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   boot/pull:813cbeb5177a7816a5575ea434546622
   boot/tftp:680b92a68d2b9fd62b898a99ea326f10

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=rack
 service=kea
-image=rack/kea:fae87bce069b3797b6dea366ccb16ab2
+image=rack/kea:a7ec1bc62ccc3bf53d5cad8e3f4ed12c
 hosts=(ops1 ops2)
 
 # Configuration files. Changing them does not replace the container.

@@ -11,15 +11,15 @@ set -euo pipefail
 cluster=rack
 registry=''
 
-# Third-party images, pinned by digest.
+# Architecture and reference of each third-party image.
 bases=(
-  docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
+  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
 )
 
 # Directory and reference of each image, in build order.
 images=(
   'pull rack/pull:813cbeb5177a7816a5575ea434546622'
-  'kea rack/kea:fae87bce069b3797b6dea366ccb16ab2'
+  'kea rack/kea:a7ec1bc62ccc3bf53d5cad8e3f4ed12c'
   'tftp rack/tftp:33ac9333b797b03cea9d8c79defc9ffb'
 )
 

@@ -12,10 +12,10 @@ cluster=rack
 deployment=rack
 identity=rack::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
   rack/pull:813cbeb5177a7816a5575ea434546622
-  rack/kea:fae87bce069b3797b6dea366ccb16ab2
+  rack/kea:a7ec1bc62ccc3bf53d5cad8e3f4ed12c
   rack/tftp:33ac9333b797b03cea9d8c79defc9ffb
 )
 

@@ -10,10 +10,11 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093
+image=registry.example.com:5000/postgres:20c28d5cf561440164d6451d2de6f35b
 hosts=(ops1)
 ready_port=5432
 init_env+=(PG_DATABASE)
+init_env+=(PG_DEBIAN_RELEASE)
 init_env+=(PG_USER)
 
 # Secrets that the container reads as /run/secrets/NAME.

@@ -11,16 +11,16 @@ set -euo pipefail
 cluster=demo
 registry=registry.example.com:5000
 
-# Third-party images, pinned by digest.
+# Architecture and reference of each third-party image.
 bases=(
-  docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
+  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
 )
 
 # Directory and reference of each image, in build order.
 images=(
-  'postgres-client registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518'
-  'postgres-plain registry.example.com:5000/postgres-plain:a1fe9df69e03bd8a17e88347a01818fc'
-  'postgres registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093'
+  'postgres-client registry.example.com:5000/postgres-client:58744616b5bdf8ac514a3bffce6b1672'
+  'postgres-plain registry.example.com:5000/postgres-plain:1cd32db0dc063bbf8df2d99cd59f448b'
+  'postgres registry.example.com:5000/postgres:20c28d5cf561440164d6451d2de6f35b'
   'ruby registry.example.com:5000/ruby:57dde1454e9862e9bb30023b735a2ef2'
   'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
   'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a'

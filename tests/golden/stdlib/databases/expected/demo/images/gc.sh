@@ -12,11 +12,11 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and, if recorded, image ID.
+# The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com:5000/postgres-client:d1f40885d965f7d7c6cb9b3974401518
-  registry.example.com:5000/postgres-plain:a1fe9df69e03bd8a17e88347a01818fc
-  registry.example.com:5000/postgres:88251a2464568bdfb8c014dc1faf8093
+  registry.example.com:5000/postgres-client:58744616b5bdf8ac514a3bffce6b1672
+  registry.example.com:5000/postgres-plain:1cd32db0dc063bbf8df2d99cd59f448b
+  registry.example.com:5000/postgres:20c28d5cf561440164d6451d2de6f35b
   registry.example.com:5000/ruby:57dde1454e9862e9bb30023b735a2ef2
   registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
   registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a

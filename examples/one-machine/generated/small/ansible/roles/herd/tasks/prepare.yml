@@ -46,7 +46,7 @@
 
     - name: Send the other images, which `images/build.sh --bundle` saves
       ansible.builtin.copy:
-        src: "{{ herd_bundles }}/{{ item }}.tar"
+        src: "{{ herd_bundles }}/{{ item }}{{ herd_bundle_suffix | default('') }}.tar"
         dest: "{{ herd_incoming }}/"
         mode: "0600"
         decrypt: false

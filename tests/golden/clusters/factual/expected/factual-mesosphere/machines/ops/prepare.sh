@@ -10,6 +10,7 @@ cluster=factual-mesosphere
 deployment=factual-mesosphere
 identity=factual-mesosphere::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

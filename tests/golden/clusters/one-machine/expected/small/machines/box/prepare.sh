@@ -10,6 +10,7 @@ cluster=small
 deployment=small
 identity=small::
 group=box
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

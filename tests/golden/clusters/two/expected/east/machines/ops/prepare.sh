@@ -10,6 +10,7 @@ cluster=east
 deployment=east
 identity=east::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

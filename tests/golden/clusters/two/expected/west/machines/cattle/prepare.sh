@@ -10,6 +10,7 @@ cluster=west
 deployment=west
 identity=west::
 group=cattle
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

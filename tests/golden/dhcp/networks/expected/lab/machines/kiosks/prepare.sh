@@ -10,6 +10,7 @@ cluster=lab
 deployment=lab
 identity=lab::
 group=kiosks
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=names
 deployment=names
 identity=names::
 group=gates
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

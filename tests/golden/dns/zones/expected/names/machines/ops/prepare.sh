@@ -10,6 +10,7 @@ cluster=names
 deployment=names
 identity=names::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=edge-test
 deployment=edge-test
 identity=edge-test::
 group=launchers
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

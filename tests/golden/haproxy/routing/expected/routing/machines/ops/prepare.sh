@@ -10,6 +10,7 @@ cluster=routing
 deployment=routing
 identity=routing::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=schedulers
 deployment=schedulers
 identity=schedulers::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=old
 deployment=old
 identity=old::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=coordination
 deployment=coordination-production
 identity=coordination:production:
 group=zk
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=farm
 deployment=farm
 identity=farm::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

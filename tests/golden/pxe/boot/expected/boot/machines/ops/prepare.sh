@@ -10,6 +10,7 @@ cluster=boot
 deployment=boot
 identity=boot::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -10,6 +10,7 @@ cluster=boot
 deployment=boot
 identity=boot::
 group=web
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

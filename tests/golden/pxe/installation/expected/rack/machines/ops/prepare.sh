@@ -10,6 +10,7 @@ cluster=rack
 deployment=rack
 identity=rack::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

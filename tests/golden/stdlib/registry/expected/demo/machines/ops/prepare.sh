@@ -10,6 +10,7 @@ cluster=demo
 deployment=demo
 identity=demo::
 group=ops
+declared_architecture=amd64
 
 # The machines of the cluster, for /etc/hosts.
 names=(

@@ -1,0 +1,155 @@
+#include "compiler/deploy/executor/image_archives.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "compiler/formats/oci/config.h"
+#include "compiler/formats/oci/decompress.h"
+#include "compiler/formats/oci/tar.h"
+#include "compiler/model/lock/lock.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/json.h"
+#include "compiler/support/platform/streams.h"
+
+namespace herdc::deploy {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint64_t unpack_allowance = std::uint64_t{16} << 30;
+
+std::string member_of(const std::string& digest) {
+  return "blobs/sha256/" + digest.substr(digest.find(':') + 1);
+}
+
+/// Calls `read` with the decompressed bytes of `stream`.
+Status read_decompressed(const ByteStream& stream, const std::function<Status(const ByteStream&)>& read) {
+  oci::Budget budget(unpack_allowance);
+  auto peeked = oci::peek([&] {
+    auto chunk = stream();
+    if (chunk) budget.count_read(chunk->size());
+    return chunk;
+  });
+  return peeked ? read(oci::decompress(std::move(*peeked), budget)) : peeked.failure();
+}
+
+}  // namespace
+
+std::string ImageArchives::blob_path(const std::string& digest) const {
+  return join_path(store_.path(), member_of(digest));
+}
+
+Status ImageArchives::store_blob(const ByteStream& contents) {
+  const auto path = blob_path("new");
+  fs::create_directories(parent_path(path));
+  std::ofstream file(path, std::ios::binary);
+  Sha256 hash;
+  auto chunk = contents();
+  for (; chunk && !chunk->empty(); chunk = contents()) {
+    hash.update(*chunk);
+    file << *chunk;
+  }
+  if (!chunk) return chunk.failure();
+  if (!file.flush()) return platform::system_failure("write", path);
+  fs::rename(path, blob_path(hash.finish()));
+  return success();
+}
+
+Status ImageArchives::store_blobs(const Result<ByteStream>& source) {
+  const auto store = [&](const oci::TarEntry& entry, const ByteStream& contents) {
+    if (entry.kind != oci::TarEntry::Kind::regular) return success();
+    return read_decompressed(contents, [&](const auto& plain) { return store_blob(plain); });
+  };
+  if (!source) return source.failure();
+  return read_decompressed(
+      *source, [&](const auto& tar) { return oci::read_tar(tar, oci::EndMarker::required, store); });
+}
+
+Result<Words> ImageArchives::layers_of(const std::string& id) const {
+  const auto text = platform::read_file(blob_path(id));
+  const auto config = text ? oci::parse_config(*text) : Failure{"it has another image with that tag"};
+  if (!config) return config.failure();
+  for (const auto& layer : config->diff_ids)
+    if (!sema::is_digest(layer) || !fs::exists(blob_path(layer))) return Failure{"a layer is missing"};
+  return config->diff_ids;
+}
+
+Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
+  const std::lock_guard lock(mutex_);
+  auto layers = layers_of(image.id);
+  const auto read = [&](const Result<ByteStream>& source) {
+    const auto stored = store_blobs(source);
+    layers = stored ? layers_of(image.id) : stored.failure();
+  };
+  const auto bundle =
+      fmt::format("{}/images/bundle/{}.tar", directory_, image::build_key(image.name, image.architecture));
+  if (const auto label = platform::read_file(bundle + ".sha256");
+      !layers && label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(bundle))
+    read(platform::open_stream(bundle));
+  // The containerd image store does not know the ID. A tag may have moved, but only the digests count.
+  for (const auto& name : {image.id, image.release})
+    if (!layers) read(platform::program_stream({"docker", "save", name}));
+  if (layers) return layers;
+  return Failure{fmt::format(
+      "image {0} ({1}) is not on this host or in the registry, and the deploying machine cannot export it; "
+      "to build it again, run `herdc deploy --rebuild {0}`\n{2}",
+      image.name, image.id, layers.failure().message)};
+}
+
+// The classic store reads manifest.json, and the containerd store index.json. Sources: see oci/manifests.h.
+Status ImageArchives::write_metadata(const std::string& directory, const std::string& id,
+                                     const Words& layers) const {
+  using Array = json::Value::Array;
+  using Object = json::Value::Object;
+  const auto describe = [&](const std::string& type, const std::string& digest) {
+    return Object{{"mediaType", "application/vnd.oci.image." + type},
+                  {"digest", digest},
+                  {"size", static_cast<std::int64_t>(fs::file_size(blob_path(digest)))}};
+  };
+  Array descriptors, members;
+  for (const auto& layer : layers) {
+    descriptors.emplace_back(describe("layer.v1.tar", layer));
+    members.emplace_back(member_of(layer));
+  }
+  const auto manifest =
+      json::write(Object{{"schemaVersion", std::int64_t{2}},
+                         {"mediaType", std::string("application/vnd.oci.image.manifest.v1+json")},
+                         {"config", describe("config.v1+json", id)},
+                         {"layers", descriptors}});
+  const auto digest = "sha256:" + sha256(manifest);
+  if (auto written = platform::replace_cache_file(blob_path(digest), manifest); !written) return written;
+  const std::map<std::string, std::string> files = {
+      {member_of(digest), manifest},
+      {"oci-layout", R"({"imageLayoutVersion": "1.0.0"})"},
+      {"index.json", json::write(Object{{"schemaVersion", std::int64_t{2}},
+                                        {"manifests", Array{describe("manifest.v1+json", digest)}}})},
+      {"manifest.json", json::write(Array{Object{{"Config", member_of(id)}, {"Layers", members}}})}};
+  for (const auto& [path, bytes] : files)
+    if (auto written = platform::replace_cache_file(join_path(directory, path), bytes); !written)
+      return written;
+  return success();
+}
+
+Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::size_t omitted) {
+  const std::lock_guard lock(mutex_);
+  const auto directory = fmt::format("{}/{}-{}", store_.path(), image.id.substr(7), omitted);
+  const auto path = directory + ".tar.gz";
+  if (fs::exists(path)) return path;
+  const auto layers = layers_of(image.id);
+  if (!layers) return layers.failure();
+  fs::create_directories(directory + "/blobs/sha256");
+  if (auto written = write_metadata(directory, image.id, *layers); !written) return written.failure();
+  std::set<std::string> blobs(layers->begin() + static_cast<std::ptrdiff_t>(omitted), layers->end());
+  blobs.insert(image.id);
+  for (const auto& blob : blobs) fs::create_hard_link(blob_path(blob), join_path(directory, member_of(blob)));
+  const auto packed = platform::run(
+      {{"bash", "-o", "pipefail", "-c", R"(tar -cf - -C "$1" . | gzip -1 >"$2.new" && mv "$2.new" "$2")",
+        "herdc", directory, path}});
+  if (packed.exit_code == 0) return path;
+  fs::remove_all(directory);
+  return Failure{fmt::format("cannot write the archive of {}: {}", image.name, packed.errors)};
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,106 @@
+#include "compiler/model/topology/architectures.h"
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/placement.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::topology {
+namespace {
+
+using model::DeclId;
+using schema::BlockType;
+
+/// Finds the architectures of the agents and nodes that can run an app or a job.
+class SchedulerHosts {
+ public:
+  explicit SchedulerHosts(const model::Model& model)
+      : model_(model),
+        agents_(model),
+        clients_(model, nomad_clients_of(model, model::all_on<model::SlavesView>(model, "nomad"))) {}
+
+  std::set<std::string> architectures(const model::Declaration& workload) {
+    std::set<std::string> found;
+    const auto add_pools = [&](Placement& placement, DeclId masters) {
+      for (const auto& [pool, count] : placement.match(constraints_of(workload)).pools)
+        if (!masters.valid() || model::SlavesView(model_[pool]).masters() == masters)
+          found.insert(architecture_of(model_[pool]));
+    };
+    if (model::runs_on(model_, workload, "marathon") || model::runs_on(model_, workload, "chronos"))
+      add_pools(agents_, {});
+    if (const auto servers = model::scheduler_on(model_, workload, "nomad"); servers.valid())
+      add_pools(clients_, servers);
+    if (const auto target = model::scheduler_on(model_, workload, "kubernetes"); target.valid())
+      found.insert(architecture_of(model_[target]));
+    return found;
+  }
+
+ private:
+  const model::Model& model_;
+  Placement agents_, clients_;
+};
+
+}  // namespace
+
+model::Typed<std::string> architecture_field(const model::Declaration& group) {
+  if (const auto pool = model::as<model::SlavesView>(group)) return pool.architecture();
+  if (const auto target = model::as<model::KubernetesView>(group)) return target.architecture();
+  return model::as<model::MachinesView>(group).architecture();
+}
+
+std::string architecture_of(const model::Declaration& group) {
+  return architecture_field(group).value_or(default_architecture);
+}
+
+std::vector<std::string> host_architectures(const model::Model& model, DeclId service) {
+  std::set<std::string> found;
+  for (const auto host : model.hosts_of(service))
+    found.insert(architecture_of(model[model.hosts[host].machines]));
+  return {found.begin(), found.end()};
+}
+
+std::string platform_architecture(std::string_view platform) {
+  const auto parts = split(platform, "/");
+  return parts.size() > 1 ? parts[1] : "";
+}
+
+Architectures::Architectures(const model::Model& model) {
+  std::set<std::string> declared;
+  for (const auto kind : {BlockType::machines, BlockType::slaves, BlockType::kubernetes})
+    for (const auto id : model.of_kind(kind)) declared.insert(architecture_of(model[id]));
+  if (declared.size() == 1) fallback_ = {*declared.begin()};
+  if (declared.size() <= 1) return;
+
+  std::multimap<DeclId, DeclId> needs;
+  for (const auto& edge : model.edges)
+    if (edge.kind == model::EdgeKind::builds) needs.emplace(edge.from, edge.to);
+  const auto add = [&](DeclId user, const std::string& architecture) {
+    for (std::vector pending = {user}; !pending.empty();) {
+      const auto id = pending.back();
+      pending.pop_back();
+      if (std::ranges::count(mixed_[id], architecture) > 0) continue;
+      mixed_[id].push_back(architecture);
+      for (auto [need, end] = needs.equal_range(id); need != end; ++need) pending.push_back(need->second);
+    }
+  };
+  SchedulerHosts schedulers(model);
+  for (const auto kind : {BlockType::app, BlockType::job})
+    for (const auto id : model.of_kind(kind)) {
+      auto found = schedulers.architectures(model[id]);
+      if (found.empty()) found = {default_architecture};
+      for (const auto& architecture : found) add(id, architecture);
+    }
+  for (const auto id : model.of_kind(BlockType::service))
+    for (const auto& architecture : host_architectures(model, id)) add(id, architecture);
+  for (const auto id : model.of_kind(BlockType::image))  // an unused image needs its parents too
+    if (!mixed_.contains(id)) add(id, default_architecture);
+}
+
+const std::vector<std::string>& Architectures::of(DeclId id) const {
+  const auto found = mixed_.find(id);
+  return found == mixed_.end() ? fallback_ : found->second;
+}
+
+}  // namespace herdc::topology
