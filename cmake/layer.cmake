@@ -6,6 +6,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # GCC 12 reports false positives in std::optional, std::variant and <regex> (bugs 80635 and 105562). They depend on
   # inlining, so in a unity build an edit of one file would break another. -Wuninitialized stays on.
   target_compile_options(herdc_options INTERFACE -Wno-maybe-uninitialized)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # Newer versions warn whenever a function that returns a reference has a temporary argument, and about the inlined
+    # destructor of std::vector. AddressSanitizer finds the real cases.
+    target_compile_options(herdc_options INTERFACE -Wno-dangling-reference -Wno-free-nonheap-object)
+  endif()
   if(HERDC_UNITY)
     # GCC treats an included source as a header, where it warns about member types from anonymous namespaces.
     target_compile_options(herdc_options INTERFACE -Wno-subobject-linkage)

@@ -344,8 +344,11 @@ void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
 
 void validate_logins(const Model& model, DiagnosticSink& sink) {
   for (const auto& [registry, login] : topology::all_logins(model)) {
-    if (const auto host = topology::registry_host(registry); host != registry)
-      sink.report(catalog::out_of_range, login.key_span(), "login", "named after host[:port]", registry)
+    auto host = topology::registry_host(registry);
+    if (host.ends_with(".docker.io") || host.ends_with("hub.docker.com")) host = "docker.io";
+    if (host != registry)
+      sink.report(catalog::out_of_range, login.key_span(), "login",
+                  "named after the host[:port] in image references", registry)
           .with_hint(fmt::format("write `login \"{}\"`", host));
     if (const auto& name = *login.username();
         name.empty() || name.find(':') != name.npos || printable(name) != name)

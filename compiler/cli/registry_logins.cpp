@@ -7,6 +7,7 @@
 #include "compiler/cli/pin_images.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/support/base/json.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::cli {
@@ -74,8 +75,10 @@ Status RegistryLogins::verify(const deploy::Secrets& secrets) {
                    "--username=" + login.username, "--password-stdin", "--", registry},
          .input = {stream_of(without_newlines(secrets.at(login.secret)))}});
     if (result.exit_code == 0) continue;
-    // skopeo has one exit status for all errors. Source of the message: containers/common, pkg/auth/auth.go.
-    if (result.errors.find("invalid username/password") != std::string::npos)
+    // skopeo has one exit status for all errors. A token server may also answer with status 403.
+    static const Regex rejection(
+        R"((?is).*(invalid username/password|unauthorized|denied:|(registry|status:?) 40[13]\b).*)");
+    if (rejection.matches(result.errors))
       return Failure{fmt::format("the registry {} rejects the user {} with the password in the secret {}",
                                  registry, login.username, login.secret)};
     environment_.err << fmt::format("herdc: warning: cannot check the `login` for {}: {}\n", registry,

@@ -567,6 +567,14 @@ class Images(Remote):
         self.deploy()
         self.assertEqual(self.docker("save"), [f"save {self.ids()['web']}"])
 
+    def test_a_rejected_login_stops_before_the_build(self):
+        self.version("1", more='secret token { command = ["echo", "x"] }\n',
+                     registry=', registry = "ghcr.io/acme", login "ghcr.io" { username = "ci", password = token }')
+        (self.state / "bin/skopeo").write_text("#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
+        result = self.herdc("deploy", "--yes", **self.variables)
+        self.assertIn("the registry ghcr.io rejects the user ci", result.err)
+        self.assertEqual(self.built(), [])
+
     def test_warnings_are_printed_once(self):
         self.version("1", more="let unused = 1\n")
         self.assertEqual(self.deploy().err.count("`unused`"), 1)

@@ -70,6 +70,7 @@ Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& buil
 }
 
 Status install_docker(const Hosts& hosts, const std::string& host) {
+  if (hosts.scope.take_over.contains(host)) return success();  // it has run containers, but is not ours yet
   const auto script = "machines/" + hosts[host].group + "/prepare.sh";
   const auto answer = hosts.call(host, {{"run_script", script, "--docker"}, hosts.release_files(host)});
   if (answer.ok() || answer.status == status_waiting)

@@ -207,7 +207,10 @@ void check_init_variables(const PlanContext& context, model::Workload workload) 
       continue;
     context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)
         .with_note(declared, "the image reads it only when it initializes its data")
-        .with_hint("undo the change, or first make the same change with the program's own tools");
+        .with_hint(topology::env_value(*workload, name) != nullptr
+                       ? "undo the change, or first make the same change with the program's own tools"
+                       : "the image sets it, as after a change of `debian_tag`; undo that, or move the data "
+                         "to a new volume");
   }
 }
 

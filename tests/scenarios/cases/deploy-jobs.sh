@@ -43,7 +43,7 @@ commit first
 deploy
 assert_output "No changes"
 expect 0 workstation herdc status
-assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} +2.* UTC +- +none'
+assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} +2.* UTC \([0-9]+ min ago\) +- +none'
 assert_matches '^ops110 +backup +scheduled .* - +2...-01-01 03:00:00 UTC +none'
 assert_matches '^ops110 +restore +manual '
 

@@ -76,7 +76,7 @@ deploy
 assert_site_works
 
 log "a new password for the database alone"
-new_password db-password
+new_password next-password # which the web service uses since the rotation
 refused herdc deploy --yes --only db
 assert_output "no server passes the health check of route"
 refused herdc status

@@ -44,6 +44,11 @@
       changed_when: herd_pulled.rc == 0
       failed_when: herd_pulled.rc != 0 and herd_missing | length == 0
 
+    - name: Show why images were not pulled
+      ansible.builtin.debug:
+        msg: "{{ herd_pulled.stdout_lines | select | map('from_json') | selectattr('kind', '==', 'image') | map(attribute='summary') | list }}"
+      when: herd_missing | length > 0
+
     - name: Send the other images, which `images/build.sh --bundle` saves
       ansible.builtin.copy:
         src: "{{ herd_bundles }}/{{ item }}{{ herd_bundle_suffix | default('') }}.tar"
