@@ -573,7 +573,7 @@ class Images(Remote):
         (self.state / "bin/skopeo").write_text("#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
         result = self.herdc("deploy", "--yes", **self.variables)
         self.assertIn("the registry ghcr.io rejects the user ci", result.err)
-        self.assertEqual(self.built(), [])
+        self.assertFalse((self.state / "docker.log").exists())
 
     def test_warnings_are_printed_once(self):
         self.version("1", more="let unused = 1\n")

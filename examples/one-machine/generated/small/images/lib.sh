@@ -656,7 +656,8 @@ find_known_build() {
 inspect_images() {
   local row parent status=0
   for row in "${images[@]}"; do
-    select_image "$row" && [[ -z ${missing_pins[$directory]-} ]] || continue
+    select_image "$row" || continue
+    [[ -z ${missing_pins[$directory]-} ]] || continue
     digest_image
     checkout_digests[$directory]=$checkout_digest
     find_known_build
