@@ -97,6 +97,16 @@ TEST_CASE("no host stops unless it was drained") {
   CHECK(rollout.updates() == "");
 }
 
+TEST_CASE("a host that fails its route's check after a refused drain is still updated") {
+  FakeRollout rollout(2);
+  rollout.status_of = [&](const auto& call) {
+    if (std::ranges::count(rollout.calls, call) > 1) return 0;
+    return call == "drain@h1" ? status_waiting : call == "resume@h1" ? 1 : 0;
+  };
+  CHECK(rollout.succeeds());
+  CHECK(split(rollout.updates(), " ").size() == 2);
+}
+
 TEST_CASE("a failure or an interrupt returns the host to the proxy, and ends the update") {
   FakeRollout rollout(3);
   const platform::InterruptCounter interrupts;

@@ -164,11 +164,12 @@ class Executor {
     emit_({Type::phase, "", "", fmt::format("{} ({})", heading, list_hosts(places))});
 
     if (first.kind == Kind::stop) hand_over(first);
-    if (drain(batch))
+    const bool is_drained = drain(batch);
+    if (is_drained)
       platform::for_each_concurrently(batch.size(), hosts_.settings.parallel, [&](std::size_t i) {
         if (!must_stop()) run_step(*batch[i]);
       });
-    resume(batch);
+    resume(batch, is_drained);
     for (auto* step : batch) verify_proxy(*step);
   }
 
@@ -299,14 +300,15 @@ class Executor {
     return false;
   }
 
-  /// Returns the drained servers to the proxies, once they pass a new health check.
-  void resume(const Batch& batch) {
+  /// Returns the drained servers to the proxies, once they pass a new health check. If the batch has not
+  /// run, they return at once: they may be failing because they still lack this very update.
+  void resume(const Batch& batch, bool has_run) {
     if (drained_.empty()) return;
     for (const auto* step : batch)
       if (step->is_done) tell(Type::progress, *step, "waiting for the health checks of the proxies");
-    const bool waits = !must_stop();
+    const bool waits = has_run && !must_stop();
     const auto answers = hosts_.on_each(drained_, [&](const auto& host) {
-      const auto rechecked = call(host, {"recheck"});
+      const auto rechecked = has_run ? call(host, {"recheck"}) : Answer{0};
       return rechecked.is_lost() ? rechecked : call(host, {"resume", waits ? wait_seconds_ : "0"});
     });
     drained_.clear();

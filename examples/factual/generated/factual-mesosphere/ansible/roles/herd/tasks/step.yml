@@ -5,6 +5,8 @@
   vars:
     herd_host: "{{ item }}"
     herd_stops: "{{ herd_step.report.get('running', false) and (herd_step.report.get('unfinished') or herd_step.report.action in ['replace', 'restart']) }}"
+    # The host may then fail its health check only because it still lacks the update.
+    herd_postponed: "{{ 3 in herd_drained.results | default([]) | map(attribute='rc', default=0) }}"
     # The servers to drain, by the host of their proxy.
     herd_servers: >-
       {%- set servers = {} -%}
@@ -27,7 +29,7 @@
     - name: Deploy {{ herd_name }}
       ansible.builtin.command:
         argv: "{{ herd_apply }}"
-      loop: "{{ [] if 3 in herd_drained.results | map(attribute='rc') else [herd_step.host] }}"
+      loop: "{{ [] if herd_postponed | bool else [herd_step.host] }}"
       delegate_to: "{{ herd_delegate }}"
       register: herd_applied
       changed_when: herd_applied.rc == 0 or herd_step.kind == 'agent'
@@ -36,16 +38,18 @@
     - name: Repeat the proxies' health checks of {{ herd_step.host }}
       ansible.builtin.command:
         argv: "{{ herd_call + ['recheck'] }}"
-      loop: "{{ herd_servers | list }}"
+      loop: "{{ [] if herd_postponed | bool else herd_servers | list }}"
       delegate_to: "{{ item }}"
       changed_when: false
       failed_when: false # the next task must run, and reports the problem
 
     - name: Resume sending requests to {{ herd_step.host }}
       ansible.builtin.command:
-        argv: "{{ herd_call + ['resume', herd_wait | string] }}"
+        argv: "{{ herd_call + ['resume', '0' if herd_postponed | bool else herd_wait | string] }}"
       loop: "{{ herd_servers | list }}"
       delegate_to: "{{ item }}"
+      register: herd_resumed
+      failed_when: herd_resumed.rc != 0 and not herd_postponed | bool
       changed_when: false
 
 - name: Handle an unfinished step
