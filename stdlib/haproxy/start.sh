@@ -94,15 +94,16 @@ marathon_login() {
   printf '%s' "${login%$'\r'}"
 }
 
-# secret_config FILE: writes the configuration that depends on secrets, which HAProxy loads before the generated one.
-# Files that it refers to are written next to it.
+# secret_config FILE: writes the configuration that depends on secrets, and the files that it refers to next to it.
+# HAProxy loads FILE.global before the generated configuration, which reads its variables, and FILE after it, because
+# version 3.0 refuses `nbthread` after a section other than `global`.
 secret_config() {
   local login
   user_lists "$1"
-  printf 'global\n' >>"$1"
+  (umask 077 && printf 'global\n' >"$1.global")
   login=$(marathon_login) || return 1
-  [[ -z $login ]] || printf '  setenv HERD_MARATHON_LOGIN %s\n' "$(printf %s "$login" | base64 --wrap=0)" >>"$1"
-  [[ -z $(setting acme) ]] || "$certificates" prepare "${1%/*}/acme" >>"$1"
+  [[ -z $login ]] || printf '  setenv HERD_MARATHON_LOGIN %s\n' "$(printf %s "$login" | base64 --wrap=0)" >>"$1.global"
+  [[ -z $(setting acme) ]] || "$certificates" prepare "${1%/*}/acme" >>"$1.global"
 }
 
 # --- The running process ---
@@ -139,7 +140,7 @@ check() {
   # shellcheck disable=SC2064 # expand the variable now, because it is local
   trap "rm -rf '$scratch'" EXIT
   secret_config "$scratch/users.cfg"
-  env -u HERD_RUN haproxy -c -f "$scratch/users.cfg" -f "$config" || status=$?
+  env -u HERD_RUN haproxy -c -f "$scratch/users.cfg.global" -f "$config" -f "$scratch/users.cfg" || status=$?
   if [[ -f ${config%.cfg}.apps ]]; then "$refresher" --check "${config%.cfg}.apps" || status=1; fi
   return "$status"
 }
@@ -200,7 +201,7 @@ stopping=''
 start_master() {
   export HERD_RUN=$run
   exec 3> >(exec tee -a "$run/complaints" >&2)
-  haproxy -W -db -S "$run/master.sock,mode,600" -f "$run/users.cfg" -f "$config" 2>&3 3>&- &
+  haproxy -W -db -S "$run/master.sock,mode,600" -f "$run/users.cfg.global" -f "$config" -f "$run/users.cfg" 2>&3 3>&- &
   master=$!
 }
 
@@ -285,6 +286,7 @@ reload() {
   if (find_config && secret_config "$run/users.new"); then
     find_config
     mv "$run/users.new" "$run/users.cfg"
+    mv "$run/users.new.global" "$run/users.cfg.global"
     save_state ''
     : >"$run/complaints"
     kill -USR2 "$master" 2>/dev/null || return 0 # the master has stopped in the meantime

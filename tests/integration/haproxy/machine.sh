@@ -24,8 +24,7 @@ for file in "$WORK"/all/*/*.cfg; do
     cp "$WORK/some.pem" "$secret"
   done
   { grep -o 'http_auth([^)]*)' "$file" || true; } | sed 's/http_auth(\(.*\))/userlist \1/' | sort -u >"$WORK/users.cfg"
-  echo global >>"$WORK/users.cfg"
-  haproxy -c -q -f "$WORK/users.cfg" -f "$file" >"$WORK/check.out" 2>&1 || fail "$file: $(cat "$WORK/check.out")"
+  haproxy -c -q -f "$file" -f "$WORK/users.cfg" >"$WORK/check.out" 2>&1 || fail "$file: $(cat "$WORK/check.out")"
   if grep -v '^\[NOTICE\]' "$WORK/check.out"; then fail "$file: HAProxy printed a warning"; fi
   rm -f /run/secrets/*
 done

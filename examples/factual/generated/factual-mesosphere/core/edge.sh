@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=edge
-image=registry.example.com:5000/haproxy:b430f5c522cb02ab6b6f93a36c7a66ed
+image=registry.example.com:5000/haproxy:cc01093af9d56e2cf10e50d7f3240b96
 hosts=(ops100 ops110 ops120)
 ready_port=80
 

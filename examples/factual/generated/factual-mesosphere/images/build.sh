@@ -23,7 +23,7 @@ images=(
   'bind registry.example.com:5000/bind:12c189ef7a756581412181e91422332c'
   'chronos registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803'
   'debian registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482'
-  'haproxy registry.example.com:5000/haproxy:b430f5c522cb02ab6b6f93a36c7a66ed'
+  'haproxy registry.example.com:5000/haproxy:cc01093af9d56e2cf10e50d7f3240b96'
   'kea registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639'
   'marathon registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde'
   'mesos registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18'

@@ -1,1 +1,359 @@
-<<< embedded: stdlib/haproxy/start.sh >>>
+#!/bin/bash
+# Entry point of the HAProxy image. Runs HAProxy in master-worker mode, together with haproxy-refresh and
+# haproxy-certificates.
+#
+#   haproxy-start                   Run until stopped
+#   haproxy-start check             Validate the configuration files
+#   haproxy-start check --running   Wait until the running process has loaded the current files
+#   haproxy-start handover SECONDS  Wait until each route that the last reload moved has a new server that is healthy
+#   haproxy-start health            Exit with status 0 if a worker responds
+#
+#   /etc/haproxy/herd/NAME.cfg      The configuration; there must be exactly one
+#   /etc/haproxy/herd/NAME.apps     The app table for haproxy-refresh; optional
+#   /etc/haproxy/herd/NAME.settings Certificates, host names and the secret for Marathon; optional
+#   /run/secrets/NAME               Certificates, and files of `user:hash` lines for `http_auth(NAME)`
+#   /var/lib/haproxy                Saved server state and ACME certificates; should be a volume
+#
+# SIGUSR2 reloads the files without dropping connections. If they are invalid, the previous configuration stays active.
+# SIGTERM stops gracefully, after the last request or after HAPROXY_STOP_SECONDS (default: 50).
+#
+# HAPROXY_REFRESH_SECONDS is the interval for polling the schedulers (default: 2).
+set -euo pipefail
+export LC_ALL=C
+
+# Paths. The overrides are for tests.
+readonly config_directory=${HAPROXY_CONFIG_DIRECTORY:-/etc/haproxy/herd}
+readonly secrets=${HAPROXY_SECRETS:-/run/secrets}
+readonly run=${HAPROXY_RUN:-/run/haproxy}
+readonly data=${HAPROXY_DATA:-/var/lib/haproxy}
+readonly library=${HAPROXY_LIBRARY:-/usr/local/lib}
+readonly refresher=${HAPROXY_REFRESHER:-/usr/local/bin/haproxy-refresh}
+readonly certificates=/usr/local/bin/haproxy-certificates
+readonly account=haproxy
+
+log() { printf 'haproxy-start: %s\n' "$*" >&2; }
+
+die() {
+  log "$*"
+  exit 1
+}
+
+config=''
+find_config() {
+  local -a found=("$config_directory"/*.cfg)
+  [[ -f ${found[0]} ]] || die "no configuration found in $config_directory"
+  ((${#found[@]} == 1)) || die "more than one configuration found in $config_directory: ${found[*]##*/}"
+  config=${found[0]}
+}
+
+# --- User lists ---
+
+# user_lists FILE: writes a `userlist` section for each list that the configuration refers to, from the secret of that
+# name. The hashes never appear in the generated directory or on a command line.
+user_lists() {
+  local name
+  : >"$1"
+  chmod 0600 "$1"
+  while read -r name; do
+    user_list "$name" >>"$1"
+  done < <(grep -o 'http_auth([A-Za-z0-9_.:-]*)' "$config" | sed 's/^http_auth(//; s/)$//' | sort -u)
+}
+
+# The crypt(3) hashes that are accepted: SHA-512, SHA-256, yescrypt and bcrypt. MD5 and DES are rejected.
+# shellcheck disable=SC2016 # each `$` is literal
+readonly known_hash='^\$(5|6|y|2[aby])\$[A-Za-z0-9./$,=+-]+$'
+
+user_list() {
+  local file=$secrets/$1 user hash number=0
+  [[ -f $file && -r $file ]] || die "the user list $file is missing"
+  printf 'userlist %s\n' "$1"
+  while IFS=: read -r user hash || [[ -n $user ]]; do
+    number=$((number + 1))
+    hash=${hash%$'\r'}
+    [[ -n $user && $user != '#'* ]] || continue
+    [[ $user =~ ^[A-Za-z0-9][A-Za-z0-9._@+-]*$ ]] ||
+      die "line $number of $file: a user name may contain only letters, digits and . _ @ + -"
+    [[ $hash =~ $known_hash ]] ||
+      die "line $number of $file: unsupported password hash for $user; use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} work only in Apache)"
+    printf '  user %s password %s\n' "$user" "$hash"
+  done <"$file"
+}
+
+# --- Settings from secrets ---
+
+# setting KIND: prints the rest of that line of NAME.settings, if there is one.
+setting() { [[ ! -f ${config%.cfg}.settings ]] || sed -n "s/^$1 //p" "${config%.cfg}.settings"; }
+
+# Prints the `user:password` for Marathon, if the proxy has one.
+marathon_login() {
+  local name login=''
+  name=$(setting marathon-credentials)
+  [[ -n $name ]] || return 0
+  IFS= read -r login <"$secrets/$name" || true
+  [[ $login == ?*:?* ]] || die "secret $name must contain \`user:password\` for Marathon"
+  printf '%s' "${login%$'\r'}"
+}
+
+# secret_config FILE: writes the configuration that depends on secrets, which HAProxy loads before the generated one.
+# Files that it refers to are written next to it.
+secret_config() {
+  local login
+  user_lists "$1"
+  printf 'global\n' >>"$1"
+  login=$(marathon_login) || return 1
+  [[ -z $login ]] || printf '  setenv HERD_MARATHON_LOGIN %s\n' "$(printf %s "$login" | base64 --wrap=0)" >>"$1"
+  [[ -z $(setting acme) ]] || "$certificates" prepare "${1%/*}/acme" >>"$1"
+}
+
+# --- The running process ---
+
+admin_command() { printf '%s\n' "$1" | timeout 5 socat -t 5 - "UNIX-CONNECT:$run/admin.sock"; }
+worker() { admin_command 'show info' 2>/dev/null | sed -n 's/^Pid: //p'; }
+
+# Prints one digest of all configuration files and secrets.
+files_digest() {
+  local -a files=()
+  mapfile -d '' -t files < <(find -L "$config_directory" "$secrets" -type f -print0 2>/dev/null | sort -z)
+  sha256sum -- "${files[@]}" | sha256sum | cut -d ' ' -f 1
+}
+
+# Writes the server state file. A port in that file overrides the configuration, so only the servers that still match
+# the configuration are kept.
+save_state() {
+  local dump
+  dump=$(admin_command 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
+  printf '%s\n' "$dump" >"$run/dump"
+  if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
+  awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" \
+    -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
+  mv "$run/servers.state.new" "$run/servers.state"
+  rm -f "$run/dump" "$run/settled"
+}
+
+# --- Commands ---
+
+check() {
+  local scratch status=0
+  find_config
+  scratch=$(mktemp -d)
+  # shellcheck disable=SC2064 # expand the variable now, because it is local
+  trap "rm -rf '$scratch'" EXIT
+  secret_config "$scratch/users.cfg"
+  env -u HERD_RUN haproxy -c -f "$scratch/users.cfg" -f "$config" || status=$?
+  if [[ -f ${config%.cfg}.apps ]]; then "$refresher" --check "${config%.cfg}.apps" || status=1; fi
+  return "$status"
+}
+
+# Waits for a reload to finish. PID 1 writes the result to $run/loaded.
+check_running() {
+  local expected tries result=''
+  expected=$(files_digest)
+  for ((tries = 0; tries < 300; ++tries)); do
+    read -r result <"$run/loaded" || true
+    case $result in
+      "$expected running")
+        # The caller may stop the previous servers next. A scheduler that is down must not undo the reload, though.
+        await_none 10 unsettled_groups || true
+        return 0
+        ;;
+      "$expected refused") break ;;
+    esac
+    sleep 0.1
+  done
+  log "HAProxy has not loaded the files in $config_directory: ${result:-it has not started}"
+  grep -F '[ALERT]' "$run/complaints" >&2 || true
+  return 1
+}
+
+# Prints the groups of slots that still have the previous servers of their route. See state.awk.
+unsettled_groups() { grep -vxFf <(cat "$run/settled" 2>/dev/null) "$run/handover" || true; }
+
+# Prints the backends that lost a server in the last reload, and in which no server in use has passed a check. The
+# columns are the status, the weight and the result of the last check. Source: HAProxy's management guide, section 9.1.
+unproven_backends() {
+  grep -vxFf <(admin_command 'show stat -1 4 -1' | awk -F , '$18 ~ /^UP/ && $19 > 0 && $37 ~ /L[467]OK/ { print $1 }') \
+    "$run/unproven" || true
+}
+
+unfinished_moves() { unsettled_groups && unproven_backends; }
+
+# await_none SECONDS FUNCTION: waits until the function prints no route.
+await_none() {
+  local deadline=$((SECONDS + $1)) pending
+  while pending=$("$2") && [[ -n $pending ]]; do
+    if ((SECONDS >= deadline)); then
+      log "no new server has passed the health check of ${pending//$'\n'/, }; do not stop the previous ones"
+      return 1
+    fi
+    sleep 0.2
+  done
+}
+
+health() { [[ -n $(worker) ]] || die "no worker is responding"; }
+
+master=''
+refresher_pid=''
+renewer_pid=''
+stopping=''
+
+# Starts HAProxy. Its errors are also saved for `check --running`, because they are hard to find in the request log.
+start_master() {
+  export HERD_RUN=$run
+  exec 3> >(exec tee -a "$run/complaints" >&2)
+  haproxy -W -db -S "$run/master.sock,mode,600" -f "$run/users.cfg" -f "$config" 2>&3 3>&- &
+  master=$!
+}
+
+# share_secret FILE: copies standard input to a new file for the unprivileged user, who cannot read a delivered secret.
+share_secret() {
+  (umask 077 && set -o noclobber && cat >"$1") || return
+  ((EUID != 0)) || chown --no-dereference "$account" "$1"
+}
+
+# Starts haproxy-refresh as the unprivileged user, because the responses of schedulers are untrusted.
+start_refresher() {
+  [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
+  refresher_pid=''
+  rm -f "$run/marathon" "$run"/secret.*
+  local table=${config%.cfg}.apps
+  [[ -f $table && -z $stopping ]] || return 0
+  local -a as_account=(setpriv "--reuid=$account" "--regid=$account" --clear-groups --no-new-privs --)
+  ((EUID == 0)) || as_account=()
+  local name login credentials=''
+  if login=$(marathon_login) && [[ -n $login ]]; then
+    credentials=$run/marathon
+    printf '%s\n' "$login" | share_secret "$credentials"
+  fi
+  while read -r name; do
+    share_secret "$run/secret.$name" <"$secrets/$name" || log "cannot read the secret $name"
+  done < <(awk '$1 == "tls" { for (i = 4; i <= NF; ++i) if (!seen[$i]++) print $i }' "$table")
+  HAPROXY_MARATHON_CREDENTIALS=$credentials HAPROXY_API_SECRETS=$run/secret. HAPROXY_SETTLED=$run/settled \
+    "${as_account[@]}" "$refresher" "$table" "$run/admin.sock" "$data/servers" &
+  refresher_pid=$!
+}
+
+start_renewer() {
+  [[ -z $renewer_pid ]] || kill -TERM "$renewer_pid" 2>/dev/null || true
+  renewer_pid=''
+  [[ -n $(setting acme) && -z $stopping ]] || return 0
+  "$certificates" renew &
+  renewer_pid=$!
+}
+
+# Restarts a helper that has exited.
+revive() { # NAME PID FUNCTION
+  if [[ -z $stopping && -n $2 ]] && ! kill -0 "$2" 2>/dev/null; then
+    log "$1 exited; restarting it"
+    sleep 1
+    "$3"
+  fi
+}
+
+# await_worker OLD: returns 0 once a worker other than OLD responds, and 1 if the master fails or the wait times out.
+await_worker() {
+  local tries now
+  for ((tries = 0; tries < 150; ++tries)); do
+    kill -0 "$master" 2>/dev/null || return 1
+    now=$(worker) || true
+    [[ -z $now || $now == "$1" ]] || return 0
+    sleep 0.1
+    if [[ -n $1 ]] && has_failed; then return 1; fi
+  done
+  return 1
+}
+
+failures=0
+count_failures() {
+  local text
+  text=$(printf 'show proc\n' | timeout 5 socat -t 5 - "UNIX-CONNECT:$run/master.sock" 2>/dev/null) || return 0
+  sed -n 's/.*\[failed: \([0-9]*\)\].*/\1/p' <<<"$text"
+}
+has_failed() {
+  local now
+  now=$(count_failures)
+  [[ -n $now ]] && ((now > failures))
+}
+
+record() { printf '%s %s\n' "$1" "$2" >"$run/loaded.new" && mv "$run/loaded.new" "$run/loaded"; }
+
+reload() {
+  local digest old
+  digest=$(files_digest)
+  old=$(worker) || true
+  failures=$(count_failures)
+  failures=${failures:-0}
+  if (find_config && secret_config "$run/users.new"); then
+    find_config
+    mv "$run/users.new" "$run/users.cfg"
+    save_state ''
+    : >"$run/complaints"
+    kill -USR2 "$master" 2>/dev/null || return 0 # the master has stopped in the meantime
+    if await_worker "$old"; then
+      record "$digest" running
+      start_refresher
+      start_renewer
+      return
+    fi
+  fi
+  [[ -z $stopping ]] || return 0
+  log "HAProxy rejected the new files and keeps the previous configuration"
+  record "$digest" refused
+}
+
+stop() {
+  stopping=yes
+  [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
+  [[ -z $renewer_pid ]] || kill -TERM "$renewer_pid" 2>/dev/null || true
+  # Stop gracefully. The signal is repeated, because HAProxy ignores it during a reload.
+  (while kill -USR1 "$master"; do sleep 1; done) 2>/dev/null &
+  (sleep "${HAPROXY_STOP_SECONDS:-50}" && kill -TERM "$master") 2>/dev/null &
+}
+
+prepare_directories() {
+  mkdir -p "$run" "$data"
+  ((EUID != 0)) || chown "$account:$account" "$run" "$data"
+  chmod 0750 "$run"
+  rm -f "$run"/*.sock "$run/loaded"
+}
+
+main() {
+  find_config
+  prepare_directories
+  secret_config "$run/users.cfg"
+  save_state yes
+  local digest wake='' code
+  digest=$(files_digest)
+  trap 'wake=reload' USR2
+  trap stop TERM INT USR1
+  start_master
+  await_worker '' || die "HAProxy did not start"
+  record "$digest" running
+  start_refresher
+  start_renewer
+  while :; do
+    code=0
+    wait -n || code=$?
+    if [[ $wake == reload ]]; then
+      wake=''
+      [[ -n $stopping ]] || reload
+      continue
+    fi
+    kill -0 "$master" 2>/dev/null || break
+    revive haproxy-refresh "$refresher_pid" start_refresher
+    revive haproxy-certificates "$renewer_pid" start_renewer
+  done
+  wait "$master" || code=$?
+  [[ -z $stopping ]] || exit 0
+  die "HAProxy exited with status $code"
+}
+
+case "${1-}" in
+  '') main ;;
+  check) if [[ ${2-} == --running ]]; then check_running; else check; fi ;;
+  handover)
+    [[ ${2-} =~ ^(0|[1-9][0-9]*)$ ]] || die 'usage: haproxy-start handover SECONDS'
+    await_none "$2" unfinished_moves
+    ;;
+  health) health ;;
+  *) die "unknown command $(printf %q "$1"); expected check, check --running, handover or health" ;;
+esac
