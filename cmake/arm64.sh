@@ -17,6 +17,7 @@ download_libraries() {
   mkdir -p "$directory"/apt/{lists,archives}/partial "$sysroot.new"
   "${apt[@]}" update || true # a third-party source may have no index for arm64
   "${apt[@]}" install --yes --download-only --no-install-recommends "${wanted[@]}"
+  rm -f "$directory"/apt/archives/{libc6,libstdc++,libgcc}*.deb # the cross-compiler has its own
   for package in "$directory"/apt/archives/*.deb; do dpkg-deb --extract "$package" "$sysroot.new"; done
   rm -rf "$directory/apt"
   mv -T "$sysroot.new" "$sysroot"
