@@ -25,6 +25,8 @@ download_libraries() {
 
 [[ -d $sysroot ]] || download_libraries
 export PKG_CONFIG_SYSROOT_DIR=$sysroot PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig
+# The build runs a generator that it has compiled for arm64.
+export QEMU_LD_PREFIX=/usr/aarch64-linux-gnu QEMU_SET_ENV=LD_LIBRARY_PATH=$sysroot/usr/lib/aarch64-linux-gnu:$sysroot/lib/aarch64-linux-gnu
 cmake --preset release -B "$directory" -DBUILD_TESTING=OFF -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 \
   -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ -DCMAKE_FIND_ROOT_PATH="$sysroot" -DCMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER \
   -DCMAKE_CXX_FLAGS="-idirafter $sysroot/usr/include" -DCMAKE_EXE_LINKER_FLAGS="-L$sysroot/usr/lib/aarch64-linux-gnu" \
