@@ -70,6 +70,20 @@ class LargeTree(Case):
             self.assertIn("No space left on device", result.stderr)
             self.assertFalse(self.output.exists())
 
+    def test_a_system_without_openat2_builds_the_same_and_follows_no_link(self):
+        without = ["strace", "-fo/dev/null", "-etrace=openat2", "-einject=openat2:error=ENOSYS"]
+        self.assertEqual(self.build_from_scratch(*without).returncode, 0)
+        self.assert_code(self.herdc("build", "--check"), 0)
+        (self.directory / "real").mkdir()
+        (self.directory / "real/text").write_text("true")
+        (self.directory / "link").symlink_to("real")
+        (self.directory / "real/link").symlink_to("text")
+        for path, status in ("real/text", 0), ("link/text", 1), ("real/link", 1):
+            self.cluster(more=f'app job {{ cmd = template("{path}"), cpus = 1, memory = 64MiB }}\n')
+            result = self.build_from_scratch(*without)
+            self.assertEqual(result.returncode, status, result.stderr)
+            self.assertEqual(result.stderr, self.build_from_scratch().stderr)
+
     def test_few_descriptors_are_enough(self):
         self.assertEqual(self.build_from_scratch("prlimit", "--nofile=20").returncode, 0)
         self.assert_code(self.herdc("build", "--check"), 0)

@@ -17,6 +17,9 @@ struct FakeRollout : Transport {
   Result<platform::ProgramResult> run(const Deployment::Host& host, const Command& command) override {
     const std::lock_guard lock(mutex);
     const auto& call = calls.emplace_back(command.words.at(3) + "@" + host.name);
+    if (call.starts_with("routes@") && dead_routes)
+      return platform::ProgramResult{0, fmt::format(R"({{"kind": "routes", "notes": [{}]}})", dead_routes()),
+                                     ""};
     const auto* restarts = call == crashed && std::ranges::count(calls, call) >= crash_at ? "1" : "";
     return platform::ProgramResult{
         status_of(call),
@@ -36,16 +39,18 @@ struct FakeRollout : Transport {
         plan, Hosts(shop.scope, tree, settings, *this), archives, [](const Event&) {}, [] {}, abandoned);
   }
 
-  std::string updates() const {
+  std::string hosts_of(const std::string& operation) const {
     auto only = calls;
-    std::erase_if(only, [](const auto& call) { return !call.starts_with("update"); });
-    return replace_all(join(only, " "), "update@", "");
+    std::erase_if(only, [&](const auto& call) { return !call.starts_with(operation + "@"); });
+    return replace_all(join(only, " "), operation + "@", "");
   }
+  std::string updates() const { return hosts_of("update"); }
 
   Shop shop;
   std::function<int(const std::string& call)> status_of = [](const auto&) { return 0; };
-  std::string crashed;  ///< the call that reports a restart,
-  int crash_at = 1;     ///< from this repetition on
+  std::function<std::string()> dead_routes;  ///< returns JSON strings; if unset, no proxy is running
+  std::string crashed;                       ///< the call that reports a restart,
+  int crash_at = 1;                          ///< from this repetition on
   std::mutex mutex;
   Words calls;
 };
@@ -78,6 +83,28 @@ TEST_CASE("a version that fails its route's check is rolled back") {
   rollout.status_of = [](const auto& call) { return call == "resume@h1"; };
   CHECK_FALSE(rollout.succeeds());
   CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1 revert@h1");
+}
+
+TEST_CASE("a service whose route dies with the last host is rolled back on all hosts") {
+  FakeRollout rollout(3);
+  const auto dead =
+      fmt::format("{:?}", split(rollout.shop.service("web").routes.at(0).server_prefix, "/")[1]);
+  SECTION("the route worked before") {
+    rollout.dead_routes = [&] { return rollout.updates() == "h1 h2 h3" ? dead : ""; };
+    CHECK_FALSE(rollout.succeeds());
+    CHECK(rollout.hosts_of("revert") == "h3 h2 h1");
+  }
+  SECTION("the previous version did not work either") {
+    rollout.dead_routes = [&] { return dead; };
+    CHECK_FALSE(rollout.succeeds());
+    CHECK(rollout.hosts_of("revert") == "");
+  }
+  SECTION("another failure leaves the route working") {
+    rollout.dead_routes = [] { return ""; };
+    rollout.status_of = [](const auto& call) { return call == "update@h3"; };
+    CHECK_FALSE(rollout.succeeds());
+    CHECK(rollout.hosts_of("revert") == "");
+  }
 }
 
 TEST_CASE("a host that its gate refuses is updated after the others") {

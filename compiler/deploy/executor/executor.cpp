@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/routes.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -14,8 +15,7 @@ namespace {
 using platform::InterruptCounter;
 
 constexpr int max_stalled_rounds = 10;
-constexpr const char* route_seconds = "30";  ///< the wait for a route to have a healthy server
-constexpr const char* acme_seconds = "30";   ///< the wait for the first certificates of a proxy
+constexpr const char* acme_seconds = "30";  ///< the wait for the first certificates of a proxy
 
 struct StepWording {
   const char* subject;   ///< null for the name of the step
@@ -54,6 +54,7 @@ class Executor {
         cluster_(scope_.cluster),
         archives_(archives),
         emit_(emit),
+        proxies_(sample_routes(hosts, plan)),
         abandoned_(abandoned) {}
 
   /// Repeats rounds until all steps are done. Fails if none finishes within the time limit.
@@ -81,41 +82,26 @@ class Executor {
     return true;
   }
 
-  /// Finds the routes that work before the first step, if the plan changes a service.
-  void sample_routes() {
-    const auto changes_service = [](const Step& step) { return step.kind == Kind::service; };
-    if (std::ranges::none_of(plan_.stages | std::views::join, changes_service) ||
-        std::ranges::count(hosts_.service_options(), "--force") > 0)
-      return;
-    for (const auto& service : cluster_.services)
-      for (const auto& route : service.routes)
-        for (const auto& host : cluster_.find_service(route.proxy)->hosts)
-          if (scope_.hosts.contains(host) && !cluster_.unpinned.contains(service.name)) {
-            auto& proxy = proxies_[{host, route.proxy}];
-            const auto backend = split(route.server_prefix, "/")[1];
-            proxy.working.insert(backend);
-            if (scope_.includes(service.name) && std::ranges::any_of(service.hosts, [&](const auto& own) {
-                  return scope_.hosts.contains(own);
-                }))
-              proxy.deployed.insert(backend);
-          }
-    for_each_proxy([&](const ProxyId& id, ProxyRoutes& proxy) {
-      const auto answer = call(id.first, {"routes", id.second});
-      const auto* line = answer.report.find(Report::Kind::routes);
-      if (line == nullptr) return proxy.working.clear();
-      for (const auto& backend : line->notes) proxy.working.erase(backend);
-    });
-  }
-
   /// Checks that each updated container has kept running, and that the routes work.
   bool recheck_all() {
     recheck(updated_);
     if (must_stop()) return false;
-    for_each_proxy([&](const ProxyId& id, ProxyRoutes& proxy) {
-      proxy.deployed.merge(proxy.working);
-      check_routes(id, proxy.deployed);
-    });
+    platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel,
+                                    [&](std::size_t i) { verify_routes(proxies_[i], proxies_[i].expected); });
     return !must_stop();
+  }
+
+  /// After a failure, rolls back the replaced services that the proxies no longer reach. The health check of
+  /// a changed route is known to fail only when all hosts have the new version.
+  void roll_back_unreachable() {
+    const auto is_replaced = [](const Update& update) { return update.step->is_done && update.step->stops; };
+    Names replaced;
+    for (const auto& update : updated_ | std::views::filter(is_replaced)) replaced.insert(update.step->name);
+    if (InterruptCounter::count() > 0) return;
+    const auto unreachable = unreachable_services(hosts_, proxies_, replaced);
+    for (const auto& update : updated_ | std::views::reverse)
+      if (is_replaced(update) && unreachable.contains(update.step->name) && InterruptCounter::count() == 0)
+        revert(*update.step);
   }
 
  private:
@@ -176,7 +162,7 @@ class Executor {
   // --- Containers that fail after their first health check ---
 
   struct Update {
-    const Step* step;
+    Step* step;
     std::string restart_count;  ///< when it was found healthy
   };
 
@@ -211,46 +197,26 @@ class Executor {
 
   // --- Proxies ---
 
-  using ProxyId = std::pair<std::string, std::string>;  ///< its host and its name
-  /// The backends of a proxy that lead to services.
-  struct ProxyRoutes {
-    Names working;   ///< before the deployment
-    Names deployed;  ///< their service is in the scope
-  };
-
-  void for_each_proxy(const std::function<void(const ProxyId&, ProxyRoutes&)>& visit) {
-    std::vector<std::pair<const ProxyId, ProxyRoutes>*> entries;
-    for (auto& entry : proxies_) entries.push_back(&entry);
-    platform::for_each_concurrently(entries.size(), hosts_.settings.parallel,
-                                    [&](std::size_t i) { visit(entries[i]->first, entries[i]->second); });
-  }
-
   /// Fails unless a server of each of `backends` passes a new health check.
-  bool check_routes(const ProxyId& id, const Names& backends) {
-    if (backends.empty()) return true;
-    const auto& [host, proxy] = id;
-    const auto answer =
-        call(host, concat({{"routes", proxy, route_seconds}, {backends.begin(), backends.end()}}));
-    if (!answer.ok()) fail(host, "cannot check the routes of " + proxy, answer);
-    const auto* line = answer.report.find(Report::Kind::routes);
-    auto dead = line == nullptr ? Words{} : line->notes;
-    std::erase_if(dead, [&](const auto& backend) { return !backends.contains(backend); });
+  bool verify_routes(const ProxyRoutes& routes, const Names& backends) {
+    const auto [answer, dead] = check_routes(hosts_, routes, backends);
+    if (!answer.ok()) fail(routes.host, "cannot check the routes of " + routes.proxy, answer);
     if (dead.empty()) return true;
     has_failed_ = true;
-    emit_({Type::error, host, "",
+    emit_({Type::error, routes.host, "",
            fmt::format(
                "no server passes the health check of route {} in proxy {}; compare the route's port and "
                "`check` with the service, and see `herdc logs`",
-               join(dead, ", "), proxy)});
+               fmt::join(dead, ", "), routes.proxy)});
     return false;
   }
 
   /// Rolls back the update of a healthy proxy that breaks a route.
   void verify_proxy(Step& step) {
-    const auto proxy = proxies_.find({step.host, step.name});
-    if (step.kind == Kind::service && step.is_done && !step.is_urgent && proxy != proxies_.end() &&
-        !must_stop() && !check_routes(proxy->first, proxy->second.working))
-      revert(step);
+    if (step.kind != Kind::service || !step.is_done || step.is_urgent || must_stop()) return;
+    for (const auto& routes : proxies_)
+      if (routes.host == step.host && routes.proxy == step.name && !verify_routes(routes, routes.working))
+        revert(step);
   }
 
   /// Runs an operation that outlasts the first interrupt while servers are drained, so that they can be
@@ -459,7 +425,7 @@ class Executor {
   const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
   std::atomic<bool> has_failed_ = false;
   Names drained_;  ///< the hosts whose proxies the current batch has drained
-  std::map<ProxyId, ProxyRoutes> proxies_;
+  const std::vector<ProxyRoutes> proxies_;
   Names lost_proxies_;  ///< hosts outside the scope that could not be reached
 
   std::mutex mutex_;  ///< guards the notes of the plan and the members below
@@ -474,10 +440,10 @@ class Executor {
 bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
              const std::function<void()>& between_batches, Names& abandoned) {
   Executor executor(plan, hosts, archives, emit, abandoned);
-  executor.sample_routes();
-  return std::ranges::all_of(plan.stages,
-                             [&](Stage& stage) { return executor.run_stage(stage, between_batches); }) &&
-         executor.recheck_all();
+  const auto run_stage = [&](Stage& stage) { return executor.run_stage(stage, between_batches); };
+  if (std::ranges::all_of(plan.stages, run_stage) && executor.recheck_all()) return true;
+  executor.roll_back_unreachable();
+  return false;
 }
 
 Event event_of(Event::Type type, const Step& step) {

@@ -8,7 +8,8 @@ namespace herdc::deploy {
 /// steps to its notes. Calls `between_batches` regularly.
 ///
 /// Returns false after an error event or an interrupt. No further step starts then, and drained servers are
-/// returned to their proxies. `abandoned` receives the hosts that may still be running a step.
+/// returned to their proxies. After an error, services whose routes have stopped working are rolled back.
+/// `abandoned` receives the hosts that may still be running a step.
 bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
              const std::function<void()>& between_batches, Names& abandoned);
 

@@ -25,13 +25,32 @@ FileKind kind_of(unsigned mode) {
   return S_ISLNK(mode) ? FileKind::symlink : FileKind::other;
 }
 
+/// Does what `open_beneath` does, one component at a time. Rejects all absolute paths and each `..`.
+int open_by_components(int directory, const std::string& path, int flags, unsigned mode) {
+  const auto slash = path.find('/');
+  const auto name = path.substr(0, slash);
+  if (slash == 0 || name == "..") return errno = EXDEV, -1;
+  const bool is_last = slash == std::string::npos;
+  const int own_flags = (is_last ? flags : O_PATH | O_DIRECTORY) | O_NOFOLLOW | O_CLOEXEC;
+  Descriptor fd(uninterrupted([&] { return ::openat(directory, name.c_str(), own_flags, mode); }));
+  if (fd.get() >= 0)
+    return is_last ? fd.release() : open_by_components(fd.get(), path.substr(slash + 1), flags, mode);
+  // With O_DIRECTORY, a link is reported like any other file.
+  if (struct stat status{}; errno == ENOTDIR)
+    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(status.st_mode))
+      errno = ELOOP;
+  return -1;
+}
+
 int open_beneath(int directory, const std::string& path, int flags, unsigned mode) {
   open_how how{};
   how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
   how.mode = mode;
   how.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS;
-  return static_cast<int>(
+  const auto fd = static_cast<int>(
       uninterrupted([&] { return ::syscall(SYS_openat2, directory, path.c_str(), &how, sizeof how); }));
+  // Linux before 5.6, QEMU 7.2 and some sandboxes lack the call.
+  return fd < 0 && errno == ENOSYS ? open_by_components(directory, path, flags, mode) : fd;
 }
 
 bool stat_entry(int directory, const char* name, Entry& entry) {

@@ -55,7 +55,7 @@ struct ListEntry {
 /// An open directory. Renaming its ancestors does not affect it.
 ///
 /// Each `name` parameter is a single path component. Symbolic links are never followed, so no operation can
-/// reach outside the directory (openat2(2) with RESOLVE_BENEATH and RESOLVE_NO_SYMLINKS, Linux 5.6).
+/// reach outside the directory, as with RESOLVE_BENEATH and RESOLVE_NO_SYMLINKS of openat2(2).
 class Directory {
  public:
   /// Opens `path`. Fails if its last component is a symbolic link.
