@@ -52,7 +52,7 @@ target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSI
 # Embedded files: the standard library, the pages of `herdc explain`, and the template of `herdc init`.
 file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/*.herd ${CMAKE_SOURCE_DIR}/stdlib/*.sh
   ${CMAKE_SOURCE_DIR}/stdlib/*Dockerfile ${CMAKE_SOURCE_DIR}/stdlib/*.pl
-  ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk)
+  ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk ${CMAKE_SOURCE_DIR}/stdlib/*.xml)
 herdc_embed(herdc_pipeline standard_library ${CMAKE_SOURCE_DIR}/stdlib ${standard_library})
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
 herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})

@@ -252,6 +252,7 @@ class DeploymentBuilder {
     for (const auto& [label, route] : proxy.route()) {
       for (const auto& pattern : topology::patterns_of(label, route))
         add_urls(proxy, pattern, topology::is_http(label, route));
+      add_backend(proxy, label, route);
       if (route.only()) continue;  // no other server could take the requests of a leader
       for (const auto& target : topology::targets_of(route)) {
         if (!target.port) continue;
@@ -267,6 +268,14 @@ class DeploymentBuilder {
               model::ServiceView(model_[service->id]).name().span()}});
       }
     }
+  }
+
+  void add_backend(model::ProxyView proxy, const std::string& label, model::RouteView route) {
+    if (!topology::servers_of(route).empty()) return;
+    auto& targets = result_.backends[{proxy->name, topology::backend_name(label)}];
+    for (const auto port : topology::ports_of(route))
+      if (const auto app = model::as<model::AppView>(model_[port->owner]); !app || *app.instances() > 0)
+        targets.insert(model_[port->owner].name);
   }
 
   /// A pattern without a host name has one URL for each address of the proxy.
@@ -295,6 +304,12 @@ class DeploymentBuilder {
 
 bool Deployment::Service::runs_on(const std::string& host) const {
   return std::ranges::find(hosts, host) != hosts.end();
+}
+
+bool Deployment::needs_server(const std::string& proxy, const std::string& backend) const {
+  const auto found = backends.find({proxy, backend});
+  return found == backends.end() ||
+         std::ranges::any_of(found->second, [&](const auto& name) { return !unpinned.contains(name); });
 }
 
 const Deployment::Service* Deployment::find_service(const std::string& wanted) const {

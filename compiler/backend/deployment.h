@@ -105,11 +105,16 @@ struct Deployment {
   std::map<std::string, Secret> secrets;
   /// The missing pins of each service, agent pool and app that must be skipped because of them.
   std::map<std::string, std::string> unpinned;
+  /// The services and the apps with instances behind each route that has no external servers, by the names of
+  /// its proxy and its backend.
+  std::map<std::pair<std::string, std::string>, Names> backends;
   std::vector<std::string> urls;  ///< of all routes
   bool has_registry = false;
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;
+  /// Returns whether a backend of a proxy should have a healthy server once everything is deployed.
+  bool needs_server(const std::string& proxy, const std::string& backend) const;
 };
 
 /// Returns the source of a secret, or std::nullopt if it is already on the hosts.

@@ -7,6 +7,7 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/settings.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 
 namespace herdc::checks {
@@ -58,7 +59,8 @@ void check_unread_env(const Model& model, DiagnosticSink& sink) {
     for (const auto name : image.reads()) known.push_back(*name);
     const auto image_layer = layer_of(*workload, workload.image().span());
     // An image whose `reads` does not list its settings accepts any.
-    const auto prefix = model::settings_env_of(model, workload.image().raw()).prefix();
+    const auto settings = model::settings_env_of(model, workload.image().raw());
+    const auto prefix = settings.prefix();
     const auto is_setting = [&](const std::string& name) { return prefix && name.starts_with(*prefix); };
     const bool accepts_any_setting = std::ranges::none_of(known, is_setting);
     for (const auto& [name, value] : workload.env()) {
@@ -66,13 +68,37 @@ void check_unread_env(const Model& model, DiagnosticSink& sink) {
       const auto similar = did_you_mean(name, known);
       // A component below the one that chooses the image may set variables for many different images.
       if (similar.empty() && layer_of(*workload, value.span()) < image_layer) continue;
-      auto& finding = sink.report(catalog::unread_variable, value.span(), image->path, name)
-                          .with_note(workload->span, "the variable is set for this container")
-                          .with_note(image.reads().span(), "the image lists the variables that it reads here")
-                          .with_hint(similar.text);
+      auto& finding = settings.strict().is_true() && is_setting(name)
+                          ? sink.report(catalog::fatal_setting, value.span(), workload->path, name,
+                                        "the program has no such setting")
+                          : sink.report(catalog::unread_variable, value.span(), image->path, name);
+      finding.with_note(workload->span, "the variable is set for this container")
+          .with_note(image.reads().span(), "the image lists the variables that it reads here")
+          .with_hint(similar.text);
       if (!similar.right.empty() && !(is_setting(name) && workload.settings()))
         finding.with_fix(diagnostics::replacement_fix(value.key_span(), similar.right));
     }
+  }
+}
+
+void check_setting_values(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) {
+    if (model::job_of(model, workload)) continue;
+    const auto settings = model::settings_env_of(model, workload.image().raw());
+    for (const auto& [name, pattern] : settings.patterns()) {
+      const Regex regex(*pattern);
+      for (const auto value : env_var(workload, name).variants())
+        if (const auto text = value.text(); text && regex.valid() && !regex.matches(*text)) {
+          sink.report(catalog::fatal_setting, value.span(), workload->path, name, "its value is invalid")
+              .with_hint(fmt::format("the value must match `{}`", *pattern));
+          break;
+        }
+    }
+    for (const auto& [name, needed] : settings.needs())
+      if (const auto value = env_var(workload, name); value && !env_var(workload, *needed))
+        sink.report(catalog::fatal_setting, value.span(), workload->path, name,
+                    fmt::format("it requires `{}`", *needed))
+            .with_hint(fmt::format("set `{}` too", *needed));
   }
 }
 

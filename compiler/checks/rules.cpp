@@ -7,6 +7,7 @@ std::span<const topology::Rule> rules() {
       // Container
       {"restart-policy", check_restart_policy},
       {"unread-env", check_unread_env},
+      {"setting-values", check_setting_values},
       {"config-directory", check_config_directory},
       {"reload-signal", check_reload_signal},
       {"secret-path", check_secret_paths},

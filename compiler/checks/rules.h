@@ -17,6 +17,7 @@ using RuleFunction = void(const model::Model& model, DiagnosticSink& sink);
 // container.cpp
 RuleFunction check_restart_policy;
 RuleFunction check_unread_env;
+RuleFunction check_setting_values;
 RuleFunction check_config_directory;
 RuleFunction check_reload_signal;
 RuleFunction check_secret_paths;

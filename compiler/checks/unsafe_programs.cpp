@@ -49,9 +49,7 @@ bool excludes_agents(const Model& model, ServiceView service, model::SlavesView 
 
 /// Returns the variable `name` of a container on each host, with the defaults of its images.
 std::vector<AnyView> values_of(const Model& model, Workload workload, const std::string& name) {
-  auto value = env_var(workload, name);
-  for (const auto id : model::image_lineage(model, *workload))
-    if (!value) value = model::as<ImageView>(model[id]).env()[name];
+  const AnyView value(topology::effective_env_value(model, *workload, name));
   if (!value.varies()) return {value};
   const auto variants = value.variants();
   return {variants.begin(), variants.end()};

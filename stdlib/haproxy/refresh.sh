@@ -187,7 +187,9 @@ resolve_hosts() {
   local host found
   while read -r host; do
     if [[ -z ${address_of[$host]-} ]]; then
-      if ! found=$(timeout 5 getent ahostsv4 "$host"); then
+      # An agent may have registered as NAME.DOMAIN.
+      if ! found=$(timeout 5 getent ahostsv4 "$host") &&
+        ! found=$(awk -v name="${host%%.*}" '$1 == "host" && $2 == name { print $3; ok = 1 } END { exit !ok }' "$table"); then
         log_once "host $host" "cannot be resolved"
         continue
       fi

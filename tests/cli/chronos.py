@@ -74,12 +74,22 @@ class Compiler(Compiled):
                 (job("one", daily + 'env = { HOST = "db" }'), "HERD6905"),
                 (job("one", daily + "env = { TOKEN = token }") + 'secret token { from_env = "TOKEN" }\n', "HERD6905"),
                 (job("one", daily + 'network = "none"'), "HERD6905"),
+                (job("one", daily + 'args = ["a", "b"]'), "HERD6905"),
+                (job("one", daily + 'args = ["https://example.com"]'), "HERD6905"),
                 (job("one", daily + 'mounts = { "/data" = data }') + "volume data { size = 1GiB }\n", "HERD6905"),
                 (EXPORT + job("one", daily + "after = [export]"), "HERD6903"),
                 (EXPORT + "job local { image = debian, on = ops, after = [export] }\n", "HERD6904"),
                 (EXPORT + "job local { image = debian, on = ops, before = [export] }\n", "HERD6904")):
             with self.subTest(jobs):
                 self.assert_one(self.compile(jobs, "check"), code)
+
+    def test_arguments_arrive_once_and_unchanged(self):
+        words = ["/a/b", "two words", "it's", "$HOME", "*", ""]
+        self.build(job("one", f'schedule = "manual", entrypoint = ["printf", "<%s>"], args = {json.dumps(words)}'))
+        definition = self.definition("one")
+        self.assertEqual((definition["arguments"], definition["shell"]), ([], True))
+        printed = subprocess.check_output(["sh", "-c", definition["command"]], text=True)
+        self.assertEqual(printed, "".join(f"<{word}>" for word in words))
 
     def test_reading_a_value_does_not_make_a_parent(self):
         self.build(EXPORT + job("copy", 'schedule = "@daily", env = export.env'))
@@ -276,6 +286,9 @@ class Launcher(Compiled):
         self.start("marathon.py", str(port), "127.0.0.1")
         marathon = f"http://127.0.0.1:{port}"
         self.build(RESTORE)
+        self.assertIn("runs no task of /chronos", self.launch("--marathon", marathon, code=2, chronos=False))
+        tasks = [{"host": "127.0.0.1", "state": "TASK_KILLED", "ports": [1, self.port]}]
+        self.api("/_control", {"apps": {"/chronos": {"id": "/chronos", "cmd": "chronos"}}, "tasks": tasks}, marathon)
         self.assertIn("runs no task of /chronos", self.launch("--marathon", marathon, code=2, chronos=False))
         tasks = [{"host": "127.0.0.1", "ports": [1, 1]}, {"host": "127.0.0.1", "ports": [1, self.port]}]
         self.api("/_control", {"apps": {"/chronos": {"id": "/chronos", "cmd": "chronos"}}, "tasks": tasks}, marathon)

@@ -219,8 +219,8 @@ class RawBlocks(Apps):
     def test_agent_flags(self):
         for flag in ['executor_environment_variables = { API_TOKEN = "abc" }',
                      'docker_config = { auths = { "example.com" = { auth = "dXNlcjpwYXNzd29yZA==" } } }']:
-            self.assert_one(self.build(MESOS + f'slaves cows {{ hosts = "cow[1..2]", masters = master, flags {{ {flag} }} }}'),
-                            "HERD4116")
+            self.assert_one(self.build(MESOS + f'slaves cows {{ hosts = "cow[1..2]", masters = master, flags {{ {flag} }} }}\n'
+                                       + 'allow HERD6226 because "a test"' * flag.startswith("docker")), "HERD4116")
 
     def test_images(self):
         for body in ['labels { API_TOKEN = "abc" }', 'steps = [{ run = "API_TOKEN=abc make" }]',

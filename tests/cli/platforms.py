@@ -122,7 +122,7 @@ arch =""", 1))
             self.lock()
             self.assert_code(self.herdc("build"), 0)
             client, = self.directory.glob("generated/shop/slaves/*/client.json")
-            self.assertEqual("docker+config.json" in client.read_text(), is_needed)
+            self.assertEqual("docker/config.json" in client.read_text(), is_needed)
             self.assertEqual("ghcr.io ci token" in client.with_name("provision.sh").read_text(), is_needed)
 
 

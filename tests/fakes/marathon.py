@@ -343,6 +343,8 @@ class Handler(BaseHTTPRequestHandler):
                 return self.reply(500, None)
             if url.path == "/ping":  # api/SystemResource.scala
                 return self.reply(200, "pong")
+            if url.path == "/v2/leader":  # api/v2/LeaderResource.scala
+                return self.reply(200, {"leader": "ops1:8080"})
             query = dict(urllib.parse.parse_qsl(url.query))
             status, answer = marathon.answer(self.command, url.path, query, document)
             if is_change and marathon.control["drop"] > 0:

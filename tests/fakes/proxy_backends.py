@@ -103,6 +103,8 @@ class Marathon:
     def answer(self, handler):
         if handler.path == "/ping":
             handler.reply(200, "pong\n")
+        elif handler.path == "/v2/leader":
+            handler.reply(200, '{"leader":"ops1:8080"}')
         elif self.raw is not None:
             handler.reply(200, self.raw)
         elif handler.path == "/v2/apps":

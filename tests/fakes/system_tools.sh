@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Fakes for systemctl, initctl, apt-get, apt-mark, apt-key and dpkg-query, selected by the name of the symlink.
+# Fakes for systemctl, initctl, apt-get, apt-mark, apt-key, dpkg-query and curl, selected by the name of the symlink.
 #
 # The state is in $STATE: `calls` logs mutating calls, `active/` has the running services, `installed` has "NAME
 # VERSION", and `held` the held package. Starting an agent writes its arguments to `agent`. The agent exits if a flag is
-# duplicated or if `dies` lists one of its arguments.
+# duplicated or if `dies` lists one of its arguments. curl answers for the Mesos masters, which have no leader if
+# `leaderless` exists, and list a running agent unless `rejected` lists one of its arguments.
 set -euo pipefail
 here=$(cd "$(dirname -- "$(readlink -f "$0")")" && pwd)
 mkdir -p "$STATE/active"
@@ -11,13 +12,23 @@ touch "$STATE/installed" "$STATE/held"
 
 called() { printf '%s\n' "$*" >>"$STATE/calls"; }
 
+has_argument_in() { [[ -s $STATE/$1 ]] && grep -qxFf "$STATE/$1" <<<"$(tr '\0' '\n' <"$STATE/agent")"; }
+
+# The fields are those of `SlaveWriter` in m3scluster/clusterd abc0162, src/master/readonly_handler.cpp.
+list_agents() {
+  if [[ -e $STATE/leaderless ]]; then printf '\n503' && return; fi
+  if ! compgen -G "$STATE/active/mesos-[sa]*" >/dev/null || has_argument_in rejected; then printf '{"slaves":[]}\n200' && return; fi
+  jq --raw-input --slurp --compact-output '[split("\u0000")[] | capture("^--(?<key>[a-z_]+)=(?<value>.*)")] | from_entries
+    | {slaves: [{id: "S0", pid: "slave(1)@\(.advertise_ip // .ip):\(.advertise_port // .port // 5051)", active: true}]}' "$STATE/agent"
+  printf 200
+}
+
 start() {
   called "start $1"
   case $1 in
     mesos-slave | mesos-agent)
       "$here/mesos_init_wrapper.sh" '' "$1" >"$STATE/agent"
-      if [[ -n $(tr '\0' '\n' <"$STATE/agent" | sed 's/=.*//; s/^--no-/--/' | sort | uniq -d) ]] ||
-        { [[ -s $STATE/dies ]] && grep -qxFf "$STATE/dies" <<<"$(tr '\0' '\n' <"$STATE/agent")"; }; then
+      if [[ -n $(tr '\0' '\n' <"$STATE/agent" | sed 's/=.*//; s/^--no-/--/' | sort | uniq -d) ]] || has_argument_in dies; then
         rm -f "$STATE/active/$1"
         return 0
       fi
@@ -36,7 +47,8 @@ install() {
   for word in "$@"; do
     case $word in
       -* | Dpkg::*) ;;
-      curl) called 'install curl' ;;
+      curl | jq) called "install $word" ;;
+      libsasl2-modules) called "install $word" && echo "$word 2.1" >>"$STATE/installed" ;;
       /*.deb)
         # ClusterD's package has no files in /etc and starts nothing (m3scluster/clusterd abc0162, CMakeLists.txt).
         called "install ${word##*/}"
@@ -67,6 +79,7 @@ install() {
 }
 
 case ${0##*/} in
+  curl) if [[ ${*: -1} == */master/slaves ]]; then list_agents; else exec /usr/bin/curl "$@"; fi ;;
   systemctl)
     words=()
     for word in "$@"; do

@@ -11,7 +11,7 @@ require ansible-playbook python3 ip nsenter curl jq
 isolate "$@"
 
 mkdir -p "$WORK"/{bin,tools,project}
-for tool in systemctl apt-get apt-mark dpkg-query; do ln -s "$fakes/system_tools.sh" "$WORK/tools/$tool"; done
+for tool in systemctl apt-get apt-mark dpkg-query curl; do ln -s "$fakes/system_tools.sh" "$WORK/tools/$tool"; done
 for tool in update-grub mesos-slave; do ln -s /bin/true "$WORK/tools/$tool"; done
 cat >"$WORK/bin/ssh" <<END
 #!/bin/bash

@@ -75,6 +75,7 @@ log "Marathon receives switches as empty variables"
   "$(image scheduler)" >"$WORK/out"
 for line in MARATHON_{DISABLE_HA=,CHECKPOINT=,'FRAMEWORK_NAME=a b'}; do has "$line"; done
 [[ $(grep -c ^MARATHON_ "$WORK/out") == 3 ]] || fail "unexpected flags: $(<"$WORK/out")"
+grep -q '^JAVA_TOOL_OPTIONS=.*context.minThreads=5' "$WORK/out" || fail "the API would hang with one CPU: $(<"$WORK/out")"
 
 log "Marathon's health check logs in"
 port=$(free_port)
@@ -82,13 +83,34 @@ start marathon "$fakes/marathon.py" "$port" 127.0.0.1
 wait_for 20 "the fake Marathon" curl --silent --data '{"user": "admin:p w"}' "http://127.0.0.1:$port/_control"
 health() {
   "$docker" run --rm --network host --env "MARATHON_HTTP_PORT=$port" "$@" --entrypoint bash "$(image scheduler)" \
-    /usr/local/bin/marathon-health >"$WORK/out"
+    "/usr/local/bin/marathon-${check-health}" >"$WORK/out"
 }
 ! health || fail "the health check passes without credentials"
 health --env 'MARATHON_HTTP_CREDENTIALS=admin:p w' || fail "the health check fails with credentials: $(<"$WORK/out")"
+check=leader health --env=MARATHON_{'HTTP_CREDENTIALS=admin:p w',HOSTNAME=ops1} || fail "the leader is not recognized"
+! check=leader health --env=MARATHON_{'HTTP_CREDENTIALS=admin:p w',HOSTNAME=ops2} || fail "a follower counts as the leader"
+
+log "Chronos is healthy only once it has registered, and stays healthy during an election"
+port=$(free_port)
+mkdir -p "$WORK/summary/master"
+touch "$WORK/summary/ping"
+start summary python3 -m http.server --bind 127.0.0.1 --directory "$WORK/summary" "$port"
+wait_for 20 "the fake master" curl --silent "http://127.0.0.1:$port/ping"
+"$docker" run --detach --name cron --network host --env={PORT0=,CHRONOS_MASTERS=127.0.0.1:}"$port" --entrypoint sleep "$(image cron)" infinity >/dev/null
+healthy() { "$docker" exec cron bash /usr/local/bin/chronos-health >"$WORK/out"; }
+frameworks() { printf '{"frameworks":[{"name":"chronos","active":%s},{"name":"marathon","active":true}]}' "$1" >"$WORK/summary/master/state-summary"; }
+! healthy || fail "Chronos is healthy before any master was elected"
+frameworks false
+! healthy || fail "Chronos is healthy without a registration"
+frameworks true
+healthy || fail "$(<"$WORK/out")"
+frameworks false
+healthy || fail "an election of Chronos would restart it"
+rm "$WORK/summary/master/state-summary"
+healthy || fail "an election of the masters would restart Chronos"
 
 log "Chronos advertises an address that the masters can reach"
-settings=(PORT0=31000 PORT1=31001 MESOS_ZK=zk://10.66.0.1:2181/mesos CHRONOS_ZK=10.66.0.1:2181 HOST=cow1)
+settings=(PORT0=31000 PORT1=31001 MESOS_ZK=zk://10.66.0.1:2181/mesos CHRONOS_ZK=10.66.0.1:2181 HOST=cow1 SETTING_http_credentials=admin:pw)
 "$docker" run --detach --name agent --network none --add-host cow1:127.0.1.1 "$debian" sleep infinity >/dev/null
 add_address() { nsenter --target "$("$docker" inspect --format '{{.State.Pid}}' agent)" --net ip address add "$1" dev lo; }
 add_address 10.99.0.11/32 # getent returns nothing on a machine without an address
@@ -97,5 +119,6 @@ if chronos || ! grep -q 'loopback address' "$WORK/out"; then fail "Chronos start
 add_address 10.66.0.11/24
 chronos || fail "$(<"$WORK/out")"
 has LIBPROCESS_ADVERTISE_IP=10.66.0.11
+has MESOSPHERE_HTTP_CREDENTIALS=admin:pw # and not among the arguments
 has 'arguments: -jar /chronos/chronos.jar --master zk://10.66.0.1:2181/mesos --zk_hosts 10.66.0.1:2181 --http_port 31000 --hostname cow1'
 log passed

@@ -18,6 +18,7 @@ variant fewer '/gc_delay/d'
 variant other 's/level = 10/level = 11/'
 variant newer 's/1.11.0-2.0.1/1.11.0-2.0.2/'
 variant broken 's/gc_disk_headroom .*/gc_disk_headroom = 0.2/'
+variant nameless '/^    hostname/d'
 variant bare '/^  package {/,/^  }/d'
 variant secret '1i secret token { from_env = "TOKEN" }
 1i app shop { image = std.debian.base, args = ["shop"], cpus = 1, memory = 64MiB, env { TOKEN = token } }'
@@ -37,6 +38,7 @@ pinned="$served; s/3\{64\}/$(sha256sum <"$WORK/www/mesos.deb" | cut -c -64)/"
 variant clusterd "$inherit" "$pinned"
 variant clusterd-broken "$inherit; s/gc_disk_headroom .*/gc_disk_headroom = 0.2/" "$pinned"
 variant clusterd-systemd "$inherit; s/gc_disk_headroom .*/systemd_enable_support = true/" "$pinned"
+variant clusterd-posix "$inherit; s|\"cgroups/|\"posix/|g" "$pinned"
 variant tampered "$inherit" "$served"
 variant unpinned "$inherit; 1i allow HERD7001 because \"offline\"" 's/bookworm aventer/other aventer/'
 
@@ -46,7 +48,7 @@ compare shared "$WORK/first/model" cow1 "$WORK/shared"
 compare hostile "$here/mesos_slave/hostile.tsv" "$WORK"
 
 for step in lifecycle upstart first_run packages statuses power_failure defaults unmanaged corrupt_state clusterd cgroup_v2 \
-  reports nomad_reports; do
+  cgroup_v1 registration reports nomad_reports; do
   "$here/machine.sh" --name cow1 --address 10.66.0.11/24 --work "$WORK" -- \
     "$here/mesos_slave/machine.sh" "$step" "$WORK"
 done
@@ -54,6 +56,6 @@ for host in cow1 cow2 cow3; do
   compare all "$WORK/first/model" "$host" "$WORK/args.$host" 10.66.0.11
 done
 
-# ClusterD's wrapper passes the same flags, and one more. Its package sets no log directory.
-flags() { tr '\0' '\n' <"$WORK/args.$1" | grep -vE '^--(log_dir=|no-systemd_enable_support)' | sort; }
+# ClusterD's wrapper passes the same flags, and three more. Its package sets no log directory.
+flags() { tr '\0' '\n' <"$WORK/args.$1" | grep -vE '^--(log_dir=|no-systemd_enable_support|network_cni_)' | sort; }
 diff <(flags cow1) <(flags clusterd) || fail "the two layouts give the agent different flags"

@@ -107,6 +107,30 @@ TEST_CASE("a service whose route dies with the last host is rolled back on all h
   }
 }
 
+TEST_CASE("the leader is updated last") {
+  FakeRollout rollout(3);
+  rollout.shop.service("web").batch_size = GENERATE(1, 3);
+  rollout.shop.report("h1", "web", Report::Action::restart).leader = true;
+  CHECK(rollout.succeeds());
+  CHECK(rollout.updates().ends_with(" h1"));
+}
+
+TEST_CASE("a deployment without changes fails if the route to an app has no server") {
+  FakeRollout rollout(1);
+  auto& shop = rollout.shop;
+  shop.report("h1", "web", Report::Action::keep);
+  shop.cluster.launchers = {
+      {.name = "nomad", .engine = "nomad", .hosts = {"h1"}, .workloads = {{"api", {}}}}};
+  shop.report("h1", {Report::Kind::launcher, "nomad"});
+  shop.report("h1", {.kind = Report::Kind::routes, .resource = "edge", .notes = {"api"}});
+  rollout.dead_routes = [] { return R"("api")"; };
+  const bool has_instances = GENERATE(true, false);
+  shop.cluster.backends[{"edge", "api"}] = has_instances ? Names{"api"} : Names{};
+  CHECK(rollout.succeeds() == !has_instances);
+  const auto rows = status_rows(shop.scope, "h1", shop.reports.at("h1"));
+  CHECK(std::ranges::count(rows, "edge (route)", &StatusRow::service) == has_instances);
+}
+
 TEST_CASE("a host that its gate refuses is updated after the others") {
   FakeRollout rollout(3);
   rollout.status_of = [&](const auto& call) {

@@ -16,6 +16,7 @@ struct Shop {
                         {.name = "migrate", .hosts = {"h1"}, .job = model::JobMode::once, .before = {"web"}},
                         {.name = "edge", .hosts = {"h1"}, .is_proxy = true},
                         {.name = "web", .hosts = all, .routes = {{"edge", "edge/www/"}}}};
+    cluster.backends = {{{"edge", "www"}, {"web"}}};
     scope.hosts = {all.begin(), all.end()};
     for (const auto& host : all)
       reports[host].lines = {{Report::Kind::setup},

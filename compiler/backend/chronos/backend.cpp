@@ -10,11 +10,13 @@
 #include "compiler/backend/launcher/script.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/environment.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_chronos.h"
 
 namespace herdc::chronos {
 namespace {
@@ -114,7 +116,7 @@ void flatten(const Document& value, const std::string& name, std::vector<backend
   } else if (const auto* items = value.as_array()) {
     for (std::size_t i = 0; i < items->size(); ++i)
       flatten((*items)[i], below(std::to_string(i)), properties);
-  } else if (!value.as_bool()) {  // the Boolean fields are constant
+  } else if (!value.as_bool()) {  // the Boolean fields are constant, or follow from `command`
     add(name, value.as_string() ? *value.as_string() : value.as_number()->digits);
   }
 }
@@ -160,6 +162,23 @@ void check(const model::Model& model, DiagnosticSink& sink) {
   auto parents = parents_by_job(model);
   for (const auto id : claimed(model, model::valid_of_kind(model, BlockType::job)))
     build_job(model, not_built, id, parents[id], sink);
+}
+
+void check_shared_state(const model::Model& model, DiagnosticSink& sink) {
+  std::map<std::pair<std::string, std::string>, const model::Declaration*> users;  // by servers and path
+  for (const auto app : model::all<model::AppView>(model)) {
+    const auto setting = [&](const char* name) {
+      const auto* value = topology::env_value(*app, name);
+      return value == nullptr ? std::nullopt : model::scalar_text(*value);
+    };
+    const auto servers = setting("CHRONOS_ZK");
+    if (!is_chronos(*app) || !servers) continue;
+    const auto path = setting("SETTING_zk_path").value_or("/chronos/state");
+    if (const auto [first, is_new] = users.try_emplace({*servers, path}, &*app); !is_new)
+      sink.report(catalog::shared_chronos_state, app->span, first->second->path, app->path, path)
+          .with_note(first->second->span, "the other Chronos is declared here")
+          .with_hint("give the new one its own path, such as `settings { zk_path = \"/chronos/other\" }`");
+  }
 }
 
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {

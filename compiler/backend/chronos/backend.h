@@ -19,6 +19,11 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
 /// Returns whether `declaration` is a job whose `on` names a Chronos.
 bool claims(const model::Model& model, const model::Declaration& declaration);
 
+/// Reports two Chronos apps with the same jobs in ZooKeeper, which each launcher would prune from the other.
+void check_shared_state(const model::Model& model, DiagnosticSink& sink);
+
+inline constexpr std::array model_rules = {topology::Rule{"chronos-state", check_shared_state}};
+
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 1> resource_kinds;
 
@@ -33,6 +38,7 @@ inline constexpr backend::Backend backend = {
     .state = &state,
     .claims = &claims,
     .resource_kinds = resource_kinds,
+    .rules = model_rules,
     .engine = &engine,
 };
 

@@ -8,6 +8,7 @@
 #include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/chronos/schedule.h"
 #include "compiler/backend/image/limits.h"
+#include "compiler/backend/image/quoting.h"
 #include "compiler/backend/image/release.h"
 #include "compiler/backend/image/run_options.h"
 #include "compiler/model/instances.h"
@@ -96,7 +97,7 @@ class JobBuilder {
     put_identity();
     put_trigger(parents);
     put_resources();
-    put_arguments();
+    put_command();
     put_env();
     auto& container = document_.put("container", Document::object(job_.image().span()));
     container.put("type", Document::string("DOCKER", container.span));
@@ -177,16 +178,30 @@ class JobBuilder {
     document_.put("cpus", Document::number(*cpus, cpus.span()));
   }
 
-  /// The program is a Docker parameter, because Chronos downloads a `command` that starts with "http" or
-  /// "ftp".
-  void put_arguments() {
-    document_.put("shell", Document::boolean(false, job_->span));
-    document_.put("command", Document::string("", job_->span));
-    auto& list = document_.put("arguments", Document::array(job_.args().span()));
-    list.extra_origins = {job_.entrypoint().span()};
-    const auto add = [&](model::AnyView value) { list.add(Document::string(word(value), value.span())); };
-    for (std::size_t i = 1; i < job_.entrypoint().size(); ++i) add(job_.entrypoint()[i]);
-    for (const auto value : job_.args()) add(value);
+  /// Returns whether the job's `entrypoint` and `args` are passed as one shell command.
+  bool needs_shell() const { return job_.entrypoint() && job_.entrypoint().size() + job_.args().size() > 1; }
+
+  /// `arguments` stays empty, because Chronos passes them twice and puts them in the task's ID, which a slash
+  /// makes invalid (`TaskUtils.getTaskId`). Without a shell, `command` is a single argument.
+  void put_command() {
+    std::vector<model::AnyView> values(job_.args().begin(), job_.args().end());
+    std::vector origins{job_.entrypoint().span(), job_.args().span()};
+    std::string command;
+    if (needs_shell()) {
+      values.insert(values.begin(), job_.entrypoint().begin(), job_.entrypoint().end());
+      command = "exec";
+      for (const auto value : values) command += " " + image::posix_word(word(value));
+    } else if (!values.empty()) {
+      command = word(values.front());
+      // Chronos downloads a command that starts with "http" or "ftp".
+      if (values.size() > 1 || command.empty() || command.starts_with("http") || command.starts_with("ftp"))
+        refuse(job_.args().span(), "`args` without `entrypoint`",
+               "also set `entrypoint` to the program that the image runs; the image then needs /bin/sh");
+    }
+    for (const auto value : values) origins.push_back(value.span());
+    document_.put("shell", Document::boolean(needs_shell(), job_->span)).extra_origins = origins;
+    document_.put("command", Document::string(command, job_->span)).extra_origins = origins;
+    document_.put("arguments", Document::array(job_->span));
   }
 
   void put_env() {
@@ -213,8 +228,11 @@ class JobBuilder {
     const auto add = [&](const char* name, model::Typed<std::string> value) {
       if (value) options.push_back({name, *value, value.span()});
     };
-    if (const auto program = job_.entrypoint().front(); job_.entrypoint())
-      options.push_back({"entrypoint", program ? word(program) : "", program.span()});
+    if (const auto program = job_.entrypoint().front(); job_.entrypoint() && !needs_shell())
+      options.push_back({"entrypoint",
+                         program ? word(program) : "",
+                         program.span(),
+                         {job_.entrypoint().span(), job_.args().span()}});
     add("user", job_.user());
     add("workdir", job_.workdir());
     add("stop-signal", job_.stop_signal());

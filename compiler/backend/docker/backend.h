@@ -101,6 +101,7 @@ inline constexpr std::array fields = {
     field::volume::requires_mount,
     field::volume::owner,
     field::service::rolling_update,
+    field::service::leader_check,
     field::service::ready,
     field::volume::external,
 };

@@ -272,14 +272,15 @@ void add_command(ContainerBuilder& builder) {
 }
 
 void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images) {
-  const auto update = builder.service().rolling_update();
-  if (!update) return;
-  const auto words = [&](model::ListView<model::AnyView> list) {
+  const auto words = [&](model::ListView<model::AnyView> list, const char* column = "gate") {
     std::vector<Word> result;
     for (const auto value : list)
-      result.push_back({builder.word(value, "gate", "this argument", 16), {value.span()}});
+      result.push_back({builder.word(value, column, "this argument", 16), {value.span()}});
     return result;
   };
+  builder.container.leader_check = words(builder.service().leader_check(), "leader_check");
+  const auto update = builder.service().rolling_update();
+  if (!update) return;
   const auto image = update.image() ? update.image() : builder.service().image();
   auto [reference, builds] = resolve_image(builder, images, *image);
   builder.container.gate = Gate{std::move(reference),    std::move(builds), words(update.gate()),

@@ -147,6 +147,7 @@ struct Container {
   std::vector<SecretVariable> secret_variables;
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::optional<Gate> gate;
+  std::vector<Word> leader_check;
   std::vector<Word> flags;
   std::vector<Word> args;
   std::vector<Span> cluster_network;  ///< Why it is on the cluster's Docker network; empty if it is not.

@@ -251,6 +251,8 @@ void add_container(artifact::Lines& lines, const Container& container) {
   if (container.configuration) add_configuration(lines, *container.configuration);
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
   if (container.gate) add_gate(lines, *container.gate);
+  if (const auto& check = container.leader_check; !check.empty())
+    add_program(lines, "leader_check", check, check.front().origins.front());
   add_table(lines, container);
   add_directories(lines, container);
   if (!container.restrictions.empty()) add_restrictions(lines, container.restrictions);

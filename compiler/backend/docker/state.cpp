@@ -193,6 +193,8 @@ void add_script_settings(const Container& container, std::vector<Property>& prop
     add("rolling_update.gate", joined(container.gate->words), container.gate->span);
     add("rolling_update.members", joined(container.gate->members), container.gate->span);
   }
+  if (const auto& check = container.leader_check; !check.empty())
+    add("leader_check", joined(check), check.front().origins.front());
   add("ready", std::to_string(container.settle_seconds) + " s", container.ready_span);
   for (const auto& directory : container.directories) {
     auto text = directory.owner + " " + directory.mode;

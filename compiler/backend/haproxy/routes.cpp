@@ -129,11 +129,12 @@ struct DefaultCheck {
   std::string_view role;
   std::string_view path;
   std::string_view expected;
+  std::string_view status = "200";
 };
 constexpr std::array default_checks = {
     DefaultCheck{"mesos-master", "/master/health", ""},
-    DefaultCheck{"marathon", "/ping", "pong"},
-    DefaultCheck{"chronos", "/ping", ""},
+    DefaultCheck{"marathon", "/v2/leader", "leader"},  // /ping responds even while the API hangs
+    DefaultCheck{"chronos", "/ping", "", "200,401"},   // with a password, every path needs a login
 };
 
 HealthCheck default_check(model::Workload target, Span span) {
@@ -142,6 +143,7 @@ HealthCheck default_check(model::Workload target, Span span) {
       return {.path = std::string(row.path),
               .expected = std::string(row.expected),
               .span = span,
+              .status = std::string(row.status),
               .origins = {target.provides().span()}};
   return {std::nullopt, "", span};
 }
@@ -189,6 +191,7 @@ void build_check(RouteBuilder& builder) {
   const auto path = builder.source.check();
   if (!path) return;
   builder.route.check.path = *path;
+  builder.route.check.status = HealthCheck().status;
   builder.route.check.span = path.span();
   if (!builder.route.leader) builder.route.check.expected.clear();
 }

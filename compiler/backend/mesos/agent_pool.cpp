@@ -101,6 +101,19 @@ std::string flag_of_variable(const std::string& name) {
   return find_flag(flag) == nullptr ? "" : flag;
 }
 
+/// Returns the type of an unknown flag with this value.
+FlagType likely_type(const Value& value) {
+  const AnyView view(value);
+  const auto& data = (*(view.varies() ? *view.variants().begin() : view)).data;
+  if (std::holds_alternative<bool>(data)) return FlagType::boolean;
+  if (std::holds_alternative<std::int64_t>(data)) return FlagType::count;
+  if (std::holds_alternative<Decimal>(data)) return FlagType::number;
+  if (std::holds_alternative<model::Bytes>(data)) return FlagType::bytes;
+  if (std::holds_alternative<model::Duration>(data)) return FlagType::duration;
+  if (std::holds_alternative<Value::Shared<model::List>>(data)) return FlagType::words;
+  return std::holds_alternative<Value::Shared<Map>>(data) ? FlagType::json : FlagType::text;
+}
+
 class PoolBuilder {
  public:
   PoolBuilder(const model::Model& model, model::DeclId pool, DiagnosticSink& sink)
@@ -120,15 +133,16 @@ class PoolBuilder {
   AgentPool run() {
     find_masters();
     result_.package = read_package(model_, pool_, result_.program, sink_);
-    for (const auto& [name, value] : flags_of(pool_)) read_flag(name, value);
+    for (const auto& [name, value] : flags_) read_flag(name, value);
     check_flag_values(set_flags_, sink_);
     add_default_work_dir();
-    disable_systemd_support();
     enable_docker();
     add_flags_for_apps();
-    add_logins();
+    add_clusterd_defaults();
+    if (!has_invalid_flag_) check_combinations(result_, target_, sink_);
     check_variables();
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
+    add_logins();
     return std::move(result_);
   }
 
@@ -157,10 +171,13 @@ class PoolBuilder {
     const auto id = *pool_.masters();
     const auto& service = model_[id];
     const auto span = pool_.masters().span();
+    const auto api = model::ServiceView(service).ports()["http"];
+    const auto port = api.host_port() ? api.host_port() : api.listen();
     for (const auto host : model_.hosts_of(id))
       result_.master_addresses.push_back(
           {model_.hosts[host].address,
-           {model_.hosts[host].span, span, model::ServiceView(service).on().span()}});
+           port.value_or(5050),
+           {model_.hosts[host].span, span, model::ServiceView(service).on().span(), port.span()}});
     const auto found = service.outputs.find("zk");
     const auto text = AnyView(found == service.outputs.end() ? nullptr : &found->second).as_string();
     if (!text) {
@@ -179,9 +196,10 @@ class PoolBuilder {
 
   void read_flag(const std::string& name, const Value& value) {
     const auto span = span_of(value);
-    const auto* flag = resolve_flag(name, target_, value.key.known() ? value.key : span, sink_);
-    if (flag == nullptr) return;
-    SetFlag set{flag, span, {}};
+    const auto flag =
+        resolve_flag(name, likely_type(value), target_, value.key.known() ? value.key : span, sink_);
+    if (!flag) return;
+    SetFlag set{*flag, span, {}};
     const auto before = sink_.errors();
     if (varies(value))
       read_per_host(*flag, value, set);
@@ -208,6 +226,7 @@ class PoolBuilder {
 
   void add(std::vector<FlagFile>& settings, const Flag& flag, const Value& value, SetFlag& set) {
     const auto word = format_flag(FlagFormatter(model_, flag, set.span, sink_), AnyView(value));
+    has_invalid_flag_ |= !word;
     if (!word) return;
     if (has_file(flag, *word)) settings.push_back(setting(flag, *word, set.span));
     set.values.push_back(*word);
@@ -231,12 +250,14 @@ class PoolBuilder {
       }
   }
 
+  /// The agent would publish the logins if it received them through its flag `docker_config`.
   void add_logins() {
     const auto logins = topology::logins_of(model_, model_.id_of(*pool_));
     result_.logins = image::login_table(model_, logins);
-    for (const auto& [registry, login] : logins)
-      add_default(
-          {"docker_config", std::string("file://") + topology::agent_logins_file, {login.key_span()}});
+    if (logins.empty() || pool_.env().contains("DOCKER_CONFIG")) return;
+    auto& entry = result_.private_entries.emplace_back(
+        backend::PrivateEntry{"", "DOCKER_CONFIG", "", topology::agent_docker_directory, {}, {}});
+    for (const auto& [registry, login] : logins) entry.origins.push_back(login.key_span());
   }
 
   void add_flags_for_apps() {
@@ -244,7 +265,7 @@ class PoolBuilder {
       if (app.containerizer() && app.constraints())  // together they decide which hosts get the flags
         for (auto& host : result_.hosts)
           host.unset.insert(host.unset.end(), {app.containerizer().span(), app.constraints().span()});
-    const auto needed = flags_for_apps(model_, model_.id_of(*pool_));
+    const auto needed = flags_for_apps(model_, pool_);
     for (std::size_t i = 0; i < hosts_.size(); ++i) {
       if (!needed.contains(hosts_[i])) continue;
       for (const auto& setting : needed.at(hosts_[i]))
@@ -256,11 +277,19 @@ class PoolBuilder {
     }
   }
 
-  /// ClusterD's systemd support needs a cgroup v1 hierarchy, which Debian 11 and later do not mount. Source:
-  /// m3scluster/clusterd abc0162, src/linux/systemd.cpp.
-  void disable_systemd_support() {
-    if (!target_.clusterd || flags_of(pool_).contains("systemd_enable_support")) return;
-    add_default({"?no-systemd_enable_support", "", {pool_->span, result_.targets_span, result_.layout_span}});
+  /// Replaces the defaults with which ClusterD 1.11.0-0.9.0 does not work.
+  void add_clusterd_defaults() {
+    if (!target_.clusterd) return;
+    const std::vector origins{pool_->span, result_.targets_span, result_.layout_span};
+    // The support needs a cgroup v1 hierarchy, which Debian 11 and later do not mount
+    // (src/linux/systemd.cpp).
+    if (!flags_.contains("systemd_enable_support")) add_default({"?no-systemd_enable_support", "", origins});
+    // The Docker executor aborts without these (src/launcher/docker_executor.cpp).
+    add_default({"network_cni_config_dir", "/etc/mesos/cni", origins});
+    add_default({"network_cni_plugins_dir", "/usr/lib/cni", origins});
+    for (const auto host : hosts_)
+      if (topology::agent_flag_text(*pool_, "launcher", host) == "posix") return;  // it has no cgroups
+    add_default({"isolation", std::string(default_isolation(target_.clusterd)), origins});
   }
 
   /// Adds a flag on each host that does not set it.
@@ -279,11 +308,13 @@ class PoolBuilder {
 
   const model::Model& model_;
   const model::SlavesView pool_;
+  const Map flags_ = flags_of(pool_);
   const std::vector<HostId> hosts_;
   DiagnosticSink& sink_;
   Target target_;
   AgentPool result_;
   std::vector<SetFlag> set_flags_;
+  bool has_invalid_flag_ = false;
 };
 
 }  // namespace

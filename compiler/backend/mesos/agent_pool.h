@@ -45,9 +45,10 @@ struct Package {
   Span key_span = {};
 };
 
-/// The address of a master, from which provision.sh determines the agent's own address.
+/// A master. provision.sh determines the agent's own address from it, and looks for the agent in its list.
 struct MasterAddress {
   std::string address;
+  std::int64_t port;
   std::vector<Span> origins;
 };
 
@@ -88,15 +89,19 @@ AgentPool build_pool(const model::Model& model, model::DeclId pool, DiagnosticSi
 
 /// A flag that the pool sets, with its formatted values.
 struct SetFlag {
-  const Flag* flag;
+  Flag flag;
   Span span;
   std::vector<std::string> values;  ///< one per host, or one for all hosts
 };
 /// Reports flags that exclude each other, and values outside the limits that flags.def does not express.
 void check_flag_values(const std::vector<SetFlag>& flags, DiagnosticSink& sink);
-/// Returns the flag called `name`. Reports an error and returns null if it is unknown, reserved or not in
-/// `target`.
-const Flag* resolve_flag(const std::string& name, const Target& target, Span span, DiagnosticSink& sink);
+/// Reports the first host whose flags, including the defaults, do not fit together.
+void check_combinations(const AgentPool& agents, const Target& target, DiagnosticSink& sink);
+/// Returns the flag called `name`, or std::nullopt if it cannot be set. Reports one that is reserved or not
+/// in `target`. An unknown one is returned with the type `guess`, for a user who suppresses the error, and
+/// refers to `name`.
+std::optional<Flag> resolve_flag(const std::string& name, FlagType guess, const Target& target, Span span,
+                                 DiagnosticSink& sink);
 
 /// Renders slaves/POOL/provision.sh.
 artifact::Lines provision_script(const AgentPool& agents);

@@ -12,6 +12,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/logins.h"
 
 namespace herdc::mesos {
 namespace {
@@ -42,6 +43,10 @@ const AppFeature mesos_image = {"an image in the Mesos containerizer",
                                  {"isolation", "filesystem/linux", true, image_hint},
                                  {"isolation", "docker/runtime", true, image_hint},
                                  {"launcher", "linux", true, "remove the flag"}}};
+const AppFeature mesos_login = {
+    "a registry login in the Mesos containerizer",
+    {{"docker_config", "", false,
+      "remove `containerizer`, so that Docker pulls the image; the flag would publish the login"}}};
 // An agent with this isolator does not start without dvdcli, so herdc does not enable it.
 const AppFeature mesos_volume_driver = {
     "an external volume in the Mesos containerizer",
@@ -92,6 +97,8 @@ class AgentSupportCheck {
               "\"filesystem/linux\", \"gpu/nvidia\"]` in `flags`");
     require(app, mesos_containerizer, topology::containerizer_span(app));
     if (app.image()) require(app, mesos_image, topology::containerizer_span(app));
+    if (!topology::logins_of(model_, model_.id_of(*app)).empty() && !app.marathon().contains("container"))
+      require(app, mesos_login, topology::containerizer_span(app));
     if (const auto span = volume_driver_use(model_, app)) require(app, mesos_volume_driver, *span);
     if (const auto span = own_network_use(app)) require(app, mesos_network, *span);
   }
@@ -138,18 +145,20 @@ class AgentSupportCheck {
 
 }  // namespace
 
-std::map<model::HostId, std::vector<FlagFile>> flags_for_apps(const model::Model& model, model::DeclId pool) {
+std::map<model::HostId, std::vector<FlagFile>> flags_for_apps(const model::Model& model,
+                                                              model::SlavesView pool) {
   std::map<model::HostId, std::vector<FlagFile>> flags;
   std::optional<topology::AppAgents> agents;
   for (const auto app : model::all_on<AppView>(model, "marathon")) {
     if (!has_mesos_image(app)) continue;
     if (!agents) agents.emplace(model);
-    const std::vector origins{model[pool].span, topology::containerizer_span(app), app.constraints().span()};
+    const std::vector origins{pool->span, topology::containerizer_span(app), app.constraints().span(),
+                              layout_span(model, pool)};
+    const auto isolation =
+        fmt::format("{},filesystem/linux,docker/runtime", default_isolation(uses_clusterd(model, pool)));
     for (const auto* agent : agents->of(app))
-      if (agent->pool == pool && !flags.contains(agent->host))
-        // The two posix isolators are the agent's default, which the flag replaces.
-        flags[agent->host] = {{"image_providers", "docker", origins},
-                              {"isolation", "posix/cpu,posix/mem,filesystem/linux,docker/runtime", origins}};
+      if (agent->pool == model.id_of(*pool) && !flags.contains(agent->host))
+        flags[agent->host] = {{"image_providers", "docker", origins}, {"isolation", isolation, origins}};
   }
   return flags;
 }

@@ -20,6 +20,7 @@ constexpr Version newest{99, 0};
     major, minor        \
   }
 #define RENAMED(old, current)
+#define ISOLATOR(name, condition)
 constexpr auto flags = std::to_array<Flag>({
 #include "compiler/backend/mesos/flags.def"
 });
@@ -30,10 +31,28 @@ struct Renamed {
 };
 #define FLAG(name, type, choices, since, until, condition, effect)
 #define RENAMED(old, current) Renamed{#old, #current},
+#define ISOLATOR(name, condition)
 constexpr auto renamed = std::to_array<Renamed>({
 #include "compiler/backend/mesos/flags.def"
 });
+
+struct Isolator {
+  std::string_view name;
+  Availability condition;
+};
+#define FLAG(name, type, choices, since, until, condition, effect)
+#define RENAMED(old, current)
+#define ISOLATOR(name, condition) Isolator{name, Availability::condition},
+constexpr auto isolators = std::to_array<Isolator>({
+#include "compiler/backend/mesos/flags.def"
+});
 #undef V
+
+/// ClusterD is built with CMake, which refuses these options. Source: its cmake/CompilationConfigure.cmake.
+bool can_be_built(Availability condition, const Target& target) {
+  using enum Availability;
+  return !target.clusterd || (condition != port_mapping && condition != network_ports && condition != xfs);
+}
 
 }  // namespace
 
@@ -59,6 +78,7 @@ std::string_view renamed_to(std::string_view name) {
 
 bool is_supported(const Flag& flag, const Target& target) {
   if (flag.condition == Availability::clusterd) return target.clusterd;
+  if (flag.condition == Availability::unreleased || !can_be_built(flag.condition, target)) return false;
   // ClusterD was forked from the unreleased 1.12.
   const auto version = target.clusterd ? Version{1, 12} : std::max(target.mesos, oldest);
   return flag.since <= version && version <= flag.until;
@@ -66,10 +86,14 @@ bool is_supported(const Flag& flag, const Target& target) {
 
 std::string describe_availability(const Flag& flag) {
   if (flag.condition == Availability::clusterd) return "ClusterD only";
-  if (flag.since == Version{1, 12}) return "ClusterD, but in no Mesos release";
+  if (flag.condition == Availability::unreleased) return "ClusterD after 1.11.0-0.9.0";
+  const auto option = build_option(flag);
+  const auto build = option.empty() ? "" : fmt::format(", if it was built with `{}`", option);
+  if (flag.since == Version{1, 12})
+    return option.empty() ? "ClusterD, but in no Mesos release" : "the unreleased Mesos 1.12" + build;
   if (flag.until != newest && flag.since <= oldest) return "Mesos up to " + to_text(flag.until);
   if (flag.until != newest) return fmt::format("Mesos {} to {}", to_text(flag.since), to_text(flag.until));
-  return fmt::format("Mesos {} and newer", to_text(flag.since));
+  return fmt::format("Mesos {} and newer{}", to_text(flag.since), build);
 }
 
 std::string_view build_option(const Flag& flag) {
@@ -86,6 +110,7 @@ std::string_view build_option(const Flag& flag) {
       return "--enable-seccomp-isolator";
     case Availability::always:
     case Availability::clusterd:
+    case Availability::unreleased:
       break;
   }
   return "";
@@ -95,6 +120,13 @@ std::vector<std::string> supported_flag_names(const Target& target) {
   std::vector<std::string> names;
   for (const auto& flag : flags)
     if (is_supported(flag, target)) names.emplace_back(flag.name);
+  return names;
+}
+
+std::vector<std::string> isolator_names(const Target& target) {
+  std::vector<std::string> names;
+  for (const auto& isolator : isolators)
+    if (can_be_built(isolator.condition, target)) names.emplace_back(isolator.name);
   return names;
 }
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-/// The table of agent flags in flags.def: their types and the versions that support them.
+/// The tables in flags.def: the agent's flags and isolators, and the versions that support them.
 namespace herdc::mesos {
 
 /// The major and minor version of Mesos.
@@ -45,8 +45,9 @@ enum class FlagType {
   resources,
 };
 
-/// The build option or the fork of Mesos that a flag requires.
-enum class Availability { always, ssl, port_mapping, network_ports, xfs, seccomp, clusterd };
+/// The build option or the fork of Mesos that a flag requires. `unreleased` is ClusterD after its last
+/// release.
+enum class Availability { always, ssl, port_mapping, network_ports, xfs, seccomp, clusterd, unreleased };
 /// The action that an agent needs after the flag changes. See flags.def.
 enum class Effect { restart, drain };
 
@@ -81,6 +82,8 @@ std::string_view build_option(const Flag& flag);
 
 /// Returns the names of all flags that `target` has.
 std::vector<std::string> supported_flag_names(const Target& target);
+/// Returns the names of the built-in isolators that `target` may have.
+std::vector<std::string> isolator_names(const Target& target);
 /// Returns the sorted names of the flags that can change only on a drained agent.
 std::vector<std::string> drain_flag_names();
 

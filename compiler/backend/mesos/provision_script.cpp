@@ -52,6 +52,10 @@ void add_masters(artifact::Lines& lines, const AgentPool& agents) {
   for (const auto& master : agents.master_addresses)
     lines.add("  " + literal(master.address), master.origins);
   lines.add(")");
+  lines.add("# The API of each master, which lists the registered agents.").add("master_endpoints=(");
+  for (const auto& master : agents.master_addresses)
+    lines.add("  " + literal(fmt::format("{}:{}", master.address, master.port)), master.origins);
+  lines.add(")");
 }
 
 void add_flags(artifact::Lines& lines, const AgentPool& agents) {
@@ -116,8 +120,8 @@ artifact::Lines provision_script(const AgentPool& agents) {
   lines.append(agents.logins);
   add_table(lines, agents);
   add_part(lines, embedded::mesos_report, "report");
-  for (const auto* part :
-       {"log", "host", "differences", "init", "package", "defaults", "versions", "private", "provision"})
+  for (const auto* part : {"log", "host", "differences", "init", "package", "defaults", "versions", "private",
+                           "registration", "provision"})
     add_part(lines, embedded::mesos_scripts, part);
   lines.add("").add("provision_main \"$@\"");
   return lines;

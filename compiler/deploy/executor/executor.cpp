@@ -206,14 +206,15 @@ class Executor {
     emit_({Type::error, routes.host, "",
            fmt::format(
                "no server passes the health check of route {} in proxy {}; compare the route's port and "
-               "`check` with the service, and see `herdc logs`",
+               "`check` with its target, and see `herdc status`",
                fmt::join(dead, ", "), routes.proxy)});
     return false;
   }
 
   /// Rolls back the update of a healthy proxy that breaks a route.
   void verify_proxy(Step& step) {
-    if (step.kind != Kind::service || !step.is_done || step.is_urgent || must_stop()) return;
+    if (step.kind != Kind::service || !step.is_done || step.is_urgent || step.is_parallel || must_stop())
+      return;
     for (const auto& routes : proxies_)
       if (routes.host == step.host && routes.proxy == step.name && !verify_routes(routes, routes.working))
         revert(step);

@@ -16,27 +16,24 @@ std::string backend_of(const Deployment::Route& route) {
 }  // namespace
 
 std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
-  const auto changes_service = [](const Step& step) { return step.kind == Step::Kind::service; };
-  if (std::ranges::none_of(plan.stages | std::views::join, changes_service) ||
+  const auto affects_routes = [](const Step& step) {
+    using enum Step::Kind;
+    return step.kind == service || step.kind == agent || step.kind == launch || step.kind == stop;
+  };
+  if (std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
       std::ranges::count(hosts.service_options(), "--force") > 0)
     return {};
 
   const auto& scope = hosts.scope;
-  const auto is_in_scope = [&](const auto& host) { return scope.hosts.contains(host); };
-  std::vector<ProxyRoutes> proxies;
-  for (const auto& proxy : scope.cluster.services) {
-    ProxyRoutes routes{"", proxy.name};
-    for (const auto& service : scope.cluster.services)
-      for (const auto& route : service.routes) {
-        if (route.proxy != proxy.name || scope.cluster.unpinned.contains(service.name)) continue;
-        routes.working.insert(backend_of(route));
-        if (scope.includes(service.name) && std::ranges::any_of(service.hosts, is_in_scope))
-          routes.expected.insert(backend_of(route));
-      }
-    if (routes.working.empty()) continue;
-    for (const auto& host : proxy.hosts)
-      if (is_in_scope(host)) proxies.emplace_back(routes).host = host;
+  std::map<std::string, ProxyRoutes> by_proxy;
+  for (const auto& [proxy, backend] : scope.cluster.backends | std::views::keys) {
+    if (scope.cluster.needs_server(proxy, backend)) by_proxy[proxy].working.insert(backend);
+    if (scope.deploys_route(proxy, backend)) by_proxy[proxy].expected.insert(backend);
   }
+  std::vector<ProxyRoutes> proxies;
+  for (const auto& [proxy, routes] : by_proxy)
+    for (const auto& host : scope.cluster.find_service(proxy)->hosts)
+      if (scope.hosts.contains(host)) proxies.push_back({host, proxy, routes.working, routes.expected});
 
   platform::for_each_concurrently(proxies.size(), hosts.settings.parallel, [&](std::size_t i) {
     auto& routes = proxies[i];

@@ -2,17 +2,17 @@
 
 #include "compiler/deploy/executor/hosts.h"
 
-/// Asks the running proxies whether their routes to services have a healthy server.
+/// Asks the running proxies whether their routes have a healthy server.
 namespace herdc::deploy {
 
-/// The backends of one proxy on one host that lead to services.
+/// The backends of one proxy on one host that lead to services and apps.
 struct ProxyRoutes {
   std::string host, proxy;
   Names working = {};   ///< before the deployment
-  Names expected = {};  ///< after it: the working ones, and those whose service is in the scope
+  Names expected = {};  ///< after it: the working ones, and those whose target is deployed
 };
 
-/// Returns the routes of the proxies in the scope. Returns none if `plan` changes no service, or with
+/// Returns the routes of the proxies in the scope. Returns none if `plan` cannot affect them, or with
 /// `--service-option=--force`.
 std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan);
 

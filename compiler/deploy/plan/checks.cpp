@@ -185,15 +185,6 @@ std::set<std::string> values_of(const model::Model& model, model::AnyView variab
   return values;
 }
 
-/// Returns a variable of a workload, or else the default of its images.
-model::AnyView initial_value(const model::Model& model, const model::Declaration& workload,
-                             const std::string& name) {
-  model::AnyView value(topology::env_value(workload, name));
-  for (const auto id : model::image_lineage(model, workload))
-    if (!value) value = model::as<model::ImageView>(model[id]).env()[name];
-  return value;
-}
-
 /// Reports changed variables that the image of a workload with data reads only at initialization.
 void check_init_variables(const PlanContext& context, model::Workload workload) {
   const auto* old = topology::find_by_name(context.before.model, workload->kind, workload->name);
@@ -201,8 +192,8 @@ void check_init_variables(const PlanContext& context, model::Workload workload) 
       model::job_of(context.after.model, *workload))
     return;
   for (const auto& [name, declared] : model::init_variables(context.after.model, *workload)) {
-    const auto was = initial_value(context.before.model, *old, name),
-               now = initial_value(context.after.model, *workload, name);
+    const model::AnyView was(topology::effective_env_value(context.before.model, *old, name)),
+        now(topology::effective_env_value(context.after.model, *workload, name));
     if (!now || (was && values_of(context.before.model, was) == values_of(context.after.model, now)))
       continue;
     context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)

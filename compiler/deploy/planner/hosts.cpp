@@ -87,8 +87,7 @@ class HostPlanner {
       if (const auto* certificates = report_.find(Report::Kind::certificates, name))
         for (const auto& problem : certificates->notes) note(fmt::format("proxy {}: {}", name, problem));
       if (const auto* routes = report_.find(Report::Kind::routes, name))
-        for (const auto& route : routes->notes)
-          note(fmt::format("proxy {}: route {} had no healthy server before this deployment", name, route));
+        plan_dead_routes(name, routes->notes);
       return;
     }
     const auto label = action != keep     ? to_text(action)
@@ -96,8 +95,22 @@ class HostPlanner {
                                           : "wait until healthy";
     auto& step = add(Step::Kind::service, name, label, line->changes);
     step.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
+    step.is_leader = line->leader;
     step.is_urgent = line->unfinished || !is_healthy;
     step.is_parallel = !line->unfinished && (action == keep || !is_running);
+  }
+
+  /// A deployment that changes a service ends with a check of the routes, so a step that does nothing is
+  /// enough.
+  void plan_dead_routes(const std::string& proxy, const Report::Strings& dead) {
+    std::vector<std::string> awaited;
+    for (const auto& backend : dead)
+      if (draft_.scope.deploys_route(proxy, backend))
+        awaited.push_back(fmt::format("route {} has no healthy server", backend));
+      else if (draft_.scope.cluster.needs_server(proxy, backend))
+        note(fmt::format("proxy {}: route {} had no healthy server before this deployment", proxy, backend));
+    if (awaited.empty()) return;
+    add(Step::Kind::service, proxy, "wait for its routes", awaited).is_parallel = true;
   }
 
   /// One current member changes the whole ensemble. An error only means that this host is not one.

@@ -275,13 +275,14 @@ std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
 std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled) {
   using enum Step::Kind;
   // A host that is already down goes first, so that no other one is taken down beside it.
-  enum class Turn { parallel, urgent, normal };
+  enum class Turn { parallel, urgent, normal, leader };
   std::map<std::pair<Step::Kind, Turn>, Batch> groups;
   bool is_updating = false;
   for (auto& step : stage) {
     if (step.is_done) continue;
     groups[{step.kind, step.is_parallel ? Turn::parallel
                        : step.is_urgent ? Turn::urgent
+                       : step.is_leader ? Turn::leader
                                         : Turn::normal}]
         .push_back(&step);
     is_updating |= step.kind == service;

@@ -39,6 +39,7 @@ struct Step {
   bool stops = false;        ///< it stops a container, so the host is drained from the proxies first
   bool is_urgent = false;    ///< the service is already down or unhealthy on this host
   bool is_parallel = false;  ///< it disturbs no running container, so all hosts can run it at once
+  bool is_leader = false;    ///< it replaces the leader of its service, so it runs last
   bool is_done = false;      ///< set by the executor
 };
 

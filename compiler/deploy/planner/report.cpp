@@ -20,7 +20,7 @@ constexpr std::pair<const char*, bool Report::*> flag_members[] = {
     {"running", &Report::running},         {"unfinished", &Report::unfinished},
     {"needs_image", &Report::needs_image}, {"needs_docker", &Report::needs_docker},
     {"claimable", &Report::claimable},     {"is_new", &Report::is_new},
-    {"has_data", &Report::has_data}};
+    {"has_data", &Report::has_data},       {"leader", &Report::leader}};
 constexpr std::pair<const char*, std::string Report::*> string_members[] = {
     {"resource", &Report::resource},
     {"health", &Report::health},

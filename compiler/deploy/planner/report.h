@@ -53,7 +53,7 @@ struct Report {
   std::string health = {}, waiting = {}, error = {};
 
   bool running = false, unfinished = false, needs_image = false, needs_docker = false;
-  bool claimable = false, has_data = false, is_new = false;
+  bool claimable = false, has_data = false, is_new = false, leader = false;
   std::string service = {}, image = {}, record = {}, last_run = {}, next_run = {};
   std::string restart_count = {}, last_success = {}, architecture = {};
   std::string scheduler = {}, id = {}, summary = {};

@@ -115,6 +115,19 @@ std::string Scope::host_of(const Deployment::Launcher& launcher) const {
   return found == launcher.hosts.end() ? "" : *found;
 }
 
+bool Scope::deploys_route(const std::string& proxy, const std::string& backend) const {
+  const auto found = cluster.backends.find({proxy, backend});
+  return found != cluster.backends.end() && std::ranges::any_of(found->second, [&](const auto& name) {
+           if (!includes(name)) return false;
+           if (const auto* service = cluster.find_service(name))
+             return std::ranges::any_of(service->hosts,
+                                        [&](const auto& host) { return hosts.contains(host); });
+           return std::ranges::any_of(cluster.launchers, [&](const auto& launcher) {
+             return launcher.workloads.contains(name) && !host_of(launcher).empty();
+           });
+         });
+}
+
 std::vector<const Deployment::Service*> Scope::services_on(const std::string& host) const {
   std::vector<const Deployment::Service*> services;
   for (const auto& service : cluster.services)

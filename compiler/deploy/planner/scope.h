@@ -30,6 +30,8 @@ struct Scope {
   /// Returns the host that runs a launcher, or "" if it does not run. One without workloads may have some to
   /// remove.
   std::string host_of(const Deployment::Launcher& launcher) const;
+  /// Returns whether a service or an app behind a backend of a proxy is deployed.
+  bool deploys_route(const std::string& proxy, const std::string& backend) const;
   /// Returns the included services of a host, in start order.
   std::vector<const Deployment::Service*> services_on(const std::string& host) const;
   /// Returns the secrets that are installed on an agent.

@@ -78,7 +78,8 @@ class StatusTable {
         add_problem(service.name + " (certificate)", "unhealthy", problem);
     if (const auto* routes = report_.find(Kind::routes, service.name))
       for (const auto& route : routes->notes)
-        add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");
+        if (cluster_.needs_server(service.name, route))
+          add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");
   }
 
   void add_strays(bool may_lack_docker) {

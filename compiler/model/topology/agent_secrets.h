@@ -8,8 +8,8 @@
 /// The secrets that provision.sh installs on agents, for apps and for the agents themselves.
 namespace herdc::topology {
 
-/// The file on an agent with the logins of those registries, in the format of Docker's config.json.
-inline constexpr const char* agent_logins_file = "/var/lib/herd/agent/secrets/docker+config.json";
+/// The directory on an agent whose config.json has the logins of the registries, in Docker's format.
+inline constexpr const char* agent_docker_directory = "/var/lib/herd/agent/docker";
 
 /// One use of a secret.
 struct SecretUse {

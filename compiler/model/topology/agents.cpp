@@ -149,6 +149,12 @@ const model::Value* agent_flag(const model::Declaration& pool, std::string_view 
   return SlavesView(pool).flags().at(host)[name].at(host).raw();
 }
 
+std::optional<std::string> agent_flag_text(const model::Declaration& pool, std::string_view name,
+                                           model::HostId host) {
+  const auto* flag = agent_flag(pool, name, host);
+  return flag == nullptr ? std::nullopt : model::scalar_text(model::for_host(*flag, host));
+}
+
 std::optional<model::Bytes> offered_memory(const model::Declaration& pool) {
   constexpr std::int64_t gibibyte = std::int64_t{1} << 30;
   const auto total = SlavesView(pool).memory();

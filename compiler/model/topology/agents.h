@@ -57,6 +57,10 @@ std::vector<Agent> nomad_clients_of(const model::Model& model, const std::vector
 /// Returns the value of the flag `name` on one host of a pool, or null if it is not set.
 const model::Value* agent_flag(const model::Declaration& pool, std::string_view name, model::HostId host);
 
+/// Returns that value as a string, if it is a scalar.
+std::optional<std::string> agent_flag_text(const model::Declaration& pool, std::string_view name,
+                                           model::HostId host);
+
 /// Returns the memory that each agent of `pool` offers to tasks, or std::nullopt if `memory` is not set.
 ///
 /// An agent reserves 1 GiB for the system, or half of the memory if it has less than 2 GiB, unless its

@@ -12,6 +12,10 @@ namespace herdc::topology {
 /// of the image are not considered. The value may differ per host.
 const model::Value* env_value(const model::Declaration& workload, std::string_view name);
 
+/// Works like `env_value`, but falls back to the default of the workload's images.
+const model::Value* effective_env_value(const model::Model& model, const model::Declaration& workload,
+                                        std::string_view name);
+
 /// Returns `value` on `host` as an integer. Strings are parsed; anything else gives std::nullopt.
 std::optional<std::int64_t> integer_on(const model::Value& value, model::HostId host);
 

@@ -48,7 +48,9 @@ class Condition {
 }  // namespace
 
 Placement::Placement(const model::Model& model, std::vector<Agent> agents) : agents_(std::move(agents)) {
-  for (auto& agent : agents_) agent.attributes["hostname"] = model.hosts[agent.host].name;
+  for (auto& agent : agents_)
+    agent.attributes["hostname"] =
+        agent_flag_text(model[agent.pool], "hostname", agent.host).value_or(model.hosts[agent.host].name);
 }
 
 std::vector<Constraint> placement_constraints(const model::Declaration& workload) {

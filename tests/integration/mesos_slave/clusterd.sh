@@ -19,13 +19,18 @@ clusterd() {
   [[ ! -s $STATE/installed ]] || fail "a package with another checksum was installed"
 
   provision 0 clusterd
-  calls "update
+  calls "systemctl daemon-reload
+update
 install aventer-mesos.deb
 hold aventer-mesos
 systemctl enable mesos-agent
 start mesos-agent"
   cp "$STATE/agent" "$WORK/args.clusterd"
   assert_flag --no-systemd_enable_support
+  [[ -d $(agent_flags | sed -n 's/^--network_cni_config_dir=//p') ]] || fail "the Docker executor has no CNI directory"
+  # After a reboot, the unit creates the root cgroup before the agent starts.
+  $(sed -n 's/^ExecStartPre=//p' /etc/systemd/system/mesos-agent.service.d/herd.conf)
+  [[ $(</sys/fs/cgroup/mesos/cgroup.subtree_control) == '+cpu +memory' ]] || fail "the root cgroup has no controllers"
   provision 0 clusterd
   calls ''
 
@@ -63,5 +68,16 @@ cgroup_v2() {
   assert_output 'systemd.unified_cgroup_hierarchy=0'
   provision 3 clusterd-systemd
   assert_output 'remove systemd_enable_support'
+  calls ''
+}
+
+cgroup_v1() {
+  new_machine systemctl
+  provision 3 clusterd-posix
+  assert_output 'add cgroups/cpu and cgroups/mem to isolation'
+  mkdir /sys/fs/cgroup/unified
+  mount -t cgroup2 cgroup2 /sys/fs/cgroup/unified
+  provision 3 clusterd
+  assert_output 'cgroup v1 and v2 are both mounted'
   calls ''
 }

@@ -12,15 +12,17 @@ source "$here/mesos_slave/clusterd.sh"
 # shellcheck source=tests/integration/mesos_slave/reports.sh
 source "$here/mesos_slave/reports.sh"
 program=mesos-slave
-mount -t tmpfs tmpfs /sys/fs/cgroup # so that the result does not depend on the real host's version of cgroups
+# The result must not depend on the real host's version of cgroups.
+awk '$3 == "cgroup2" { print $2 }' /proc/mounts | while read -r path; do umount --lazy "$path" 2>/dev/null || true; done
+mount -t tmpfs tmpfs /sys/fs/cgroup
 
 # Resets the host to a fresh installation.
 new_machine() {
-  rm -rf "$STATE" /etc/mesos* /etc/herd /etc/default/mesos* /etc/apt/*/herd-* "/disk/ssd/mesos slave" /run/systemd
+  rm -rf "$STATE" /etc/mesos* /etc/herd /etc/default/mesos* /etc/apt/*/herd-* /etc/systemd/system/mesos-agent.service.d "/disk/ssd/mesos slave" /run/systemd
   rm -f /etc/systemd/system/{zookeeper,mesos-master}.service /etc/init/*.override
   mkdir -p "$STATE" /tmp/bin
   local tool
-  for tool in "$@" apt-get apt-mark dpkg-query; do ln -sf "$fakes/system_tools.sh" "/tmp/bin/$tool"; done
+  for tool in "$@" apt-get apt-mark dpkg-query curl; do ln -sf "$fakes/system_tools.sh" "/tmp/bin/$tool"; done
   PATH=/tmp/bin:/usr/sbin:/usr/bin:/sbin:/bin
   if [[ $1 == systemctl ]]; then mkdir -p /run/systemd/system; fi
 }
@@ -100,11 +102,12 @@ start mesos-slave"
   assert_flag '--gc_delay=1weeks'
 
   # An attribute changes only once the agent is drained.
-  local checkpoint="/disk/ssd/mesos slave/meta/slaves/latest" run
+  local checkpoint="/disk/ssd/mesos slave/meta/slaves/latest" executor
   mkdir -p "$checkpoint.real"
   ln -s latest.real "$checkpoint"
-  run=$checkpoint/frameworks/f/executors/e/runs/c
-  mkdir -p "$run"
+  # The framework of this executor does not use checkpointing.
+  MESOS_DIRECTORY="/disk/ssd/mesos slave/slaves/S0/frameworks/f/executors/e/runs/c" sleep 600 &
+  executor=$!
   before=$(state)
   provision 3 other
   assert_output 'attributes'
@@ -114,7 +117,7 @@ start mesos-slave"
   provision 3 other --drained
   assert_output '1 executors to finish'
   calls ''
-  touch "$run/executor.sentinel"
+  kill "$executor" && { wait "$executor" || true; }
   provision 3 other
   calls ''
   provision 0 other --drained
@@ -177,6 +180,34 @@ start mesos-slave"
   ip route add unreachable 10.66.0.3/32
   provision 2 first
   assert_output 'no route'
+}
+
+# An agent counts as working only if the leading master lists it.
+registration() {
+  provisioned_host first
+  agent_flags >/tmp/good
+  printf -- '--gc_disk_headroom=0.2\n' >"$STATE/rejected"
+  provision 1 broken --timeout 1
+  assert_output 'the leading master does not list mesos-slave as active'
+  agent_flags | diff /tmp/good - || fail "$step: not rolled back"
+  printf -- '--strict\n' >"$STATE/rejected"
+  provision 1 first --status
+  provision 1 first --timeout 1
+  provision 0 first --status --timeout 0
+
+  # Missing masters fail the run, but are no reason to roll back.
+  provisioned_host first
+  touch "$STATE/leaderless"
+  provision 1 fewer --timeout 1
+  assert_output 'no leading master responds at 10.66.0.1:5050'
+  assert_no_flag --gc_delay
+  rm "$STATE/leaderless"
+  provision 0 fewer
+  calls ''
+
+  # The agent registers under its declared name, whatever DNS and the domain say.
+  provisioned_host nameless
+  assert_flag --hostname=cow1
 }
 
 provisioned_host() {

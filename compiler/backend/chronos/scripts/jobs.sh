@@ -68,7 +68,8 @@ engine_connect() {
     use_credentials marathon-credentials
     use_addresses "${given[marathon]-${HERD_MARATHON-}}" "$marathons"
     fetch app "/v2/apps$app" '.app.id | type == "string"'
-    tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | "http://\(.host):\(.ports[$i])"] | join(" ")')
+    tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | select((.state // "TASK_RUNNING") == "TASK_RUNNING" and .ports[$i])
+      | "http://\(.host):\(.ports[$i])"] | join(" ")')
     [[ -n $tasks ]] || die "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
   fi
   server=Chronos leader_path=$api/jobs

@@ -31,7 +31,7 @@ reads_address() {
 # Reports variables that would duplicate a flag. The init wrapper creates a flag from each non-empty one.
 check_duplicate_flags() {
   local pair
-  for pair in IP:ip ISOLATION:isolation; do
+  for pair in IP:ip ISOLATION:isolation LOGS:log_dir; do
     find_setting "${pair%:*}"
     if [[ -n ${setting_value//[\"\']/} && -n ${desired[${pair#*:}]+x} ]]; then
       manual_step "remove ${pair%:*}= from $setting_location: it duplicates the flag ${pair#*:}, which prevents the agent from starting"
@@ -58,11 +58,14 @@ check_other_agent() {
   fi
 }
 
-# Reports flags with which the agent does not start on cgroup v2. Source: src/docker/docker.cpp, src/linux/systemd.cpp and
-# src/slave/flags.cpp of Mesos 1.11.0 and of ClusterD.
+# Reports flags with which the agent does not start on this host's version of cgroups. Source: src/docker/docker.cpp,
+# src/linux/{systemd,cgroups2}.cpp and the cgroups isolators of Mesos 1.11.0 and of ClusterD.
 check_cgroups() {
-  local systemd_support=yes
-  [[ -e /sys/fs/cgroup/cgroup.controllers ]] || return 0
+  local systemd_support=yes isolator
+  if [[ ! -e /sys/fs/cgroup/cgroup.controllers ]]; then
+    [[ $program == mesos-slave ]] || check_cgroup_v1
+    return 0
+  fi
   [[ -z ${desired["?no-systemd_enable_support"]+x} ]] || systemd_support=''
   if [[ $program == mesos-slave ]]; then
     [[ -z $systemd_support && ${desired[containerizers]-} != *docker* ]] ||
@@ -73,6 +76,18 @@ check_cgroups() {
     manual_step "remove systemd_enable_support: this host uses cgroup v2, where the flag prevents the agent from starting"
   [[ -z ${desired["?cgroups_limit_swap"]+x} ]] ||
     manual_step "remove cgroups_limit_swap: this host uses cgroup v2, where the flag prevents the agent from starting"
+  for isolator in cgroups/{blkio,net_cls,net_prio}; do
+    [[ ,${desired[isolation]-}, != *,$isolator,* ]] ||
+      manual_step "remove $isolator from isolation: this host uses cgroup v2, where it prevents the agent from starting"
+  done
+}
+
+check_cgroup_v1() {
+  [[ ${desired[containerizers]-mesos} == *mesos* ]] || return 0
+  ! grep -qE '^[^ ]+ [^ ]+ cgroup2 ' /proc/mounts ||
+    manual_step "boot with systemd.unified_cgroup_hierarchy=1: ClusterD does not start if cgroup v1 and v2 are both mounted"
+  [[ ${desired[launcher]-} == posix || ${desired[isolation]-} =~ cgroups/|^file:// ]] ||
+    manual_step "add cgroups/cpu and cgroups/mem to isolation: this host uses cgroup v1, where ClusterD does not start without them"
 }
 
 # Reports settings that would prevent the agent from starting or from reaching its masters. Fails if there are any.

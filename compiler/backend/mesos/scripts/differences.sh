@@ -24,6 +24,8 @@ read_desired() {
     desired[${host_flags[i]}]=${host_flags[i + 1]}
   done
   desired[ip]=$ip
+  # Routes and constraints refer to the declared name. The agent's own choice would depend on DNS and on the domain.
+  [[ -n ${desired[hostname]+x}${desired["?hostname_lookup"]+x}${desired["?no-hostname_lookup"]+x} ]] || desired[hostname]=$host
   desired[zk-address]=$(one_line "$tree/etc/mesos/zk")
   desired[package-version]=$package_version
 }

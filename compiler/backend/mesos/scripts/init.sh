@@ -92,3 +92,36 @@ disable_upstart_service() {
   mv -T "/etc/init/.$1.herd-new" "$override"
   if is_active "$1"; then stop_service "$1"; fi
 }
+
+# Prints a script that creates the directories which ClusterD expects after each boot: without its root cgroup, the first
+# task aborts the agent. Source: ClusterD 1.11.0-0.9.0, `Cgroups2IsolatorProcess::prepare` and src/slave/main.cpp.
+print_preparation() {
+  cat <<'END'
+set -e
+flag() { cat "/etc/mesos-agent/$1" 2>/dev/null || echo "$2"; }
+mkdir -p -- "$(flag runtime_dir /var/run/mesos)"
+[ -e /sys/fs/cgroup/cgroup.controllers ] || exit 0
+controllers='+cpu +memory'
+for name in cpuset hugetlb io pids; do
+  case ,$(flag isolation), in
+    *,cgroups/$name,* | *,cgroups/all,*) ! grep -qw "$name" /sys/fs/cgroup/cgroup.controllers || controllers="$controllers +$name" ;;
+  esac
+done
+root=/sys/fs/cgroup/$(flag cgroups_root mesos)
+mkdir -p -- "$root"
+echo "$controllers" >/sys/fs/cgroup/cgroup.subtree_control
+echo "$controllers" >"$root/cgroup.subtree_control"
+END
+}
+
+# The agent exits if Docker does not respond yet.
+install_drop_in() {
+  local count=${#changes[@]}
+  [[ $init == systemd && $program == mesos-agent ]] || return 0
+  put_file /etc/herd/prepare-mesos-agent "$(print_preparation)"
+  put_file /etc/systemd/system/mesos-agent.service.d/herd.conf \
+    "$(printf '%s\n' '[Unit]' After=docker.service '' '[Service]' 'ExecStartPre=/bin/sh /etc/herd/prepare-mesos-agent')"
+  ((${#changes[@]} > count)) || return 0
+  private_changed=yes
+  [[ $mode != up ]] || systemctl daemon-reload
+}

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # --- Installing the Mesos package ---
 
-installed_version() {
+installed_version() { # PACKAGE
   local state version
-  read -r state version < <(dpkg-query --show --showformat='${db:Status-Abbrev} ${Version}\n' "$package_name" 2>/dev/null) || true
+  read -r state version < <(dpkg-query --show --showformat='${db:Status-Abbrev} ${Version}\n' "$1" 2>/dev/null) || true
   if [[ ${state-} == ?i* ]]; then printf '%s\n' "$version"; fi
 }
 
@@ -86,11 +86,15 @@ restore_hold() {
 # Runs apt-get with the lock closed, because a daemon that a package starts would inherit it.
 run_apt() { DEBIAN_FRONTEND=noninteractive apt-get "$@" 9>&-; }
 
-# Installs curl, which the agent runs for MESOS_HTTP health checks and to fetch images.
-install_curl() {
-  if curl --version &>/dev/null || ! begin_change 'add: the package curl'; then return 0; fi
+# The agent runs curl for MESOS_HTTP health checks and to fetch images, and needs a SASL mechanism to authenticate.
+install_tools() {
+  local name
+  local -a missing=()
+  for name in curl jq; do "$name" --version &>/dev/null || missing+=("$name"); done
+  [[ -z ${desired[credential]+x} || -n $(installed_version libsasl2-modules) ]] || missing+=(libsasl2-modules)
+  if ((${#missing[@]} == 0)) || ! begin_change "add: the package ${missing[*]}"; then return 0; fi
   run_apt update
-  run_apt install --yes --no-install-recommends ca-certificates curl
+  run_apt install --yes --no-install-recommends ca-certificates "${missing[@]}"
 }
 
 # download_package FILE: downloads the package that herd.lock pins, and verifies its checksum.
@@ -112,7 +116,7 @@ install_version() {
   unhold_package
   if ! { run_apt update && run_apt install "${options[@]}" "$target"; }; then
     problem='apt-get failed (see the error above)'
-  elif [[ $(installed_version) != "$package_version" ]]; then
+  elif [[ $(installed_version "$package_name") != "$package_version" ]]; then
     problem='apt-get succeeded without installing that version'
   fi
   [[ -n $problem ]] || return 0
@@ -129,10 +133,10 @@ require_pinned_package() {
 install_package() {
   local version
   [[ -n $package_name ]] || require_mesos
-  install_curl
+  install_tools
   [[ -n $package_name ]] || return 0
   [[ -z $package_key ]] || declare_source
-  version=$(installed_version)
+  version=$(installed_version "$package_name")
   if [[ $version != "$package_version" ]]; then
     if begin_change "$([[ -n $version ]] && printf update || printf add): the package $package_name $package_version"; then install_version "$version"; fi
   fi

@@ -7,12 +7,12 @@
 #   env-secrets/NAME  The value of a variable, for later runs without $HERD_SECRETS.
 #   environment       The variables: a shell script for the agent, and Docker's --env-file for an app.
 #
-# The agent also has the logins of the registries in secrets/docker+config.json.
+# The agent also has the logins of the registries in docker/config.json.
 #
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 
 readonly private=/var/lib/herd/agent
-own_files=(secrets env-secrets environment)
+own_files=(secrets env-secrets environment docker)
 declare -A private_sources=()      # the file to copy, by path below $private
 declare -A private_environments=() # the contents of each `environment`, by path below $private
 only_apps=()
@@ -58,7 +58,7 @@ read_private_entries() {
     if [[ -n $secret ]]; then add_secret "$app" "$variable" "$secret" "$text"; else add_variable "" "$variable" "$text"; fi
   done
   if ((${#only_apps[@]} == 0)) && text=$(print_docker_config "${HERD_SECRETS:-$private/secrets}"); then
-    private_environments["secrets/docker+config.json"]=$text
+    private_environments["docker/config.json"]=$text
   fi
 }
 
@@ -130,7 +130,8 @@ install_agent_files() {
   install_private environment
   install_private 'env-secrets/*'
   install_private 'secrets/*'
-  remove_unused_private "$private"/{{,env-}secrets/*,environment}
+  install_private 'docker/*'
+  remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
   [[ ! -d $private/previous ]] || private_changed=yes
   if [[ -z ${private_environments[environment]-} ]] || grep -qsxF "$line" "$defaults"; then return 0; fi
   private_changed=yes

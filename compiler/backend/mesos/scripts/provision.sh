@@ -7,7 +7,8 @@ drained=''
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--spread SECONDS]
+Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--timeout SECONDS]
+       [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
@@ -17,12 +18,14 @@ require --drained. It also installs the secrets of the agent and of the apps tha
 
 Options:
   --plan            Show what would be done (dry run)
-  --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running or
+                    not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
   --wait SECONDS    Time that the agent must stay up after a restart (default: $settle_seconds)
+  --timeout SECONDS Time that the agent may take to register with the masters; 0 skips that check (default: $registration_seconds)
   --spread SECONDS  Stagger the restarts of the pool's agents over this period
   --help            Show this help and exit
 
@@ -48,9 +51,13 @@ read_options() {
         only_apps+=("$2")
         shift
         ;;
-      --wait | --spread)
+      --wait | --spread | --timeout)
         [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "$1 requires a number of seconds"
-        if [[ $1 == --wait ]]; then settle_seconds=$((10#$2)); else spread=$((10#$2)); fi # base 10, even with a leading zero
+        case $1 in # base 10, even with a leading zero
+          --wait) settle_seconds=$((10#$2)) ;;
+          --spread) spread=$((10#$2)) ;;
+          --timeout) registration_seconds=$((10#$2)) ;;
+        esac
         shift
         ;;
       --help | -h)
@@ -65,18 +72,23 @@ read_options() {
 
 # --- Draining ---
 
-# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
-checkpoint() {
-  local directory=${baseline[work_dir]-}
-  printf '%s\n' "${directory:-/var/lib/mesos}/meta/slaves/latest"
-}
+work_directory() { printf '%s\n' "${baseline[work_dir]:-/var/lib/mesos}"; }
 
-# Lists the executors that are still running. The agent writes a sentinel file for each one that has terminated.
+# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
+checkpoint() { printf '%s\n' "$(work_directory)/meta/slaves/latest"; }
+
+# Lists the IDs of the containers in which an executor or a Docker task runs. The checkpoint cannot show that: it omits
+# frameworks without checkpointing, and a stopped agent does not update it. The last component of an executor's sandbox is
+# its ID. Source: ClusterD 1.11.0-0.9.0, `executorEnvironment` in src/slave/slave.cpp.
 executors() {
-  local run
-  for run in "$1"/frameworks/*/executors/*/runs/*/; do
-    if [[ -d $run && ! -L ${run%/} && ! -e $run/executor.sentinel ]]; then printf '%s\n' "$run"; fi
-  done
+  local sandboxes
+  sandboxes=$(realpath -m -- "$(work_directory)")/slaves/
+  {
+    grep -zhs ^MESOS_DIRECTORY= /proc/[0-9]*/environ | while IFS='=' read -rd '' _ sandbox; do
+      [[ $(realpath -m -- "$sandbox") != "$sandboxes"* ]] || printf '%s\n' "${sandbox##*/}"
+    done || true
+    docker ps --format '{{.Names}}' 2>/dev/null | sed -nE 's/^mesos-(.*\.)?([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/\2/p' || true
+  } | sort -u
 }
 
 # Fails if the changes require a drained agent and this one is not drained.
@@ -90,7 +102,7 @@ may_change() {
     manual_step "drain this agent, then run ${0##*/} --drained: a running agent cannot change $names"
     return 1
   fi
-  count=$(executors "$(checkpoint)" | wc -l)
+  count=$(executors | wc -l)
   if ((count > 0)); then
     manual_step "wait for $count executors to finish: --drained requires an agent without tasks"
     return 1
@@ -108,7 +120,7 @@ delete_checkpoint() {
   [[ $mode != up ]] || stagger_restart # wait while the agent is still running
   begin_change "drain: delete the checkpoint of $program" || return 0
   if is_active "$program"; then stopped=yes && stop_service "$program"; fi
-  if [[ -n $(executors "$(checkpoint)") ]]; then
+  if [[ -n $(executors) ]]; then
     start_agent
     manual_step "a task started before $program was stopped; drain the agent first"
     conclude "$waiting"
@@ -130,11 +142,11 @@ choose_baseline() {
   fi
 }
 
-make_work_directory() {
-  local directory=${desired[work_dir]-}
-  [[ -n $directory && ! -d $directory ]] || return 0
-  begin_change "add: the directory $directory" || return 0
-  mkdir -p "$directory"
+make_directories() {
+  local directory
+  for directory in "${desired[work_dir]-}" "${desired[network_cni_config_dir]-}"; do
+    if [[ -n $directory && ! -d $directory ]] && begin_change "add: the directory $directory"; then mkdir -p "$directory"; fi
+  done
 }
 
 # Tests whether the flags on disk differ from the desired ones.
@@ -175,12 +187,18 @@ roll_back() {
 restart_agent() {
   begin_change "restart: $program" || return 0
   stagger_restart
-  if start_agent && stays_up; then
+  registered=''
+  # Missing masters are no reason to roll back.
+  if start_agent && stays_up && { await_registration || { [[ $registered != unlisted ]] && is_active "$program"; }; }; then
     write_running
     accept_agent_files
     return 0
   fi
-  log_error "$program did not stay up; see its log"
+  if is_active "$program" && [[ $registered == unlisted ]]; then
+    log_error "$(registration_problem) after $registration_seconds s; see the logs of both"
+  else
+    log_error "$program did not stay up; see its log"
+  fi
   local restored=''
   if restore_agent_files; then restored=yes; fi
   if [[ -n $changed || -e $store/untried ]]; then roll_back; elif [[ -n $restored ]]; then start_agent || true; fi
@@ -195,9 +213,10 @@ apply_changes() {
   check_defaults || return 0
   disable_service zookeeper
   disable_service mesos-master
+  install_drop_in
   install_package
   if [[ $mode == up ]]; then present=() && is_linked='' && read_present; fi # the package may have installed files
-  make_work_directory
+  make_directories
   check_defaults || return 0 # again, with the files that the package installed
   declare_masters
   install_agent_files
@@ -206,13 +225,22 @@ apply_changes() {
     changed=yes
     if [[ $mode == up ]]; then change_files; fi
   fi
-  if [[ -n $changed$private_changed || -z $has_running ]] || find_differences running || ! is_active "$program"; then restart_agent; fi
-  if [[ $mode == up ]]; then remove_old_versions; fi
+  if [[ -n $changed$private_changed || -z $has_running || $registered == unlisted ]] || find_differences running ||
+    ! is_active "$program"; then
+    restart_agent
+  fi
+  [[ $mode == up ]] || return 0
+  remove_old_versions
+  [[ $registered != 'no leader' ]] || die "$failed" "$(registration_problem)"
 }
 
 # Prints the status of a running agent. Must be called after apply_changes has reported any pending changes.
 status_of_running() {
-  if [[ -z $quiet ]]; then
+  if [[ -n $(registration_problem) ]]; then
+    print_line "$host: $program is running, but $(registration_problem)"
+    notes+=("$(registration_problem)")
+    conclude "$failed"
+  elif [[ -z $quiet ]]; then
     print_line "$host: $program is running, but out of date (see --plan)"
     conclude "$waiting"
   fi
@@ -262,6 +290,7 @@ provision_main() {
   install_app_secrets
   if ((${#only_apps[@]} == 0)); then
     report_differences present
+    if is_active "$program"; then registered=$(registration); fi
     apply_changes
   fi
   if [[ $mode == status ]]; then status_of_running; fi

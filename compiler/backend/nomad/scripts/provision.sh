@@ -22,7 +22,7 @@ Options:
   --status        Print the client's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
   --json          Print a JSON report, and the log on standard error; --status then exits with 0
   --prune         Remove the permissions that no app needs any more, such as capabilities and host mounts
-  --wait SECONDS  Timeout for the client to reach the servers' leader (default: $wait_seconds)
+  --wait SECONDS  Timeout for the client to register with the servers (default: $wait_seconds)
   --help          Show this help and exit
 
 Environment:
@@ -156,7 +156,7 @@ install_files() {
 exec $binary agent -config $private/config
 "
   install_private '*'
-  remove_unused_private "$private"/{{,env-}secrets/*,environment}
+  remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
   [[ ! -d $private/previous ]] || private_changed=yes
 }
 
@@ -199,17 +199,22 @@ install_unit() {
 
 # --- Restarting ---
 
-# The client forwards this request to the servers, which verifies its certificate and theirs. The connection to the
-# client itself is local.
-reaches_leader() {
-  local -a target=("http://127.0.0.1:$http_port/v1/status/leader")
+# Tests whether the servers list this client as ready. The client forwards the request to them, which verifies its
+# certificate and theirs. Its secret ID may read its own node. Source: Nomad 1.11, nomad/node_endpoint.go.
+is_registered() {
+  local state
+  local -a target
+  state=$(jq --raw-output .data_dir "$private/config/client.json" 2>/dev/null)/client
+  [[ -s $state/client-id && -s $state/secret-id ]] || return 1
+  target=("http://127.0.0.1:$http_port/v1/node/$(<"$state/client-id")")
   [[ -z $certificate ]] || target=(--insecure --cert "$certificate" "${target[0]/http/https}")
-  [[ $(curl --silent --fail --noproxy '*' --max-time 5 "${target[@]}") == \"?*\" ]]
+  [[ $(printf 'X-Nomad-Token: %s\n' "$(<"$state/secret-id")" |
+    curl --silent --fail --noproxy '*' --max-time 5 --header @- "${target[@]}" | jq --raw-output .Status) == ready ]]
 }
 
-await_leader() {
+await_registration() {
   local deadline=$((SECONDS + wait_seconds))
-  until reaches_leader; do
+  until is_registered; do
     is_active nomad && ((SECONDS < deadline)) || return 1
     sleep 1 9>&-
   done
@@ -217,12 +222,12 @@ await_leader() {
 
 restart_client() {
   begin_change "restart: nomad" || return 0
-  if systemctl restart nomad.service && await_leader; then
+  if systemctl restart nomad.service && await_registration; then
     accept_agent_files
     find "$binaries" -type f ! -path "$binary" -delete
     return 0
   fi
-  log_error "the client stopped, or did not reach the servers' leader within $wait_seconds s; its log ends with:"
+  log_error "the client stopped, or did not register with the servers within $wait_seconds s; its log ends with:"
   journalctl --unit nomad.service --output cat --lines 15 --no-pager | sed 's/^/  | /' >&2 || true
   if [[ -e $private/previous/start ]] && restore_agent_files 2>/dev/null; then
     log_error "rolled back to the previous configuration, secrets and binary"
@@ -264,7 +269,7 @@ provision_main() {
     install_files
     install_app_secrets
     install_unit
-    if [[ -n $private_changed ]] || ! is_active nomad; then restart_client; fi
+    if [[ -n $private_changed ]] || ! is_active nomad || { [[ $mode != status ]] && ! is_registered; }; then restart_client; fi
   fi
   if [[ $mode == status ]]; then report_status; fi
   [[ -z $quiet ]] || log keep
@@ -277,9 +282,9 @@ report_status() {
   if [[ -z $quiet ]]; then
     print_line "$host: nomad is running, but out of date (see --plan)"
     conclude "$waiting"
-  elif ! reaches_leader; then
-    print_line "$host: nomad is running, but does not reach the servers' leader"
-    notes+=("nomad does not reach the servers' leader")
+  elif ! is_registered; then
+    print_line "$host: nomad is running, but the servers do not list it as ready"
+    notes+=("the servers do not list this client as ready")
     conclude "$failed"
   fi
   print_line "$host: nomad is running and up to date, with ip $ip"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=edge
-image=registry.example.com:5000/haproxy:cc01093af9d56e2cf10e50d7f3240b96
+image=registry.example.com:5000/haproxy:23c8db7a3a65c3473287282bb73c582b
 hosts=(ops100 ops110 ops120)
 ready_port=80
 

@@ -2088,6 +2088,7 @@ wait_for_docker() {
 gate_image='' # image that contains the gate command
 gate_id='' gate_digest='' # its ID and digest from herd.lock; may be empty
 gate=()       # gate command and its first arguments; empty if the service has no gate
+leader_check=() # command that succeeds in the container of the leader; may be empty
 force=''    # set by --force
 gate_seconds='' # set by --gate-wait
 require_peers='' # set by --require-peers
@@ -2161,6 +2162,8 @@ update_container_hosts() {
     log_error "cannot add the new members to /etc/hosts in container $service: the file is read-only"
 }
 
+is_leader() { ((${#leader_check[@]} > 0)) && timeout 15 docker exec "$service" "${leader_check[@]}" &>/dev/null </dev/null; }
+
 # run_gate OPERATION SERVICE [ARG...]: runs the gate in a temporary container with the service's network, host entries
 # and installed secrets. This works even if the service's own container is broken or predates the gate command.
 run_gate() {
@@ -2174,6 +2177,7 @@ run_gate() {
     esac
   done
   [[ ! -d $state_root/secrets/$2 ]] || words+=("--mount=type=bind,source=$state_root/secrets/$2,target=/run/secrets,readonly")
+  if [[ $1 == take ]] && is_leader; then words+=(--env=HERD_IS_LEADER=true); fi
   [[ -z $cluster_network ]] || words+=("--network=$cluster_network")
   get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # the image may belong to a service that does not run on this host
   docker "${words[@]}" --entrypoint="${gate[0]}" "$found_id" "${gate[@]:1}" "$@" "$(members)" 2>&1 </dev/null | cat -v
@@ -3093,6 +3097,7 @@ describe() {
     [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'
     report_process
     report_string image "$live_image"
+    if [[ $action != keep ]] && is_leader; then report_flag leader; fi
   fi
   report_string health "$health"
   for_each_image find_local_image || report_flag needs_image

@@ -20,10 +20,14 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:384a678ead5692feb0bf5774f2b1c532
+gate_image=registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops100:2181,ops110:2181,ops120:2181'
+)
+leader_check=(
+  /bin/bash
+  /usr/local/bin/marathon-leader
 )
 
 # Per-host values.

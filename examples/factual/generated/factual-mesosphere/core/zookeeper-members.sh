@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=zookeeper
-image=registry.example.com:5000/zookeeper:384a678ead5692feb0bf5774f2b1c532
+image=registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 hosts=(ops100 ops110 ops120)
 ready_port=2181
 members=(

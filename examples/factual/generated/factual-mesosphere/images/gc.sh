@@ -16,19 +16,19 @@ identity=factual-mesosphere::
 images=(
   registry.example.com:5000/pull:3b1ffc0cbd9f9a0a58bc709bc642d3f3
   registry.example.com:5000/bind:12c189ef7a756581412181e91422332c
-  registry.example.com:5000/chronos:521c4fdbdcfbf4b44f509f294289d803
+  registry.example.com:5000/chronos:67f473361f4d6f3889cb0d613d6bcb4d
   registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
-  registry.example.com:5000/haproxy:cc01093af9d56e2cf10e50d7f3240b96
+  registry.example.com:5000/haproxy:23c8db7a3a65c3473287282bb73c582b
   registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
-  registry.example.com:5000/marathon:c857de6feef242bbadf7cd79d4ef2fde
-  registry.example.com:5000/mesos:78cc3450dabb99800d71d45e03fdae18
+  registry.example.com:5000/marathon:15737dd6d8b036e3ad95c6e575cb69fa
+  registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793
   registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
   registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
   registry.example.com:5000/postgres-plain:b4218ef67cba7b70aec51693e6f94886
   registry.example.com:5000/postgres:8fdad3b7d1685dc7b2e5deb079c82c2b
   registry.example.com:5000/ruby:e5e8c5c7c383f38bf8f033edb7fab644
   registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6
-  registry.example.com:5000/zookeeper:384a678ead5692feb0bf5774f2b1c532
+  registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 )
 
 gc_main "$@"

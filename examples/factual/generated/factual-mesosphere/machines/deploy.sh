@@ -469,7 +469,7 @@ move_releases() { # OLD_NAME
     target=$(readlink -- "$path") || continue
     [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
   done
-  for path in drained drained.outdated; do
+  for path in drained drained.outdated drained.watched; do
     [[ ! -e /run/herd/$1.$path ]] || mv -T -- "/run/herd/$1.$path" "/run/herd/$deployment.$path"
   done
 }
@@ -1028,6 +1028,7 @@ report_volumes() { # SERVICE
 # Lists the servers that a deployment has drained, so that the next one can restore them after an interruption.
 readonly drained_file=/run/herd/$deployment.drained
 # Lists those of them whose route is about to change, so that the proxy's current health check does not apply to them.
+# Each line is "SERVER ADDRESS:PORT", with the address that the route will have.
 readonly outdated_file=$drained_file.outdated
 # Lists the servers that were not drained because they are the only ones, but must still pass their health checks.
 readonly watched_file=$drained_file.watched
@@ -1053,10 +1054,18 @@ state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3
 
 is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
 
-passes_check() { grep -qsxF "$1" "$outdated_file" || [[ $(state_of "$1") != *DOWN ]]; }
+new_address_of() { awk -v server="$1" '$1 == server { print $2; found = 1 } END { exit !found }' "$outdated_file" 2>/dev/null; } # SERVER
 
-# A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
-is_fully_up() { grep -qsxF "$1" "$outdated_file" || ! list_servers "$1" | grep -qE "^$1 [0-9]* (DOWN|UP )"; }
+# passes_check SERVER PATTERN: fails if the status of SERVER matches PATTERN. If its route is about to change, it only has
+# to accept connections at the new address, unless that is the name of a container.
+passes_check() {
+  local address
+  if address=$(new_address_of "$1"); then
+    [[ ! $address =~ ^[0-9.]+:[0-9]+$ ]] || any_accepts "$address"
+  else
+    ! list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"
+  fi
+}
 
 # route_of SERVER DIRECTORY: prints the address and the health check of SERVER, from the configuration in DIRECTORY.
 route_of() {
@@ -1103,7 +1112,8 @@ drain() {
     # A private port is reachable only from its own host, where its server is named `local`.
     if [[ ${server##*[/:]} == "$host" ]] && ! grep -q "^$server " <<<"$table"; then server=${server%"$host"}local; fi
     mkdir -p "${drained_file%/*}"
-    route_is_current "$server" || echo "$server" >>"$outdated_file"
+    route_is_current "$server" ||
+      echo "$server $(route_of "$server" "$work/haproxy" | awk '$1 == "server" { print $3 }')" >>"$outdated_file"
     if grep -q "^$server [0-9]* UP" <<<"$table"; then
       prefix=${server%"${server##*[/:]}"}
       for peer in ${peers//,/ }; do
@@ -1132,21 +1142,28 @@ recheck() {
   done
 }
 
+await_check() { # SECONDS SERVER PATTERN
+  local address
+  ! wait_until "$1" passes_check "${@:2}" || return 0
+  if address=$(new_address_of "$2"); then
+    echo "${2##*/} accepts no connection at $address, the new address of route ${2%/*}"
+  else
+    echo "${2##*/} fails the health check of route ${2%/*}"
+  fi
+  return 1
+}
+
 # resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
 resume() {
   local server status=0
   local -a watched=()
   for server in $(list_drained); do
-    if ! wait_until "$1" passes_check "$server"; then
-      echo "${server##*/} fails the health check of route ${server%/*}"
-      status=1
-    fi
+    await_check "$1" "$server" 'DOWN$' || status=1
     set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
   done
   [[ ! -f $watched_file ]] || mapfile -t watched <"$watched_file"
-  for server in "${watched[@]}"; do
-    wait_until "$1" is_fully_up "$server" || { echo "${server##*/} fails the health check of route ${server%/*}" && status=1; }
-  done
+  # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
+  for server in "${watched[@]}"; do await_check "$1" "$server" 'DOWN|UP ' || status=1; done
   rm -f "$drained_file" "$outdated_file" "$watched_file"
   return "$status"
 }
@@ -1193,10 +1210,12 @@ hand_over() {
   done
 }
 
-# dead_routes PROXY [settled]: prints each backend whose enabled servers all failed their last check, which is field 37.
+# dead_routes PROXY [settled]: prints each backend whose enabled servers all failed their last check, which is field 37,
+# or whose slots for tasks are all empty.
 # While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
 dead_routes() {
-  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '!/^#/ && $37 != "" && $18 !~ /^MAINT/ {
+  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ { checked[$1] }
+    !/^#/ && $37 != "" && $18 !~ /^MAINT/ {
       checked[$1]
       if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
     }

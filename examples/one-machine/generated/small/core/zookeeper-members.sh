@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:384a678ead5692feb0bf5774f2b1c532
+image=small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 hosts=(box1)
 ready_port=2181
 members=(

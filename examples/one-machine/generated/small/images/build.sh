@@ -18,7 +18,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'zookeeper small/zookeeper:384a678ead5692feb0bf5774f2b1c532'
+  'zookeeper small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,7 +14,7 @@ identity=small::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  small/zookeeper:384a678ead5692feb0bf5774f2b1c532
+  small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 )
 
 gc_main "$@"

@@ -2,5 +2,6 @@
 # Chronos, on the last image of its makers.
 FROM unpinned.invalid/docker.io/mesosphere/chronos:v3.0.2@sha256:run-herdc-lock
 COPY --chown=0:0 start.sh /usr/local/bin/chronos-start
+COPY --chown=0:0 health.sh /usr/local/bin/chronos-health
 USER 65534:65534
 ENTRYPOINT ["/bin/bash", "/usr/local/bin/chronos-start"]

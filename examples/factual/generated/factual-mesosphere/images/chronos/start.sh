@@ -56,6 +56,10 @@ options=()
 read -ra options <<<"${CHRONOS_JAVA_OPTIONS-}"
 flags=(--master "$MESOS_ZK" --zk_hosts "$CHRONOS_ZK" --http_port "$PORT0" --hostname "$HOST")
 if [[ -n ${CHRONOS_CLUSTER_NAME-} ]]; then flags+=(--cluster_name "$CHRONOS_CLUSTER_NAME"); fi
+# Chronos also reads these two passwords from its environment, which keeps them out of the process list.
+[[ -z ${SETTING_http_credentials-} ]] || export MESOSPHERE_HTTP_CREDENTIALS=$SETTING_http_credentials
+[[ -z ${SETTING_ssl_keystore_password-} ]] || export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
+unset SETTING_http_credentials SETTING_ssl_keystore_password
 for name in "${!SETTING_@}"; do
   case ${!name} in
     true) flags+=("--${name#SETTING_}") ;;

@@ -10,4 +10,9 @@ for name in "${!MARATHON_@}"; do
     "$name"=false) unset "$name" && export "MARATHON_DISABLE_${name#MARATHON_}=" ;;
   esac
 done
+
+# With one CPU, the Mesos driver blocks the only thread of Scala's pool, and the API hangs. Marathon sets these two limits
+# itself, but only after the pool has been created (Main.scala, MarathonSchedulerService.scala).
+defaults=(-Dscala.concurrent.context.{minThreads=5,maxThreads=64} -Dlogback.configurationFile=/etc/marathon-logback.xml)
+export JAVA_TOOL_OPTIONS="${defaults[*]} ${JAVA_TOOL_OPTIONS-}"
 exec /marathon/bin/marathon "$@"

@@ -16,6 +16,12 @@ masters=(
   10.0.0.110
   10.0.0.120
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  10.0.0.100:5050
+  10.0.0.110:5050
+  10.0.0.120:5050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
@@ -23,6 +29,9 @@ flags=(
   executor_registration_timeout
   work_dir
   '?no-systemd_enable_support'
+  network_cni_config_dir
+  network_cni_plugins_dir
+  isolation
 )
 
 # Flags that can be changed only after the agent has been drained.
@@ -535,6 +544,8 @@ read_desired() {
     desired[${host_flags[i]}]=${host_flags[i + 1]}
   done
   desired[ip]=$ip
+  # Routes and constraints refer to the declared name. The agent's own choice would depend on DNS and on the domain.
+  [[ -n ${desired[hostname]+x}${desired["?hostname_lookup"]+x}${desired["?no-hostname_lookup"]+x} ]] || desired[hostname]=$host
   desired[zk-address]=$(one_line "$tree/etc/mesos/zk")
   desired[package-version]=$package_version
 }
@@ -738,11 +749,44 @@ disable_upstart_service() {
   if is_active "$1"; then stop_service "$1"; fi
 }
 
+# Prints a script that creates the directories which ClusterD expects after each boot: without its root cgroup, the first
+# task aborts the agent. Source: ClusterD 1.11.0-0.9.0, `Cgroups2IsolatorProcess::prepare` and src/slave/main.cpp.
+print_preparation() {
+  cat <<'END'
+set -e
+flag() { cat "/etc/mesos-agent/$1" 2>/dev/null || echo "$2"; }
+mkdir -p -- "$(flag runtime_dir /var/run/mesos)"
+[ -e /sys/fs/cgroup/cgroup.controllers ] || exit 0
+controllers='+cpu +memory'
+for name in cpuset hugetlb io pids; do
+  case ,$(flag isolation), in
+    *,cgroups/$name,* | *,cgroups/all,*) ! grep -qw "$name" /sys/fs/cgroup/cgroup.controllers || controllers="$controllers +$name" ;;
+  esac
+done
+root=/sys/fs/cgroup/$(flag cgroups_root mesos)
+mkdir -p -- "$root"
+echo "$controllers" >/sys/fs/cgroup/cgroup.subtree_control
+echo "$controllers" >"$root/cgroup.subtree_control"
+END
+}
+
+# The agent exits if Docker does not respond yet.
+install_drop_in() {
+  local count=${#changes[@]}
+  [[ $init == systemd && $program == mesos-agent ]] || return 0
+  put_file /etc/herd/prepare-mesos-agent "$(print_preparation)"
+  put_file /etc/systemd/system/mesos-agent.service.d/herd.conf \
+    "$(printf '%s\n' '[Unit]' After=docker.service '' '[Service]' 'ExecStartPre=/bin/sh /etc/herd/prepare-mesos-agent')"
+  ((${#changes[@]} > count)) || return 0
+  private_changed=yes
+  [[ $mode != up ]] || systemctl daemon-reload
+}
+
 # --- Installing the Mesos package ---
 
-installed_version() {
+installed_version() { # PACKAGE
   local state version
-  read -r state version < <(dpkg-query --show --showformat='${db:Status-Abbrev} ${Version}\n' "$package_name" 2>/dev/null) || true
+  read -r state version < <(dpkg-query --show --showformat='${db:Status-Abbrev} ${Version}\n' "$1" 2>/dev/null) || true
   if [[ ${state-} == ?i* ]]; then printf '%s\n' "$version"; fi
 }
 
@@ -825,11 +869,15 @@ restore_hold() {
 # Runs apt-get with the lock closed, because a daemon that a package starts would inherit it.
 run_apt() { DEBIAN_FRONTEND=noninteractive apt-get "$@" 9>&-; }
 
-# Installs curl, which the agent runs for MESOS_HTTP health checks and to fetch images.
-install_curl() {
-  if curl --version &>/dev/null || ! begin_change 'add: the package curl'; then return 0; fi
+# The agent runs curl for MESOS_HTTP health checks and to fetch images, and needs a SASL mechanism to authenticate.
+install_tools() {
+  local name
+  local -a missing=()
+  for name in curl jq; do "$name" --version &>/dev/null || missing+=("$name"); done
+  [[ -z ${desired[credential]+x} || -n $(installed_version libsasl2-modules) ]] || missing+=(libsasl2-modules)
+  if ((${#missing[@]} == 0)) || ! begin_change "add: the package ${missing[*]}"; then return 0; fi
   run_apt update
-  run_apt install --yes --no-install-recommends ca-certificates curl
+  run_apt install --yes --no-install-recommends ca-certificates "${missing[@]}"
 }
 
 # download_package FILE: downloads the package that herd.lock pins, and verifies its checksum.
@@ -851,7 +899,7 @@ install_version() {
   unhold_package
   if ! { run_apt update && run_apt install "${options[@]}" "$target"; }; then
     problem='apt-get failed (see the error above)'
-  elif [[ $(installed_version) != "$package_version" ]]; then
+  elif [[ $(installed_version "$package_name") != "$package_version" ]]; then
     problem='apt-get succeeded without installing that version'
   fi
   [[ -n $problem ]] || return 0
@@ -868,10 +916,10 @@ require_pinned_package() {
 install_package() {
   local version
   [[ -n $package_name ]] || require_mesos
-  install_curl
+  install_tools
   [[ -n $package_name ]] || return 0
   [[ -z $package_key ]] || declare_source
-  version=$(installed_version)
+  version=$(installed_version "$package_name")
   if [[ $version != "$package_version" ]]; then
     if begin_change "$([[ -n $version ]] && printf update || printf add): the package $package_name $package_version"; then install_version "$version"; fi
   fi
@@ -910,7 +958,7 @@ reads_address() {
 # Reports variables that would duplicate a flag. The init wrapper creates a flag from each non-empty one.
 check_duplicate_flags() {
   local pair
-  for pair in IP:ip ISOLATION:isolation; do
+  for pair in IP:ip ISOLATION:isolation LOGS:log_dir; do
     find_setting "${pair%:*}"
     if [[ -n ${setting_value//[\"\']/} && -n ${desired[${pair#*:}]+x} ]]; then
       manual_step "remove ${pair%:*}= from $setting_location: it duplicates the flag ${pair#*:}, which prevents the agent from starting"
@@ -937,11 +985,14 @@ check_other_agent() {
   fi
 }
 
-# Reports flags with which the agent does not start on cgroup v2. Source: src/docker/docker.cpp, src/linux/systemd.cpp and
-# src/slave/flags.cpp of Mesos 1.11.0 and of ClusterD.
+# Reports flags with which the agent does not start on this host's version of cgroups. Source: src/docker/docker.cpp,
+# src/linux/{systemd,cgroups2}.cpp and the cgroups isolators of Mesos 1.11.0 and of ClusterD.
 check_cgroups() {
-  local systemd_support=yes
-  [[ -e /sys/fs/cgroup/cgroup.controllers ]] || return 0
+  local systemd_support=yes isolator
+  if [[ ! -e /sys/fs/cgroup/cgroup.controllers ]]; then
+    [[ $program == mesos-slave ]] || check_cgroup_v1
+    return 0
+  fi
   [[ -z ${desired["?no-systemd_enable_support"]+x} ]] || systemd_support=''
   if [[ $program == mesos-slave ]]; then
     [[ -z $systemd_support && ${desired[containerizers]-} != *docker* ]] ||
@@ -952,6 +1003,18 @@ check_cgroups() {
     manual_step "remove systemd_enable_support: this host uses cgroup v2, where the flag prevents the agent from starting"
   [[ -z ${desired["?cgroups_limit_swap"]+x} ]] ||
     manual_step "remove cgroups_limit_swap: this host uses cgroup v2, where the flag prevents the agent from starting"
+  for isolator in cgroups/{blkio,net_cls,net_prio}; do
+    [[ ,${desired[isolation]-}, != *,$isolator,* ]] ||
+      manual_step "remove $isolator from isolation: this host uses cgroup v2, where it prevents the agent from starting"
+  done
+}
+
+check_cgroup_v1() {
+  [[ ${desired[containerizers]-mesos} == *mesos* ]] || return 0
+  ! grep -qE '^[^ ]+ [^ ]+ cgroup2 ' /proc/mounts ||
+    manual_step "boot with systemd.unified_cgroup_hierarchy=1: ClusterD does not start if cgroup v1 and v2 are both mounted"
+  [[ ${desired[launcher]-} == posix || ${desired[isolation]-} =~ cgroups/|^file:// ]] ||
+    manual_step "add cgroups/cpu and cgroups/mem to isolation: this host uses cgroup v1, where ClusterD does not start without them"
 }
 
 # Reports settings that would prevent the agent from starting or from reaching its masters. Fails if there are any.
@@ -1091,12 +1154,12 @@ remove_path() {
 #   env-secrets/NAME  The value of a variable, for later runs without $HERD_SECRETS.
 #   environment       The variables: a shell script for the agent, and Docker's --env-file for an app.
 #
-# The agent also has the logins of the registries in secrets/docker+config.json.
+# The agent also has the logins of the registries in docker/config.json.
 #
 # Only root can enter $private. The files in it are readable by all, because a task may run as any user.
 
 readonly private=/var/lib/herd/agent
-own_files=(secrets env-secrets environment)
+own_files=(secrets env-secrets environment docker)
 declare -A private_sources=()      # the file to copy, by path below $private
 declare -A private_environments=() # the contents of each `environment`, by path below $private
 only_apps=()
@@ -1142,7 +1205,7 @@ read_private_entries() {
     if [[ -n $secret ]]; then add_secret "$app" "$variable" "$secret" "$text"; else add_variable "" "$variable" "$text"; fi
   done
   if ((${#only_apps[@]} == 0)) && text=$(print_docker_config "${HERD_SECRETS:-$private/secrets}"); then
-    private_environments["secrets/docker+config.json"]=$text
+    private_environments["docker/config.json"]=$text
   fi
 }
 
@@ -1214,7 +1277,8 @@ install_agent_files() {
   install_private environment
   install_private 'env-secrets/*'
   install_private 'secrets/*'
-  remove_unused_private "$private"/{{,env-}secrets/*,environment}
+  install_private 'docker/*'
+  remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
   [[ ! -d $private/previous ]] || private_changed=yes
   if [[ -z ${private_environments[environment]-} ]] || grep -qsxF "$line" "$defaults"; then return 0; fi
   private_changed=yes
@@ -1235,6 +1299,51 @@ restore_agent_files() {
   log_error "rolled back to the previous secrets and variables"
 }
 
+# --- Registration ---
+#
+# The agent's own /health and its metric `slave/registered` report success even if no master has accepted it, so only the
+# leading master's list counts. Source: ClusterD 1.11.0-0.9.0, src/slave/slave.hpp and src/master/http.cpp.
+
+registration_seconds=120
+
+# Prints `registered`, `unlisted`, `no leader`, or `unknown` if the list cannot be read. A master that is not the leader
+# responds with a redirect.
+registration() {
+  local url answer id pid="slave(1)@${desired[advertise_ip]-$ip}:${desired[advertise_port]-${desired[port]-5051}}"
+  if ((registration_seconds == 0)) || ! jq --version &>/dev/null; then echo unknown && return; fi
+  id=$(readlink "$(checkpoint)") || true
+  for url in "${master_endpoints[@]/#/http://}" "${master_endpoints[@]/#/https://}"; do
+    answer=$(curl --silent --insecure --noproxy '*' --connect-timeout 2 --max-time 10 --write-out '\n%{http_code}' \
+      "$url/master/slaves" 9>&-) || continue
+    case ${answer##*$'\n'} in
+      401 | 403 | 404) echo unknown && return ;; # the masters require a login, or are older than Mesos 0.22
+      200)
+        # An agent that an operator is draining is connected, but not active.
+        jq --raw-output --arg pid "$pid" --arg id "${id##*/}" 'if any(.slaves[]; .pid == $pid and (.active or (.deactivated and .id == $id)))
+          then "registered" else "unlisted" end' <<<"${answer%$'\n'*}" 2>/dev/null && return
+        ;;
+    esac
+  done
+  echo 'no leader'
+}
+
+registered='' # the last result of `registration`
+
+await_registration() {
+  local deadline=$((SECONDS + registration_seconds))
+  until registered=$(registration) && [[ $registered == registered || $registered == unknown ]]; do
+    is_active "$program" && ((SECONDS < deadline)) || return 1
+    sleep 1 9>&-
+  done
+}
+
+registration_problem() {
+  case $registered in
+    unlisted) echo "the leading master does not list $program as active" ;;
+    'no leader') echo "no leading master responds at ${master_endpoints[*]}" ;;
+  esac
+}
+
 # --- Provisioning an agent ---
 
 settle_seconds=5
@@ -1243,7 +1352,8 @@ drained=''
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--spread SECONDS]
+Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--timeout SECONDS]
+       [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
@@ -1253,12 +1363,14 @@ require --drained. It also installs the secrets of the agent and of the apps tha
 
 Options:
   --plan            Show what would be done (dry run)
-  --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
+  --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running or
+                    not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
   --wait SECONDS    Time that the agent must stay up after a restart (default: $settle_seconds)
+  --timeout SECONDS Time that the agent may take to register with the masters; 0 skips that check (default: $registration_seconds)
   --spread SECONDS  Stagger the restarts of the pool's agents over this period
   --help            Show this help and exit
 
@@ -1284,9 +1396,13 @@ read_options() {
         only_apps+=("$2")
         shift
         ;;
-      --wait | --spread)
+      --wait | --spread | --timeout)
         [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "$1 requires a number of seconds"
-        if [[ $1 == --wait ]]; then settle_seconds=$((10#$2)); else spread=$((10#$2)); fi # base 10, even with a leading zero
+        case $1 in # base 10, even with a leading zero
+          --wait) settle_seconds=$((10#$2)) ;;
+          --spread) spread=$((10#$2)) ;;
+          --timeout) registration_seconds=$((10#$2)) ;;
+        esac
         shift
         ;;
       --help | -h)
@@ -1301,18 +1417,23 @@ read_options() {
 
 # --- Draining ---
 
-# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
-checkpoint() {
-  local directory=${baseline[work_dir]-}
-  printf '%s\n' "${directory:-/var/lib/mesos}/meta/slaves/latest"
-}
+work_directory() { printf '%s\n' "${baseline[work_dir]:-/var/lib/mesos}"; }
 
-# Lists the executors that are still running. The agent writes a sentinel file for each one that has terminated.
+# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
+checkpoint() { printf '%s\n' "$(work_directory)/meta/slaves/latest"; }
+
+# Lists the IDs of the containers in which an executor or a Docker task runs. The checkpoint cannot show that: it omits
+# frameworks without checkpointing, and a stopped agent does not update it. The last component of an executor's sandbox is
+# its ID. Source: ClusterD 1.11.0-0.9.0, `executorEnvironment` in src/slave/slave.cpp.
 executors() {
-  local run
-  for run in "$1"/frameworks/*/executors/*/runs/*/; do
-    if [[ -d $run && ! -L ${run%/} && ! -e $run/executor.sentinel ]]; then printf '%s\n' "$run"; fi
-  done
+  local sandboxes
+  sandboxes=$(realpath -m -- "$(work_directory)")/slaves/
+  {
+    grep -zhs ^MESOS_DIRECTORY= /proc/[0-9]*/environ | while IFS='=' read -rd '' _ sandbox; do
+      [[ $(realpath -m -- "$sandbox") != "$sandboxes"* ]] || printf '%s\n' "${sandbox##*/}"
+    done || true
+    docker ps --format '{{.Names}}' 2>/dev/null | sed -nE 's/^mesos-(.*\.)?([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/\2/p' || true
+  } | sort -u
 }
 
 # Fails if the changes require a drained agent and this one is not drained.
@@ -1326,7 +1447,7 @@ may_change() {
     manual_step "drain this agent, then run ${0##*/} --drained: a running agent cannot change $names"
     return 1
   fi
-  count=$(executors "$(checkpoint)" | wc -l)
+  count=$(executors | wc -l)
   if ((count > 0)); then
     manual_step "wait for $count executors to finish: --drained requires an agent without tasks"
     return 1
@@ -1344,7 +1465,7 @@ delete_checkpoint() {
   [[ $mode != up ]] || stagger_restart # wait while the agent is still running
   begin_change "drain: delete the checkpoint of $program" || return 0
   if is_active "$program"; then stopped=yes && stop_service "$program"; fi
-  if [[ -n $(executors "$(checkpoint)") ]]; then
+  if [[ -n $(executors) ]]; then
     start_agent
     manual_step "a task started before $program was stopped; drain the agent first"
     conclude "$waiting"
@@ -1366,11 +1487,11 @@ choose_baseline() {
   fi
 }
 
-make_work_directory() {
-  local directory=${desired[work_dir]-}
-  [[ -n $directory && ! -d $directory ]] || return 0
-  begin_change "add: the directory $directory" || return 0
-  mkdir -p "$directory"
+make_directories() {
+  local directory
+  for directory in "${desired[work_dir]-}" "${desired[network_cni_config_dir]-}"; do
+    if [[ -n $directory && ! -d $directory ]] && begin_change "add: the directory $directory"; then mkdir -p "$directory"; fi
+  done
 }
 
 # Tests whether the flags on disk differ from the desired ones.
@@ -1411,12 +1532,18 @@ roll_back() {
 restart_agent() {
   begin_change "restart: $program" || return 0
   stagger_restart
-  if start_agent && stays_up; then
+  registered=''
+  # Missing masters are no reason to roll back.
+  if start_agent && stays_up && { await_registration || { [[ $registered != unlisted ]] && is_active "$program"; }; }; then
     write_running
     accept_agent_files
     return 0
   fi
-  log_error "$program did not stay up; see its log"
+  if is_active "$program" && [[ $registered == unlisted ]]; then
+    log_error "$(registration_problem) after $registration_seconds s; see the logs of both"
+  else
+    log_error "$program did not stay up; see its log"
+  fi
   local restored=''
   if restore_agent_files; then restored=yes; fi
   if [[ -n $changed || -e $store/untried ]]; then roll_back; elif [[ -n $restored ]]; then start_agent || true; fi
@@ -1431,9 +1558,10 @@ apply_changes() {
   check_defaults || return 0
   disable_service zookeeper
   disable_service mesos-master
+  install_drop_in
   install_package
   if [[ $mode == up ]]; then present=() && is_linked='' && read_present; fi # the package may have installed files
-  make_work_directory
+  make_directories
   check_defaults || return 0 # again, with the files that the package installed
   declare_masters
   install_agent_files
@@ -1442,13 +1570,22 @@ apply_changes() {
     changed=yes
     if [[ $mode == up ]]; then change_files; fi
   fi
-  if [[ -n $changed$private_changed || -z $has_running ]] || find_differences running || ! is_active "$program"; then restart_agent; fi
-  if [[ $mode == up ]]; then remove_old_versions; fi
+  if [[ -n $changed$private_changed || -z $has_running || $registered == unlisted ]] || find_differences running ||
+    ! is_active "$program"; then
+    restart_agent
+  fi
+  [[ $mode == up ]] || return 0
+  remove_old_versions
+  [[ $registered != 'no leader' ]] || die "$failed" "$(registration_problem)"
 }
 
 # Prints the status of a running agent. Must be called after apply_changes has reported any pending changes.
 status_of_running() {
-  if [[ -z $quiet ]]; then
+  if [[ -n $(registration_problem) ]]; then
+    print_line "$host: $program is running, but $(registration_problem)"
+    notes+=("$(registration_problem)")
+    conclude "$failed"
+  elif [[ -z $quiet ]]; then
     print_line "$host: $program is running, but out of date (see --plan)"
     conclude "$waiting"
   fi
@@ -1498,6 +1635,7 @@ provision_main() {
   install_app_secrets
   if ((${#only_apps[@]} == 0)); then
     report_differences present
+    if is_active "$program"; then registered=$(registration); fi
     apply_changes
   fi
   if [[ $mode == status ]]; then status_of_running; fi

@@ -18,6 +18,8 @@
 # other change. If the quorum size grows, running members must receive it before new ones join, or two quorums might not
 # overlap. If it stays the same, new members join first, so that a quorum is running while the rest are replaced.
 #
+# If HERD_IS_LEADER is set, HOST is the leader of its service, and is updated last.
+#
 # State in ZooKeeper: /herd/lock contains "HOST SERVICE" of the lock holder, or a note that the membership is being
 # changed. /herd/SERVICE@HOST contains the definition that HOST runs, or "failed" and the definition that failed. With
 # --quorum, the quorum size follows, as in "DEFINITION quorum 2"; records from older scripts lack it.
@@ -87,8 +89,8 @@ sub stop_blocker {
     }
     my @needed = $quorum ? required_new_members() : ();
     return "stopping $host would lose the quorum; run this script on @needed first" if @needed;
-    return '' if !$member || $leader ne $host;
-    my @before = grep { $_ ne $host && definition_on($_) ne $definition } @voters;
+    my @followers = $member && $leader eq $host ? @voters : $ENV{HERD_IS_LEADER} ? grep { $peer{$_} } others() : ();
+    my @before = grep { $_ ne $host && definition_on($_) ne $definition } @followers;
     return @before ? "$host is the leader and is updated last, after @before" : '';
 }
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=zookeeper
-image=registry.prod.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+image=registry.prod.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(ops100 ops110 ops120)
 ready_port=2181
 

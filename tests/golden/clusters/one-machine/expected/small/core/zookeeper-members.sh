@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:94b81a470d116a12267af65adf390610
+image=small/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(box1)
 ready_port=2181
 members=(

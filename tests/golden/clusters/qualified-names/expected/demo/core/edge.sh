@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=edge
-image=demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 hosts=(zk1.example.com zk2.example.com)
 ready_port=80
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=zookeeper
-image=demo/zookeeper:94b81a470d116a12267af65adf390610
+image=demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(zk1.example.com zk2.example.com zk3.example.com)
 ready_port=2181
 members=(

@@ -19,8 +19,8 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
-  'zookeeper demo/zookeeper:94b81a470d116a12267af65adf390610'
+  'haproxy demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'zookeeper demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 
 # Build options of each image. lib.sh describes the variables.

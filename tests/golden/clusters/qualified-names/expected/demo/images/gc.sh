@@ -14,8 +14,8 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
-  demo/zookeeper:94b81a470d116a12267af65adf390610
+  demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+  demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 )
 
 gc_main "$@"

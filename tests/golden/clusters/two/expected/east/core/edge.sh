@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=east
 service=edge
-image=registry.east.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=registry.east.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=80
 

@@ -10,15 +10,19 @@ set -euo pipefail
 
 cluster=east
 service=marathon
-image=registry.east.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d
+image=registry.east.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=8080
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.east.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=registry.east.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 gate=(
   /usr/local/bin/zookeeper-roll
   'east-ops1:2181,east-ops2:2181,east-ops3:2181'
+)
+leader_check=(
+  /bin/bash
+  /usr/local/bin/marathon-leader
 )
 
 # Per-host values.

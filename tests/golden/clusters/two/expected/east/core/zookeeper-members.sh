@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=east
 service=zookeeper
-image=registry.east.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+image=registry.east.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=2181
 members=(

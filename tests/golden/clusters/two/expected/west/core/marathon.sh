@@ -10,15 +10,19 @@ set -euo pipefail
 
 cluster=west
 service=marathon
-image=registry.west.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d
+image=registry.west.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=8080
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 gate=(
   /usr/local/bin/zookeeper-roll
   'west-ops1:2181,west-ops2:2181,west-ops3:2181'
+)
+leader_check=(
+  /bin/bash
+  /usr/local/bin/marathon-leader
 )
 
 # Per-host values.

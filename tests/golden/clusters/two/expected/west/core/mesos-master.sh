@@ -10,16 +10,20 @@ set -euo pipefail
 
 cluster=west
 service=mesos-master
-image=registry.west.example.com:5000/mesos:cf460e54395c4e80a1573491efef0bbb
+image=registry.west.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=5050
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum
   'west-ops1:2181,west-ops2:2181,west-ops3:2181'
+)
+leader_check=(
+  /bin/bash
+  /usr/local/bin/mesos-master-leader
 )
 
 # Per-host values.

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=west
 service=zookeeper
-image=registry.west.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=2181
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -20,11 +20,11 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy registry.west.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
-  'marathon registry.west.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d'
-  'mesos registry.west.example.com:5000/mesos:cf460e54395c4e80a1573491efef0bbb'
+  'haproxy registry.west.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'marathon registry.west.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820'
+  'mesos registry.west.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105'
   'mirror-image registry.west.example.com:5000/mirror-image:e2aaf2716a98cd4dfa081ecf1c7ed538'
-  'zookeeper registry.west.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
+  'zookeeper registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 
 # Build options of each image. lib.sh describes the variables.

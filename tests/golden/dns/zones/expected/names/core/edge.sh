@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=names
 service=edge
-image=names/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=names/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 hosts=(gate1 gate2)
 
 # Configuration files. Changing them does not replace the container.

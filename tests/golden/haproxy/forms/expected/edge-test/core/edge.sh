@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=edge-test
 service=edge
-image=edge-test/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=edge-test/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 hosts=(edge1)
 ready_port=18000
 

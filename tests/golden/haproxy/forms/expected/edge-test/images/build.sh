@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy edge-test/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
+  'haproxy edge-test/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,7 +14,7 @@ identity=edge-test::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  edge-test/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+  edge-test/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 )
 
 gc_main "$@"

@@ -18,7 +18,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
+  'haproxy demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
   'keepalived demo/keepalived:828ae31bd041d04f4cfae26e25998728'
 )
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=schedulers
 service=edge
-image=registry.example.org/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=registry.example.org/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 hosts=(ops1 ops2)
 ready_port=80
 

@@ -21,7 +21,7 @@ bases=(
 images=(
   'pull registry.example.org/pull:813cbeb5177a7816a5575ea434546622'
   'bind registry.example.org/bind:16073b5af587e703371604b8b689b022'
-  'haproxy registry.example.org/haproxy:3f0e3d99ee550258729ad0ab62b715a8'
+  'haproxy registry.example.org/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
 )
 
 # Build options of each image. lib.sh describes the variables.

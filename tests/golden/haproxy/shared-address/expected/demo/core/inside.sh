@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=inside
-image=demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+image=demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 hosts=(edge1 edge2 edge3)
 ready_port=8000
 

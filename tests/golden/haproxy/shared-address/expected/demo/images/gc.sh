@@ -14,7 +14,7 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  demo/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+  demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683
   demo/keepalived:828ae31bd041d04f4cfae26e25998728
 )
 

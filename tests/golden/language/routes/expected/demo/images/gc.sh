@@ -15,7 +15,7 @@ identity=demo::
 # The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:3f0e3d99ee550258729ad0ab62b715a8
+  registry.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683
 )
 
 gc_main "$@"

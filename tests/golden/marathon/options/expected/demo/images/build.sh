@@ -18,7 +18,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
+  'zookeeper registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,7 +14,7 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+  registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 )
 
 gc_main "$@"

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=farm
 service=zookeeper
-image=farm/zookeeper:94b81a470d116a12267af65adf390610
+image=farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(ops1 ops2 ops3)
 ready_port=2181
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm/zookeeper:94b81a470d116a12267af65adf390610
+gate_image=farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

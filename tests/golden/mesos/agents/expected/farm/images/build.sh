@@ -18,8 +18,8 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'mesos farm/mesos:cf460e54395c4e80a1573491efef0bbb'
-  'zookeeper farm/zookeeper:94b81a470d116a12267af65adf390610'
+  'mesos farm/mesos:e9538ea000e32f635b2c5c2843a24105'
+  'zookeeper farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,8 +14,8 @@ identity=farm::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  farm/mesos:cf460e54395c4e80a1573491efef0bbb
-  farm/zookeeper:94b81a470d116a12267af65adf390610
+  farm/mesos:e9538ea000e32f635b2c5c2843a24105
+  farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 )
 
 gc_main "$@"

@@ -20,10 +20,10 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'chronos registry.example.com:5000/chronos:ae2e94ddf36141f876be5c0f7de30761'
+  'chronos registry.example.com:5000/chronos:14fa05f42c211108caeaca223388b68a'
   'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'marathon registry.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d'
-  'zookeeper registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610'
+  'marathon registry.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820'
+  'zookeeper registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,10 +14,10 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com:5000/chronos:ae2e94ddf36141f876be5c0f7de30761
+  registry.example.com:5000/chronos:14fa05f42c211108caeaca223388b68a
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/marathon:5f627cd0ca867c10926b007fcdb8cf2d
-  registry.example.com:5000/zookeeper:94b81a470d116a12267af65adf390610
+  registry.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820
+  registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 )
 
 gc_main "$@"

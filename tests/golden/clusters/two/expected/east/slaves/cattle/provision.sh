@@ -16,13 +16,22 @@ masters=(
   10.1.0.2
   10.1.0.3
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  10.1.0.1:5050
+  10.1.0.2:5050
+  10.1.0.3:5050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
   attributes
   work_dir
-  '?no-systemd_enable_support'
   containerizers
+  '?no-systemd_enable_support'
+  network_cni_config_dir
+  network_cni_plugins_dir
+  isolation
 )
 
 # Flags that can be changed only after the agent has been drained.
@@ -121,6 +130,8 @@ at_host() {
 <<< embedded: compiler/backend/mesos/scripts/versions.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/private.sh >>>
+
+<<< embedded: compiler/backend/mesos/scripts/registration.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/provision.sh >>>
 

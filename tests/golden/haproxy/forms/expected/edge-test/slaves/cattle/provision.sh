@@ -16,6 +16,12 @@ masters=(
   127.0.1.2
   127.0.1.3
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  127.0.1.1:15050
+  127.0.1.2:15050
+  127.0.1.3:15050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
@@ -103,6 +109,8 @@ at_host() {
 <<< embedded: compiler/backend/mesos/scripts/versions.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/private.sh >>>
+
+<<< embedded: compiler/backend/mesos/scripts/registration.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/provision.sh >>>
 

@@ -14,6 +14,10 @@ program=mesos-slave # the name of the service and of its directory in /etc
 masters=(
   10.0.0.1
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  10.0.0.1:5050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
@@ -103,6 +107,8 @@ at_host() {
 <<< embedded: compiler/backend/mesos/scripts/versions.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/private.sh >>>
+
+<<< embedded: compiler/backend/mesos/scripts/registration.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/provision.sh >>>
 

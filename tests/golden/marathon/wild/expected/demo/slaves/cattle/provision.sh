@@ -16,6 +16,12 @@ masters=(
   10.0.0.2
   10.0.0.3
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  10.0.0.1:5050
+  10.0.0.2:5050
+  10.0.0.3:5050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
@@ -140,6 +146,8 @@ at_host() {
 <<< embedded: compiler/backend/mesos/scripts/versions.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/private.sh >>>
+
+<<< embedded: compiler/backend/mesos/scripts/registration.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/provision.sh >>>
 

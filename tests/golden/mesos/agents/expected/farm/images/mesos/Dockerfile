@@ -6,5 +6,6 @@ RUN groupadd --gid 5050 mesos && useradd --uid 5050 --gid mesos --home-dir /work
 RUN mesos-master --version
 COPY ["start.sh", "/usr/local/bin/mesos-master-start"]
 COPY ["health.sh", "/usr/local/bin/mesos-master-health"]
+COPY ["leader.sh", "/usr/local/bin/mesos-master-leader"]
 USER 5050:5050
 ENTRYPOINT ["/usr/bin/tini", "--", "/usr/local/bin/mesos-master-start"]

@@ -16,6 +16,12 @@ masters=(
   10.66.0.2
   10.66.0.3
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  10.66.0.1:5050
+  10.66.0.2:5050
+  10.66.0.3:5050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
@@ -128,6 +134,8 @@ at_host() {
 <<< embedded: compiler/backend/mesos/scripts/versions.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/private.sh >>>
+
+<<< embedded: compiler/backend/mesos/scripts/registration.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/provision.sh >>>
 

@@ -14,6 +14,10 @@ program=mesos-agent # the name of the service and of its directory in /etc
 masters=(
   10.0.0.1
 )
+# The API of each master, which lists the registered agents.
+master_endpoints=(
+  10.0.0.1:5050
+)
 
 # Flag files next to this script that apply to all hosts of the pool.
 flags=(
@@ -22,6 +26,9 @@ flags=(
   work_dir
   xfs_quota_headroom
   '?no-systemd_enable_support'
+  network_cni_config_dir
+  network_cni_plugins_dir
+  isolation
 )
 
 # Flags that can be changed only after the agent has been drained.
@@ -102,6 +109,8 @@ at_host() {
 <<< embedded: compiler/backend/mesos/scripts/versions.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/private.sh >>>
+
+<<< embedded: compiler/backend/mesos/scripts/registration.sh >>>
 
 <<< embedded: compiler/backend/mesos/scripts/provision.sh >>>
 

@@ -3,6 +3,8 @@
 FROM docker.io/mesosphere/marathon@sha256:1111111111111111111111111111111111111111111111111111111111111111
 COPY --chown=0:0 start.sh /usr/local/bin/marathon-start
 COPY --chown=0:0 health.sh /usr/local/bin/marathon-health
+COPY --chown=0:0 leader.sh /usr/local/bin/marathon-leader
+COPY --chown=0:0 logback.xml /etc/marathon-logback.xml
 # The base's user, `nobody`, by number, so that it can be given secrets.
 USER 65534:65534
 ENTRYPOINT ["/bin/bash", "/usr/local/bin/marathon-start"]

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/mesos/leader.sh >>>

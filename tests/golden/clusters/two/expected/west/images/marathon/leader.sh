@@ -1,0 +1,1 @@
+<<< embedded: stdlib/marathon/image/leader.sh >>>

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/chronos/image/health.sh >>>
