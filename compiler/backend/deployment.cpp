@@ -205,6 +205,9 @@ class DeploymentBuilder {
           topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view, launcher.origins)};
       if (source.engine == "kubernetes")  // other schedulers pull through their agents
         add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets, launcher.origins);
+      if (source.engine != "chronos") return;  // Marathon's password is on the launcher's host already
+      if (const auto password = topology::api_password(model_, source.scheduler, launcher.origins))
+        add_secret(password, password->span, launcher.workloads[view->name].secrets, launcher.origins);
     };
     for (const auto id : source.workloads)
       if (model_[id].kind == BlockType::app)

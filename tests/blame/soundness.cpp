@@ -46,6 +46,14 @@ struct Compiled {
     return found;
   }
 
+  /// Counts the uses of images without a digest. A project may suppress their errors.
+  std::ptrdiff_t unpinned_images() const {
+    std::ptrdiff_t count = 0;
+    for (const auto& cluster : c.clusters)
+      count += std::ranges::count(cluster.third_party, "", &image::ThirdPartyImage::digest);
+    return count;
+  }
+
   static bool is_whole(Span span, const SourceFile& file) {
     return span.begin == 0 && span.end == file.text.size();
   }
@@ -125,10 +133,10 @@ class Soundness {
     return files;
   }
 
-  /// Returns false if the edited project does not compile.
+  /// Returns false if the edited project does not compile, or if it needs `herdc lock` first.
   bool try_one(const Edit& edit, const std::string& other) {
     const Compiled after(edited(edit, other), choices_);
-    if (after.sink.has_errors()) return false;
+    if (after.sink.has_errors() || after.unpinned_images() > before_.unpinned_images()) return false;
     ++tried_;
     const auto places = places_of(edit.span);
     const auto text = before_.c.sources.text(edit.span);

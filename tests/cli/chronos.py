@@ -6,6 +6,7 @@ import shutil
 import socket
 import subprocess
 import sys
+import unittest.mock
 import urllib.request
 
 from herdc import ROOT, Case, main
@@ -243,6 +244,15 @@ class Launcher(Compiled):
         (self.directory / "login").chmod(0o600)
         self.launch("--credentials", self.directory / "login")
         self.assertEqual(set(self.api("/_log")), {"POST export"})
+
+    def test_it_logs_in_with_the_secret_of_chronos(self):
+        self.write("login", "ops:secret\n")
+        source = CLUSTER.replace('provides = "chronos",', 'provides = "chronos", env { SETTING_http_credentials = login },')
+        with unittest.mock.patch.dict(globals(), CLUSTER=source):
+            self.build(EXPORT + f'secret login {{ file = "{self.directory}/login" }}\n')
+        self.api("/_control", {"user": "ops:secret"})
+        self.launch()
+        self.happened("POST export")
 
     def test_a_leader_change_keeps_the_counters(self):
         self.deploy(RESTORE)

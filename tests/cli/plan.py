@@ -377,7 +377,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertEqual({(step["action"], step["name"]) for step in steps}, {("update in place", "cattle")})
 
     def test_another_name_of_the_agent(self):
-        self.assertIn(("restart", "cattle", "program"),
+        self.assertIn(("drain", "cattle", "program"),
                       self.change('domain = "example.com"', 'domain = "example.com", targets { layout = "clusterd" }'))
 
     def test_a_machine_in_another_pool(self):

@@ -11,7 +11,8 @@ PERL = re.compile(r"\$ENV\{([A-Z][A-Z0-9_]*)\}")
 def taken(module):
     """Returns the environment variables that the module's scripts read."""
     texts = [path.read_text() for path in module.rglob("*") if path.suffix in (".sh", ".pl")]
-    return {name for text in texts for name in SHELL.findall(text) + PERL.findall(text)}
+    names = {name for text in texts for name in SHELL.findall(text) + PERL.findall(text)}
+    return names - {"HERD_IS_LEADER"}  # only a service script sets it, for a gate
 
 
 class Reads(Case):

@@ -20,6 +20,9 @@ struct FakeRollout : Transport {
     if (call.starts_with("routes@") && dead_routes)
       return platform::ProgramResult{0, fmt::format(R"({{"kind": "routes", "notes": [{}]}})", dead_routes()),
                                      ""};
+    if (call.starts_with("probe@") && join(command.words, " ").find("launcher:") != std::string::npos)
+      return platform::ProgramResult{
+          status_of(call), R"({"kind": "app", "resource": "api", "id": "api", "scheduler": "nomad"})", ""};
     const auto* restarts = call == crashed && std::ranges::count(calls, call) >= crash_at ? "1" : "";
     return platform::ProgramResult{
         status_of(call),
@@ -129,6 +132,24 @@ TEST_CASE("a deployment without changes fails if the route to an app has no serv
   CHECK(rollout.succeeds() == !has_instances);
   const auto rows = status_rows(shop.scope, "h1", shop.reports.at("h1"));
   CHECK(std::ranges::count(rows, "edge (route)", &StatusRow::service) == has_instances);
+}
+
+TEST_CASE("another host of a scheduler reports its apps if the first is lost") {
+  FakeRollout rollout(3);
+  auto& shop = rollout.shop;
+  shop.cluster.launchers = {
+      {.name = "nomad", .engine = "nomad", .hosts = {"h1", "h2"}, .workloads = {{"api", {}}}}};
+  CHECK(rollout.succeeds());
+  CHECK(rollout.hosts_of("launch") == "h1 h2");
+
+  rollout.status_of = [](const auto& call) { return call == "probe@h1" ? 255 : 0; };
+  artifact::Tree tree;
+  for (const auto* path : {backend::host_script, "haproxy/edge.cfg"}) tree.artifacts[path] = {};
+  const Settings settings;
+  const auto rows = query_status(Hosts(shop.scope, tree, settings, rollout));
+  const auto api = std::ranges::find(rows, "api", &StatusRow::service);
+  REQUIRE(api != rows.end());
+  CHECK(api->host == "h2");
 }
 
 TEST_CASE("a host that its gate refuses is updated after the others") {

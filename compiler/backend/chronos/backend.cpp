@@ -56,38 +56,44 @@ std::vector<DeclId> launch_order(const model::Model& model, std::map<DeclId, Par
 }
 
 /// Returns the row of a Chronos. Marathon chooses its hosts and ports, so the script looks them up there.
-launcher::Row scheduler_row(const model::Model& model, model::AppView app) {
+launcher::Row scheduler_row(launcher::Script& script, const model::Model& model, model::AppView app) {
   const auto ports = app.ports().in_written_order();
   const auto http = std::ranges::find_if(ports, [](const auto& port) { return port.first == "http"; });
-  std::vector words = {app->name, model::app_id(app),
-                       std::to_string(http == ports.end() ? 0 : http - ports.begin())};
-  std::vector origins = {app->span,       app.name().span(),  app.group().span(),
-                         app.on().span(), app.ports().span(), app.provides().span()};
+  launcher::Row row{
+      fmt::format("{} {} {}", app->name, model::app_id(app), http == ports.end() ? 0 : http - ports.begin()),
+      {app->span, app.name().span(), app.group().span(), app.on().span(), app.ports().span(),
+       app.provides().span()}};
+  auto& origins = row.origins;
+  launcher::add_api_password(script, row, model, model.id_of(*app));
   if (const auto id = topology::marathon_of(model, topology::marathons_of(model), model.id_of(*app));
       id.valid()) {
     const model::ServiceView marathon(model[id]);
     const auto api =
         marathon.ports().size() == 1 ? (*marathon.ports().begin()).second : marathon.ports()["http"];
     const auto port = api.host_port() ? api.host_port() : api.listen();  // the Marathon backend requires one
-    origins.insert(origins.end(),
-                   {marathon->span, marathon.on().span(), marathon.provides().span(), port.span()});
+    origins.insert(origins.end(), {marathon->span, marathon.on().span(), marathon.provides().span(),
+                                   marathon.name().span(), port.span()});
+    row.text += " " + marathon->name;
+    launcher::add_api_password(script, row, model, id);
     for (const auto host : model.hosts_of(id)) {
-      words.push_back(fmt::format("http://{}:{}", model.hosts[host].address, port.value_or(0)));
+      row.text += fmt::format(" http://{}:{}", model.hosts[host].address, port.value_or(0));
       origins.push_back(model.hosts[host].span);
     }
   } else {
     std::ranges::copy(topology::provides_origins(model), std::back_inserter(origins));
   }
-  return {join(words, " "), origins};
+  return row;
 }
 
 artifact::Artifact launch_script(const backend::Input& input, const std::vector<DeclId>& order) {
   const auto& model = input.model;
   launcher::Script script{.engine = "chronos",
                           .marker = model[model.cluster].name,
-                          .scheduler_columns = "ID in Marathon, index of the API port, URLs of Marathon"};
+                          .scheduler_columns =
+                              "ID in Marathon, index of the API port, secret for the API, and the name, "
+                              "secret and URLs of Marathon"};
   for (const auto app : model::all<model::AppView>(model))
-    if (is_chronos(*app)) script.schedulers.push_back(scheduler_row(model, app));
+    if (is_chronos(*app)) script.schedulers.push_back(scheduler_row(script, model, app));
   for (const auto id : order) {
     const model::JobView job(model[id]);
     const model::AppView app(model[model::scheduler_of(*job)]);

@@ -7,6 +7,7 @@
 #include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/marathons.h"
 
 namespace herdc::launcher {
 namespace {
@@ -41,6 +42,14 @@ void add_code(artifact::Lines& lines, std::string_view text) {
 }
 
 }  // namespace
+
+void add_api_password(Script& script, Row& row, const model::Model& model, model::DeclId scheduler) {
+  std::vector<Span> origins;
+  const auto secret = topology::api_password(model, scheduler, origins);
+  row.text += " " + (secret ? secret->name : "-");
+  row.origins.insert(row.origins.end(), origins.begin(), origins.end());
+  if (secret && secret.file()) script.secret_files.emplace(secret->name, Row{*secret.file(), origins});
+}
 
 artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,
                             const image::MissingPins& pins) {

@@ -34,6 +34,10 @@ struct Script {
   std::vector<std::string_view> code = {};       ///< shell files whose first line is a shellcheck directive
 };
 
+/// Appends a word to `row` for the shell function `credential`: the name of the secret that the API of a
+/// Marathon or a Chronos requires, or "-".
+void add_api_password(Script& script, Row& row, const model::Model& model, model::DeclId scheduler);
+
 /// Generates ENGINE/launch.sh for the generated directory named `tree`. The script skips the apps and jobs in
 /// `pins`.
 artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,

@@ -18,12 +18,14 @@ model::PortView http_port(model::ServiceView service) {
   return ports.size() == 1 ? (*ports.begin()).second : ports["http"];
 }
 
-/// Returns the name of a Marathon service and the URLs of its API.
-launcher::Row marathon_endpoints(const model::Model& model, DeclId id, DiagnosticSink& sink) {
+/// Returns the name of a Marathon service, its password and the URLs of its API.
+launcher::Row marathon_endpoints(launcher::Script& script, const model::Model& model, DeclId id,
+                                 DiagnosticSink& sink) {
   const model::ServiceView service(model[id]);
   launcher::Row marathon{service->name,
                          {service->span, service.ports().span(), service.on().span(), service.name().span(),
                           service.provides().span()}};
+  launcher::add_api_password(script, marathon, model, id);
   const auto port = http_port(service);
   const auto number = port.host_port() ? port.host_port() : port.listen();
   if (!number) {
@@ -59,12 +61,12 @@ artifact::Artifact launch_script(const backend::Input& input, std::vector<launch
   const auto& model = input.model;
   launcher::Script script{.engine = "marathon",
                           .marker = model[model.cluster].name,
-                          .scheduler_columns = "URLs",
+                          .scheduler_columns = "secret for the API, URLs",
                           .workloads = std::move(apps)};
   for (const auto id : topology::marathons_of(model))
-    script.schedulers.push_back(marathon_endpoints(model, id, sink));
+    script.schedulers.push_back(marathon_endpoints(script, model, id, sink));
   if (script.schedulers.empty())
-    script.schedulers.push_back({external_marathon, topology::provides_origins(model)});
+    script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});
   for (const auto& file : embedded::marathon_scripts) script.code.push_back(file.bytes);
   return launcher::generate(script, model, input.tree, input.images.missing_pins);
 }

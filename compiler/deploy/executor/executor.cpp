@@ -408,8 +408,14 @@ class Executor {
         const auto& launcher = *std::ranges::find(cluster_.launchers, step.name, &Deployment::Launcher::name);
         auto secrets = hosts_.secret_files(launcher_secrets(scope_, launcher));
         if (launcher.is_local) return hosts_.launch_locally(launcher, step.arguments, std::move(secrets));
-        return in_release("launch", concat({{step.name}, hosts_.launch_command(launcher, step.arguments)}),
-                          std::move(secrets));
+        auto answer =
+            in_release("launch", concat({{step.name}, hosts_.launch_command(launcher, step.arguments)}),
+                       std::move(secrets));
+        // The other hosts stand in if this one is lost, so their failure is not one of the deployment.
+        for (const auto& other : launcher.hosts)
+          if (answer.ok() && other != host && scope_.hosts.contains(other))
+            hosts_.call(other, {{"launch", hosts_.release(other), step.name}});
+        return answer;
       }
       case Kind::cleanup:
         return in_release("run", {"images/gc.sh"});

@@ -150,6 +150,16 @@ Answer Hosts::probe_job(const Deployment::Service& job) const {
                      release_files(host)});
 }
 
+Answer Hosts::probe_launcher(const std::string& host, const Deployment::Launcher& launcher) const {
+  auto answer = call(host, {{"probe", "", "", release(host),
+                             probe_entry("launcher", launcher.name, launch_command(launcher, {"--status"}))},
+                            release_files(host)});
+  std::erase_if(answer.report.lines, [](const Report& line) {
+    return line.kind != Report::Kind::launcher && line.scheduler.empty();
+  });
+  return answer;
+}
+
 Answer Hosts::run_job(const std::string& name) const {
   if (const auto* job = scope.cluster.find_service(name); job != nullptr && job->job)
     return !scope.hosts.contains(job->hosts.front())
@@ -272,11 +282,19 @@ Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
 }
 
 std::vector<StatusRow> query_status(const Hosts& hosts) {
+  auto answers =
+      hosts.on_each(hosts.scope.hosts, [&](const auto& name) { return hosts.probe(name, "--status"); });
+  auto reachable = hosts.scope;
+  std::erase_if(reachable.hosts, [&](const auto& name) { return !answers.at(name).ok(); });
+  for (const auto& launcher : reachable.cluster.launchers)
+    if (const auto host = reachable.host_of(launcher); !host.empty() && host != hosts.scope.host_of(launcher))
+      std::ranges::move(hosts.probe_launcher(host, launcher).report.lines,
+                        std::back_inserter(answers.at(host).report.lines));
+
   std::vector<StatusRow> rows;
-  for (const auto& [host, answer] :
-       hosts.on_each(hosts.scope.hosts, [&](const auto& name) { return hosts.probe(name, "--status"); }))
+  for (const auto& [host, answer] : answers)
     if (answer.ok())
-      std::ranges::move(status_rows(hosts.scope, host, answer.report), std::back_inserter(rows));
+      std::ranges::move(status_rows(reachable, host, answer.report), std::back_inserter(rows));
     else
       rows.push_back({host, "(host)", answer.is_lost() ? "unreachable" : "unknown", {answer.reason()}});
   std::ranges::stable_sort(rows, NaturalLess(), &StatusRow::host);

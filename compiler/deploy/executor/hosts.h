@@ -70,6 +70,8 @@ class Hosts {
   Answer list_containers(const std::string& host) const;
   /// Examines only one job, on its host.
   Answer probe_job(const Deployment::Service& job) const;
+  /// Reports only the apps and jobs of a launcher, from any of its hosts.
+  Answer probe_launcher(const std::string& host, const Deployment::Launcher& launcher) const;
   /// Runs the deployed version of a job. The log of the answer is its output.
   Answer run_job(const std::string& name) const;
 

@@ -1,7 +1,7 @@
 #include "compiler/model/topology/marathons.h"
 
 #include "compiler/model/schedulers.h"
-#include "compiler/model/views.h"
+#include "compiler/model/topology/environment.h"
 
 namespace herdc::topology {
 
@@ -19,6 +19,18 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
                           model::DeclId app) {
   if (model::as<model::AppView>(model[app]).on()) return model::scheduler_on(model, model[app], "marathon");
   return all.size() == 1 ? all.front() : model::DeclId{};
+}
+
+model::SecretView api_password(const model::Model& model, model::DeclId scheduler,
+                               std::vector<Span>& origins) {
+  for (const auto* name :
+       {"MARATHON_HTTP_CREDENTIALS", "SETTING_http_credentials", "MESOSPHERE_HTTP_CREDENTIALS"})
+    if (const model::AnyView value(env_value(model[scheduler], name)); value) {
+      const auto secret = model::as<model::SecretView>(model, value.as<model::DeclId>());
+      if (secret) origins.insert(origins.end(), {value.span(), secret->span, secret.file().span()});
+      return secret;
+    }
+  return {};
 }
 
 std::vector<Span> provides_origins(const model::Model& model) {

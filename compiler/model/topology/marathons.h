@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "compiler/model/model.h"
+#include "compiler/model/views.h"
 
 namespace herdc::topology {
 
@@ -16,6 +16,11 @@ std::vector<model::DeclId> marathons_of(const model::Model& model);
 /// which is the result of `marathons_of`. Returns an invalid ID if there is none or the choice is ambiguous.
 model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
                           model::DeclId app);
+
+/// Returns the secret with the `user:password` that a Marathon or a Chronos requires, if any. Appends the
+/// spans that determine it to `origins`.
+model::SecretView api_password(const model::Model& model, model::DeclId scheduler,
+                               std::vector<Span>& origins);
 
 /// Returns the spans of all `provides` fields, which decide whether an app has a Marathon.
 std::vector<Span> provides_origins(const model::Model& model);

@@ -29,7 +29,7 @@ start mesos-agent"
   assert_flag --no-systemd_enable_support
   [[ -d $(agent_flags | sed -n 's/^--network_cni_config_dir=//p') ]] || fail "the Docker executor has no CNI directory"
   # After a reboot, the unit creates the root cgroup before the agent starts.
-  $(sed -n 's/^ExecStartPre=//p' /etc/systemd/system/mesos-agent.service.d/herd.conf)
+  sed -n 's/^ExecStartPre=//p' /etc/systemd/system/mesos-agent.service.d/herd.conf | sh
   [[ $(</sys/fs/cgroup/mesos/cgroup.subtree_control) == '+cpu +memory' ]] || fail "the root cgroup has no controllers"
   provision 0 clusterd
   calls ''

@@ -61,11 +61,11 @@ engine_prepare() {
 }
 
 engine_connect() {
-  local app port_index marathons tasks=''
-  read -r app port_index marathons <<<"$1"
+  local app port_index password marathon marathon_password marathons tasks=''
+  read -r app port_index password marathon marathon_password marathons <<<"$1"
   if [[ -z $given_address ]]; then
     server=Marathon leader_path=/v2/deployments
-    use_credentials marathon-credentials
+    use_credentials marathon-credentials "${marathon_password:--}" "$marathon"
     use_addresses "${given[marathon]-${HERD_MARATHON-}}" "$marathons"
     fetch app "/v2/apps$app" '.app.id | type == "string"'
     tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | select((.state // "TASK_RUNNING") == "TASK_RUNNING" and .ports[$i])
@@ -73,7 +73,11 @@ engine_connect() {
     [[ -n $tasks ]] || die "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
   fi
   server=Chronos leader_path=$api/jobs
-  use_credentials credentials
+  use_credentials credentials "$password"
+  # `herdc status` and `herdc run` send no secrets, and no container on this host has this one.
+  if [[ $mode == launch && -n ${HERD_RELEASE-} && -n ${HERD_SECRETS-} && -f $HERD_SECRETS/$password ]]; then
+    (umask 077 && mkdir -p "/var/lib/herd/env-secrets/$scheduler" && cp -- "$HERD_SECRETS/$password" "/var/lib/herd/env-secrets/$scheduler/")
+  fi
   use_addresses "$given_address" "$tasks"
   : >"$work/jobs"
   fetch_jobs

@@ -275,9 +275,9 @@ has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
 
 install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq; }
 
-launch() { # SCHEDULER SCRIPT [ARG...]
+launch() { # SCHEDULER [SCRIPT ARG...]
   has_launch_tools || capture as_log install_launch_tools
-  run "${@:2}"
+  (($# == 1)) || run "${@:2}"
   touch "$releases/launched-$1"
 }
 

@@ -42,8 +42,8 @@ passes_check() {
   local address
   if address=$(new_address_of "$1"); then
     [[ ! $address =~ ^[0-9.]+:[0-9]+$ ]] || any_accepts "$address"
-  else
-    ! list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"
+  elif list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"; then
+    return 1
   fi
 }
 

@@ -15,11 +15,29 @@ set_login() {
   login="$1 = \"${value//\"/\\\"}\""
 }
 
-# use_credentials OPTION: logs in with the user:password in the file that an option of this script names, if any.
+# credential SECRET [OWNER]: prints the path of a secret of a scheduler, or nothing if SECRET is `-`.
+credential() {
+  local path owner=${2-$scheduler}
+  [[ $1 != - ]] || return 0
+  for path in "${secret_files[$1]-}" "${HERD_SECRETS:+$HERD_SECRETS/$1}" /var/lib/herd/{,env-}secrets/"$owner/$1"; do
+    if [[ -r $path ]]; then
+      printf '%s\n' "$path"
+      return 0
+    fi
+  done
+  die "$could_not_run" "cannot read the secret $1; run this script as root on a host of $owner, or see --help"
+}
+
+# use_credentials OPTION SECRET [OWNER]: logs in with the user:password in the file that an option of this script names,
+# or else in a `credential`.
 use_credentials() {
   local file=${given[$1]-} permissions line
   login='' login_hint="pass --$1 with a file that contains user:password"
-  [[ -n $file ]] || return 0
+  if [[ -z $file ]]; then
+    file=$(credential "${@:2}") || exit
+    [[ -z $file ]] || set_login user "$(<"$file")"
+    return 0
+  fi
   [[ -f $file && -r $file ]] || die "$could_not_run" "cannot read the credentials file $file"
   permissions=$(stat -L -c %a -- "$file") line=$(head -n 1 -- "$file")
   [[ $permissions == *00 ]] || die "$could_not_run" "$file is accessible to other users (mode $permissions); run chmod 600 on it"

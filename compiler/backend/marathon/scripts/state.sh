@@ -4,7 +4,7 @@
 server=Marathon client=curl unsupported='run logs follow tail' leader_path=/v2/deployments
 options+=(
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
-  'credentials=FILE Read user:password from FILE, which must be accessible only to its owner'
+  'credentials=FILE Read user:password from FILE, which must be accessible only to its owner (default: the secret of Marathon)'
 )
 
 # Marathon replaces the tasks if any field except `instances` changes, even a label. The record of an app is therefore the
@@ -22,8 +22,10 @@ update=''                 # what must be submitted: definition, instances or not
 engine_prepare() { given_address=${given[marathon]-${HERD_MARATHON-}}; }
 
 engine_connect() {
-  use_credentials credentials
-  use_addresses "$given_address" "$1"
+  local password urls
+  read -r password urls <<<"$1"
+  use_credentials credentials "$password"
+  use_addresses "$given_address" "$urls"
 }
 
 engine_select() { id=/${name//_//}; }

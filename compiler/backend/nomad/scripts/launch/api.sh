@@ -15,19 +15,6 @@ engine_prepare() {
     usage_error "NOMAD_ADDR applies to one Nomad service; select it with --scheduler"
 }
 
-# credential SECRET: prints the path of a secret of the Nomad service, or nothing if SECRET is `-`.
-credential() {
-  local path
-  [[ $1 != - ]] || return 0
-  for path in "${secret_files[$1]-}" "${HERD_SECRETS:+$HERD_SECRETS/$1}" "/var/lib/herd/secrets/$scheduler/$1"; do
-    if [[ -r $path ]]; then
-      printf '%s\n' "$path"
-      return 0
-    fi
-  done
-  die "$could_not_run" "cannot read the secret $1; run this script as root on a host of $scheduler, or see --help"
-}
-
 engine_connect() {
   local ca certificate path token=${NOMAD_TOKEN-}
   local -a words

@@ -10,9 +10,9 @@ cluster=factual-mesosphere
 deployment_name=factual-mesosphere
 identity=factual-mesosphere// # cluster, environment and project
 
-# Schedulers: name, ID in Marathon, index of the API port, URLs of Marathon.
+# Schedulers: name, ID in Marathon, index of the API port, secret for the API, and the name, secret and URLs of Marathon.
 schedulers=(
-  'chronos /chronos 0 http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
+  'chronos /chronos 0 - marathon - http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.
@@ -439,11 +439,29 @@ set_login() {
   login="$1 = \"${value//\"/\\\"}\""
 }
 
-# use_credentials OPTION: logs in with the user:password in the file that an option of this script names, if any.
+# credential SECRET [OWNER]: prints the path of a secret of a scheduler, or nothing if SECRET is `-`.
+credential() {
+  local path owner=${2-$scheduler}
+  [[ $1 != - ]] || return 0
+  for path in "${secret_files[$1]-}" "${HERD_SECRETS:+$HERD_SECRETS/$1}" /var/lib/herd/{,env-}secrets/"$owner/$1"; do
+    if [[ -r $path ]]; then
+      printf '%s\n' "$path"
+      return 0
+    fi
+  done
+  die "$could_not_run" "cannot read the secret $1; run this script as root on a host of $owner, or see --help"
+}
+
+# use_credentials OPTION SECRET [OWNER]: logs in with the user:password in the file that an option of this script names,
+# or else in a `credential`.
 use_credentials() {
   local file=${given[$1]-} permissions line
   login='' login_hint="pass --$1 with a file that contains user:password"
-  [[ -n $file ]] || return 0
+  if [[ -z $file ]]; then
+    file=$(credential "${@:2}") || exit
+    [[ -z $file ]] || set_login user "$(<"$file")"
+    return 0
+  fi
   [[ -f $file && -r $file ]] || die "$could_not_run" "cannot read the credentials file $file"
   permissions=$(stat -L -c %a -- "$file") line=$(head -n 1 -- "$file")
   [[ $permissions == *00 ]] || die "$could_not_run" "$file is accessible to other users (mode $permissions); run chmod 600 on it"
@@ -773,11 +791,11 @@ engine_prepare() {
 }
 
 engine_connect() {
-  local app port_index marathons tasks=''
-  read -r app port_index marathons <<<"$1"
+  local app port_index password marathon marathon_password marathons tasks=''
+  read -r app port_index password marathon marathon_password marathons <<<"$1"
   if [[ -z $given_address ]]; then
     server=Marathon leader_path=/v2/deployments
-    use_credentials marathon-credentials
+    use_credentials marathon-credentials "${marathon_password:--}" "$marathon"
     use_addresses "${given[marathon]-${HERD_MARATHON-}}" "$marathons"
     fetch app "/v2/apps$app" '.app.id | type == "string"'
     tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | select((.state // "TASK_RUNNING") == "TASK_RUNNING" and .ports[$i])
@@ -785,7 +803,11 @@ engine_connect() {
     [[ -n $tasks ]] || die "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
   fi
   server=Chronos leader_path=$api/jobs
-  use_credentials credentials
+  use_credentials credentials "$password"
+  # `herdc status` and `herdc run` send no secrets, and no container on this host has this one.
+  if [[ $mode == launch && -n ${HERD_RELEASE-} && -n ${HERD_SECRETS-} && -f $HERD_SECRETS/$password ]]; then
+    (umask 077 && mkdir -p "/var/lib/herd/env-secrets/$scheduler" && cp -- "$HERD_SECRETS/$password" "/var/lib/herd/env-secrets/$scheduler/")
+  fi
   use_addresses "$given_address" "$tasks"
   : >"$work/jobs"
   fetch_jobs

@@ -10,9 +10,9 @@ cluster=factual-mesosphere
 deployment_name=factual-mesosphere
 identity=factual-mesosphere// # cluster, environment and project
 
-# Schedulers: name, URLs.
+# Schedulers: name, secret for the API, URLs.
 schedulers=(
-  'marathon http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
+  'marathon - http://10.0.0.100:8080 http://10.0.0.110:8080 http://10.0.0.120:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.
@@ -446,11 +446,29 @@ set_login() {
   login="$1 = \"${value//\"/\\\"}\""
 }
 
-# use_credentials OPTION: logs in with the user:password in the file that an option of this script names, if any.
+# credential SECRET [OWNER]: prints the path of a secret of a scheduler, or nothing if SECRET is `-`.
+credential() {
+  local path owner=${2-$scheduler}
+  [[ $1 != - ]] || return 0
+  for path in "${secret_files[$1]-}" "${HERD_SECRETS:+$HERD_SECRETS/$1}" /var/lib/herd/{,env-}secrets/"$owner/$1"; do
+    if [[ -r $path ]]; then
+      printf '%s\n' "$path"
+      return 0
+    fi
+  done
+  die "$could_not_run" "cannot read the secret $1; run this script as root on a host of $owner, or see --help"
+}
+
+# use_credentials OPTION SECRET [OWNER]: logs in with the user:password in the file that an option of this script names,
+# or else in a `credential`.
 use_credentials() {
   local file=${given[$1]-} permissions line
   login='' login_hint="pass --$1 with a file that contains user:password"
-  [[ -n $file ]] || return 0
+  if [[ -z $file ]]; then
+    file=$(credential "${@:2}") || exit
+    [[ -z $file ]] || set_login user "$(<"$file")"
+    return 0
+  fi
   [[ -f $file && -r $file ]] || die "$could_not_run" "cannot read the credentials file $file"
   permissions=$(stat -L -c %a -- "$file") line=$(head -n 1 -- "$file")
   [[ $permissions == *00 ]] || die "$could_not_run" "$file is accessible to other users (mode $permissions); run chmod 600 on it"
@@ -973,7 +991,7 @@ def differences($desired):
 server=Marathon client=curl unsupported='run logs follow tail' leader_path=/v2/deployments
 options+=(
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
-  'credentials=FILE Read user:password from FILE, which must be accessible only to its owner'
+  'credentials=FILE Read user:password from FILE, which must be accessible only to its owner (default: the secret of Marathon)'
 )
 
 # Marathon replaces the tasks if any field except `instances` changes, even a label. The record of an app is therefore the
@@ -991,8 +1009,10 @@ update=''                 # what must be submitted: definition, instances or not
 engine_prepare() { given_address=${given[marathon]-${HERD_MARATHON-}}; }
 
 engine_connect() {
-  use_credentials credentials
-  use_addresses "$given_address" "$1"
+  local password urls
+  read -r password urls <<<"$1"
+  use_credentials credentials "$password"
+  use_addresses "$given_address" "$urls"
 }
 
 engine_select() { id=/${name//_//}; }

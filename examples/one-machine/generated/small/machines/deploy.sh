@@ -855,9 +855,9 @@ has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
 
 install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq; }
 
-launch() { # SCHEDULER SCRIPT [ARG...]
+launch() { # SCHEDULER [SCRIPT ARG...]
   has_launch_tools || capture as_log install_launch_tools
-  run "${@:2}"
+  (($# == 1)) || run "${@:2}"
   touch "$releases/launched-$1"
 }
 
@@ -1062,8 +1062,8 @@ passes_check() {
   local address
   if address=$(new_address_of "$1"); then
     [[ ! $address =~ ^[0-9.]+:[0-9]+$ ]] || any_accepts "$address"
-  else
-    ! list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"
+  elif list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"; then
+    return 1
   fi
 }
 

@@ -10,9 +10,9 @@ cluster=west
 deployment_name=west
 identity=west// # cluster, environment and project
 
-# Schedulers: name, URLs.
+# Schedulers: name, secret for the API, URLs.
 schedulers=(
-  'marathon http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
+  'marathon - http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

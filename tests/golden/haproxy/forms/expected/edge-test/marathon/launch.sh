@@ -10,9 +10,9 @@ cluster=edge-test
 deployment_name=edge-test
 identity=edge-test// # cluster, environment and project
 
-# Schedulers: name, URLs.
+# Schedulers: name, secret for the API, URLs.
 schedulers=(
-  'marathon http://127.0.2.1:18080 http://127.0.2.2:18080'
+  'marathon - http://127.0.2.1:18080 http://127.0.2.2:18080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

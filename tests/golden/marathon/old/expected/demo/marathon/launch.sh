@@ -10,9 +10,9 @@ cluster=demo
 deployment_name=demo
 identity=demo// # cluster, environment and project
 
-# Schedulers: name, URLs.
+# Schedulers: name, secret for the API, URLs.
 schedulers=(
-  marathon
+  'marathon -'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

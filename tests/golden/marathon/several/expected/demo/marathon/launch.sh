@@ -10,10 +10,10 @@ cluster=demo
 deployment_name=demo
 identity=demo// # cluster, environment and project
 
-# Schedulers: name, URLs.
+# Schedulers: name, secret for the API, URLs.
 schedulers=(
-  'east-marathon http://10.1.0.1:8080 http://10.1.0.2:8080 http://10.1.0.3:8080'
-  'west-marathon http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
+  'east-marathon - http://10.1.0.1:8080 http://10.1.0.2:8080 http://10.1.0.3:8080'
+  'west-marathon - http://10.2.0.1:8080 http://10.2.0.2:8080 http://10.2.0.3:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.

@@ -10,9 +10,9 @@ cluster=demo
 deployment_name=demo
 identity=demo// # cluster, environment and project
 
-# Schedulers: name, URLs.
+# Schedulers: name, secret for the API, URLs.
 schedulers=(
-  'marathon http://10.0.0.1:8080 http://10.0.0.2:8080 http://10.0.0.3:8080'
+  'marathon - http://10.0.0.1:8080 http://10.0.0.2:8080 http://10.0.0.3:8080'
 )
 
 # Apps and jobs in launch order: name, scheduler, kind.
