@@ -247,9 +247,9 @@ class Launcher(Compiled):
 
     def test_it_logs_in_with_the_secret_of_chronos(self):
         self.write("login", "ops:secret\n")
-        source = CLUSTER.replace('provides = "chronos",', 'provides = "chronos", env { SETTING_http_credentials = login },')
+        source = CLUSTER.replace('cmd =', 'image = debian, env { SETTING_http_credentials = login }, cmd =')
         with unittest.mock.patch.dict(globals(), CLUSTER=source):
-            self.build(EXPORT + f'secret login {{ file = "{self.directory}/login" }}\n')
+            self.build(EXPORT + f'secret login {{ file = "{self.directory}/login" }}\nallow HERD6223 because "no agents"\n')
         self.api("/_control", {"user": "ops:secret"})
         self.launch()
         self.happened("POST export")

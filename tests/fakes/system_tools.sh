@@ -47,8 +47,7 @@ install() {
   for word in "$@"; do
     case $word in
       -* | Dpkg::*) ;;
-      curl | jq) called "install $word" ;;
-      libsasl2-modules) called "install $word" && echo "$word 2.1" >>"$STATE/installed" ;;
+      curl | jq | libsasl2-modules) called "install $word" ;;
       /*.deb)
         # ClusterD's package has no files in /etc and starts nothing (m3scluster/clusterd abc0162, CMakeLists.txt).
         called "install ${word##*/}"
@@ -121,6 +120,7 @@ case ${0##*/} in
     ;;
   dpkg-query)
     if [[ ${*: -1} == apt ]]; then printf '2.6.1'; fi
+    if [[ ${*: -1} == libsasl2-modules && ! -e $STATE/no-sasl ]]; then printf 'ii  2.1\n'; fi
     while read -r name version; do
       if [[ $* == *'{Package}'* ]]; then
         printf '%s ii\n' "$name"

@@ -94,6 +94,7 @@ log "herd_take_over claims a renamed host"
 sed -i 's/"cow\[1..3\]"/["cow1", "cow2", "cow4"]/' cluster.herd
 ln -s cow3 "$WORK/cow4"
 play 0 -e herd_take_over=cow4
-equals "the agents" "0.2 0.2 0.2" "$(headrooms)"
+grep -q 'drain this agent' "$WORK/out" || fail "the agent would register under another name: $(<"$WORK/out")"
+equals "the agents" "0.2 0.2 0.1" "$(headrooms)"
 equals "the apps" "3 3 1" "$(instances)"
 log passed

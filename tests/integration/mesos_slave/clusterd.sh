@@ -19,8 +19,7 @@ clusterd() {
   [[ ! -s $STATE/installed ]] || fail "a package with another checksum was installed"
 
   provision 0 clusterd
-  calls "systemctl daemon-reload
-update
+  calls "update
 install aventer-mesos.deb
 hold aventer-mesos
 systemctl enable mesos-agent
@@ -53,12 +52,14 @@ start mesos-agent"
   provision 0 clusterd
   agent_flags | diff /tmp/good - || fail "the symlink was not replaced"
 
-  # Health checks need curl.
+  # Health checks need curl, and `credential` needs a SASL mechanism.
+  touch "$STATE/no-sasl"
   mount --bind /dev/null /usr/bin/curl
   provision 0 clusterd
   umount /usr/bin/curl
   calls "update
-install curl"
+install curl
+install libsasl2-modules"
 }
 
 cgroup_v2() {
