@@ -2,7 +2,7 @@
 # needs a missing pin is skipped. The edits adapt names and addresses to the test's machines, which include no agents, and avoid
 # building the images of the sample apps.
 start_machines
-sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry = /d; s/"10\.0\./"10.77./g' \
+sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry  *= /d; s/"10\.0\./"10.77./g' \
   -e 's/std\.\(ruby\|postgres\|debian\)\.image/std.debian.base/' \
   -e 's/^machines ops {/&\n  ssh { user = "admin" }/' "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
 echo 'allow HERD6224 because "the test has no agents that would pull images"' >>"$source/cluster.herd"

@@ -19,6 +19,8 @@ start_nomad_machines() {
   change cluster.herd 'cluster shop' 'cluster e2e'
   change cluster.herd 10.0.0.0/24 "$network.0/24"
   change cluster.herd '"worker[130..140 step 10]"' "$(jq --null-input --compact-output '$ARGS.positional' --args "$@")"
+  # Nomad loses the output of a task that exits before its logger has attached (hashicorp/nomad issue 6931).
+  change cluster.herd '["date", "+report of %F"]' '["sh", "-c", "date \"+report of %F\"; sleep 10"]'
   pin_nomad <"$base/herd.lock" >"$source/herd.lock"
   compile
   local library=$contexts
