@@ -74,6 +74,9 @@ assert_equal "visits after a restore" "$visits" "$(sql 'SELECT count(*) FROM vis
 
 log "the database's disk is lost"
 on ops100 sh -c 'docker rm --force db && rm -r /srv/shop/db'
+# A route that dies during a deployment fails it, so the proxies must notice the outage first.
+all_routes_are_down() { [[ $(on workstation herdc status | grep -c '(route)') == 3 ]]; }
+wait_for 120 "the outage" all_routes_are_down
 deploy --only db --service-option=--init-volume
 expect 0 workstation herdc run restore
 assert_equal "the page after a restore" "Hello from herdc! This is visit number $((visits + 1))." "$(visit ops120)"
