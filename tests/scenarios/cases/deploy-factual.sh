@@ -15,8 +15,10 @@ deploy --limit ops --build-network host
 assert_matches '^Deployed to 3 hosts'
 assert_output 'Skipped because of missing pins'
 for name in mesos-master marathon cattle chronos web hello; do assert_matches "^  $name: needs .*package aventer-mesos"; done
-all_members_serve || fail "the ensemble does not serve"
 for host in "${machines[@]}"; do
+  # Only the cluster's hosts may connect to ZooKeeper.
+  [[ $(nsenter --target "${machine_pid[ops100]}" --net "$here/zookeeper_client.py" "$(address_of "$host")" 2181 srvr) == *Mode:* ]] ||
+    fail "the member on $host does not serve"
   assert_equal "the containers on $host" "bind edge git kea zookeeper" "$(on "$host" docker ps --all --format '{{.Names}}' | sort | paste -s -d ' ')"
   assert_equal "the proxy's answer without masters" 503 "$(at_switch curl --silent --output /dev/null --write-out '%{http_code}' \
     --header 'Host: mesos.prod.example.com' "http://$(address_of "$host")/")"
