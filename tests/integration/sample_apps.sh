@@ -22,7 +22,7 @@ export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 log "start a private registry and dockerd, and pin a local base image"
 registry "$WORK/registry"
 engine building
-pinned=$(jq -r '.bases | keys[] | select(contains("/debian:"))' "$root/examples/factual/herd.lock")
+pinned=$(jq -r '.bases | keys[] | select(contains("/debian:trixie"))' "$root/examples/factual/herd.lock")
 base "$registry/${pinned#docker.io/}"
 digest=$("$docker" push "$registry/${pinned#docker.io/}" | grep -oE 'sha256:[0-9a-f]{64}')
 jq --arg name "$pinned" --arg digest "$digest" --null-input '{bases: {($name): $digest}, version: 1}' >"$WORK/project/herd.lock"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # a part of ../kubernetes_launch.sh
 log "the node pulls from a registry with a login"
+kube label namespace lab pod-security.kubernetes.io/enforce- >/dev/null
 private=127.0.0.1:5443
 start private-registry on_node docker-registry serve "$(private_registry "$private" "$WORK/private" hunter2)"
 allow_registry "$private"
