@@ -138,6 +138,11 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   for (const auto& command : all_commands()) {
     auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
     command.add_options(*subcommand, options);
+    // Each version of CLI11 prints defaults differently.
+    for (auto* option : subcommand->get_options())
+      if (const auto value = option->get_default_str(); !value.empty())
+        option->description(fmt::format("{} [default: {}]", option->get_description(), value))
+            ->default_str("");
     if (command.contacts_hosts)
       subcommand->footer(
           "Exit status:\n  0    success\n"

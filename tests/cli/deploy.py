@@ -434,7 +434,7 @@ class Record(Remote):
 class Secrets(Remote):
     def ansible_vault(self, *words, text):
         return subprocess.run(["ansible-vault", *words, "--vault-id", f"team@{self.state}/password"], input=text, check=True,
-                              capture_output=True, env={**self.variables, "HOME": str(self.state), "LC_ALL": "C.UTF-8"}).stdout.decode()
+                              capture_output=True, env={"PATH": self.variables["PATH"], "HOME": str(self.state), "LC_ALL": "C.UTF-8"}).stdout.decode()
 
     def test_vault_secrets_reach_only_their_hosts(self):
         self.write(f"{self.state}/password", "sesame\n")

@@ -12,7 +12,7 @@ readonly address=10.0.0.1 password="quite\\secret '\"\$x #"
 
 launch() { # APP NAME HOST_PORT [DOCKER_OPTION...]
   "$fakes/docker_executor.py" "$tree/marathon/$1.json" "$2" "$WORK/sandboxes/$2" "${@:3}" \
-    --add-host "git.prod.example.com:$address" >/dev/null
+    --add-host "git.example.com:$address" >/dev/null
 }
 install_secrets() { HERD_SECRETS=/run/delivered "$tree/slaves/cattle/provision.sh" --app web --app postgis --app report; }
 output() { "$docker" logs "$1" 2>&1; }
@@ -53,7 +53,7 @@ done
 chown -R git /srv/git
 id sshd &>/dev/null || useradd --system sshd
 start sshd env LD_LIBRARY_PATH="$(echo "$WORK"/debs/usr/lib/*-linux-*)" "$WORK/debs/usr/sbin/sshd" -D -e -f /dev/null -h /tmp/host -o "ListenAddress=$address"
-known_host="git.prod.example.com $(</tmp/host.pub)"
+known_host="git.example.com $(</tmp/host.pub)"
 
 log "provision.sh installs the secrets"
 ln -sf "$fakes/system_tools.sh" /usr/sbin/systemctl
@@ -74,7 +74,7 @@ before=$SECONDS
 ((SECONDS - before < 10)) || fail "the stop signal does not reach the server"
 
 log "web refuses another host key, and the server refuses another deploy key"
-launch web impostor 31001 --env "GIT_KNOWN_HOSTS=git.prod.example.com $(</tmp/other.pub)"
+launch web impostor 31001 --env "GIT_KNOWN_HOSTS=git.example.com $(</tmp/other.pub)"
 fails_with impostor 'Host key verification failed'
 cp /tmp/other /run/delivered/deploy-key
 install_secrets
