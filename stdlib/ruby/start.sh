@@ -65,7 +65,8 @@ enter() {
 install_gems() {
   [[ -e Gemfile ]] || return 0
   export BUNDLE_PATH=$HOME/gems BUNDLE_WITHOUT=development:test
-  bundle check >/dev/null 2>&1 || bundle install --quiet || die "failed to install the application's gems"
+  # In Bundler 2.6, `bundle check` succeeds before the programs of gems from a path or from git are installed.
+  bundle install --quiet || die "failed to install the application's gems"
 }
 
 serve() {

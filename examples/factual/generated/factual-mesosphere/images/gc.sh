@@ -26,7 +26,7 @@ images=(
   registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
   registry.example.com:5000/postgres-plain:b4218ef67cba7b70aec51693e6f94886
   registry.example.com:5000/postgres:8fdad3b7d1685dc7b2e5deb079c82c2b
-  registry.example.com:5000/ruby:e5e8c5c7c383f38bf8f033edb7fab644
+  registry.example.com:5000/ruby:057d35f30418588a0443e233e976da1b
   registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6
   registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 )
