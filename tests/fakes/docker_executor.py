@@ -29,7 +29,7 @@ for item in app.get("fetch", []):
     if item.get("extract", True):
         shutil.unpack_archive(path, sandbox)
 
-words = ["docker", "run", "--detach", "--name", name, "--memory", f"{app['mem']}m", "--net", "bridge", *sys.argv[5:]]
+words = ["docker", "run", "--detach", "--name", name, "--memory", f"{app['mem']}m", "--net", "bridge"]
 env = {}
 for index, mapping in enumerate(container["portMappings"]):
     port = first_port + index
@@ -45,6 +45,7 @@ for volume in container.get("volumes", []):
         words += ["-v", f"{sandbox / volume['hostPath']}:{volume['containerPath']}:{volume['mode'].lower()}"]
 words += ["-v", f"{sandbox}:{MAPPED_SANDBOX}"]
 words += [f"--{parameter['key']}={parameter['value']}" for parameter in container["docker"].get("parameters", [])]
+words += sys.argv[5:]  # last, so that they override the definition
 if "cmd" in app:
     words += ["--entrypoint", "/bin/sh", container["docker"]["image"], "-c", app["cmd"]]
 else:
