@@ -411,7 +411,7 @@ class Executor {
         auto answer =
             in_release("launch", concat({{step.name}, hosts_.launch_command(launcher, step.arguments)}),
                        std::move(secrets));
-        // The other hosts stand in if this one is lost, so their failure is not one of the deployment.
+        // The other hosts are only fallbacks for this one, so an error there does not fail the deployment.
         for (const auto& other : launcher.hosts)
           if (answer.ok() && other != host && scope_.hosts.contains(other))
             hosts_.call(other, {{"launch", hosts_.release(other), step.name}});
