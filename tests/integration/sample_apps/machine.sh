@@ -20,37 +20,14 @@ fails_with() { # NAME TEXT
   [[ $(timeout 60 "$docker" wait "$1") == 1 && $(output "$1") == *"$2"* ]] || fail "$1 did not fail with \"$2\": $(output "$1")"
 }
 
-commit() { # DIRECTORY BRANCH: commits the files, and pushes them to the repository of the same name
-  git init --quiet "$1"
-  git -C "$1" add .
-  git -C "$1" -c user.name=herd -c user.email=herd@example.com commit --quiet --message change
-  git init --quiet --bare --initial-branch main "/srv/git/${1##*/}.git"
-  git -C "$1" -c safe.directory='*' push --quiet "/srv/git/${1##*/}.git" "HEAD:refs/heads/$2"
-}
-
-add_gem() { # NAME DIRECTORY
-  cp -r "$WORK"/debs/usr/share/rubygems-integration/all/gems/"$1"-* "$2"
-  cp "$WORK"/debs/usr/share/rubygems-integration/all/specifications/"$1"-* "$2/$1.gemspec"
-}
-
 start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
 dockerd=$started
 trap 'stop "$dockerd"' EXIT
 
 log "create a git server with a deploy key, an application with two branches, and a private gem"
-useradd --create-home --home-dir /srv/git --shell /usr/bin/git-shell --password '*' git
-mkdir -p /srv/git/.ssh /run/sshd /run/delivered /tmp/web/vendor
+mkdir -p /run/sshd /run/delivered
 for key in host deploy other; do ssh-keygen -q -t ed25519 -N '' -f "/tmp/$key"; done
-cp /tmp/deploy.pub /srv/git/.ssh/authorized_keys
-add_gem webrick /tmp/webrick
-commit /tmp/webrick main
-add_gem rack /tmp/web/vendor/rack
-cp "$integration"/sample_apps/{Gemfile,config.ru} /tmp/web/
-for branch in main production; do
-  echo "$branch" >/tmp/web/BRANCH
-  commit /tmp/web "$branch"
-done
-chown -R git /srv/git
+"$integration/sample_apps/repositories.sh" "$integration/sample_apps" "$WORK/debs" /tmp/deploy.pub
 id sshd &>/dev/null || useradd --system sshd
 start sshd env LD_LIBRARY_PATH="$(echo "$WORK"/debs/usr/lib/*-linux-*)" "$WORK/debs/usr/sbin/sshd" -D -e -f /dev/null -h /tmp/host -o "ListenAddress=$address"
 known_host="git.example.com $(</tmp/host.pub)"

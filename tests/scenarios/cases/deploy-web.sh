@@ -6,7 +6,6 @@ change cluster.herd 10.0.0.0/24 "$network.0/24"
 change cluster.herd '0 3 * * *' '* * * * *'
 echo "export DB_PASSWORD=$secret_marker" >>"$home/environment"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
-on workstation sh -c "echo nameserver $network.1 >/etc/resolv.conf"
 
 visit() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of "$1")/"; }
 sql() { on ops100 docker exec --user postgres db psql --no-align --tuples-only --command "$1" app; }

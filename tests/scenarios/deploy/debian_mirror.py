@@ -1,7 +1,7 @@
-"""Gives a test network access to Debian's mirror, and to nothing else:  debian_mirror.py NETNS ADDRESS
+"""Gives a test network access to Debian's mirror, and to nothing else:  debian_mirror.py NETNS ADDRESS [NAME=ADDRESS…]
 
-Listens on ADDRESS in the network namespace NETNS. Its name server resolves deb.debian.org to ADDRESS, and its web server
-forwards requests through the real host's network.
+Listens on ADDRESS in the network namespace NETNS. Its name server resolves deb.debian.org to ADDRESS, and each NAME.
+Its web server forwards requests through the real host's network.
 """
 import ctypes
 import http.server
@@ -13,7 +13,8 @@ import threading
 import urllib.error
 import urllib.request
 
-namespace, address = sys.argv[1:]
+namespace, address, *pairs = sys.argv[1:]
+addresses = dict(pair.split("=") for pair in [f"deb.debian.org={address}", *pairs])
 
 
 def enter(descriptor):
@@ -21,14 +22,18 @@ def enter(descriptor):
         raise OSError(ctypes.get_errno(), "setns")
 
 
+def question_for(name):
+    return b"".join(bytes([len(label)]) + label for label in name.encode().split(b".")) + b"\0\0\1\0\1"
+
+
 def answer_queries(server):
     """Source of the message format: RFC 1035, section 4.1."""
     while True:
         query, client = server.recvfrom(512)
         question = query[12:query.index(0, 12) + 5]
-        is_known = question.lower() == b"\3deb\6debian\3org\0\0\1\0\1"
-        record = b"\xc0\x0c\0\1\0\1\0\0\0\x3c\0\4" + socket.inet_aton(address) if is_known else b""
-        server.sendto(query[:2] + b"\x81\x80\0\1\0" + bytes([is_known, 0, 0, 0, 0]) + question + record, client)
+        found = [known for name, known in addresses.items() if question.lower() == question_for(name)]
+        records = b"".join(b"\xc0\x0c\0\1\0\1\0\0\0\x3c\0\4" + socket.inet_aton(known) for known in found)
+        server.sendto(query[:2] + b"\x81\x80\0\1\0" + bytes([len(found), 0, 0, 0, 0]) + question + records, client)
 
 
 class Mirror(http.server.BaseHTTPRequestHandler):

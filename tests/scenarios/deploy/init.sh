@@ -7,8 +7,9 @@
 # host or makes them read-only, and drops the capabilities to set the clock and to load modules.
 set -euo pipefail
 
-# Prints the mount point, type and options of each cgroup hierarchy.
-hierarchies() { awk '$2 ~ "^/sys/fs/cgroup" && $3 ~ /^cgroup/ { print $2, $3, $4 }' /proc/mounts; }
+# Prints the mount point, type and options of each cgroup hierarchy. Omits the cgroup v2 mount of a hybrid layout, with
+# which ClusterD does not start.
+hierarchies() { awk '$2 ~ "^/sys/fs/cgroup" && $2 !~ /unified$/ && $3 ~ /^cgroup/ { print $2, $3, $4 }' /proc/mounts; }
 
 # Moves this process to a new cgroup in each hierarchy. With cgroup v1, that is a child of the current one, so that its
 # limits still apply. cgroup v2 gives no controllers to the children of a cgroup that has processes.
@@ -72,7 +73,8 @@ protect_dev
 mount --make-rshared /
 # Since version 256, systemd refuses to start on cgroup v1 without these arguments.
 if (($# == 0)) && [[ -d /sys/fs/cgroup/memory ]]; then
-  set -- /lib/systemd/systemd SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0
+  set -- /lib/systemd/systemd SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0 \
+    systemd.legacy_systemd_cgroup_controller=1
 fi
 exec env -i container=other setpriv --bounding-set -sys_module,-sys_time,-sys_rawio,-syslog,-wake_alarm \
   "${@:-/lib/systemd/systemd}"

@@ -56,6 +56,7 @@ start_workstation() {
   machine_process[workstation]=$started
   wait_for 20 "the workstation" booted workstation
   on workstation install /dev/stdin /usr/bin/herdc <"$HERDC"
+  on workstation sh -c "echo nameserver $network.1 >/etc/resolv.conf"
   echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /var/lib/docker-registry } }, http: { addr: '$registry' } }" \
     >"$home/registry.yml"
   start workstation-registry on workstation docker-registry serve /root/registry.yml

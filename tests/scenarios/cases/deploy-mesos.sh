@@ -1,0 +1,163 @@
+# examples/factual on the real ClusterD, Marathon and Chronos: three blank core hosts and three blank agents. The edits
+# change sizes, addresses, keys and pins, and leave out PXE.
+# shellcheck source=tests/scenarios/deploy/mesos.sh
+source "$scenarios/deploy/mesos.sh"
+require_programs HERDC_CLUSTERD HERDC_MARATHON HERDC_CHRONOS
+require psql openssl
+
+agents=(cow201 cow202 cow203)
+private=registry.example.com:5000
+start_mesos_network "git.example.com=$(address_of git50)" "${private%:*}=$network.1"
+for host in git50 "${machines[@]}" "${agents[@]}"; do new_mesos_server "$host"; done
+
+log "start the git server and the registry"
+ssh-keygen -q -t ed25519 -N '' -f "$WORK/git50/key"
+cp -r "$here/sample_apps" "$WORK/git50/"
+on git50 sh -ec "apt-get update && apt-get install --yes --no-install-recommends git && cd /tmp &&
+  apt-get download ruby-rack ruby-webrick && for package in *.deb; do dpkg-deb --extract \$package gems; done &&
+  cd $WORK/git50 && sample_apps/repositories.sh sample_apps /tmp/gems key.pub" >"$WORK/git.log" 2>&1 || fail "$(tail "$WORK/git.log")"
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry -addext "subjectAltName=DNS:${private%:*}" \
+  -keyout "$WORK/key.pem" -out "$WORK/ca.crt" 2>/dev/null
+for host in workstation "${machines[@]}" "${agents[@]}"; do
+  on "$host" install -D /dev/stdin "/etc/docker/certs.d/$private/ca.crt" <"$WORK/ca.crt"
+done
+registry_config=$(private_registry "$network.1:5000" "$WORK/registry" "$secret_marker-registry" \
+  "tls: { certificate: $WORK/ca.crt, key: $WORK/key.pem }")
+sed 's/auth: .*$//' "$registry_config" >"$WORK/open-registry.yml"
+start registry nsenter --net="$switch" docker-registry serve "$WORK/open-registry.yml"
+registry_pid=$started
+
+sed -E -e '/^pxe boot /d; /^allow HERD7001 /d; /^  (distribution|ssh_keys) +=/d; /^  disk "/d' \
+  -e 's/"10\.0\.[01]\./"10.77.0./g; s/"10\.0\./"10.77./g; s/cow\[00001\.\.00200\]/cow[201..203]/' \
+  -e 's/^(machines ops|slaves cattle) \{/&\n  ssh { user = "admin" }/' \
+  -e "s|^(let git_host_key = \"git.example.com) .*|\\1 $(cut -d ' ' -f 1,2 "$disks/git50/root/upper/etc/ssh/ssh_host_ed25519_key.pub")\"|" \
+  -e '/^app /,/^}/s/^(  cpus +=).*/\1 0.25/; s/= 4GiB/= 512MiB/; s/"1GB"/"64MB"/; s/size = 20GiB/size = 1GiB/' \
+  "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
+cp "$WORK/git50/key" "$home/key"
+cat >"$home/environment" <<END
+export CONFIG_KEY="\$(cat /root/key)" DEPLOY_KEY="\$(cat /root/key)" POSTGIS_PASSWORD=$secret_marker-postgis
+export REGISTRY_PASSWORD=$secret_marker-registry MARATHON_LOGIN=admin:$secret_marker-marathon CHRONOS_LOGIN=admin:$secret_marker-chronos
+END
+
+# route HOST NAME PATH [CURL_OPTION…]: requests PATH from the route NAME of the proxy on HOST.
+route() { at_switch curl --silent --fail --max-time 10 --header "Host: $2.prod.example.com" "http://$(address_of "$1")$3" "${@:4}"; }
+
+query() {
+  at_switch env PGPASSWORD="$secret_marker-postgis" PGCONNECT_TIMEOUT=10 psql -XAtq --host "$(address_of ops110)" --username postgres --command "$1"
+}
+
+# Prints the standard output's path for each run of the job.
+job_outputs() { find "$disks"/cow*/data -path '*/executors/ct*hello*/runs/*' -name stdout | sort; }
+
+# printed_since OUTPUTS: prints the job's lines in the outputs that are not among OUTPUTS.
+printed_since() { comm -13 <(echo "$1") <(job_outputs) | xargs -r cat | grep Hello; }
+
+# Prints the ID of each container of Mesos, with its agent.
+tasks() { for host in "${agents[@]}"; do on "$host" docker ps --format "$host {{.ID}} {{.Image}}"; done | sort; }
+
+is_settled() { on workstation herdc status >"$WORK/status.log" 2>&1; }
+
+buffers=64
+
+# Asserts everything that a user of the cluster relies on.
+assert_cluster() {
+  local host before
+  for host in "${machines[@]}"; do
+    assert_equal "the pages of both tiers on $host" "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" \
+      "$(route "$host" web /; at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/")"
+  done
+
+  change cluster.herd "\"${buffers}MB\"" "\"$((++buffers))MB\""
+  deploy --build-network host
+  assert_equal "the row and the setting" "kept|${buffers}MB" "$(query "select text, current_setting('shared_buffers') from notes")"
+
+  before=$(job_outputs)
+  expect 0 workstation herdc run hello
+  wait_for 180 "the job's output" printed_since "$before"
+  assert_equal "the job's output" "Hello from Chronos" "$(printed_since "$before")"
+
+  before=$(tasks | grep -v /debian:; instances zookeeper mesos-master marathon edge)
+  deploy --build-network host
+  assert_matches '^No changes\.'
+  assert_equal "the containers" "$before" "$(tasks | grep -v /debian:; instances zookeeper mesos-master marathon edge)"
+}
+
+# Each prints the leader's host.
+leader_of_zookeeper() { for host in "${machines[@]}"; do on "$host" docker exec zookeeper bash -c \
+  'exec 3<>/dev/tcp/127.0.0.1/2181 && echo srvr >&3 && cat <&3' | sed -n "s/^Mode: leader/$host/p"; done; }
+leader_of_mesos-master() { route ops100 mesos /master/state-summary | jq -r .hostname; }
+leader_of_marathon() { route ops100 marathon /v2/leader | jq -r '.leader | split(":")[0]'; }
+leader_of_chronos() { route ops100 chronos /leader | jq -r '.leader | split(":")[0]'; }
+has_other_leader() { [[ $("leader_of_$1") =~ ^(ops|cow)[0-9]+$ && ${BASH_REMATCH[0]} != "$2" ]]; }
+
+# kill_leader NAME: kills the processes of the leader's container, which Docker or Marathon then replaces.
+kill_leader() {
+  local host container=$1
+  host=$("leader_of_$1")
+  log "kill the leader of $1, on $host"
+  [[ $1 != chronos ]] || container=$(tasks | awk -v host="$host" '$1 == host && $3 ~ /chronos/ { print $2 }')
+  on "$host" kill -KILL "$(on "$host" docker inspect --format '{{.State.Pid}}' "$container")"
+  wait_for 300 "another leader of $1" has_other_leader "$1" "$host"
+  wait_for 300 "the cluster to recover" is_settled
+}
+
+log "the first deployment"
+deploy --build-network host
+query "create table notes as select 'kept' as text"
+assert_cluster
+for host in "${agents[@]}"; do add_task_image "$host"; done
+assert_tasks
+
+for name in zookeeper mesos-master marathon chronos; do
+  kill_leader "$name"
+  assert_cluster
+done
+
+log "all hosts restart"
+for host in "${machines[@]}" "${agents[@]}"; do power_off "$host"; done
+for host in "${machines[@]}" "${agents[@]}"; do boot_server "$host" && go_online "$host"; done
+on workstation ip neighbor flush all
+since=$SECONDS
+wait_for 900 "the cluster to recover" is_settled
+report "the cluster recovered $((SECONDS - since)) s after a restart of all hosts"
+assert_cluster
+assert_tasks
+
+log "a registry login, and passwords for Marathon and Chronos"
+stop "$registry_pid"
+start private-registry nsenter --net="$switch" docker-registry serve "$registry_config"
+change cluster.herd 'cluster factual-mesosphere {' "cluster factual-mesosphere {
+  login \"$private\" { username = \"ci\", password = registry-password }"
+change cluster.herd 'std.marathon.server {' 'std.marathon.server {
+  settings { http_credentials = marathon-login }'
+change cluster.herd 'std.chronos.app {' 'std.chronos.app {
+  settings { http_credentials = chronos-login }'
+cat >>"$source/cluster.herd" <<'END'
+secret registry-password { from_env = "REGISTRY_PASSWORD" }
+secret marathon-login { from_env = "MARATHON_LOGIN" }
+secret chronos-login { from_env = "CHRONOS_LOGIN" }
+END
+while :; do ps -eww -o args; sleep 0.5; done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
+deploy --build-network host
+kill -STOP $!
+for host in "${agents[@]}"; do # the job's next run must pull its image
+  on "$host" sh -c 'docker container prune --force && docker image ls --quiet "*/*debian" | xargs -r docker image rm --force' >/dev/null
+done
+assert_cluster
+expect 0 workstation herdc status
+for pair in marathon:/v2/apps chronos:/v1/scheduler/jobs; do
+  ! route ops100 "${pair%:*}" "${pair#*:}" || fail "${pair%:*} responds without a login"
+  route ops100 "${pair%:*}" "${pair#*:}" --config <(echo "user = admin:$secret_marker-${pair%:*}") >/dev/null || fail "${pair%:*} refuses its login"
+done
+
+assert_no_secret "the process list" chronos.jar <"$WORK/processes"
+for host in "${machines[@]}"; do
+  for name in marathon mesos-master edge zookeeper; do on "$host" docker logs "$name" 2>&1; done
+  on "$host" journalctl
+done | assert_no_secret "the logs of the core hosts" mesosphere.marathon
+for host in "${agents[@]}"; do
+  on "$host" sh -c 'journalctl; cat /var/log/mesos/*.log.*; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
+done | assert_no_secret "the logs of the agents" org.apache.mesos.chronos
+for url in "${machines[@]/%/:5050/}" "${agents[@]/%/:5051/}"; do
+  for path in flags state tasks containers; do at_switch curl --silent "http://$(address_of "${url%:*}"):${url#*:}$path"; done
+done | assert_no_secret "the endpoints of Mesos" chronos
