@@ -87,6 +87,7 @@ health() {
 }
 ! health || fail "the health check passes without credentials"
 health --env 'MARATHON_HTTP_CREDENTIALS=admin:p w' || fail "the health check fails with credentials: $(<"$WORK/out")"
+health --env MARATHON_HTTP_CREDENTIALS=admin:new || fail "the health check fails while the leader has the previous password"
 check=leader health --env=MARATHON_{'HTTP_CREDENTIALS=admin:p w',HOSTNAME=ops1} || fail "the leader is not recognized"
 ! check=leader health --env=MARATHON_{'HTTP_CREDENTIALS=admin:p w',HOSTNAME=ops2} || fail "a follower counts as the leader"
 

@@ -97,7 +97,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     put(render_config(proxy), "haproxy/" + proxy.name + ".cfg");
     put(render_route_map(proxy), "haproxy/" + proxy.name + ".map");
     if (has_apps(proxy)) put(render_app_table(proxy), "haproxy/" + proxy.name + ".apps");
-    if (has_settings_file(model::ProxyView(input.model[id])))
+    if (has_settings_file(input.model, model::ProxyView(input.model[id])))
       put(render_settings(proxy), "haproxy/" + proxy.name + ".settings");
   }
 }

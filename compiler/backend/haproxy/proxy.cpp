@@ -139,7 +139,7 @@ Proxy build_proxy(const model::Model& model, model::DeclId id, DiagnosticSink& s
   proxy.tls = build_tls(model, declaration, sink);
   proxy.listeners = build_listeners(declaration, sink);
   proxy.raw = build_raw_block(declaration, sink);
-  if (const auto secret = declaration.marathon_credentials())
+  if (const auto secret = marathon_login(model, declaration))
     proxy.marathon_credentials = SpannedString{model[*secret].name, secret.span()};
   proxy.routes_span = declaration.route().span();
   build_routes(model, declaration, proxy, sink);

@@ -128,20 +128,21 @@ constexpr std::string_view leader_marker = "elected_time";
 struct DefaultCheck {
   std::string_view role;
   std::string_view path;
-  std::string_view expected;
   std::string_view status = "200";
 };
+// With a password, every path of Marathon and Chronos needs a login, and the proxy's is outdated during a
+// rotation.
 constexpr std::array default_checks = {
-    DefaultCheck{"mesos-master", "/master/health", ""},
-    DefaultCheck{"marathon", "/v2/leader", "leader"},  // /ping responds even while the API hangs
-    DefaultCheck{"chronos", "/ping", "", "200,401"},   // with a password, every path needs a login
+    DefaultCheck{"mesos-master", "/master/health"},
+    DefaultCheck{"marathon", "/v2/leader", "200,401"},  // /ping responds even while the API hangs
+    DefaultCheck{"chronos", "/ping", "200,401"},
 };
 
 HealthCheck default_check(model::Workload target, Span span) {
   for (const auto& row : default_checks)
     if (target.provides() == row.role)
       return {.path = std::string(row.path),
-              .expected = std::string(row.expected),
+              .expected = "",
               .span = span,
               .status = std::string(row.status),
               .origins = {target.provides().span()}};

@@ -127,7 +127,7 @@ Value proxy_secrets(const Model& model, ProxyView proxy, const Polling& polling)
       if (secret) secrets.emplace(model[*secret].name, *secret.raw());
   for (const auto secret : proxy.haproxy().secrets()) secrets.emplace(model[*secret].name, *secret.raw());
   const auto acme = proxy.tls().acme();
-  for (const auto secret : {acme.account_key(), acme.ca(), proxy.marathon_credentials()})
+  for (const auto secret : {acme.account_key(), acme.ca(), marathon_login(model, proxy)})
     if (secret) secrets.emplace(model[*secret].name, *secret.raw());
   model::List list;
   for (auto& [name, value] : secrets) list.push_back(std::move(value));
@@ -178,13 +178,13 @@ Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId
   return generated_service(proxy, "", span, std::move(fields));
 }
 
-model::Configuration proxy_configuration(ProxyView proxy, const Polling& polling) {
+model::Configuration proxy_configuration(const Model& model, ProxyView proxy, const Polling& polling) {
   std::vector<std::string> files{"haproxy/" + proxy->name + ".cfg", "haproxy/" + proxy->name + ".map"};
   if (polling.is_needed) files.push_back("haproxy/" + proxy->name + ".apps");
-  if (has_settings_file(proxy)) files.push_back("haproxy/" + proxy->name + ".settings");
+  if (has_settings_file(model, proxy)) files.push_back("haproxy/" + proxy->name + ".settings");
   // The image's own script validates the files, because it also loads others, such as the user lists.
   const std::string program(proxy_program);
-  std::vector origins{proxy.tls().span(), proxy.marathon_credentials().span()};
+  std::vector origins{proxy.tls().span(), marathon_login(model, proxy).span()};
   origins.insert(origins.end(), polling.origins.begin(), polling.origins.end());
   return {std::move(files),
           std::string(proxy_config_directory),
@@ -257,7 +257,7 @@ void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
   const DeclId runner{volume.index + 1};
   model.declarations.push(proxy_service(model, proxy, runner, volume, polling, provenance));
   model.runners[runner] = id;
-  model.configurations[runner] = proxy_configuration(proxy, polling);
+  model.configurations[runner] = proxy_configuration(model, proxy, polling);
   for (auto& edge : model.edges)
     if (edge.from == id && edge.kind != model::EdgeKind::routes) edge.from = runner;
 

@@ -73,7 +73,9 @@ topology::Capacity capacity_of(const Model& model) {
           .spare_tasks = [](const Model& of, AppView app, std::int64_t instances) -> std::int64_t {
             return starts_before_stopping(of, app, instances) ? 1 : 0;
           },
-          .waits_for_groups = true};
+          .waits_for_groups = true,
+          // Source: Marathon 1.11, ResourceMatcher.scala.
+          .constraints_ignore_old_tasks = true};
 }
 
 }  // namespace

@@ -101,7 +101,8 @@ class TaskPlacement {
           maximum && *maximum < limit.tasks)
         limit = {*maximum,
                  fmt::format("limited by the constraint `{} {}`", constraint.field, constraint.operation),
-                 constraint.span, constraint.operation != "GROUP_BY"};
+                 constraint.span,
+                 constraint.operation != "GROUP_BY" && !capacity_.constraints_ignore_old_tasks};
     return limit;
   }
 

@@ -21,6 +21,7 @@ struct Capacity {
                               std::int64_t instances) = nullptr;
   /// Whether a group gets a second task only after there are as many groups as GROUP_BY specifies.
   bool waits_for_groups = false;
+  bool constraints_ignore_old_tasks = false;  ///< whether they count only the tasks of the new version
   bool one_volume_per_agent = false;  ///< whether each task with a persistent volume needs its own agent
 };
 

@@ -21,16 +21,20 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
   return all.size() == 1 ? all.front() : model::DeclId{};
 }
 
-model::SecretView api_password(const model::Model& model, model::DeclId scheduler,
-                               std::vector<Span>& origins) {
+model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler) {
   for (const auto* name :
        {"MARATHON_HTTP_CREDENTIALS", "SETTING_http_credentials", "MESOSPHERE_HTTP_CREDENTIALS"})
-    if (const model::AnyView value(env_value(model[scheduler], name)); value) {
-      const auto secret = model::as<model::SecretView>(model, value.as<model::DeclId>());
-      if (secret) origins.insert(origins.end(), {value.span(), secret->span, secret.file().span()});
-      return secret;
-    }
+    if (const model::AnyView value(env_value(model[scheduler], name)); value)
+      return value.as<model::DeclId>();
   return {};
+}
+
+model::SecretView api_password(const model::Model& model, model::DeclId scheduler,
+                               std::vector<Span>& origins) {
+  const auto value = api_password_of(model, scheduler);
+  const auto secret = model::as<model::SecretView>(model, value);
+  if (secret) origins.insert(origins.end(), {value.span(), secret->span, secret.file().span()});
+  return secret;
 }
 
 std::vector<Span> provides_origins(const model::Model& model) {

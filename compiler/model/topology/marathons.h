@@ -17,8 +17,10 @@ std::vector<model::DeclId> marathons_of(const model::Model& model);
 model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
                           model::DeclId app);
 
-/// Returns the secret with the `user:password` that a Marathon or a Chronos requires, if any. Appends the
-/// spans that determine it to `origins`.
+/// Returns the secret with the `user:password` that a Marathon or a Chronos requires, if any.
+model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler);
+
+/// Like `api_password_of`, and appends the spans that determine the secret to `origins`.
 model::SecretView api_password(const model::Model& model, model::DeclId scheduler,
                                std::vector<Span>& origins);
 

@@ -4,6 +4,7 @@ import http.client
 import socket
 import ssl
 import struct
+import time
 
 from client import PROXY, check, get, until
 from files import certificate, certificates, deliver, run
@@ -149,7 +150,8 @@ def marathon_receives_the_credentials(proxy, marathon, **_):
     check(is_up(), "Marathon fails its health check")
     marathon.login = "herd:rotated"
     marathon.tasks[0]["ports"][1] = 18202
-    until(10, "the old password fails the health check", lambda: not is_up())
+    time.sleep(1)  # five health checks
+    check(is_up(), "a rotation of the password fails the health check")
     deliver("login", "no colon")
     check(proxy.command("check")[0] == 1, "a malformed secret passed validation")
     deliver("login", marathon.login)

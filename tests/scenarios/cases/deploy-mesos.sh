@@ -87,7 +87,7 @@ leader_of_zookeeper() { for host in "${machines[@]}"; do on "$host" docker exec 
   'exec 3<>/dev/tcp/127.0.0.1/2181 && echo srvr >&3 && cat <&3' | sed -n "s/^Mode: leader/$host/p"; done; }
 leader_of_mesos-master() { route ops100 mesos /master/state-summary | jq -r .hostname; }
 leader_of_marathon() { route ops100 marathon /v2/leader | jq -r '.leader | split(":")[0]'; }
-leader_of_chronos() { route ops100 chronos /leader | jq -r '.leader | split(":")[0]'; }
+leader_of_chronos() { route ops100 chronos /v1/scheduler/leader | jq -r '.leader | split(":")[0]'; }
 has_other_leader() { [[ $("leader_of_$1") =~ ^(ops|cow)[0-9]+$ && ${BASH_REMATCH[0]} != "$2" ]]; }
 
 # kill_leader NAME: kills the processes of the leader's container, which Docker or Marathon then replaces.

@@ -20,7 +20,7 @@ images=(
   registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
   registry.example.com:5000/haproxy:23c8db7a3a65c3473287282bb73c582b
   registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
-  registry.example.com:5000/marathon:15737dd6d8b036e3ad95c6e575cb69fa
+  registry.example.com:5000/marathon:bf333c6d171830e7337d2d8d1d5edb99
   registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793
   registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
   registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
