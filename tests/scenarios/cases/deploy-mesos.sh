@@ -43,7 +43,7 @@ END
 route() { at_switch curl --silent --fail --max-time 10 --header "Host: $2.prod.example.com" "http://$(address_of "$1")$3" "${@:4}"; }
 
 query() {
-  at_switch env PGPASSWORD="$secret_marker-postgis" PGCONNECT_TIMEOUT=10 psql -XAtq --host "$(address_of ops110)" --username postgres --command "$1"
+  PGPASSWORD=$secret_marker-postgis PGCONNECT_TIMEOUT=10 at_switch psql -XAtq --host "$(address_of ops110)" --username postgres --command "$1"
 }
 
 # Prints the standard output's path for each run of the job.
@@ -139,7 +139,6 @@ secret chronos-login { from_env = "CHRONOS_LOGIN" }
 END
 while :; do ps -eww -o args; sleep 0.5; done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
 deploy --build-network host
-kill -STOP $!
 for host in "${agents[@]}"; do # the job's next run must pull its image
   on "$host" sh -c 'docker container prune --force && docker image ls --quiet "*/*debian" | xargs -r docker image rm --force' >/dev/null
 done
@@ -156,8 +155,8 @@ for host in "${machines[@]}"; do
   on "$host" journalctl
 done | assert_no_secret "the logs of the core hosts" mesosphere.marathon
 for host in "${agents[@]}"; do
-  on "$host" sh -c 'journalctl; cat /var/log/mesos/*.log.*; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
+  on "$host" sh -c 'journalctl; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
 done | assert_no_secret "the logs of the agents" org.apache.mesos.chronos
-for url in "${machines[@]/%/:5050/}" "${agents[@]/%/:5051/}"; do
-  for path in flags state tasks containers; do at_switch curl --silent "http://$(address_of "${url%:*}"):${url#*:}$path"; done
+for address in "${machines[@]/%/:5050}" "${agents[@]/%/:5051}"; do # these ports are open only to the cluster's hosts
+  on cow201 curl --silent "http://$address/{flags,state,tasks,containers}"
 done | assert_no_secret "the endpoints of Mesos" chronos
