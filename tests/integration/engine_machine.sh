@@ -53,7 +53,7 @@ log "the gate in --quorum mode: growing from one member to two, and back"
 # gate STATUS TEXT OPERATION HOST DEFINITION MEMBERS: zookeeper-roll must exit with STATUS and print TEXT.
 gate() {
   local code=0 said
-  said=$("$docker" exec zookeeper zookeeper-roll --quorum zk7:2181 "$3" "$service" "$4" "$5" 0 "$6") || code=$?
+  said=$("$docker" exec --env HERD_IS_LEADER zookeeper zookeeper-roll --quorum zk7:2181 "$3" "$service" "$4" "$5" 0 "$6") || code=$?
   [[ $code == "$1" && $said == *"$2"* ]] || fail "$3 $4 $5: exit status $code: $said"
 }
 service=masters
@@ -68,6 +68,9 @@ gate 0 '' take m1 new "$two" # an interrupted run can resume
 gate 0 '' works m1 new "$two"
 gate 0 '' join m2 new "$two"
 gate 0 '' works m2 new "$two"
+HERD_IS_LEADER=true gate 3 'm1 is the leader and is updated last, after m2' take m1 newer "$two"
+HERD_IS_LEADER=true gate 0 '' take m1 new "$two"
+gate 0 '' works m1 new "$two"
 gate 3 'm2 was removed from masters' take m1 old "$one"
 # m2 is permanently lost and replaced by m3, so `leave` cannot run on m2.
 three=$one,m3@127.0.0.1:2181

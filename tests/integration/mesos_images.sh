@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/engine/lib.sh"
 
 require_herdc
-require "$docker" dockerd docker-registry skopeo debootstrap dpkg-deb ip jq python3
+require "$docker" dockerd docker-registry skopeo debootstrap dpkg-deb ip jq python3 socat
 isolate "$@"
 
 data=$WORK/docker-data
@@ -22,7 +22,7 @@ HERDC_DEBIAN=bookworm base "$debian"
 log "publish the fake base images and the fake package"
 # Both bases run a program that prints its arguments and its environment. The paths are those of the makers' Dockerfiles
 # (mesosphere/marathon 9ee9f3c, tools/packager/docker/Dockerfile; mesos/chronos 7eff5e0, Dockerfile).
-printf '#!/bin/sh\necho "arguments: $*"\nenv\n' | install /dev/stdin "$WORK/bin/java"
+printf '#!/bin/sh\necho "arguments: $*"\ncase $3 in @*) xargs <"${3#@}";; esac\nenv\n' | install /dev/stdin "$WORK/bin/java"
 cp "$WORK/bin/java" "$WORK/fake/"
 printf 'FROM %s\nCOPY java /usr/bin/java\nCOPY java /marathon/bin/marathon\n' "$debian" >"$WORK/fake/Dockerfile"
 "$docker" build --quiet --tag "$registry/mesosphere/marathon:v1.11.24" --tag "$registry/mesosphere/chronos:v3.0.2" "$WORK/fake" >/dev/null
@@ -70,6 +70,15 @@ wait_for 20 "the master" sh -c "$docker logs master 2>&1 | grep -x 'running as 5
 "$docker" stop master >/dev/null
 [[ $("$docker" wait master) == 143 ]] || fail "the master was killed after the stop timeout"
 
+log "a master is the leader if /redirect names it"
+port=$(free_port)
+# Source: ClusterD 1.11.0-0.9.0, `Master::Http::redirect`.
+printf 'HTTP/1.1 307 Temporary Redirect\r\nLocation: //ops10:5050\r\n\r\n' >"$WORK/redirect"
+start redirect socat "TCP-LISTEN:$port,bind=127.0.0.1,fork" "SYSTEM:cat $WORK/redirect; sleep 1"
+is_leader() { "$docker" run --rm --network host --env=MESOS_{PORT="$port",HOSTNAME="$1"} --entrypoint mesos-master-leader "$(image master)"; }
+wait_for 20 "the leader to be recognized" is_leader ops10
+! is_leader ops1 || fail "a follower counts as the leader"
+
 log "Marathon receives switches as empty variables"
 "$docker" run --rm --network none --env=MARATHON_{HA=false,CHECKPOINT=true,DISABLE_HTTP=false,'FRAMEWORK_NAME=a b'} \
   "$(image scheduler)" >"$WORK/out"
@@ -85,7 +94,8 @@ health() {
   "$docker" run --rm --network host --env "MARATHON_HTTP_PORT=$port" "$@" --entrypoint bash "$(image scheduler)" \
     "/usr/local/bin/marathon-${check-health}" >"$WORK/out"
 }
-! health || fail "the health check passes without credentials"
+health || fail "the health check fails while the leader still has the removed password"
+! health --env MARATHON_HTTP_PORT=1 2>/dev/null || fail "the health check passes without Marathon"
 health --env 'MARATHON_HTTP_CREDENTIALS=admin:p w' || fail "the health check fails with credentials: $(<"$WORK/out")"
 health --env MARATHON_HTTP_CREDENTIALS=admin:new || fail "the health check fails while the leader has the previous password"
 check=leader health --env=MARATHON_{'HTTP_CREDENTIALS=admin:p w',HOSTNAME=ops1} || fail "the leader is not recognized"
@@ -121,5 +131,9 @@ add_address 10.66.0.11/24
 chronos || fail "$(<"$WORK/out")"
 has LIBPROCESS_ADVERTISE_IP=10.66.0.11
 has MESOSPHERE_HTTP_CREDENTIALS=admin:pw # and not among the arguments
-has 'arguments: -jar /chronos/chronos.jar --master zk://10.66.0.1:2181/mesos --zk_hosts 10.66.0.1:2181 --http_port 31000 --hostname cow1'
+flags='--master zk://10.66.0.1:2181/mesos --zk_hosts 10.66.0.1:2181 --http_port 31000 --hostname cow1'
+has "$flags" # in a file, which keeps passwords out of the process list
+settings+=('CHRONOS_CLUSTER_NAME=two words')
+chronos || fail "$(<"$WORK/out")"
+has "arguments: -jar /chronos/chronos.jar $flags --cluster_name two words"
 log passed

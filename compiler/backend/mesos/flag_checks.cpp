@@ -170,17 +170,20 @@ class HostFlags {
 };
 
 /// A flag with which the agent exits unless another one is set. Source: ClusterD 1.11.0-0.9.0,
-/// `MesosContainerizer::create`, `NetworkCniIsolatorProcess::create` and `initializeHttpAuthenticators`.
+/// `MesosContainerizer::create`, `Store::create`, `NetworkCniIsolatorProcess::create` and
+/// `initializeHttpAuthenticators`.
 struct Dependency {
   std::string_view file;
   std::string_view needed;
   std::string_view item = {};    ///< that `needed` must list
   std::string_view unless = {};  ///< a flag that replaces `needed`
+  std::string_view with = {};    ///< the item of `file` that has the dependency
 };
 constexpr auto dependencies = std::to_array<Dependency>({
     {"?authenticate_http_readonly", "http_credentials", "", "http_authenticators"},
     {"?authenticate_http_readwrite", "http_credentials", "", "http_authenticators"},
     {"image_providers", "isolation", "filesystem/linux"},
+    {"image_providers", "isolation", "docker/runtime", "", "docker"},
     {"network_cni_config_dir", "network_cni_plugins_dir"},
     {"network_cni_plugins_dir", "network_cni_config_dir"},
 });
@@ -191,10 +194,11 @@ struct Problem {
 };
 
 std::optional<Problem> missing_dependency(const HostFlags& flags) {
-  for (const auto& [file, needed, item, unless] : dependencies) {
+  for (const auto& [file, needed, item, unless, with] : dependencies) {
     const auto* setting = flags.find(file);
     const auto items = flags.items(needed);
     if (setting == nullptr || flags.find(unless) != nullptr || !items) continue;
+    if (!with.empty() && std::ranges::count(split(setting->text, ","), with) == 0) continue;
     if (item.empty() ? !items->empty() : std::ranges::count(*items, item) > 0) continue;
     const auto name = file.substr(file.starts_with('?'));
     if (item.empty())
@@ -211,6 +215,7 @@ std::optional<Problem> isolation_problem(const HostFlags& flags, const Target& t
   const auto* launcher = flags.find("launcher");
   const auto known = isolator_names(target);
   const bool has_modules = flags.find("modules") != nullptr || flags.find("modules_dir") != nullptr;
+  std::string filesystem;
   for (const auto& name : flags.items("isolation").value_or(std::vector<std::string>{}))
     if (!has_modules && std::ranges::count(known, name) == 0)
       return Problem{setting, fmt::format("`{}` is not an isolator of {}", name, target_name(target)),
@@ -218,6 +223,11 @@ std::optional<Problem> isolation_problem(const HostFlags& flags, const Target& t
     else if (name.starts_with("cgroups") && launcher != nullptr && launcher->text == "posix")
       return Problem{setting, fmt::format("the isolator `{}` requires the launcher `linux`", name),
                      "remove the flag `launcher`"};
+    else if (name.starts_with("filesystem/") && !filesystem.empty() && name != filesystem)
+      return Problem{setting, fmt::format("`{}` and `{}` are mutually exclusive", filesystem, name),
+                     "remove one of them"};
+    else if (name.starts_with("filesystem/"))
+      filesystem = name;
   return std::nullopt;
 }
 

@@ -13,5 +13,5 @@ exec 3<>"/dev/tcp/$address/${MARATHON_HTTP_PORT:-8080}"
 printf 'GET /v2/leader HTTP/1.0\r\nHost: %s\r\n%s\r\n' "$address" "$login" >&3
 answer=$(timeout 4 cat <&3) || true
 printf '%s\n%s\n' "${answer%%$'\r'*}" "${answer#*$'\r\n\r\n'}"
-# While the password is being rotated, the leader has another one.
-[[ $answer =~ ^HTTP/1\..\ 200 || ($answer =~ ^HTTP/1\..\ 401 && -n $login) ]]
+# While the password is being changed or removed, the leader still requires the previous one.
+[[ $answer =~ ^HTTP/1\..\ (200|401) ]]

@@ -61,7 +61,7 @@ buffers=64
 
 # Asserts everything that a user of the cluster relies on.
 assert_cluster() {
-  local host before
+  local host before runs
   for host in "${machines[@]}"; do
     assert_equal "the pages of both tiers on $host" "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" \
       "$(route "$host" web /; at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/")"
@@ -71,15 +71,15 @@ assert_cluster() {
   deploy --build-network host
   assert_equal "the row and the setting" "kept|${buffers}MB" "$(query "select text, current_setting('shared_buffers') from notes")"
 
-  before=$(job_outputs)
+  runs=$(job_outputs)
   expect 0 workstation herdc run hello
-  wait_for 180 "the job's output" printed_since "$before"
-  assert_equal "the job's output" "Hello from Chronos" "$(printed_since "$before")"
+  wait_for 180 "the job's output" printed_since "$runs"
 
   before=$(tasks | grep -v /debian:; instances zookeeper mesos-master marathon edge)
   deploy --build-network host
   assert_matches '^No changes\.'
   assert_equal "the containers" "$before" "$(tasks | grep -v /debian:; instances zookeeper mesos-master marathon edge)"
+  assert_equal "the job's output" "Hello from Chronos" "$(printed_since "$runs")"
 }
 
 # Each prints the leader's host.
@@ -131,14 +131,16 @@ change cluster.herd 'cluster factual-mesosphere {' "cluster factual-mesosphere {
 change cluster.herd 'std.marathon.server {' 'std.marathon.server {
   settings { http_credentials = marathon-login }'
 change cluster.herd 'std.chronos.app {' 'std.chronos.app {
-  settings { http_credentials = chronos-login }'
+  settings { http_credentials = chronos-login, cassandra_password = chronos-login }'
 cat >>"$source/cluster.herd" <<'END'
 secret registry-password { from_env = "REGISTRY_PASSWORD" }
 secret marathon-login { from_env = "MARATHON_LOGIN" }
 secret chronos-login { from_env = "CHRONOS_LOGIN" }
 END
+leader=$(leader_of_marathon)
 while :; do ps -eww -o args; sleep 0.5; done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
 deploy --build-network host
+assert_equal "the Marathon that was updated last" "$leader" "$(awk '/marathon: replace \(/ { host = $1 } END { print host }' <<<"$output")"
 for host in "${agents[@]}"; do # the job's next run must pull its image
   on "$host" sh -c 'docker container prune --force && docker image ls --quiet "*/*debian" | xargs -r docker image rm --force' >/dev/null
 done
@@ -158,5 +160,11 @@ for host in "${agents[@]}"; do
   on "$host" sh -c 'journalctl; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
 done | assert_no_secret "the logs of the agents" org.apache.mesos.chronos
 for address in "${machines[@]/%/:5050}" "${agents[@]/%/:5051}"; do # these ports are open only to the cluster's hosts
-  on cow201 curl --silent "http://$address/{flags,state,tasks,containers}"
-done | assert_no_secret "the endpoints of Mesos" chronos
+  on cow201 curl --silent --location "http://$address/{flags,state,tasks,containers}" | assert_no_secret "the endpoints of $address" work_dir
+done
+
+log "Marathon's password is removed"
+change cluster.herd 'settings { http_credentials = marathon-login }' ''
+change cluster.herd 'secret marathon-login { from_env = "MARATHON_LOGIN" }' ''
+deploy --build-network host
+route ops100 marathon /v2/apps >/dev/null || fail "Marathon still requires a login"

@@ -77,6 +77,8 @@ engine_connect() {
   # `herdc status` and `herdc run` send no secrets, and no container on this host has this one.
   if [[ $mode == launch && -n ${HERD_RELEASE-} && -n ${HERD_SECRETS-} && -f $HERD_SECRETS/$password ]]; then
     (umask 077 && mkdir -p "/var/lib/herd/env-secrets/$scheduler" && cp -- "$HERD_SECRETS/$password" "/var/lib/herd/env-secrets/$scheduler/")
+  elif [[ $mode == launch && -n ${HERD_RELEASE-} && $password == - ]] && ! $plan; then
+    rm -rf -- "/var/lib/herd/env-secrets/${scheduler:?}"
   fi
   use_addresses "$given_address" "$tasks"
   : >"$work/jobs"

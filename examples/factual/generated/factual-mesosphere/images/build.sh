@@ -21,11 +21,11 @@ bases=(
 images=(
   'pull registry.example.com:5000/pull:3b1ffc0cbd9f9a0a58bc709bc642d3f3'
   'bind registry.example.com:5000/bind:12c189ef7a756581412181e91422332c'
-  'chronos registry.example.com:5000/chronos:67f473361f4d6f3889cb0d613d6bcb4d'
+  'chronos registry.example.com:5000/chronos:b41f2af412288a8e290ffd298140b0f8'
   'debian registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482'
   'haproxy registry.example.com:5000/haproxy:23c8db7a3a65c3473287282bb73c582b'
   'kea registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639'
-  'marathon registry.example.com:5000/marathon:bf333c6d171830e7337d2d8d1d5edb99'
+  'marathon registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0'
   'mesos registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793'
   'nginx-git registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc'
   'postgres-client registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c'

@@ -68,5 +68,12 @@ for name in "${!SETTING_@}"; do
   esac
 done
 
+# Other passwords can only be flags. Scallop, the parser, also reads flags from @FILE, but splits them at spaces.
+if ! grep -qzE '^$|[[:space:]]' < <(printf '%s\0' "${flags[@]}"); then
+  file=$(mktemp)
+  printf '%s\n' "${flags[@]}" >"$file"
+  flags=("@$file")
+fi
+
 # Run Java as PID 1, so that it receives the stop signal. The base has bash 4.3, where an empty array counts as unset.
 exec java ${options[@]+"${options[@]}"} -jar /chronos/chronos.jar "${flags[@]}"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=east
 service=marathon
-image=registry.east.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820
+image=registry.east.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=8080
 

@@ -21,7 +21,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'haproxy registry.east.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
-  'marathon registry.east.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820'
+  'marathon registry.east.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe'
   'mesos registry.east.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105'
   'mirror-image registry.east.example.com:5000/mirror-image:e2aaf2716a98cd4dfa081ecf1c7ed538'
   'zookeeper registry.east.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'

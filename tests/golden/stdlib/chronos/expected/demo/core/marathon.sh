@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=marathon
-image=registry.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820
+image=registry.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe
 hosts=(ops1 ops2 ops3)
 ready_port=8080
 

@@ -20,9 +20,9 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'chronos registry.example.com:5000/chronos:14fa05f42c211108caeaca223388b68a'
+  'chronos registry.example.com:5000/chronos:fe67cf52b2bdf66629dfed6b3b0c71ee'
   'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'marathon registry.example.com:5000/marathon:03c1abb5f2be31df936bdfac03dbe820'
+  'marathon registry.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe'
   'zookeeper registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 
