@@ -22,6 +22,7 @@ HERDC_DEBIAN=bookworm base "$debian"
 log "publish the fake base images and the fake package"
 # Both bases run a program that prints its arguments and its environment. The paths are those of the makers' Dockerfiles
 # (mesosphere/marathon 9ee9f3c, tools/packager/docker/Dockerfile; mesos/chronos 7eff5e0, Dockerfile).
+# shellcheck disable=SC2016 # the fake expands these
 printf '#!/bin/sh\necho "arguments: $*"\ncase $3 in @*) xargs <"${3#@}";; esac\nenv\n' | install /dev/stdin "$WORK/bin/java"
 cp "$WORK/bin/java" "$WORK/fake/"
 printf 'FROM %s\nCOPY java /usr/bin/java\nCOPY java /marathon/bin/marathon\n' "$debian" >"$WORK/fake/Dockerfile"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
+# shellcheck disable=SC2016,SC2034,SC2154 # inner shells expand variables, and others are shared with the scenarios
 # Machines for the real ClusterD, Marathon and Chronos, whose paths come from the variables that tests/README.md describes.
 # The vendors' images are replaced by stand-ins: Debian 12 with Java 8, ClusterD's libmesos and the program.
 
