@@ -25,7 +25,7 @@ log "boot the virtual machine"
 cached vm "$({ echo "$stamp" && declare -f make_vm_tree; } | key_of)" make_vm_tree
 cp -a "$cached" "$system"
 echo "$agent" >"$system/etc/hostname"
-echo 127.0.0.1 localhost >"$system/etc/hosts"
+echo "127.0.0.1 localhost $agent" >"$system/etc/hosts"
 echo "nameserver $network.1" >"$system/etc/resolv.conf"
 echo deb http://deb.debian.org/debian bookworm main >"$system/etc/apt/sources.list"
 printf '%s\n' '[Match]' Driver=virtio_net '[Network]' "Address=$(address_of "$agent")/24" "Gateway=$network.1" >"$system/etc/systemd/network/lan.network"
