@@ -7,9 +7,14 @@
 # host or makes them read-only, and drops the capabilities to set the clock and to load modules.
 set -euo pipefail
 
-# Prints the mount point, type and options of each cgroup hierarchy. Omits the cgroup v2 mount of a hybrid layout, with
-# which ClusterD does not start.
-hierarchies() { awk '$2 ~ "^/sys/fs/cgroup" && $2 !~ /unified$/ && $3 ~ /^cgroup/ { print $2, $3, $4 }' /proc/mounts; }
+# ClusterD, which is packaged for Debian 12, does not start with the hybrid layout, so those servers get only cgroup v1.
+hidden='' layout=()
+if (($# == 1)) && grep -qs bookworm /etc/os-release; then
+  hidden=/sys/fs/cgroup/unified layout=(systemd.legacy_systemd_cgroup_controller=1)
+fi
+
+# Prints the mount point, type and options of each cgroup hierarchy.
+hierarchies() { awk -v hidden="$hidden" '$2 ~ "^/sys/fs/cgroup" && $2 != hidden && $3 ~ /^cgroup/ { print $2, $3, $4 }' /proc/mounts; }
 
 # Moves this process to a new cgroup in each hierarchy. With cgroup v1, that is a child of the current one, so that its
 # limits still apply. cgroup v2 gives no controllers to the children of a cgroup that has processes.
@@ -73,8 +78,7 @@ protect_dev
 mount --make-rshared /
 # Since version 256, systemd refuses to start on cgroup v1 without these arguments.
 if (($# == 0)) && [[ -d /sys/fs/cgroup/memory ]]; then
-  set -- /lib/systemd/systemd SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0 \
-    systemd.legacy_systemd_cgroup_controller=1
+  set -- /lib/systemd/systemd SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0 "${layout[@]}"
 fi
 exec env -i container=other setpriv --bounding-set -sys_module,-sys_time,-sys_rawio,-syslog,-wake_alarm \
   "${@:-/lib/systemd/systemd}"
