@@ -66,8 +66,18 @@ class Settings(Case):
         script, = (self.directory / "generated").rglob("once.sh")
         self.assertIn("--env=GF_SERVER_ROOT_URL=/\n", script.read_text())
 
-    def test_misspelled_flag_of_mesos(self):
-        self.assertIn("did you mean `MESOS_OFFER_TIMEOUT`?", self.build(master='offer_timeuot = "5mins"').err)
+    def test_fatal_settings(self):
+        for service, entry, hint in (
+                ("master", 'offer_timeuot = "5mins"', "did you mean `MESOS_OFFER_TIMEOUT`?"),
+                ("chronos", 'mesos_rolle = "x"', "did you mean `SETTING_mesos_role`?"),
+                ("marathon", 'framework_nmae = "x"', "did you mean `MARATHON_FRAMEWORK_NAME`?"),
+                ("marathon", 'deprecated_features = "bogus"', "the value must match"),
+                ("marathon", 'plugin_conf = "/etc/plugins.json"', "set `MARATHON_PLUGIN_DIR` too")):
+            with self.subTest(entry):
+                result = self.build(**{service: entry})
+                self.assert_code(result, 1)
+                self.assertIn("HERD4159", result.err)
+                self.assertIn(hint, result.err)
 
 
 main()
