@@ -7,7 +7,7 @@ require qemu-system-x86_64 mkfs.ext4
 
 # The packages that a deployment would install are already there, because the machine is emulated.
 make_vm_tree() {
-  machine_packages=("${server_packages[@]}" linux-image-cloud-amd64 udev dbus docker.io chrony curl jq ca-certificates)
+  machine_packages=("${server_packages[@]}" linux-image-cloud-amd64 udev dbus docker.io apparmor chrony curl jq ca-certificates)
   read -ra more < <(dpkg-deb --field "$HERDC_CLUSTERD" Depends | sed 's/([^)]*)//g; s/,/ /g')
   machine_packages+=("${more[@]}")
   make_machine_tree "$1"
