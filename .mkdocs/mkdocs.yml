@@ -106,6 +106,7 @@ nav:
       - concepts/images.md
       - concepts/networking.md
       - concepts/rolling-updates.md
+      - concepts/guarantees.md
       - concepts/pulled-configuration.md
       - concepts/performance.md
       - concepts/failure-testing.md

@@ -54,6 +54,10 @@ std::span<const topology::Rule> rules() {
        .run = check_member_lists,
        .superseded_by = catalog::inconsistent_member_id.code},
       {"joining-members", check_joining_members},
+      // The data of apps
+      {"overlapping-upgrade", check_overlapping_upgrades},
+      {"unshared-volume", check_unshared_volumes},
+      {.name = "host-directory", .run = check_host_directories, .once_per_span = true},
       // Jobs
       {"daylight-saving", check_daylight_saving},
       // Security

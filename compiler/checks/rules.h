@@ -22,6 +22,11 @@ RuleFunction check_config_directory;
 RuleFunction check_reload_signal;
 RuleFunction check_secret_paths;
 
+// app_data.cpp
+RuleFunction check_overlapping_upgrades;
+RuleFunction check_unshared_volumes;
+RuleFunction check_host_directories;
+
 // commands.cpp
 RuleFunction check_program_names;
 RuleFunction check_shell_syntax;

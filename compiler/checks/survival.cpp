@@ -10,6 +10,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/placement.h"
 #include "compiler/model/topology/servers.h"
@@ -312,7 +313,31 @@ class FailureSearch {
   std::vector<Loss> losses_;
 };
 
+bool is_spread(AppView app) {
+  return std::ranges::any_of(topology::constraints_of(app), [&](const auto& constraint) {
+    return constraint.operation == "UNIQUE" || constraint.operation == "GROUP_BY" ||
+           (constraint.operation == "MAX_PER" && parse_integer(constraint.value) < *app.instances());
+  });
+}
+
 }  // namespace
+
+std::vector<Risk> find_risks(const Model& model) {
+  std::vector<Risk> risks;
+  for (const auto app : all<AppView>(model)) {
+    const bool is_one = *app.instances() == 1, has_volume = topology::has_persistent_volume(model, app);
+    if (is_one && has_volume && !model::runs_on(model, app, "kubernetes"))
+      risks.push_back({app->path, "its volume is on that host"});
+    else if (is_one && (has_volume || topology::exclusivity_of(model, app).single_writer))
+      risks.push_back({app->path, "it must not run twice, so it waits for that host"});
+    else if (*app.instances() > 1 && model::runs_on(model, app, "marathon") && !is_spread(app) &&
+             !topology::has_fixed_port(app))
+      risks.push_back(
+          {app->path, "Marathon may place all of its tasks there; set `placement { one_per_host = true }`"});
+  }
+  std::ranges::sort(risks, NaturalLess{}, &Risk::app);
+  return risks;
+}
 
 Result<std::vector<Loss>> find_losses(const Model& model, std::size_t max_failures) {
   auto found = FailureSearch(model, max_failures).run();

@@ -25,4 +25,12 @@ struct Loss {
 /// Fails if there are more than 200,000 results.
 Result<std::vector<Loss>> find_losses(const model::Model& model, std::size_t max_failures);
 
+/// An app that the failure of one host can stop. The scheduler chooses that host, so no `Loss` names it.
+struct Risk {
+  std::string app, reason;
+};
+
+/// Returns the risks, sorted by app.
+std::vector<Risk> find_risks(const model::Model& model);
+
 }  // namespace herdc::checks

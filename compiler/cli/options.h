@@ -44,7 +44,7 @@ struct RemoteOptions {
   std::string build_network;
   std::vector<std::string> build_hosts;
   std::size_t parallel = 32;
-  int wait = 120;  ///< in seconds
+  std::optional<int> wait;  ///< in seconds
   bool verbose = false;
   bool yes = false;
   bool prune = false;

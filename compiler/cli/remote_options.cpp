@@ -134,9 +134,9 @@ void add_deploy(CLI::App& app, Options& options) {
       ->excludes(dry_run);
   add_names(app, "--rebuild", "IMAGE", remote.rebuild, "Rebuild these images even if they are up to date")
       ->excludes(locked);
-  app.add_option("--wait", remote.wait, "Time limit for a service to become healthy on a host")
+  app.add_option("--wait", remote.wait,
+                 "Time limit for an instance to become healthy [default: 120 for services, 600 for apps]")
       ->check(CLI::Range(1, 86400).description(""))
-      ->capture_default_str()
       ->type_name("SECONDS");
   app.add_option("--build-network", remote.build_network, "Network for image builds, such as host")
       ->type_name("MODE");

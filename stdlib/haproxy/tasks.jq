@@ -22,9 +22,11 @@ def is_host: type == "string" and length <= 253 and test("\\A[A-Za-z0-9][A-Za-z0
 def is_version: type == "string" and test("\\A[A-Za-z0-9][A-Za-z0-9:.+-]{0,63}\\z");
 def is_port: type == "number" and . == floor and . >= 1 and . <= 65535;
 
-# Returns the health of a task. A running task of an app without health checks is ready.
+# Returns the health of a task. A running task of an app without health checks is ready. For up to ten minutes, Marathon
+# also lists the results of the instance's earlier tasks. Source: Marathon 1.11, MarathonHealthCheckManager.scala.
 def health($checks):
-  (.healthCheckResults // [] | map(select(type == "object"))) as $results
+  .startedAt as $start
+  | [.healthCheckResults[]? | objects | select(([.lastSuccess, .lastFailure] | max // $start) >= $start)] as $results
   | if $checks == 0 then "ready"
     elif any($results[]; .alive == false) then "bad"
     elif ($results | length) < $checks then "unknown"
@@ -39,6 +41,11 @@ def is_current($app):
   $app != null
   and (.version == $app.version
        or (($app.versionInfo.lastConfigChangeAt // $app.version) <= .version and .version <= $app.version));
+
+# Marathon runs readiness checks only during a deployment, and lists a task only after its first check.
+def awaits_readiness($app):
+  .id as $id | is_current($app) and ($app.readinessChecks | length > 0) and ($app.deployments | length > 0)
+  and all($app.readinessCheckResults[]?; .taskId == $id and .ready | not);
 
 # Lists the ports of an app definition. In a container network, a mapping without `hostPort` has no port on the agent.
 # Marathon before 1.5 has the mappings under `docker`, and before 1.1 it has only unnamed `ports`.
@@ -66,7 +73,8 @@ def task_lines($group; $app; $app_version; $selector; $check_selector):
   | (if is_current($app) then $app
      else first($versions[] | select(.id == $task.appId and .version == $version)) // null end) as $definition
   | (select($version != null and (is_current($app) | not)) | "@version \(.appId) \($version)"),
-    (health(($definition // $app).healthChecks // [] | length) as $health
+    ((health(($definition // $app).healthChecks // [] | length)
+      | if . == "ready" and ($task | awaits_readiness($app)) then "unknown" else . end) as $health
      | if $health == "bad" then empty
        # Without the definition, the port that is already in use stays in use and no other one is guessed.
        elif $definition == null then .ports[]? | select(is_port) | "\($group) task \($task.host) \(.) unknown"

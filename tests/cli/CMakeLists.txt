@@ -71,6 +71,7 @@ set(subjects
     pre_commit
     pxe
     reads
+    recordings
     reference
     replication
     safe_fixes

@@ -123,7 +123,7 @@ class Launcher(Compiled):
         """Copies the launcher, without its wait for a new leader."""
         super().build(jobs)
         self.script = shutil.copytree(self.directory / "generated/demo/chronos", self.directory / "copy", dirs_exist_ok=True) / "launch.sh"
-        self.script.write_text(self.script.read_text().replace("loading_seconds=5", "loading_seconds=0"))
+        self.script.write_text(self.script.read_text().replace("loading_seconds=5", "loading_seconds=0").replace("offer_seconds=15", "offer_seconds=1"))
 
     def start(self, fake, *words):
         process = self.enterContext(subprocess.Popen([sys.executable, ROOT / "tests/fakes" / fake, *words], stdout=subprocess.PIPE))
@@ -235,6 +235,11 @@ class Launcher(Compiled):
         self.api("/_control", {"fail": ["restore"]})
         self.launch("--run", "restore")
         self.assertIn("restore: failed", self.launch("--status", code=1))
+
+    def test_a_run_that_stays_queued_has_failed(self):
+        self.deploy(RESTORE)
+        self.api("/_control", {"queued": ["restore"]})
+        self.assertIn("it fits no agent", self.launch("--status", code=1))
 
     def test_a_lost_response_and_credentials(self):
         self.build(EXPORT)

@@ -5,7 +5,7 @@ succeeds as soon as it is due.
   chronos.py PORT     Listens on 127.0.0.1 until killed, and prints its port
 
 The behaviour is that of mesos/chronos 7eff5e0e2d666a94bf240608a05afcbad5f2235f (v3.0.2). Comments name the files below
-src/main/scala/org/apache/mesos/chronos.
+src/main/scala/org/apache/mesos/chronos. tests/cli/recordings.py compares it with chronos_recordings.jsonl.
 
 POST /_control accepts a JSON object with these keys:
   due        Names of scheduled jobs: the clock moves to their next run
@@ -13,6 +13,7 @@ POST /_control accepts a JSON object with these keys:
   drop       Number of POST and PUT requests to apply without responding
   electing   Number of requests to answer with status 500, as the followers of a running Chronos did without a leader
   loading    Number of lists of jobs to leave empty, as its new leader did
+  queued     Names of jobs whose runs stay queued from now on
   user       "user:password" that every request must send
 GET /_log returns and clears what happened: ["POST NAME", "DELETE NAME", "run NAME"].
 """
@@ -76,7 +77,7 @@ class Chronos:
         self.lock = threading.Lock()
         self.store, self.graph = {}, {}  # ZooKeeper, and the jobs that the API sees
         self.succeeded_parents, self.log = {}, []
-        self.control = {"fail": [], "drop": 0, "electing": 0, "loading": 0, "user": ""}
+        self.control = {"fail": [], "queued": [], "drop": 0, "electing": 0, "loading": 0, "user": ""}
 
     def replace(self, job):
         self.store[job["name"]] = self.graph[job["name"]] = job
@@ -126,8 +127,10 @@ class Chronos:
         """scheduler/api/Iso8601JobResource.scala and DependentJobResource.scala (7eff5e0). The job replaces the old one
         with its counters, and its start is not compared with the old one."""
         exists = job["name"] in self.graph
-        if not re.fullmatch(r"[\w.-]+", job["name"]) or ("parents" in job) != (path == "dependency"):
-            return 400, {"message": "the job's name or type is invalid"}
+        if ("parents" in job) != (path == "dependency"):
+            return 500, "<html>"
+        if not re.fullmatch(r"[\w.-]+", job["name"]):
+            return 400, {"message": "the job's name is invalid"}
         if path == "iso8601" and not re.fullmatch(r"R\d*/.*/P.*", job["schedule"]):
             return 400, {"message": f"Cannot parse schedule '{job['schedule']}'"}
         if path == "dependency" and not job["parents"]:
@@ -150,7 +153,7 @@ class Chronos:
                 self.replace({**child, "parents": sorted({*child["parents"], *job["parents"]} - {job["name"]})})
             else:
                 kept = {key: child[key] for key in ("name", "command", "retries", "cpus", "mem", "disk", "disabled")}
-                self.replace(deserialize({**kept, "schedule": job["schedule"], "scheduleTimeZone": job["scheduleTimeZone"]}))
+                self.replace(deserialize({**kept, "runAsUser": "", "schedule": job["schedule"], "scheduleTimeZone": job["scheduleTimeZone"]}))
         del self.store[job["name"]], self.graph[job["name"]]
 
     def consume(self, counter):
@@ -172,6 +175,8 @@ class Chronos:
         resource, _, name = path.removeprefix("/v1/scheduler/").partition("/")
         if self.consume("electing"):
             return 500, "<html>\n<head>\n<title>Error 500 </title>\n</head>\n<body>\n<h2>HTTP ERROR: 500</h2>"
+        if (method, resource, name) == ("GET", "jobs", "summary"):
+            return 200, {"jobs": [{"name": name, "state": "queued" if name in self.control["queued"] else "idle"} for name in self.graph]}
         if (method, resource) == ("GET", "jobs"):
             return 200, [] if self.consume("loading") else list(self.graph.values())
         if method == "POST" and resource in ("iso8601", "dependency"):

@@ -14,11 +14,13 @@ POST /_control accepts a JSON object with these keys:
   electing   Number of requests to answer as during a leader election
   delay      Duration of a deployment in seconds (default: 0.2)
   hang       Deployments never end
-  fail       Tasks of new deployments fail, the deployments never end, and the last failure is reported
+  fail       Tasks of new deployments fail, the deployments never end, and the last failure is reported.
+             Like `hang`, this spares a deployment that restores a stored version
   user       "user:password" that every request must send
   drop       Number of changes of apps with instances to apply without responding
   refuse     Number of such changes to answer with status 500 without applying them
   tasks      [{"host", "ports"}]: the tasks that every app lists
+  replay     {"path": response}: answers these GET requests with recorded responses
   scale      {"id": instances}: scales apps, as an operator would
   apps       {"id": app}: creates apps, as another client would
 GET /_requests returns and clears the request log: [{"method", "path", "body"}].
@@ -36,7 +38,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 # state/AppDefinition.scala and state/UnreachableStrategy.scala; OLD_DEFAULTS at 8d31177.
 DEFAULTS = {"instances": 1, "cpus": 1, "mem": 128, "disk": 0, "gpus": 0, "backoffFactor": 1.15, "backoffSeconds": 1,
             "executor": "", "maxLaunchDelaySeconds": 300, "killSelection": "YOUNGEST_FIRST",
-            "upgradeStrategy": {"minimumHealthCapacity": 1, "maximumOverCapacity": 1}, "role": "*",
+            "upgradeStrategy": {"minimumHealthCapacity": 1, "maximumOverCapacity": 1}, "role": "marathon",
             "unreachableStrategy": {"inactiveAfterSeconds": 0, "expungeAfterSeconds": 0}, "labels": {}, "env": {},
             "constraints": [], "fetch": [], "dependencies": []}
 OLD_DEFAULTS = {"maxLaunchDelaySeconds": 3600, "storeUrls": [], "uris": [], "ipAddress": None, "residency": None}
@@ -81,6 +83,10 @@ class Marathon:
     def normal(self, given, earlier):
         if exchange := recorded(given):
             return copy.deepcopy(exchange["response"]["app"])
+        return self.predicted(given, earlier)
+
+    def predicted(self, given, earlier):
+        """tests/cli/recordings.py compares this with the recordings."""
         app = copy.deepcopy(DEFAULTS)
         if self.always_merges:
             del app["killSelection"]
@@ -91,11 +97,15 @@ class Marathon:
         # Source: mesosphere/marathon 90619da, raml/AppConversion.scala, `ResidencyAndUpgradeStrategy`.
         if any("persistent" in v or "external" in v for v in given.get("container", {}).get("volumes", [])):
             app["upgradeStrategy"] = {"minimumHealthCapacity": 0.5, "maximumOverCapacity": 0}
+        if any("persistent" in v for v in given.get("container", {}).get("volumes", [])):
+            app["unreachableStrategy"] = "disabled"
         app.update(copy.deepcopy(given))
         for check in app.get("healthChecks", []):
             for name, value in HEALTH.items():
                 if not (self.old and name == "ipProtocol"):
                     check.setdefault(name, value)
+            if check["protocol"] not in ("HTTP", "HTTPS"):
+                del check["ignoreHttp1xx"]
         for item in app["fetch"]:
             for name, value in {"extract": True, "executable": False, "cache": False}.items():
                 item.setdefault(name, value)
@@ -104,7 +114,7 @@ class Marathon:
         self.normal_ports(app, earlier or {})
         if app["maxLaunchDelaySeconds"] is None:
             del app["maxLaunchDelaySeconds"]
-        return app
+        return app if self.old else {k: v for k, v in app.items() if v not in ([], {}) or k in ("portDefinitions", "labels")}
 
     def normal_container(self, app):
         container = app["container"]
@@ -122,9 +132,10 @@ class Marathon:
     def is_host(self, app):
         if self.old:
             return app.get("container", {}).get("docker", {}).get("network", "HOST") == "HOST"
-        return app.setdefault("networks", [{"mode": "host"}])[0]["mode"] == "host"
+        return app.setdefault("networks", [{"mode": "host"}])[0].get("mode") == "host"
 
     def normal_ports(self, app, earlier):
+        app.setdefault("requirePorts", False)
         if not self.is_host(app):
             before = self.mappings(earlier) or []
             for number, mapping in enumerate(self.mappings(app) or []):
@@ -142,7 +153,6 @@ class Marathon:
             port.setdefault("protocol", "tcp")
             was = before[number]["port"] if number < len(before) else 0
             port["port"] = self.port(port.get("port"), was)
-        app.setdefault("requirePorts", False)
         if self.old:
             app["ports"] = [p["port"] for p in app["portDefinitions"]]
 
@@ -164,12 +174,12 @@ class Marathon:
         self.apps[identity] = self.new_version(identity, given)
         return self.apps[identity]
 
-    def deploy(self, identity, version):
+    def deploy(self, identity, version, restores=False):
         deployment = {"id": "deployment-%d" % self.count, "version": version, "affectedApps": [identity],
-                      "currentStep": 1, "totalSteps": 2, "since": time.monotonic(), "stuck": self.control["hang"],
-                      "fails": self.control["fail"]}
+                      "currentStep": 1, "totalSteps": 2, "since": time.monotonic(),
+                      "stuck": self.control["hang"] and not restores, "fails": self.control["fail"] and not restores}
         self.deployments.append(deployment)
-        if self.control["fail"]:
+        if deployment["fails"]:
             self.failures[identity] = {"appId": identity, "host": "cow00001", "state": "TASK_FAILED", "version": version,
                                        "message": "Command exited with status 137", "timestamp": version,
                                        "taskId": "t1", "slaveId": "s1"}
@@ -190,14 +200,11 @@ class Marathon:
     def shown(self, identity):
         app = copy.deepcopy(self.apps[identity])
         app["deployments"] = self.locked(identity)
-        app["tasksRunning"] = self.running.get(identity, 0)
+        result = {"alive": False, "consecutiveFailures": 4, "lastFailureCause": "connection refused"}
         failing = any(d["fails"] and identity in d["affectedApps"] for d in self.deployments)
-        checked = bool(app.get("healthChecks"))
-        app["tasksHealthy"] = app["tasksRunning"] if checked and not failing else 0
-        app["tasksUnhealthy"] = 1 if checked and failing else 0
-        app["tasksStaged"] = 0
-        app["tasks"] = [{"id": "t1", "host": "cow00001", "ports": [31000], "healthCheckResults": [
-            {"alive": False, "consecutiveFailures": 4, "lastFailureCause": "connection refused"}]}] if failing else []
+        app["tasks"] = [{"id": f"t{number}", "host": f"cow{number}", "state": "TASK_RUNNING", "ports": [], "version": app["version"],
+                         "healthCheckResults": [result if failing else {"alive": True} for _ in app.get("healthChecks", [])]}
+                        for number in range(self.running.get(identity, 0))]
         app["tasks"] += self.control.get("tasks", [])
         if identity in self.failures:
             app["lastTaskFailure"] = self.failures[identity]
@@ -207,6 +214,8 @@ class Marathon:
 
     def answer(self, method, path, query, body):
         self.tick()
+        if method == "GET" and path in self.control.get("replay", {}):
+            return 200, self.control["replay"][path]
         if path == "/v2/apps" and method == "GET":  # api/v2/AppsResource.scala: only `show` embeds tasks and failures
             return 200, {"apps": [{k: v for k, v in self.shown(i).items() if k not in ("tasks", "lastTaskFailure")}
                                   for i in sorted(self.apps)]}
@@ -255,8 +264,10 @@ class Marathon:
             given = {**{k: v for k, v in self.apps.get(identity, {}).items() if k not in ("version", "versionInfo")},
                      **given}
         fresh = identity not in self.apps
+        restores = query.get("partialUpdate") == "false" and "backoffFactor" in given and any(
+            configuration(given) == configuration(stored) for stored in self.versions.get(identity, []))
         app = self.store(identity, given)
-        deployment = self.deploy(identity, app["version"])
+        deployment = self.deploy(identity, app["version"], restores)
         # api/RestResource.scala, deploymentResult: the same body for a new and a changed app.
         return 201 if fresh else 200, {"version": app["version"], "deploymentId": deployment["id"]}
 

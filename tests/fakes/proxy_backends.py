@@ -107,7 +107,7 @@ class Marathon:
             handler.reply(200, '{"leader":"ops1:8080"}')
         elif self.raw is not None:
             handler.reply(200, self.raw)
-        elif handler.path == "/v2/apps":
+        elif handler.path.partition("?")[0] == "/v2/apps":
             handler.reply(200, json.dumps({"apps": self.apps}))
         elif handler.path == "/v2/tasks":
             handler.reply(200, json.dumps({"tasks": self.tasks}))

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a real HAProxy, with the image's scripts, in front of a fake Nomad with mutual TLS, fake tasks and fake Kubernetes
-# nodes. The fakes fail on demand; rolling_update_*.sh use the real schedulers.
+# nodes. The fakes fail on demand; the conformance scenarios use the real schedulers.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

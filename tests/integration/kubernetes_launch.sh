@@ -43,7 +43,7 @@ edit() {
 # launch STATUS [ARGUMENT…]: runs the launcher, checks its exit status and sets $output.
 launch() {
   local code=0
-  output=$(on_node generated/demo/kubernetes/launch.sh --wait 300 "${@:2}" 2>&1) || code=$?
+  output=$(on_node generated/demo/kubernetes/launch.sh --wait 300 --monitor 0 "${@:2}" 2>&1) || code=$?
   ((code == $1)) || fail "launch.sh ${*:2} exited with status $code instead of $1: $output"
 }
 

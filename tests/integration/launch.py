@@ -126,7 +126,7 @@ def case_locked(fixture):
     check(process.returncode == 0 and "/web: healthy" in output, output)
     fixture.control(hang=True)
     fixture.compile(web='labels { tier = "3" }')
-    fixture.launch("--wait", "1", "web", code=3)
+    fixture.launch("--wait", "1", "--no-rollback", "web", code=3)
     fixture.compile(web='labels { tier = "4" }')
     fixture.requests()
     fixture.control(hang=False)
@@ -139,9 +139,8 @@ def case_never_healthy(fixture):
     fixture.launch()
     fixture.control(fail=True, scale={"/web": 5})
     fixture.compile(web='env { LOG = "debug", BROKEN = "yes" }'.replace('LOG = "debug", ', ""))
-    output = fixture.launch("--wait", "2", code=1)
-    for words in ("is not healthy after 2 seconds", "unhealthy: connection refused", "Command exited with status 137",
-                  "--rollback web"):
+    output = fixture.launch("--wait", "2", "--no-rollback", code=1)
+    for words in ("is not healthy after 2 seconds", "unhealthy: connection refused", "Command exited with status 137"):
         check(words in output, f"{words!r} is not in\n{output}")
     fixture.control(fail=False)
     output = fixture.launch("--rollback", "web", "--plan")
@@ -157,6 +156,30 @@ def case_stops_before_dependents(fixture):
     fixture.control(fail=True)
     fixture.launch("--wait", "1", code=1)
     check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/db"], "an app was deployed before its dependency")
+
+
+def case_rolled_back(fixture):
+    """A broken app is rolled back. It holds up neither an unrelated app nor, later, its own fix. Nothing is pruned."""
+    fixture.compile(more='app old { cmd = "sleep 1", cpus = 1, memory = 64MiB }')
+    fixture.launch()
+    fixture.control(fail=True)
+    fixture.compile(db="env { BROKEN = 1 }", web="labels { new = 1 }", more='app zebra { cmd = "sleep 1", cpus = 1, memory = 64MiB }')
+    output = fixture.launch("--wait=1", "--prune", code=1)
+    check("env" not in fixture.app("db") and "/db was rolled back" in output, output)
+    check("new" not in fixture.app("web")["labels"] and "because it depends on db" in output, output)
+    check({"/zebra", "/old"} <= fixture.ids(), output)
+    fixture.control(fail=False)
+    fixture.compile(web="labels { new = 1 }")
+    check("/db: keep" in fixture.launch() and "new" in fixture.app("web")["labels"], "the dependent app is still held up")
+
+
+def case_unchanged_app_is_waited_for_last(fixture):
+    fixture.launch()
+    fixture.control(hang=True)
+    fixture.call("/v2/apps/db/restart", {})
+    fixture.compile(more='app zebra { cmd = "sleep 1", cpus = 1, memory = 64MiB }')
+    output = fixture.launch("--wait=1", code=3)
+    check(output.index("/zebra: add") < output.index("/db: keep") and "roll back" not in output, output)
 
 
 def case_undeclared(fixture):

@@ -95,7 +95,7 @@ class Fixture:
         self.script = self.work / "generated" / (f"demo-{environment}" if environment else "demo") / "marathon/launch.sh"
 
     def start(self, *words, **env):
-        return subprocess.Popen([self.script, *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        return subprocess.Popen([self.script, "--monitor=0", *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                                 env={**os.environ, **env}, start_new_session=True)
 
     def launch(self, *words, code=0, **env):
@@ -124,7 +124,7 @@ class Fixture:
 
     def report(self, *words, code=0):
         """Runs the launcher with --json, and returns its lines by resource."""
-        run = subprocess.run([self.script, "--json", *words], capture_output=True, text=True, check=False, timeout=90)
+        run = subprocess.run([self.script, "--monitor=0", "--json", *words], capture_output=True, text=True, check=False, timeout=90)
         lines = [json.loads(line) for line in run.stdout.splitlines()]
         check(run.returncode == code and lines[-1]["kind"] == "launcher", run)
         return {line["resource"]: line for line in lines}

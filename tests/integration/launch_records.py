@@ -1,7 +1,7 @@
 """More cases for launch.py: JSON reports, records, ownership, and the observed behaviour of a real Marathon."""
 import json
 
-from launch_fixture import HERE, check
+from launch_fixture import check
 
 
 def declare(fixture, fields="", name="one", environment=None):
@@ -68,23 +68,6 @@ def case_without_record(fixture):
     check("/one: keep" in fixture.launch("--plan"), "no record was written")
 
 
-def case_recorded_definitions(fixture):
-    """Marathon's normalization is not drift, with or without a record."""
-    declare(fixture)
-    exchanges = [json.loads(line) for line in (HERE.parent / "fakes/marathon_recordings.jsonl").read_text().splitlines()]
-    definitions = {one["case"].partition("/")[2]: json.dumps(one["request"] | {"id": "/one"}) for one in exchanges if one["request"]}
-    file = fixture.script.with_name("one.json")
-    file.write_text(definitions.pop("health-raw-cmd"))
-    check("illegal protocol" in fixture.launch(code=1), "a lasting 500 is not reported")
-    for definition in definitions.values():
-        file.write_text(definition)
-        submit_without_record(fixture)
-        fixture.launch("--status")
-    file.write_text(definitions["after-five"])
-    fixture.launch()
-    fixture.launch("--status")
-
-
 def case_removed_default(fixture):
     """A removed field is applied although its value looks like a default."""
     declare(fixture, 'accepted_roles = ["*"]')
@@ -101,7 +84,7 @@ def case_rollback_to_healthy(fixture):
     fixture.control(fail=True)
     for version in 2, 3:
         declare(fixture, f"env {{ V = {version} }}")
-        fixture.launch("--wait=0", code=1)
+        fixture.launch("--wait=0", "--no-rollback", code=1)
         check(fixture.app("one")["env"] == {"V": str(version)}, "the failed version blocks the next one")
     fixture.control(fail=False)
     fixture.launch("--rollback", "one")
@@ -109,16 +92,6 @@ def case_rollback_to_healthy(fixture):
     check(app["env"] == {"V": "1"} and app["portDefinitions"] == [], app)
     declare(fixture, "env { V = 1 }")
     fixture.launch("--status")
-
-
-def case_override_would_stop_healthy_tasks(fixture):
-    fields = 'ports { http = {} }, health { protocol = "HTTP" }'
-    declare(fixture, fields)
-    fixture.launch()
-    fixture.control(hang=True)
-    declare(fixture, fields + ", env { V = 2 }")
-    fixture.launch("--wait=0", code=3)
-    check("stops the healthy tasks" in fixture.launch("--rollback", "one", "--wait=0", code=1), "no warning")
 
 
 def case_restart_once(fixture):

@@ -14,5 +14,6 @@ foreach(file ${cases})
 endforeach()
 # HERDC_MINUTES sets the duration of this scenario.
 set_tests_properties(scenarios/chaos PROPERTIES TIMEOUT 10800)
-set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
+set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm scenarios/deploy-conformance-marathon
+                     PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
 set_property(TEST scenarios/deploy-lifecycle APPEND PROPERTY LABELS smoke)

@@ -1,6 +1,7 @@
 #include "compiler/backend/chronos/definition.h"
 
 #include <fmt/format.h>
+#include <herdc/embedded_chronos_data.h>
 
 #include <algorithm>
 #include <array>
@@ -14,7 +15,10 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/agents.h"
+#include "compiler/model/units.h"
 #include "compiler/support/diagnostics/catalog_chronos.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::chronos {
 namespace {
@@ -138,6 +142,11 @@ class JobBuilder {
           .with_hint(
               "set `schedule` or `after`; a job that runs once during a deployment needs a host in `on`");
     } else {
+      // It compares the parents' total numbers of successes (`JobGraph.getExecutableChildren`).
+      if (parents.size() > 1)
+        sink_.report(catalog::several_parents, std::next(parents.begin())->second->span, job_->path)
+            .with_note(job_->span, "the job is declared here")
+            .with_hint("form a chain, in which each job has one parent");
       auto& list = document_.put("parents", Document::array(parents.begin()->second->span));
       for (const auto& [name, edge] : parents) {
         auto parent = Document::string(name, edge->span);
@@ -160,6 +169,17 @@ class JobBuilder {
               "Chronos repeats a job at one fixed period; declare several jobs, or run the job on a host");
       return;
     }
+    if (embedded::chronos_data[0].bytes.find("\n" + zone + "\n") != std::string_view::npos)
+      sink_.report(catalog::outdated_time_zone, job_.time_zone().span(), zone)
+          .with_note(job_->span, "the job is declared here")
+          .with_hint(
+              "its rules date from 2016; use UTC or another zone with the same offsets, or run the job on a "
+              "host");
+    if (model::mode_of(job_) == model::JobMode::scheduled && parse_cron(*job_.schedule())->minutes.size() > 1)
+      sink_.report(catalog::overlapping_runs, span, job_->path)
+          .with_label("a run that lasts longer than this period is affected")
+          .with_note(job_->span, "the job is declared here")
+          .with_hint("make the program take a lock, or run the job on a host");
     document_.put("schedule", Document::string(*interval, span));
     document_.put("scheduleTimeZone", Document::string(zone, job_.time_zone().span()));
   }
@@ -174,6 +194,15 @@ class JobBuilder {
     if (cpus->millionths() % 1000 != 0)
       refuse(cpus.span(), "a fourth decimal in `cpus`",
              "use at most three decimals, because Mesos rounds to them");
+    const auto pools = model::all_on<model::SlavesView>(model_, "marathon");
+    if (!pools.empty() && std::ranges::none_of(pools, [&](model::SlavesView pool) {
+          return *cpus <= pool.cpus().value_or(*cpus) &&
+                 *memory <= topology::offered_memory(pool).value_or(*memory);
+        }))
+      sink_
+          .report(catalog::larger_than_agents, job_->span, job_->name,
+                  fmt::format("it requests {} CPUs and {} of memory", cpus->to_text(), to_text(*memory)))
+          .with_hint("lower `cpus` or `memory`, or add a pool of larger hosts");
     document_.put("mem", Document::integer(memory->count / mebibyte, memory.span()));
     document_.put("cpus", Document::number(*cpus, cpus.span()));
   }
@@ -259,6 +288,8 @@ class JobBuilder {
             "mount a volume that has only a `host_path`, and create it with `slaves { directories = […] }`");
         continue;
       }
+      if ((*path + target).find(':') != std::string::npos)
+        refuse(mount.span(), "a mount with `:` in a path", "rename the directory");
       auto entry = Document::object(mount.span());
       entry.on_one_line = true;
       entry.put("containerPath", Document::string(target, mount.key_span()));

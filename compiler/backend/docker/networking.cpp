@@ -5,7 +5,10 @@
 #include <set>
 
 #include "compiler/backend/docker/container_builder.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/links.h"
+#include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -26,6 +29,18 @@ void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, S
   }
 }
 
+/// Marathon connects to the tasks for the checks that it runs itself, by the names of their agents.
+void add_agent_entries(ContainerBuilder& builder, std::set<model::HostId>& added) {
+  const auto& model = builder.model();
+  if (!topology::is_marathon(model[builder.id()])) return;
+  for (const auto app : model::all_on<model::AppView>(model, "marathon"))
+    if (const auto checks = topology::marathon_checks_of(app); !checks.empty()) {
+      for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
+        add_host_entries_of(builder, pool, checks.front(), added);
+      return;
+    }
+}
+
 /// Lets the container resolve, without DNS, the hosts of its own service and of everything that it depends
 /// on.
 void add_host_entries(ContainerBuilder& builder) {
@@ -39,6 +54,7 @@ void add_host_entries(ContainerBuilder& builder) {
       if (edge.from == builder.id() && builder.model()[edge.to].kind == kind &&
           !builder.model().jobs.contains(edge.to))
         add_host_entries_of(builder, edge.to, edge.span, added);
+  add_agent_entries(builder, added);
   // A different order would count as a different container definition.
   std::sort(flags.begin() + first, flags.end(), [](const Word& left, const Word& right) {
     return natural_less(left.text.text(), right.text.text());

@@ -49,10 +49,15 @@ Builder::Builder(const Cluster& owner, model::DeclId declaration, DiagnosticSink
       target(model[model::scheduler_on(model, model[id], engine_name)]),
       name(dns_label(workload->name)),
       name_origins(identity_origins(model[id])),
+      exclusivity(app ? topology::exclusivity_of(model, app) : topology::Exclusivity{}),
       sink(diagnostics),
       container(Document::object(workload->span)),
       pod(Document::object(workload->span)),
       claims(Document::array(workload.mounts().span())) {}
+
+bool Builder::is_stateful_set() const {
+  return !claims.as_array()->empty() || exclusivity.single_writer;
+}
 
 diagnostics::Diagnostic& Builder::reject(Span span, std::string_view reason) const {
   return sink.report(catalog::invalid_for_kubernetes, span, workload->path, reason);

@@ -8,6 +8,7 @@
 
 #include "compiler/backend/image/contexts.h"
 #include "compiler/formats/artifact/document.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/views.h"
 #include "compiler/support/diagnostics/sink.h"
 
@@ -54,6 +55,10 @@ class Builder {
   /// Reports a value that Kubernetes has no equivalent for.
   void report_unsupported(Span span, std::string_view what, std::string hint) const;
 
+  /// Returns whether the app needs a StatefulSet: for its claims, or because only that never replaces a pod
+  /// that may still be running. Call this after `build_volumes`.
+  bool is_stateful_set() const;
+
   /// Returns the name of the objects with `suffix`.
   Document name_with(std::string_view suffix = "") const;
   /// Returns the labels that identify the pods. They never change, because selectors are immutable.
@@ -83,6 +88,7 @@ class Builder {
   const model::KubernetesView target;
   const std::string name;
   const std::vector<Span> name_origins;
+  const topology::Exclusivity exclusivity;  ///< of an app
   DiagnosticSink& sink;
 
   std::vector<Port> ports;

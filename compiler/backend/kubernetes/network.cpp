@@ -194,10 +194,12 @@ void add_services(Builder& builder) {
     merge_raw_fields(builder, service, builder.app.kubernetes().service());
     builder.objects.push_back(std::move(service));
   }
-  if (!builder.claims.as_array()->empty()) {  // gives each pod of the StatefulSet a DNS name
-    auto& service = builder.objects.emplace_back(new_service(builder, builder.claims.span, "-pods"));
-    put(service, "spec.clusterIP", text("None", builder.claims.span));
-    put(service, "spec.publishNotReadyAddresses", Document::boolean(true, builder.claims.span));
+  if (builder.is_stateful_set()) {  // gives each of its pods a DNS name
+    const auto span = builder.exclusivity.single_writer.value_or(builder.claims.span);
+    auto& service = builder.objects.emplace_back(
+        with_origins(new_service(builder, span, "-pods"), builder.exclusivity.origins));
+    put(service, "spec.clusterIP", text("None", span));
+    put(service, "spec.publishNotReadyAddresses", Document::boolean(true, span));
   }
   add_node_service(builder);
   add_ingress(builder);

@@ -9,7 +9,6 @@
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
-#include "compiler/model/workloads.h"
 #include "compiler/support/base/cron.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
@@ -65,15 +64,14 @@ Document update_strategy(const Builder& builder) {
   const auto app = builder.app;
   const auto upgrade = app.upgrade();
   const auto minimum = upgrade.minimum_health_capacity(), over = upgrade.maximum_over_capacity();
-  const auto replication = model::replication_of(builder.model, *app);
   const auto span = upgrade.span();
   auto strategy = with_origins(Document::object(span), builder.exclusive);
-  strategy.extra_origins.push_back(replication.span);
+  std::ranges::copy(builder.exclusivity.origins, std::back_inserter(strategy.extra_origins));
   if (upgrade)
     strategy.extra_origins.insert(strategy.extra_origins.end(),
                                   {minimum.span(), over.span(), app.instances().span()});
-  const bool stops_first = upgrade ? *minimum == Decimal{} && *over == Decimal{}
-                                   : replication.mode == model::Replication::Mode::single;
+  const bool stops_first =
+      upgrade ? *minimum == Decimal{} && *over == Decimal{} : builder.exclusivity.stops_first;
   strategy.put("type", text(stops_first ? "Recreate" : "RollingUpdate", span));
   if (stops_first) return strategy;
   std::int64_t unavailable = builder.exclusive.empty() ? 0 : 1;
@@ -108,7 +106,6 @@ void add_disruption_budget(Builder& builder) {
 
 Document app_object(Builder& builder, Document pod) {
   const auto app = builder.app;
-  const bool is_stateful = !builder.claims.as_array()->empty();
   auto object = builder.new_object("apps/v1", "Deployment", app->span);
   auto& spec = object.object_at("spec", app->span);
   if (*app.instances() < 0)
@@ -118,12 +115,13 @@ Document app_object(Builder& builder, Document pod) {
   spec.put("replicas", Document::integer(*app.instances(), app.instances().span()));
   put(spec, "selector.matchLabels", builder.selector());
   spec.put("template", std::move(pod));
-  if (is_stateful) {
-    const auto span = builder.claims.span;
-    object.put("kind", text("StatefulSet", span));
+  object.as_object()->at("kind").extra_origins = builder.exclusivity.origins;
+  if (builder.is_stateful_set()) {
+    const auto span = builder.exclusivity.single_writer.value_or(builder.claims.span);
+    object.put("kind", with_origins(text("StatefulSet", span), builder.exclusivity.origins));
     spec.put("podManagementPolicy", text("Parallel", span));
     spec.put("serviceName", with_origins(builder.name_with("-pods"), {span}));
-    spec.put("volumeClaimTemplates", builder.claims);
+    if (!builder.claims.as_array()->empty()) spec.put("volumeClaimTemplates", builder.claims);
   } else {
     spec.put("strategy", update_strategy(builder));
   }
@@ -173,6 +171,8 @@ Document job_object(const Builder& builder, Document pod) {
     return object;
   }
   const bool is_manual = mode == model::JobMode::manual;
+  // Otherwise a run whose pod is evicted from an unreachable node counts as ended while it may be running.
+  spec.put("podReplacementPolicy", text("Failed", span));
   put(object, "spec.concurrencyPolicy", text("Forbid", span));
   put(object, "spec.jobTemplate.metadata.labels", builder.labels());
   put(object, "spec.jobTemplate.spec", std::move(spec));

@@ -80,7 +80,7 @@ void spread(Builder& builder, const Constraint& constraint) {
   if (is_limit || count > 1)
     term.put("minDomains", Document::integer(is_limit ? more_than_all_domains : count, span));
   // Counting only the pods of one revision leaves them evenly spread after a rolling update.
-  if (builder.app && builder.claims.as_array()->empty())
+  if (builder.app && !builder.is_stateful_set())
     append(term, "matchLabelKeys", text("pod-template-hash", span));
   append(builder.pod, "spec.topologySpreadConstraints", std::move(term));
 }
@@ -113,6 +113,19 @@ void add_constraint(Builder& builder, const Constraint& constraint) {
 void build_placement(Builder& builder) {
   const auto constraints = topology::constraints_of(builder.model[builder.id]);
   for (const auto& constraint : constraints) add_constraint(builder, constraint);
+  if (!builder.app || std::ranges::any_of(constraints, [](const Constraint& constraint) {
+        return constraint.field.ends_with("hostname") && constraint.operation == "UNIQUE";
+      }))
+    return;
+  // This is only a preference, so it never leaves a pod without a node.
+  const auto span = builder.app->span;
+  std::vector origins = {builder.app.placement().span(), builder.app.placement().one_per_host().span()};
+  for (const auto& constraint : constraints) origins.push_back(constraint.span);
+  auto& term =
+      append(builder.pod, "spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution",
+             with_origins(Document::object(span), origins));
+  term.put("podAffinityTerm", own_pods_by(builder, {"hostname", "UNIQUE", "", span}));
+  term.put("weight", Document::integer(100, span));
 }
 
 }  // namespace herdc::kubernetes

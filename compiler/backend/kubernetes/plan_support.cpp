@@ -89,14 +89,12 @@ void add_properties(Builder& builder, std::vector<Property>& properties) {
 }
 
 bool is_stateful(const model::Model& model, const std::string& name) {
-  const auto mounts = model::AppView(*topology::find_by_name(model, BlockType::app, name)).mounts();
-  return std::any_of(mounts.begin(), mounts.end(), [&](const auto& mount) {
-    return model::as<model::VolumeView>(model, mount.second.volume()).size().exists();
-  });
+  return topology::has_persistent_volume(
+      model, model::AppView(*topology::find_by_name(model, BlockType::app, name)));
 }
 
 void complete_app_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
-  // The first volume, or the removal of the last one, replaces the object with one of another kind.
+  // The first volume, or the removal of the last one, makes launch.sh replace the object.
   if (step.action != backend::Action::refuse ||
       (is_stateful(transition.before.model, step.name) && is_stateful(transition.after.model, step.name)))
     return;

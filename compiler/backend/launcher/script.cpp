@@ -1,12 +1,16 @@
 #include "compiler/backend/launcher/script.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <herdc/embedded_launcher_scripts.h>
+
+#include <set>
 
 #include "compiler/backend/image/contexts.h"
 #include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/marathons.h"
 
 namespace herdc::launcher {
@@ -21,18 +25,74 @@ void add_table(artifact::Lines& lines, const std::string& comment, const std::st
   lines.add(")");
 }
 
-void add_tables(artifact::Lines& lines, const Script& script) {
+using Rows = std::map<std::string, Row>;
+
+void add_map(artifact::Lines& lines, const std::string& comment, const std::string& name, const Rows& rows) {
+  lines.add("").add("# " + comment).add("declare -A " + name + "=(");
+  for (const auto& [key, row] : rows)
+    lines.add(fmt::format("  [{}]={}", posix_word(key), posix_word(row.text)), row.origins);
+  lines.add(")");
+}
+
+void add_name_origins(const model::Declaration& workload, Row& row) {
+  const auto app = model::as<model::AppView>(workload);
+  const auto job = model::as<model::JobView>(workload);
+  row.origins.insert(row.origins.end(), {workload.span, app.name().span(), app.group().span(),
+                                         app.on().span(), job.name().span(), job.on().span()});
+}
+
+Rows dependencies_of(const model::Model& model, std::string_view engine) {
+  const auto is_launched = [&](const model::Declaration& one) {
+    return (one.kind == schema::BlockType::app || one.kind == schema::BlockType::job) &&
+           model::runs_on(model, one, engine);
+  };
+  std::map<std::string, std::set<std::string>> names;
+  Rows rows;
+  for (const auto& edge : model.edges) {
+    const auto &from = model[edge.from], &to = model[edge.to];
+    if (edge.kind != model::EdgeKind::starts || !is_launched(from) || !is_launched(to)) continue;
+    names[from.name].insert(to.name);
+    auto& row = rows[from.name];
+    row.origins.push_back(edge.span);
+    add_name_origins(from, row);
+    add_name_origins(to, row);
+  }
+  for (auto& [name, row] : rows) row.text = fmt::format("{}", fmt::join(names[name], " "));
+  return rows;
+}
+
+/// The script's own default allows five minutes for pulling the image, and five for starting.
+Rows default_waits_of(const model::Model& model, std::string_view engine) {
+  constexpr std::int64_t five_minutes = 300;
+  Rows rows;
+  for (const auto app : model::all_on<model::AppView>(model, engine)) {
+    std::int64_t seconds = 0;
+    Row row;
+    for (const auto check : topology::health_checks_of(app)) {
+      seconds = std::max(seconds, check.start_period()->milliseconds / 1000);
+      row.origins.push_back(check.start_period().span());
+    }
+    if (seconds <= five_minutes) continue;
+    row.text = std::to_string(five_minutes + seconds);
+    add_name_origins(app, row);
+    rows.emplace(app->name, std::move(row));
+  }
+  return rows;
+}
+
+void add_tables(artifact::Lines& lines, const Script& script, const model::Model& model) {
   add_table(lines, fmt::format("Schedulers: name, {}.", script.scheduler_columns), "schedulers",
             script.schedulers);
   add_table(lines,
             fmt::format("Apps and jobs in launch order: name, scheduler, kind{}{}.",
                         script.workload_columns.empty() ? "" : ", ", script.workload_columns),
             "workloads", script.workloads);
-  lines.add("").add("# The paths of the secrets that are not read from $HERD_SECRETS.");
-  lines.add("declare -A secret_files=(");
-  for (const auto& [name, file] : script.secret_files)
-    lines.add(fmt::format("  [{}]={}", posix_word(name), posix_word(file.text)), file.origins);
-  lines.add(")");
+  add_map(lines, "The apps and jobs that each one depends on.", "dependencies",
+          dependencies_of(model, script.engine));
+  add_map(lines, "The default of --wait, for the apps that need longer to start.", "default_waits",
+          default_waits_of(model, script.engine));
+  add_map(lines, "The paths of the secrets that are not read from $HERD_SECRETS.", "secret_files",
+          script.secret_files);
 }
 
 /// Appends a shell file without its first line.
@@ -65,7 +125,7 @@ artifact::Artifact generate(const Script& script, const model::Model& model, con
   lines.add(
       "identity=" + posix_word(fmt::format("{}/{}/{}", cluster.name, model.environment, model.project_id)) +
       " # cluster, environment and project");
-  add_tables(lines, script);
+  add_tables(lines, script, model);
   if (!script.logins.empty()) lines.append(image::login_table(model, script.logins));
   std::vector<image::Blocked> blocked;
   for (const auto kind : {schema::BlockType::app, schema::BlockType::job})

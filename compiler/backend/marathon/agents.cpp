@@ -31,6 +31,16 @@ void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bo
     maximum = known;
 }
 
+/// Returns whether a flag of an agent is set and may contain one of `words`.
+bool may_mention(const model::Model& model, const topology::Agent& agent, std::string_view name,
+                 std::initializer_list<std::string_view> words) {
+  const model::AnyView flag(topology::agent_flag(model[agent.pool], name, agent.host));
+  const auto text = flag.text();
+  return flag && (!text || text->starts_with("file://") || std::ranges::any_of(words, [&](auto word) {
+           return text->find(word) != std::string::npos;
+         }));
+}
+
 void count_spread_values(ClusterContext& cluster) {
   const auto& model = cluster.model;
   std::optional<topology::AppAgents> agents;
@@ -60,6 +70,10 @@ AgentSummary summarize_agents(const model::Model& model) {
   }
   for (const auto& agent : topology::agents_of(model)) {
     for (const auto& [name, value] : agent.attributes) agents.attributes.insert(name);
+    agents.has_domain |= may_mention(model, agent, "domain", {""});
+    agents.has_reservations |= may_mention(model, agent, "resources", {"(", "role"}) ||
+                               may_mention(model, agent, "default_role", {""});
+    agents.has_disks |= may_mention(model, agent, "resources", {"MOUNT", "PATH"});
     if (agent.ports)
       agents.ports.insert(agent.ports->list.begin(), agent.ports->list.end());
     else

@@ -23,6 +23,7 @@ Version parse_version(std::string_view text);
 inline constexpr Version networks_since{{1, 5, 0}};       ///< `networks` and `container.portMappings`
 inline constexpr Version port_names_since{{1, 1, 0}};     ///< `portDefinitions` and port names
 inline constexpr Version mesos_checks_since{{1, 4, 0}};   ///< the `MESOS_*` health check protocols
+inline constexpr Version unreachable_since{{1, 4, 0}};    ///< `unreachableStrategy`
 inline constexpr Version is_constraint_since{{1, 5, 0}};  ///< the constraint operator IS
 inline constexpr Version over_capacity_since{{0, 9, 0}};  ///< upgradeStrategy.maximumOverCapacity
 

@@ -52,6 +52,13 @@ void build_id(AppBuilder& builder) {
     builder.sink()
         .report(catalog::reserved_app_id, app.name().span(), name)
         .with_hint("choose another `name`");
+  // Below the top level, these are also paths of Marathon's API: /v2/apps/GROUP/tasks/NAME.
+  const auto groups = id.substr(0, id.rfind('/') + 1);
+  for (const std::string_view word : {"tasks", "versions"})
+    if (groups.find(fmt::format("/{}/", word), 1) != std::string::npos)
+      report_rejection(builder, app.group().span(),
+                       fmt::format("its API reserves `{}`, which is part of the group", word))
+          .with_hint("choose another `group`");
   builder.document.put("id", Document::string(id, builder.app().group().span()));
 }
 
@@ -291,23 +298,6 @@ void put_constraints(AppBuilder& builder) {
   for (auto& [words, entry] : sorted) list.add(std::move(entry));
 }
 
-void put_upgrade(AppBuilder& builder, model::UpgradeView upgrade) {
-  const auto minimum = upgrade.minimum_health_capacity(), maximum = upgrade.maximum_over_capacity();
-  auto& strategy = builder.document.put("upgradeStrategy", Document::object(upgrade.span()));
-  strategy.put("minimumHealthCapacity", Document::number(*minimum, minimum.span()));
-  if (builder.version() >= over_capacity_since)
-    strategy.put("maximumOverCapacity", Document::number(*maximum, maximum.span()));
-}
-
-/// Marathon requires a single-instance app to stop its task before it starts the new one.
-void put_single_instance_upgrade(AppBuilder& builder) {
-  if (builder.document.string_at("labels.MARATHON_SINGLE_INSTANCE_APP") != "true") return;
-  const auto span = builder.document.find("labels.MARATHON_SINGLE_INSTANCE_APP")->span;
-  auto& strategy = builder.document.put("upgradeStrategy", Document::object(span));
-  strategy.put("minimumHealthCapacity", Document::integer(0, span));
-  strategy.put("maximumOverCapacity", Document::integer(0, span));
-}
-
 void build_command(AppBuilder& builder) {
   check_command(builder);
   const auto app = builder.app();
@@ -367,10 +357,6 @@ void build_placement(AppBuilder& builder) {
     auto& list = builder.document.put("acceptedResourceRoles", Document::array(roles.span()));
     for (const auto role : roles) list.add(Document::string(*role, role.span()));
   }
-  if (const auto upgrade = builder.app().upgrade())
-    put_upgrade(builder, upgrade);
-  else
-    put_single_instance_upgrade(builder);
 }
 
 }  // namespace
@@ -400,6 +386,7 @@ AppBuilder build_app(const ClusterContext& cluster, model::DeclId app, Diagnosti
   build_placement(builder);
   build_dependencies(builder);
   merge_raw_fields(builder);
+  build_strategies(builder);
   if (has_no_errors(sink, mark)) validate_fields(builder);
   if (has_no_errors(sink, mark)) validate_app(builder);
   if (has_no_errors(sink, mark)) check_marathon_support(builder);

@@ -25,7 +25,9 @@ struct AgentSummary {
   bool declared = false;             ///< the cluster declares agents; otherwise nothing can be checked
   std::set<std::string> attributes;  ///< the attribute names that any agent has
   bool attributes_known = true;      ///< false if a flag looks like a misspelling of `attributes`
-  bool ports_known = true;           ///< false if herdc cannot determine the ports of some agent
+  /// Whether an agent may have a fault domain, reserved resources or a dedicated disk.
+  bool has_domain = false, has_reservations = false, has_disks = false;
+  bool ports_known = true;  ///< false if herdc cannot determine the ports of some agent
   std::set<std::pair<std::uint64_t, std::uint64_t>> ports;  ///< the ranges that any agent offers
   std::optional<Decimal> max_cpus;         ///< of the largest agent; absent if a pool has no `cpus`
   std::optional<model::Bytes> max_memory;  ///< the same for the memory that is offered to tasks
@@ -86,9 +88,6 @@ class AppBuilder {
   DiagnosticSink& sink_;
 };
 
-/// Returns whether the app mounts a volume with a `size`, which Mesos creates on the agent of each task.
-bool has_persistent_volume(const model::Model& model, model::AppView app);
-
 /// Appends `item` to the array `name` of `object`, and creates the array if it is missing.
 void append(Document& object, const std::string& name, Document item);
 
@@ -103,6 +102,7 @@ void build_fetch(AppBuilder& builder);
 void build_health_checks(AppBuilder& builder);
 void build_readiness_check(AppBuilder& builder);
 void merge_raw_fields(AppBuilder& builder);
+void build_strategies(AppBuilder& builder);
 
 /// Collects the target version and the capabilities of the agents.
 ClusterContext cluster_context(const model::Model& model, const image::Contexts& images);

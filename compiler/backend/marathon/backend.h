@@ -27,6 +27,10 @@ void check_launch_timeouts(const model::Model& model, DiagnosticSink& sink);
 /// that case, and the deployment never finishes.
 void check_task_placement(const model::Model& model, DiagnosticSink& sink);
 
+/// Warns if an app with several instances behind a proxy has no check. Marathon then stops the old tasks as
+/// soon as the new ones have started.
+void check_routed_apps(const model::Model& model, DiagnosticSink& sink);
+
 /// Warns if all apps together request more CPUs or memory than all agents offer.
 void check_agent_capacity(const model::Model& model, DiagnosticSink& sink);
 
@@ -45,6 +49,7 @@ inline constexpr std::array<backend::PlanCheck, 2> plan_checks = {&check_persist
 
 inline constexpr std::array model_rules = {
     topology::Rule{"launch-timeout", check_launch_timeouts},
+    topology::Rule{"routed-app", check_routed_apps},
     topology::Rule{"task-placement", check_task_placement},
     topology::Rule{"agent-capacity", check_agent_capacity},
 };

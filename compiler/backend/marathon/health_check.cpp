@@ -41,16 +41,19 @@ void put_seconds(const AppBuilder& builder, Document& check, model::Typed<model:
 
 class HealthCheckBuilder {
  public:
-  HealthCheckBuilder(AppBuilder& builder, model::AppHealthView health)
+  HealthCheckBuilder(AppBuilder& builder, model::AppHealthView health, bool may_use_mesos)
       : builder_(builder),
         health_(health),
         entry_(Document::object(health.span())),
-        protocol_(choose_protocol()) {
+        protocol_(choose_protocol(may_use_mesos)) {
     entry_.extra_origins = {health.span()};
   }
 
   Document build() && {
-    entry_.put("protocol", Document::string(protocol_, health_.protocol().span()));
+    auto& protocol = entry_.put("protocol", Document::string(protocol_, health_.protocol().span()));
+    if (!health_.protocol())
+      for (const auto other : topology::health_checks_of(builder_.app()))
+        protocol.extra_origins.insert(protocol.extra_origins.end(), {other.span(), other.protocol().span()});
     if (protocol_ == "COMMAND")
       put_command();
     else
@@ -67,10 +70,10 @@ class HealthCheckBuilder {
 
  private:
   /// Prefers a check that the agent runs, if the target version of Marathon supports that.
-  std::string choose_protocol() const {
+  std::string choose_protocol(bool may_use_mesos) const {
     if (health_.protocol()) return *health_.protocol();
     if (health_.command()) return "COMMAND";
-    return builder_.version() >= mesos_checks_since ? "MESOS_HTTP" : "HTTP";
+    return may_use_mesos && builder_.version() >= mesos_checks_since ? "MESOS_HTTP" : "HTTP";
   }
 
   void put_command() {
@@ -115,8 +118,15 @@ class HealthCheckBuilder {
 }  // namespace
 
 void build_health_checks(AppBuilder& builder) {
-  for (const auto health : topology::health_checks_of(builder.app()))
-    append(builder.document, "healthChecks", HealthCheckBuilder(builder, health).build());
+  const auto checks = topology::health_checks_of(builder.app());
+  // Mesos runs only one check of a task, and Marathon would report another one as passing.
+  bool is_taken = std::ranges::any_of(checks, [](model::AppHealthView health) {
+    return health.command() || health.protocol().value_or("").starts_with("MESOS_");
+  });
+  for (const auto health : checks) {
+    append(builder.document, "healthChecks", HealthCheckBuilder(builder, health, !is_taken).build());
+    is_taken = is_taken || !health.protocol();
+  }
 }
 
 void build_readiness_check(AppBuilder& builder) {

@@ -11,6 +11,7 @@
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/support/base/text.h"
@@ -218,7 +219,7 @@ void check_persistent_volumes(const backend::PlanContext& context) {
               "revert the change, or declare a second app, move the data to it, and then remove this one");
     } else if (is_app_step(step, backend::Action::remove)) {
       const auto app = find_app(context.before, step);
-      if (has_persistent_volume(context.before.model, app))
+      if (topology::has_persistent_volume(context.before.model, app))
         context.old_sink.report(catalog::app_data_lost, app->span, step.name)
             .with_label("in the old revision")
             .with_hint(

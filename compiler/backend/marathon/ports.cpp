@@ -149,12 +149,13 @@ void check_mixed_ports(const AppBuilder& builder) {
   const auto is_fixed = [](const Port& port) { return fixed_number(port).has_value(); };
   const auto fixed = std::find_if(ports.begin(), ports.end(), is_fixed);
   for (const auto& port : ports)
-    if (fixed != ports.end() && !is_fixed(port) && port.service)
+    if (fixed != ports.end() && !is_fixed(port))
       report_host_port(
           builder, port,
-          fmt::format("`{}` is a fixed port, so Marathon would require this number on the agent too",
-                      fixed->name),
-          "remove `service`, or remove the number of the other port");
+          fmt::format(
+              "`{}` is a fixed port, so Marathon would require this one's service port on the agent too",
+              fixed->name),
+          "give all ports a fixed number, or none");
 }
 
 Document definition(const AppBuilder& builder, const Port& port) {

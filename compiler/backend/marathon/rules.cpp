@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/capacity.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/topology/marathons.h"
@@ -58,10 +60,11 @@ using model::AppView;
 using model::SlavesView;
 
 /// Returns whether an upgrade keeps all old tasks until a new one is healthy. That is Marathon's default,
-/// except for apps with a persistent or external volume.
+/// except for apps with a persistent or external volume, and for those that must not overlap.
 bool starts_before_stopping(const Model& model, AppView app, std::int64_t instances) {
   for (const auto& [path, mount] : app.mounts())
     if (!model::as<model::VolumeView>(model, mount.volume()).host_path()) return false;
+  if (!app.upgrade() && topology::exclusivity_of(model, app).stops_first) return false;
   const auto capacity = app.upgrade().minimum_health_capacity();
   return !capacity || capacity->millionths() * instances > (instances - 1) * Decimal::scale;
 }
@@ -99,6 +102,20 @@ void check_launch_timeouts(const Model& model, DiagnosticSink& sink) {
                       ? diagnostics::replacement_fix(launch->span, std::to_string(registration->milliseconds))
                       : diagnostics::insertion_fix(
                             launch->scheduler, fmt::format("launch_timeout = {}", to_text(*registration))));
+  }
+}
+
+void check_routed_apps(const Model& model, DiagnosticSink& sink) {
+  std::set<model::DeclId> seen;
+  for (const auto& edge : model.edges) {
+    const auto app = model::as<AppView>(model[edge.to]);
+    if (edge.kind != model::EdgeKind::routes || !app || !model::runs_on(model, app, "marathon") ||
+        *app.instances() < 2 || !topology::health_checks_of(app).empty() ||
+        !topology::marathon_checks_of(app).empty() || !seen.insert(edge.to).second)
+      continue;
+    sink.report(catalog::unchecked_routed_app, app->span, app->path)
+        .with_note(edge.span, "a proxy sends requests to it here")
+        .with_hint("add a check, such as `health { path = \"/\" }` or `health { protocol = \"MESOS_TCP\" }`");
   }
 }
 

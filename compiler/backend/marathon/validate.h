@@ -23,6 +23,7 @@ void check_required_ports(const AppBuilder& builder);
 void check_volumes(const AppBuilder& builder);
 void check_external_volumes(const AppBuilder& builder);
 void check_fetches(const AppBuilder& builder);
+void check_offers(const AppBuilder& builder);
 
 /// Reports features, roles and networks that the app's Marathon service is not configured for. Does nothing
 /// if the cluster does not declare that service. The definition must have passed `validate_app`.
@@ -30,6 +31,9 @@ void check_marathon_support(const AppBuilder& builder);
 
 /// Returns the member `kind` ("persistent" or "external") of the first volume that has it, or null.
 const Document* find_volume(const Document& app, std::string_view kind);
+
+/// Returns whether Mesos runs an entry of `healthChecks`. It runs only the first such entry.
+bool is_mesos_check(const Document& check);
 
 /// Reports that Marathon's validation would reject the value at `span` (HERD6313).
 diagnostics::Diagnostic& report_rejection(const AppBuilder& builder, Span span, std::string_view reason);

@@ -7,7 +7,6 @@
 #include <map>
 
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/model/workloads.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 
@@ -37,28 +36,6 @@ void check_single_instance(const AppBuilder& builder, const Document& document) 
     report_rejection(
         builder, strategy->span,
         "the label MARATHON_SINGLE_INSTANCE_APP is \"true\", so both capacities in `upgrade` must be 0");
-}
-
-/// Warns if a deployment of a single-instance app starts the new task while the old one still runs.
-/// Any `minimumHealthCapacity` above 0 has that effect, unless the app has a persistent or external volume.
-/// Source: Marathon, `TaskReplaceActor.computeRestartStrategy`.
-void check_overlap(const AppBuilder& builder, const Document& document) {
-  const auto replication = model::replication_of(builder.cluster().model, builder.app());
-  if (replication.mode != model::Replication::Mode::single || persistent_volume(document) != nullptr ||
-      find_volume(document, "external") != nullptr ||
-      document.string_at("labels.MARATHON_SINGLE_INSTANCE_APP") == "true" ||
-      integer_of(*document.find("instances")) > 1)  // HERD4108 covers this
-    return;
-  const auto* strategy = document.find("upgradeStrategy");
-  if (strategy != nullptr && capacity(*strategy, "minimumHealthCapacity") == 0 &&
-      capacity(*strategy, "maximumOverCapacity") < 1)
-    return;
-  builder.sink()
-      .report(catalog::overlapping_upgrade, strategy == nullptr ? builder.app()->span : strategy->span,
-              builder.app()->path)
-      .about(builder.app()->span)
-      .with_note(replication.span, "it must run as a single instance")
-      .with_hint("set `upgrade { minimum_health_capacity = 0, maximum_over_capacity = 0 }`");
 }
 
 /// Refuses line breaks in the HAPROXY_* labels of `owner`, which is the app or one of its ports.
@@ -230,7 +207,6 @@ std::string describe_claim(const ServicePortClaim& claim) {
 void check_upgrades(const AppBuilder& builder) {
   const auto& document = builder.document;
   check_single_instance(builder, document);
-  check_overlap(builder, document);
   check_migration(builder, document);
   check_resident(builder, document);
   check_unreachable(builder, document);
@@ -242,13 +218,41 @@ void check_health_checks(const AppBuilder& builder) {
   std::size_t mesos_checks = 0;
   for (const auto& check : builder.document.array_at("healthChecks")) {
     if (const auto* index = check.find("portIndex")) check_port_index(builder, check, *index);
-    if (check.string_at("protocol").starts_with("MESOS_") && ++mesos_checks == 2)
-      report_rejection(builder, check.span, "at most one health check with a `MESOS_*` protocol is allowed");
+    if (is_mesos_check(check) && ++mesos_checks == 2)
+      builder.sink()
+          .report(catalog::bad_app_health, check.span, protocol_of(check),
+                  "would never run, because Mesos runs only one COMMAND or `MESOS_*` check")
+          .with_hint("combine the commands, or use the protocol HTTP or TCP, which Marathon runs itself");
+    if (protocol_of(check) == "COMMAND" && check.find("command") == nullptr)
+      builder.sink().report(catalog::bad_app_health, check.span, "COMMAND", "needs a `command`");
+    else if (protocol_of(check) != "COMMAND" && check.find("port") == nullptr &&
+             check.find("portIndex") == nullptr && ports_of(builder.document).empty())
+      report_rejection(builder, check.span, "this health check needs a port, and the app has none");
     check_ip_protocol(builder, check);
     const bool http = check.string_at("protocol").find("HTTP") != std::string::npos;
     if (http && builder.version() < mesos_checks_since && check.string_at("protocol").starts_with("MESOS_"))
       builder.sink().report(catalog::other_marathon_version, check.find("protocol")->span,
                             check.string_at("protocol"), "since 1.4", builder.cluster().version_text);
+  }
+}
+
+void check_general_check(const AppBuilder& builder) {
+  if (const auto* check = builder.document.find("check");
+      check != nullptr && builder.document.string_at("container.type") == "DOCKER")
+    report_rejection(builder, check->span, "`check` requires the Mesos containerizer")
+        .with_hint("use `health`");
+}
+
+/// With one number for two protocols, Marathon rejects the app, or Mesos its task.
+void check_distinct_host_ports(const AppBuilder& builder) {
+  std::map<std::int64_t, Span> seen;
+  for (const auto& entry : ports_of(builder.document)) {
+    const auto* number = entry.find(builder.network == Network::host ? "port" : "hostPort");
+    if (number == nullptr || integer_of(*number) == 0) continue;
+    if (const auto [first, is_new] = seen.emplace(integer_of(*number), number->span); !is_new)
+      report_rejection(builder, number->span, fmt::format("host port {} is used twice", first->first))
+          .with_note(first->second, "it is also used here")
+          .with_hint("for both TCP and UDP, declare it once in `marathon`, with `protocol = \"udp,tcp\"`");
   }
 }
 
@@ -263,6 +267,10 @@ void check_limits(const AppBuilder& builder) {
 
 diagnostics::Diagnostic& report_rejection(const AppBuilder& builder, Span span, std::string_view reason) {
   return builder.sink().report(catalog::marathon_rule, span, reason);
+}
+
+bool is_mesos_check(const Document& check) {
+  return protocol_of(check) == "COMMAND" || protocol_of(check).starts_with("MESOS_");
 }
 
 const Document* find_volume(const Document& app, std::string_view kind) {
@@ -280,7 +288,10 @@ const Document::Array& ports_of(const Document& document) {
 void validate_app(const AppBuilder& builder) {
   check_constraints(builder);
   check_health_checks(builder);
+  check_general_check(builder);
   check_required_ports(builder);
+  check_distinct_host_ports(builder);
+  check_offers(builder);
   check_container(builder);
   check_ip_per_task(builder);
   check_secrets(builder);

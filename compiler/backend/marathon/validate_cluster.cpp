@@ -1,9 +1,10 @@
-// Checks an app against the settings of the Marathon service that runs it.
+// Checks an app against the settings of the agents and of the Marathon service that runs it.
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "compiler/backend/image/data_owner.h"
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/model/topology/marathons.h"
 #include "compiler/support/base/text.h"
@@ -134,7 +135,49 @@ class MarathonSupportCheck {
   const model::ServiceView marathon_;
 };
 
+/// Source: Mesos 1.11, `DockerContainerizerProcess::updatePersistentVolumes`.
+void check_volume_owner(const AppBuilder& builder) {
+  const auto& document = builder.document;
+  const auto* volume = find_volume(document, "persistent");
+  if (volume == nullptr || document.string_at("container.type") != "DOCKER" ||
+      document.find("user") != nullptr)
+    return;
+  const auto user = image::process_user(builder.model(), builder.app());
+  if (!user || split(user->text, ":").front() == "0" || split(user->text, ":").front() == "root") return;
+  builder.sink()
+      .report(catalog::volume_of_root, builder.app().mounts() ? builder.app().mounts().span() : volume->span,
+              builder.app()->path, user->text)
+      .with_note(user->span, "the container's user is set here")
+      .with_hint("name an account of the agents that has the same user ID, with `marathon { user = \"…\" }`");
+}
+
 }  // namespace
+
+void check_offers(const AppBuilder& builder) {
+  check_volume_owner(builder);
+  const auto& agents = builder.cluster().agents;
+  const auto& document = builder.document;
+  if (!agents.declared) return;
+  const auto report = [&](Span span, std::string_view what, std::string hint) {
+    builder.sink().report(catalog::not_offered, span, builder.app()->path, what).with_hint(std::move(hint));
+  };
+  const auto& roles = document.array_at("acceptedResourceRoles");
+  if (!agents.has_reservations && !roles.empty() &&
+      std::ranges::none_of(roles, [](const Document& role) { return *role.as_string() == "*"; }))
+    report(roles.front().span, "reserved resources",
+           "also accept \"*\", or reserve some in the agents' flag `resources`");
+  for (const auto& constraint : document.array_at("constraints"))
+    if (const auto& field = *constraint.as_array()->front().as_string();
+        !agents.has_domain && (field == "@zone" || field == "@region") &&
+        *constraint.as_array()->at(1).as_string() != "UNLIKE")
+      report(constraint.span, "a fault domain",
+             "set the flag `domain` of the masters and the agents, or use an attribute");
+  for (const auto& volume : document.array_at("container.volumes"))
+    if (const auto& type = volume.string_at("persistent.type");
+        !agents.has_disks && !type.empty() && type != "root")
+      report(volume.span, fmt::format("a disk of type \"{}\"", type),
+             "list the disk in the agents' flag `resources`");
+}
 
 void check_marathon_support(const AppBuilder& builder) {
   const auto& model = builder.model();

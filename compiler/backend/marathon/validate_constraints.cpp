@@ -6,6 +6,7 @@
 #include <array>
 
 #include "compiler/backend/marathon/validate.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 
@@ -41,7 +42,7 @@ class RegexScanner {
     else if (c == '[')
       open_class();
     else if (classes_ > 0)
-      classes_ -= c == ']' ? 1 : 0;
+      inside_class(c);
     else if (std::string_view("*+?{").find(c) != std::string_view::npos)
       repeat(c);
     else
@@ -57,6 +58,8 @@ class RegexScanner {
     } else {
       const char kind = text_[++at_];
       const bool braced = at_ + 1 < text_.size() && text_[at_ + 1] == '{';
+      if (std::string_view("gijlmoqyCEFIJKLMNOTUXY").find(kind) != std::string_view::npos)
+        problem_ = "it has an unknown escape sequence";
       if (kind == 'c') ++at_;
       if (braced && std::string_view("pPx").find(kind) != std::string_view::npos) at_ = text_.find('}', at_);
     }
@@ -71,12 +74,25 @@ class RegexScanner {
     repeatable_ = true;
   }
 
+  void inside_class(char c) {
+    classes_ -= c == ']' ? 1 : 0;
+    if (c != '-' || at_ + 1 == text_.size()) return;
+    const auto is_plain = [](char end) { return is_letter(end) || is_digit(end); };
+    const char first = text_[at_ - 1], last = text_[at_ + 1];
+    const bool starts_range = at_ < 3 || (text_[at_ - 2] != '\\' && text_[at_ - 2] != '-');
+    if (starts_range && is_plain(first) && is_plain(last) && first > last)
+      problem_ = "a range is reversed; `[a-b]` matches one character, not a number";
+  }
+
   /// A following `?` makes the quantifier reluctant, and a `+` makes it possessive.
   void repeat(char c) {
     if (!repeatable_) problem_ = "a quantifier has nothing to repeat";
     repeatable_ = false;
     const auto close = c == '{' ? text_.find('}', at_) : at_;
     if (close == std::string_view::npos) problem_ = "a `{` is not closed";
+    static const Regex count(R"(\{\d+(,\d*)?\})");
+    if (c == '{' && problem_.empty() && !count.matches(std::string(text_.substr(at_, close - at_ + 1))))
+      problem_ = "`{…}` must contain a number of repetitions";
     at_ = std::min(close, text_.size() - 1);
     if (at_ + 1 < text_.size() && (text_[at_ + 1] == '?' || text_[at_ + 1] == '+')) ++at_;
   }
@@ -84,6 +100,7 @@ class RegexScanner {
   void plain(char c) {
     groups_ += c == '(' ? 1 : 0;
     if (c == ')' && groups_-- == 0) problem_ = "a `)` has no matching `(`";
+    if (text_.substr(at_).starts_with("(?P")) problem_ = "a named group is written `(?<name>…)`";
     if (c == '(' && at_ + 1 < text_.size() && text_[at_ + 1] == '?') ++at_;
     repeatable_ = c != '(' && c != '|';
   }
@@ -209,7 +226,14 @@ std::string_view validate_java_regex(std::string_view text) {
   return RegexScanner(text).problem();
 }
 
-bool has_nested_repetition(std::string_view text) {
+bool has_nested_repetition(std::string_view expression) {
+  // A group such as `(\.[a-z]+)` starts with a separator that the rest cannot match, so it has only one way
+  // to match.
+  static const Regex separated(R"(\((\\\.|[_/-])(\[(a-z|A-Z|0-9)+\]|\\d)[+*]\))");
+  std::string text(expression);
+  for (auto open = text.find('('); open != std::string::npos; open = text.find('(', open + 1))
+    if (const auto group = text.substr(open, text.find(')', open) - open + 1); separated.matches(group))
+      text.replace(open, group.size(), "(x)");
   std::vector<bool> repeats = {false};  // whether each open group contains a repetition
   bool in_class = false;
   for (std::size_t i = 0; i < text.size(); ++i) {

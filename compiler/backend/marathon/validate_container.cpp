@@ -251,6 +251,10 @@ std::string_view validate_uri(std::string_view uri) {
     return "the URI contains a character that must be percent-encoded";
   if (has_bad_escape(uri)) return "the URI contains a `%` that is not followed by two hexadecimal digits";
   if (uri.find('#') != uri.rfind('#')) return "the URI contains more than one `#`";
+  const auto authority = uri.find("//");
+  const auto path = authority == std::string_view::npos ? 0 : uri.find_first_of("/?#", authority + 2);
+  if (uri.find_first_of("[]", path) < uri.find_first_of("?#"))
+    return "the brackets in the path of the URI must be percent-encoded";
   const auto scheme = scheme_of(uri);
   if (!scheme) return "";
   if (!is_scheme(*scheme)) return "the URI has an invalid scheme";

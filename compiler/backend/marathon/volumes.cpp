@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "compiler/backend/marathon/app_builder.h"
+#include "compiler/model/topology/apps.h"
 
 namespace herdc::marathon {
 namespace {
@@ -94,6 +93,12 @@ void add_mount(AppBuilder& builder, Document& volumes, const std::string& contai
         .with_hint("mount a volume whose `host_path` is the same on all hosts");
     return;
   }
+  if (topology::runs_in_docker(builder.app()) &&
+      (*path.uniform() + container_path).find(':') != std::string::npos)
+    builder.sink()
+        .report(catalog::marathon_limit, value.span(), "mounts", "a path with `:`", "Mesos",
+                "paths without one")
+        .with_hint("Mesos passes a mount to Docker as HOST:CONTAINER:MODE; rename the directory");
   auto entry = Document::object(value.span());
   entry.extra_origins = {path.span(), value.span()};
   entry.put("containerPath", Document::string(container_path, value.span()));
@@ -111,13 +116,6 @@ void build_volumes(AppBuilder& builder) {
   auto volumes = Document::array(span);
   for (const auto& [container_path, value] : mounts) add_mount(builder, volumes, container_path, value);
   builder.document.object_at("container", span).put("volumes", std::move(volumes));
-}
-
-bool has_persistent_volume(const model::Model& model, model::AppView app) {
-  const auto mounts = app.mounts();
-  return std::any_of(mounts.begin(), mounts.end(), [&](const auto& mount) {
-    return model::as<model::VolumeView>(model, mount.second.volume()).size().exists();
-  });
 }
 
 }  // namespace herdc::marathon

@@ -81,7 +81,7 @@ std::vector<Span> rollout_origins(const JobBuilder& builder) {
                          app.placement().one_per_host().span()};
   for (const auto& constraint : topology::constraints_of(app)) origins.push_back(constraint.span);
   for (const auto& [name, port] : app.ports()) origins.push_back(port.span());
-  for (const auto& [path, mount] : app.mounts()) origins.push_back(mount.span());
+  std::ranges::copy(topology::exclusivity_of(builder.model, app).origins, std::back_inserter(origins));
   return origins;
 }
 
@@ -117,6 +117,27 @@ void put_update(JobBuilder& builder) {
   auto& deadline_origins = update.as_object()->at("HealthyDeadline").extra_origins;
   for (const auto check : topology::health_checks_of(app))
     deadline_origins.insert(deadline_origins.end(), {check.span(), check.start_period().span()});
+}
+
+/// Keeps Nomad from starting a task elsewhere if that could add a writer, overlap a run or change the data.
+void put_failover(JobBuilder& builder) {
+  const auto span = builder.declaration.span;
+  const auto exclusivity =
+      builder.app ? topology::exclusivity_of(builder.model, builder.app) : topology::Exclusivity{};
+  const bool has_volume = topology::has_persistent_volume(builder.model, builder.app);
+  if (builder.app && !exclusivity.single_writer && !has_volume) return;
+  // Nomad 1.11 replaces the task after `LostAfter` in any case (`Allocation.Expired`).
+  constexpr Duration ten_years{3650 * std::int64_t{86'400'000}};
+  auto disconnect = record(span, "LostAfter", by_default(nanoseconds(ten_years, span)), "Replace",
+                           by_default(Document::boolean(false, span)));
+  disconnect.extra_origins = exclusivity.origins;
+  builder.group.put("Disconnect", std::move(disconnect));
+  // In the mode "fail", Nomad would reschedule a task that keeps crashing, preferably on another client.
+  if (has_volume)
+    builder.group
+        .put("RestartPolicy",
+             by_default(record(span, "Mode", text("delay", span), "Interval", nanoseconds({60'000}, span))))
+        .extra_origins = exclusivity.origins;
 }
 
 std::string cron_field(const std::set<int>& values, std::size_t all) {
@@ -172,10 +193,7 @@ void put_trigger(JobBuilder& builder) {
 bool excludes_neighbors(model::AppView app) {
   for (const auto& constraint : topology::constraints_of(app))
     if (constraint.operation == "UNIQUE" || constraint.operation == "MAX_PER") return true;
-  const bool uses_host_network = !app.image() || app.network() == "host";
-  return std::ranges::any_of(app.ports(), [&](const auto& entry) {
-    return entry.second.host_port() || (uses_host_network && entry.second.listen());
-  });
+  return topology::has_fixed_port(app);
 }
 
 }  // namespace
@@ -242,7 +260,8 @@ Rollout rollout_of(const model::Model& model, model::AppView app, std::int64_t c
   const bool owns_volume = std::ranges::any_of(app.mounts(), [&](const auto& entry) {
     return !model::as<model::VolumeView>(model, entry.second.volume()).host_path();
   });
-  if (stopped > 0 || owns_volume) return {0, std::max<std::int64_t>(stopped, 1)};
+  if (stopped > 0 || owns_volume || (!app.upgrade() && topology::exclusivity_of(model, app).stops_first))
+    return {0, std::max<std::int64_t>(stopped, 1)};
   // Nomad promotes canaries only when all are healthy, so more than one might never find room.
   if (excludes_neighbors(app)) return {1, 1};
   const auto added = instances * millionths(app.upgrade().maximum_over_capacity()) / Decimal::scale;
@@ -262,6 +281,7 @@ Document build_job(const ClusterContext& cluster, model::DeclId id, DiagnosticSi
   } else {
     put_trigger(builder);
   }
+  put_failover(builder);
   build_driver(builder);
   build_network(builder);
   build_environment(builder);

@@ -112,8 +112,22 @@ class ConstraintBuilder {
 }  // namespace
 
 void build_placement(JobBuilder& builder) {
-  for (const auto& constraint : topology::constraints_of(builder.declaration))
+  std::vector<Span> origins;
+  bool is_spread = false;
+  for (const auto& constraint : topology::constraints_of(builder.declaration)) {
     ConstraintBuilder(builder, constraint).build();
+    origins.push_back(constraint.span);
+    is_spread |= constraint.field.ends_with("hostname") &&
+                 (constraint.operation == "UNIQUE" || constraint.operation == "GROUP_BY");
+  }
+  if (!builder.app || is_spread) return;
+  // This is only a preference, so it never leaves a task without a client.
+  const auto span = builder.app->span;
+  origins.insert(origins.end(),
+                 {builder.app.placement().span(), builder.app.placement().one_per_host().span()});
+  append(builder.group, "Spreads",
+         record(span, "Attribute", text("${node.unique.id}", span), "Weight", Document::integer(50, span)))
+      .extra_origins = origins;
 }
 
 }  // namespace herdc::nomad

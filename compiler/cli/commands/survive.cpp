@@ -30,10 +30,13 @@ json::Value object(const Loss& loss) {
       {"cut_off", to_array(loss.cut_off)},   {"more_than_its_parts", loss.is_minimal}};
 }
 
-json::Value object(const std::string& cluster, const std::vector<Loss>& losses) {
-  json::Value::Array list;
+json::Value object(const std::string& cluster, const std::vector<Loss>& losses,
+                   const std::vector<checks::Risk>& risks) {
+  json::Value::Array list, apps;
   for (const auto& loss : losses) list.push_back(object(loss));
-  return json::Value::Object{{"name", cluster}, {"losses", list}};
+  for (const auto& [app, reason] : risks)
+    apps.push_back(json::Value::Object{{"app", app}, {"reason", reason}});
+  return json::Value::Object{{"name", cluster}, {"losses", list}, {"risks", apps}};
 }
 
 /// A table row: failures of the same size that have the same effect.
@@ -128,7 +131,10 @@ int show_table(const CompiledProject& run, std::size_t most, Environment& enviro
     if (!losses) return report_fatal(losses.failure().message, environment);
     if (!text.empty()) text += "\n";
     if (run.compilation.clusters.size() > 1) text += cluster.tree.name + "\n\n";
-    text += table_of(*losses, most);
+    const auto risks = checks::find_risks(cluster.model);
+    if (!losses->empty() || risks.empty()) text += table_of(*losses, most) + (risks.empty() ? "" : "\n");
+    if (!risks.empty()) text += "These apps stop if the one host that their scheduler has chosen fails:\n";
+    for (const auto& [app, reason] : risks) text += fmt::format("  {}: {}\n", app, reason);
   }
   environment.out << text;
   return exit_success;
@@ -139,7 +145,7 @@ int show_json(const CompiledProject& run, std::size_t most, Environment& environ
   for (const auto& cluster : run.compilation.clusters) {
     const auto losses = checks::find_losses(cluster.model, most);
     if (!losses) return report_fatal(losses.failure().message, environment);
-    clusters.push_back(object(cluster.tree.name, *losses));
+    clusters.push_back(object(cluster.tree.name, *losses, checks::find_risks(cluster.model)));
   }
   environment.out << json::write(json::Value::Object{
       {"version", 1}, {"up_to", static_cast<std::int64_t>(most)}, {"clusters", clusters}});

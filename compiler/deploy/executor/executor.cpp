@@ -61,6 +61,9 @@ class Executor {
   bool run_stage(Stage& stage, const std::function<void()>& between_batches) {
     using Clock = std::chrono::steady_clock;
     const std::chrono::milliseconds limit = std::chrono::seconds(hosts_.settings.wait_seconds);
+    if (has_failed_launch_ &&
+        !std::ranges::all_of(stage, [&](const Step& step) { return outlasts_failed_launch(step); }))
+      return true;
     const auto count_done = [&] { return std::ranges::count_if(stage, &Step::is_done); };
     auto last_progress = Clock::now();
     for (int stalled = 0; count_done() < std::ssize(stage);) {
@@ -76,6 +79,7 @@ class Executor {
         if (!must_stop()) run_batch(batch);
       }
       if (must_stop()) return false;
+      if (stage.front().kind == Kind::launch) return true;  // a launch is never repeated
       stalled = count_done() == done_before ? stalled + 1 : 0;
       if (stalled == 0) last_progress = Clock::now();
     }
@@ -85,7 +89,7 @@ class Executor {
   /// Checks that each updated container has kept running, and that the routes work.
   bool recheck_all() {
     recheck(updated_);
-    if (must_stop()) return false;
+    if (must_stop() || has_failed_launch_) return false;
     platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel,
                                     [&](std::size_t i) { verify_routes(proxies_[i], proxies_[i].expected); });
     return !must_stop();
@@ -109,6 +113,12 @@ class Executor {
   using Type = Event::Type;
 
   bool must_stop() const { return has_failed_ || InterruptCounter::count() > 0; }
+
+  /// A broken app does not hold up the other schedulers or the routes of other apps, but nothing is removed.
+  bool outlasts_failed_launch(const Step& step) const {
+    return step.kind == Kind::launch ||
+           (step.kind == Kind::service && cluster_.find_service(step.name)->is_proxy);
+  }
 
   void tell(Type type, const Step& step, std::string message, Words details = {}) const {
     const auto about = event_of(type, step);
@@ -348,6 +358,11 @@ class Executor {
     if (!answer.ok() && !awaits_operator && !may_fail) {
       fail(step.host, fmt::format("{}: {} failed", event_of(Type::error, step).resource, step.action),
            answer);
+      // A launch is alone in its stage. It has already skipped what depends on its failed apps.
+      if (step.kind == Kind::launch && !answer.is_lost()) {
+        has_failed_ = false;
+        has_failed_launch_ = true;
+      }
       const std::lock_guard lock(mutex_);
       if (answer.is_lost()) abandoned_.insert(step.host);
       return;
@@ -406,11 +421,13 @@ class Executor {
       case Kind::launch:
       case Kind::stop: {
         const auto& launcher = *std::ranges::find(cluster_.launchers, step.name, &Deployment::Launcher::name);
-        auto secrets = hosts_.secret_files(launcher_secrets(scope_, launcher));
-        if (launcher.is_local) return hosts_.launch_locally(launcher, step.arguments, std::move(secrets));
         auto answer =
-            in_release("launch", concat({{step.name}, hosts_.launch_command(launcher, step.arguments)}),
-                       std::move(secrets));
+            hosts_.launch(launcher, step.arguments, hosts_.secret_files(launcher_secrets(scope_, launcher)),
+                          [&](std::string_view line) {
+                            // Indented lines repeat the plan, or are the details of an error.
+                            if (!line.starts_with(' ') && !line.ends_with(": keep"))
+                              tell(Type::progress, step, std::string(line));
+                          });
         // The other hosts are only fallbacks for this one, so an error there does not fail the deployment.
         for (const auto& other : launcher.hosts)
           if (answer.ok() && other != host && scope_.hosts.contains(other))
@@ -431,6 +448,7 @@ class Executor {
   const EventSink& emit_;
   const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
   std::atomic<bool> has_failed_ = false;
+  bool has_failed_launch_ = false;
   Names drained_;  ///< the hosts whose proxies the current batch has drained
   const std::vector<ProxyRoutes> proxies_;
   Names lost_proxies_;  ///< hosts outside the scope that could not be reached

@@ -35,6 +35,8 @@ Words launcher_words(const Deployment::Launcher& launcher, const Settings& setti
   const auto options = settings.launch_options.find(launcher.engine);
   return concat({{launcher.engine + "/launch.sh"},
                  launcher.arguments,
+                 settings.launch_wait_seconds ? Words{fmt::format("--wait={}", *settings.launch_wait_seconds)}
+                                              : Words{},
                  options == settings.launch_options.end() ? Words{} : options->second});
 }
 
@@ -96,14 +98,27 @@ Answer Hosts::read(const std::string& host, Command command) const {
   return {result->exit_code, {}, result->exit_code == 0 ? result->output : result->errors};
 }
 
-Answer Hosts::launch_locally(const Deployment::Launcher& launcher, const Words& arguments,
-                             Files files) const {
-  files.merge(launcher_files(tree_, launcher.engine));
-  auto answer = parse_answer(transport_.run(
-      hosts_.at(launcher.hosts.front()), {.words = launch_command(launcher, concat({{"--json"}, arguments})),
-                                          .files = std::move(files),
-                                          .user = Command::User::any}));
-  answer.log = redact(answer.log, secrets_);
+Answer Hosts::launch(const Deployment::Launcher& launcher, const Words& arguments, Files secrets,
+                     const LogHandler& on_log) const {
+  const auto host = scope.host_of(launcher);
+  std::string output, log;
+  Command command{.words = {}, .files = std::move(secrets)};
+  if (on_log)
+    command.on_line = [&](bool is_stderr, std::string_view line) {
+      (is_stderr ? log : output).append(line).append("\n");
+      if (is_stderr) on_log(redact(std::string(line), secrets_));
+    };
+  if (launcher.is_local) {
+    command.words = launch_command(launcher, concat({{"--json"}, arguments}));
+    command.files.merge(launcher_files(tree_, launcher.engine));
+    command.user = Command::User::any;
+  } else {
+    command.words = concat({{"launch", release(host), launcher.name}, launch_command(launcher, arguments)});
+  }
+  auto result = launcher.is_local ? transport_.run(hosts_.at(host), command) : run(host, std::move(command));
+  if (result) *result = {result->exit_code, output + result->output, log + result->errors};
+  auto answer = parse_answer(result);
+  if (launcher.is_local) answer.log = redact(answer.log, secrets_);
   return answer;
 }
 
@@ -130,7 +145,7 @@ Answer Hosts::probe(const std::string& host, const std::string& mode, const Word
   auto files = mode == "--plan" ? secret_files(host_secrets(scope, hosts_.at(host))) : Files{};
   if (!is_machine(host)) {
     for (const auto& launcher : scope.cluster.launchers)
-      if (scope.host_of(launcher) == host) return launch_locally(launcher, {mode}, std::move(files));
+      if (scope.host_of(launcher) == host) return launch(launcher, {mode}, std::move(files));
     return {0};
   }
   files.merge(release_files(host));
@@ -238,8 +253,10 @@ Words Hosts::provision_command(const std::string& name) const {
 }
 
 Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& arguments) const {
-  return concat({launcher_words(launcher, settings), take_over_option(scope.host_of(launcher)), arguments,
-                 scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
+  Words options;
+  for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
+  return concat({launcher_words(launcher, settings), options, take_over_option(scope.host_of(launcher)),
+                 arguments, scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
 }
 
 Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher) {

@@ -19,6 +19,7 @@ struct Settings {
   bool break_lock = false;
   Words service_options = {}, provision_options = {};
   std::map<std::string, Words> launch_options = {};  ///< by engine
+  std::optional<int> launch_wait_seconds = {};       ///< overrides the launchers' own time limits
 };
 
 /// The outcome of one call of a script.
@@ -55,8 +56,11 @@ class Hosts {
   Answer call(const std::string& host, Command command) const;
   /// Works like `call`, but the log of the answer is the standard output, which is not a report.
   Answer read(const std::string& host, Command command) const;
-  /// Runs a launcher on this machine, with `files` in addition to its own.
-  Answer launch_locally(const Deployment::Launcher& launcher, const Words& arguments, Files files) const;
+  /// Receives each line of a script's log as it is written.
+  using LogHandler = std::function<void(std::string_view line)>;
+  /// Runs a launcher on this machine, or else in the release on its host. The latter requires the lock.
+  Answer launch(const Deployment::Launcher& launcher, const Words& arguments, Files secrets,
+                const LogHandler& on_log = {}) const;
 
   /// Returns a Bash command that connects its standard streams to the Docker engine of a host.
   std::string engine_tunnel(const std::string& host) const {

@@ -99,7 +99,9 @@ class StatusTable {
   void add_agent(const std::string& pool) {
     const auto* line = report_.find(Kind::agent);
     auto& drift = add(pool, line).drift;
-    if (line != nullptr) drift.insert(drift.end(), line->notes.begin(), line->notes.end());
+    if (line == nullptr) return;
+    drift.insert(drift.end(), line->notes.begin(), line->notes.end());
+    for (const auto& app : line->restarts) drift.push_back(app + " has not restarted with its new secrets");
   }
 
   void add_host() {
@@ -121,6 +123,8 @@ class StatusTable {
                       ? add(line->id, line)
                       : add_problem(name, "unknown",
                                     result == nullptr ? "not launched from this host yet" : result->error);
+      if (line != nullptr && !line->is_healthy())
+        std::ranges::copy(line->notes, std::back_inserter(row.drift));
       row.scheduler = launcher.name;
       row.is_job = launcher.workloads.at(name).is_job;
     }

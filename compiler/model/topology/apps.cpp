@@ -5,6 +5,7 @@
 
 #include "compiler/model/apps.h"
 #include "compiler/model/topology/marathons.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
@@ -21,6 +22,14 @@ std::set<model::DeclId> masters_of(const model::Model& model, model::DeclId mara
   for (const auto& edge : model.edges)
     if (edge.from == marathon && is_mesos_master(model[edge.to])) masters.insert(edge.to);
   return masters;
+}
+
+template <class Predicate>
+model::MountView writable_mount(const model::Model& model, model::AppView app, Predicate is_wanted) {
+  for (const auto& [path, mount] : app.mounts())
+    if (!mount.read_only().is_true() && is_wanted(model::as<model::VolumeView>(model, mount.volume())))
+      return mount;
+  return {};
 }
 
 }  // namespace
@@ -50,6 +59,65 @@ std::vector<model::AppHealthView> health_checks_of(model::AppView app) {
   if (app.health()) checks.push_back(app.health());
   for (const auto check : app.health_checks()) checks.push_back(check);
   return checks;
+}
+
+bool has_persistent_volume(const model::Model& model, model::AppView app) {
+  return std::ranges::any_of(app.mounts(), [&](const auto& entry) {
+    return model::as<model::VolumeView>(model, entry.second.volume()).size().exists();
+  });
+}
+
+bool has_fixed_port(model::AppView app) {
+  const bool uses_host_network = app.network() ? app.network() == "host" : !app.image();
+  return std::ranges::any_of(app.ports(), [&](const auto& entry) {
+    return entry.second.host_port() || (uses_host_network && entry.second.listen());
+  });
+}
+
+model::MountView unshared_mount(const model::Model& model, model::AppView app) {
+  return writable_mount(model, app, [](model::VolumeView volume) {
+    return volume.external() && !volume.external().shared().is_true();
+  });
+}
+
+model::MountView stateful_host_mount(const model::Model& model, model::AppView app) {
+  using enum model::Replication::Mode;
+  const auto mount =
+      writable_mount(model, app, [](model::VolumeView volume) { return volume.host_path().exists(); });
+  if (!mount) return {};
+  const auto mode = model::replication_of(model, app).mode;
+  return mode == stateless || mode == replicated ? model::MountView() : mount;
+}
+
+Exclusivity exclusivity_of(const model::Model& model, model::AppView app) {
+  const auto replication = model::replication_of(model, app);
+  Exclusivity result{.single_writer = {}, .origins = {replication.span}};
+  if (replication.span.known()) result.origins.push_back(app.image().span());
+  for (const auto& [path, mount] : app.mounts()) {
+    const auto volume = model::as<model::VolumeView>(model, mount.volume());
+    result.origins.insert(result.origins.end(), {mount.span(), mount.read_only().span(),
+                                                 app.instances().span(), volume.external().shared().span()});
+  }
+  if (replication.mode == model::Replication::Mode::single)
+    result.single_writer = replication.span;
+  else if (const auto mount = unshared_mount(model, app))
+    result.single_writer = mount.span();
+  result.stops_first = result.single_writer || (*app.instances() <= 1 && stateful_host_mount(model, app));
+  return result;
+}
+
+std::vector<Span> marathon_checks_of(model::AppView app) {
+  std::vector<Span> spans;
+  const auto checks = health_checks_of(app);
+  for (const auto check : checks) {
+    const auto protocol = check.protocol().value_or(check.command() ? "COMMAND" : "");
+    if (protocol.empty() ? checks.size() > 1 : protocol != "COMMAND" && !protocol.starts_with("MESOS_"))
+      spans.push_back(check.protocol() ? check.protocol().span() : check.span());
+  }
+  if (app.readiness()) spans.push_back(app.readiness().span());
+  for (const auto* name : {"health_checks", "readiness_checks"})
+    if (const auto raw = app.marathon()[name]) spans.push_back(raw.span());
+  return spans;
 }
 
 bool flag_contains(const model::Model& model, const Agent& agent, std::string_view name,

@@ -28,6 +28,33 @@ std::string dns_labels(const model::Declaration& app);
 /// Returns the app's `health`, followed by its `health_checks`.
 std::vector<model::AppHealthView> health_checks_of(model::AppView app);
 
+/// Returns whether the app mounts a volume with a `size`, of which each task has its own.
+bool has_persistent_volume(const model::Model& model, model::AppView app);
+
+/// Returns whether each task of the app occupies a fixed port of its host.
+bool has_fixed_port(model::AppView app);
+
+/// Returns the app's first writable mount of an `external` volume that is not `shared`; absent if it has
+/// none.
+model::MountView unshared_mount(const model::Model& model, model::AppView app);
+
+/// Returns the app's first writable mount of a `host_path`. The result is absent if there is none, or if the
+/// app's `replication` says that its tasks do not depend on having the directory to themselves.
+model::MountView stateful_host_mount(const model::Model& model, model::AppView app);
+
+/// The restrictions that keep two tasks of an app from writing the same data.
+struct Exclusivity {
+  /// Set if no second task may run anywhere, even while the host of the first one is unreachable: the span of
+  /// `replication = "single"` or of an `unshared_mount`.
+  std::optional<Span> single_writer;
+  bool stops_first = false;   ///< by default, an update stops the old task before it starts the new one
+  std::vector<Span> origins;  ///< of both
+};
+Exclusivity exclusivity_of(const model::Model& model, model::AppView app);
+
+/// Returns the spans of the checks that Marathon runs itself, for which it must resolve the names of agents.
+std::vector<Span> marathon_checks_of(model::AppView app);
+
 /// Returns whether the agent's flag `name`, a list or a comma-separated string, contains `word`. Letter case
 /// is ignored. A flag that is read from a file counts as containing every word.
 bool flag_contains(const model::Model& model, const Agent& agent, std::string_view name,

@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-#include "compiler/model/topology/placement.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
@@ -40,12 +40,6 @@ std::int64_t fitting_cpus(SlavesView pool, AppView app) {
   return pool.cpus() ? tasks_fitting(pool.cpus()->millionths(), app.cpus()->millionths()) : unlimited_tasks;
 }
 
-bool has_fixed_port(AppView app) {
-  const auto ports = app.ports();
-  return std::any_of(ports.begin(), ports.end(),
-                     [](const auto& entry) { return entry.second.host_port().exists(); });
-}
-
 class TaskPlacement {
  public:
   TaskPlacement(const Model& model, const Capacity& capacity, std::vector<Agent> agents, DiagnosticSink& sink)
@@ -77,12 +71,6 @@ class TaskPlacement {
            instances + capacity_.spare_tasks(model_, app, instances) <= limit.tasks;
   }
 
-  bool has_persistent_volume(AppView app) const {
-    return std::ranges::any_of(app.mounts(), [&](const auto& entry) {
-      return model::as<model::VolumeView>(model_, entry.second.volume()).size().exists();
-    });
-  }
-
   TaskLimit task_limit(AppView app, const std::vector<Constraint>& constraints,
                        const Placement::Match& matching) const {
     std::int64_t all = 0, machines = 0;
@@ -94,7 +82,7 @@ class TaskPlacement {
     TaskLimit limit{all, "the agents do not have enough CPUs or memory for more", app.memory().span()};
     if (has_fixed_port(app) && machines < limit.tasks)
       limit = {machines, "a fixed host port allows only one task per agent", app.ports().span()};
-    if (capacity_.one_volume_per_agent && has_persistent_volume(app) && machines < limit.tasks)
+    if (capacity_.one_volume_per_agent && has_persistent_volume(model_, app) && machines < limit.tasks)
       limit = {machines, "a persistent volume allows only one task per agent", app.mounts().span()};
     for (const auto& constraint : constraints)
       if (const auto maximum = constraint_limit(constraint, matching.agents);

@@ -52,9 +52,9 @@ assert_output 'k8s/web: replace' 'env.VERSION.value: "one" -> "two"' 'ingress/we
 wait_for 120 "the new version" answers two
 same "$(kube get ingresses,poddisruptionbudgets --output name)" '' "the remaining objects"
 
-log "a failed update leaves the old pods running, and can be rolled back"
+log "--no-rollback leaves a failed update to --rollback"
 edit 'echo $VERSION >' 'exit 7; echo $VERSION >'
-has_failure_reason() { ! on_node generated/demo/kubernetes/launch.sh --wait 1 web 2>"$WORK/errors" && grep 'exited with status 7' "$WORK/errors"; }
+has_failure_reason() { ! on_node generated/demo/kubernetes/launch.sh --wait 1 --no-rollback web 2>"$WORK/errors" && grep 'exited with status 7' "$WORK/errors"; }
 wait_for 300 "the reason of the failure" has_failure_reason
 wait_for 30 "the old version" answers two
 launch 0 --rollback web

@@ -74,4 +74,4 @@ compile() {
 }
 
 # launch STATUS OPTION…: runs the launcher, and checks its exit status.
-launch() { expect "$1" generated/demo/nomad/launch.sh "${@:2}"; }
+launch() { expect "$1" generated/demo/nomad/launch.sh --monitor 0 "${@:2}"; }

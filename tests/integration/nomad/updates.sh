@@ -41,14 +41,6 @@ stop "$started"
 has_no_streams() { ! pgrep -x curl; }
 wait_for 60 "the end of the log streams" has_no_streams
 
-log "a failed update is rolled back, and the old tasks keep running"
-before=$(tasks web)
-web bad
-launch 1
-assert_output 'Exit Code: 1'
-assert_output 'nomad/web: roll back'
-same "$(tasks web)" "$before" "the tasks"
-
 log "a changed secret replaces the tasks, and a rollback restores the old value"
 web v2 'upgrade { minimum_health_capacity = 0.5 }'
 echo bad >"$HERD_SECRETS/word"
@@ -101,12 +93,10 @@ compile
 launch 0 --plan
 assert_output 'nomad/web: update in place'
 
-log "a task that cannot be placed is explained, and its deployment locks the app"
+log "a task that cannot be placed is explained, and its deployment does not hold up the fix"
 web v3 'placement { attributes { disk = "tape" } }'
-launch 3 --wait 20
+launch 3 --wait 20 --no-rollback
 assert_output "excluded by \${meta.disk} = tape"
 web v3
-launch 3 --wait 2
-assert_output 'use --force'
-launch 0 --force
+launch 0
 wait_for 60 "the third version" serves 'v3 red,v3 red'

@@ -16,11 +16,7 @@ cp -r "$here/sample_apps" "$WORK/git50/"
 on git50 sh -ec "apt-get update && apt-get install --yes --no-install-recommends git && cd /tmp &&
   apt-get download ruby-rack ruby-webrick && for package in *.deb; do dpkg-deb --extract \$package gems; done &&
   cd $WORK/git50 && sample_apps/repositories.sh sample_apps /tmp/gems key.pub" >"$WORK/git.log" 2>&1 || fail "$(tail "$WORK/git.log")"
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry -addext "subjectAltName=DNS:${private%:*}" \
-  -keyout "$WORK/key.pem" -out "$WORK/ca.crt" 2>/dev/null
-for host in workstation "${machines[@]}" "${agents[@]}"; do
-  on "$host" install -D /dev/stdin "/etc/docker/certs.d/$private/ca.crt" <"$WORK/ca.crt"
-done
+trust_registry "$private" workstation "${machines[@]}" "${agents[@]}"
 registry_config=$(private_registry "$network.1:5000" "$WORK/registry" "$secret_marker-registry" \
   "tls: { certificate: $WORK/ca.crt, key: $WORK/key.pem }")
 sed 's/auth: .*$//' "$registry_config" >"$WORK/open-registry.yml"

@@ -11,16 +11,8 @@ isolate_with_kubernetes "$kubernetes" "$etcd"
 start_nomad_machines worker130
 
 node=$network.150
-start_kubernetes node "$node/24" --switch "$switch"
+start_kubernetes_node "$node"
 on_node kubectl label node kube1 disk=ssd # for the `placement` of the app
-# The node pulls the base image from a mirror of Docker Hub on its loopback interface.
-echo "{ version: 0.1, storage: { filesystem: { rootdirectory: '$base/registry/data' } }, http: { addr: '127.0.0.1:5000' } }" >"$WORK/registry.yml"
-start node-registry on_node docker-registry serve "$WORK/registry.yml"
-allow_registry 127.0.0.1:5000
-mv "$WORK/kubernetes/registries"/{127.0.0.1:5000,docker.io}
-mkdir "$home/.kube"
-kubectl config view --flatten >"$home/.kube/config"
-on workstation install /dev/stdin /usr/bin/kubectl <"$WORK/bin/kubectl"
 echo "kubernetes k8s { context = \"test\", namespace = \"shop\", nodes = [\"$node\"] }" >>"$source/cluster.herd"
 
 tasks() { on worker130 docker ps --quiet --filter name=web | wc -l; }

@@ -65,6 +65,19 @@ start_workstation() {
   wait_for 60 "dockerd on the workstation" on workstation docker version
 }
 
+# start_kubernetes_node ADDRESS: starts a node with the helpers of integration/kubernetes/lib.sh, and gives the workstation
+# kubectl. The node pulls the base image from a mirror of Docker Hub on its loopback interface.
+start_kubernetes_node() {
+  start_kubernetes node "$1/24" --switch "$switch"
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: '$base/registry/data' } }, http: { addr: '127.0.0.1:5000' } }" >"$WORK/registry.yml"
+  start node-registry on_node docker-registry serve "$WORK/registry.yml"
+  allow_registry 127.0.0.1:5000
+  mv "$WORK/kubernetes/registries"/{127.0.0.1:5000,docker.io}
+  mkdir "$home/.kube"
+  kubectl config view --flatten >"$home/.kube/config"
+  on workstation install /dev/stdin /usr/bin/kubectl <"$WORK/bin/kubectl"
+}
+
 # --- Servers without prepared images ---
 
 # Starts the switch, with a way to Debian's mirror.

@@ -93,6 +93,14 @@ go_online() {
   on "$1" sh -c "echo nameserver $network.1 >/etc/resolv.conf; echo deb http://deb.debian.org/debian bookworm main >/etc/apt/sources.list"
 }
 
+# trust_registry NAME:PORT HOST…: creates $WORK/ca.crt and $WORK/key.pem for a registry, and lets Docker on the hosts trust them.
+trust_registry() {
+  local host
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry -addext "subjectAltName=DNS:${1%:*}" \
+    -keyout "$WORK/key.pem" -out "$WORK/ca.crt" 2>/dev/null
+  for host in "${@:2}"; do on "$host" install -D /dev/stdin "/etc/docker/certs.d/$1/ca.crt" <"$WORK/ca.crt"; done
+}
+
 # over_ssh HOST SCRIPT: runs a script as root, also on a virtual machine.
 over_ssh() { on workstation ssh -o ConnectTimeout=20 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; }
 

@@ -2,7 +2,7 @@
 # --- Chronos ---
 # The sources of these behaviours are cited in herdc's tests/fakes/chronos.py.
 
-server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances force' wait_seconds=60
+server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances monitor no-rollback force' default_wait=60
 options+=(
   'chronos=URL Use this Chronos address (default: $HERD_CHRONOS, or the tasks that Marathon lists)'
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
@@ -11,6 +11,8 @@ options+=(
 )
 readonly api=/v1/scheduler
 loading_seconds=5 # the time in which a new leader loads its jobs
+offer_seconds=15  # the time in which a queued run gets an offer, if an agent has room
+masters=''        # the HOST:PORT of the Mesos masters, separated by commas, if they are known
 
 # Chronos keeps a schedule's start in the local time of the job, so these definitions ignore offsets.
 definitions+='
@@ -70,6 +72,7 @@ engine_connect() {
     fetch app "/v2/apps$app" '.app.id | type == "string"'
     tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | select((.state // "TASK_RUNNING") == "TASK_RUNNING" and .ports[$i])
       | "http://\(.host):\(.ports[$i])"] | join(" ")')
+    masters=$(query app '.app.env.CHRONOS_MASTERS | strings')
     [[ -n $tasks ]] || die "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
   fi
   server=Chronos leader_path=$api/jobs
@@ -168,6 +171,41 @@ engine_health() {
     health: (if .errorsSinceLastSuccess > 0 then "failed" elif .lastSuccess != "" then "succeeded"
       elif is_manual then "manual" else "scheduled" end),
     next_run: (if .schedule and (is_manual | not) then "\(.schedule | split("/")[1][:19]) \(.scheduleTimeZone)" else "" end)}'
+  [[ $mode != status ]] || examine_run
+}
+
+# Reads the job's state in Chronos's memory into `run_state`: "idle", "queued" or "N running".
+fetch_run_state() {
+  fetch summary "$api/jobs/summary"
+  run_state=$(query summary --arg name "$name" 'first(.jobs[]? | select(.name == $name).state) // "idle"')
+}
+
+# Prints the state of the job's last task, unless no master can be read. Only the leader does not redirect.
+last_task() {
+  local master
+  for master in ${masters//,/ }; do
+    curl --disable --silent --fail --max-time 10 "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" &&
+      query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
+        | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
+  done
+  return 0
+}
+
+# Chronos counts neither a run that it cannot start nor a task that was rejected or killed.
+examine_run() {
+  local run_state task since=$SECONDS
+  fetch_run_state
+  while task=$(last_task) && [[ $run_state == queued && $task != @(TASK_STAGING|TASK_STARTING|TASK_RUNNING) ]]; do
+    ((SECONDS - since < offer_seconds)) || { failures='its run stays queued: it fits no agent, or Mesos has rejected its task' && break; }
+    sleep 1
+    fetch_run_state
+  done
+  if [[ $task == @(TASK_ERROR|TASK_KILLED|TASK_DROPPED|TASK_GONE*) ]]; then
+    failures="its last task ended as $task"
+  elif [[ $run_state == idle ]] && holds live --arg now "$(TZ=$zone date +%FT%T)" '.schedule and (.disabled | not) and start < ($now | seconds) - 300'; then
+    failures="its run of $next_run has not started"
+  fi
+  [[ -z $failures ]] || health=failed
 }
 
 engine_run() {

@@ -277,7 +277,7 @@ install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-ge
 
 launch() { # SCHEDULER [SCRIPT ARG...]
   has_launch_tools || capture as_log install_launch_tools
-  (($# == 1)) || run "${@:2}"
+  (($# == 1)) || forwards_log=yes run "${@:2}"
   touch "$releases/launched-$1"
 }
 

@@ -195,9 +195,25 @@ find_changes() {
       | "\($object) \(.): \($before[.] | shown) -> \($after[.] | shown)" end' >"$work/changes"
 }
 
+# Writes the objects that must be gone before a StatefulSet is applied to $work/replaced: a Deployment, whose pods would run
+# beside its own, and a StatefulSet that gains its first claim or loses its last one, which the API cannot change.
+find_replaced() {
+  query owned --slurpfile desired "$work/desired" --slurpfile live "$work/live" --arg name "$name" '
+    def has_claims: workload.spec.volumeClaimTemplates | length > 0;
+    select($desired[0] | workload.kind == "StatefulSet") | .[] | select(declared_name == $name
+      and (.kind == "Deployment" or .kind == "StatefulSet" and ($live[0] | has_claims) != ($desired[0] | has_claims))) | reference' >"$work/replaced"
+}
+
 # Also writes the objects that the manifest no longer has to $work/stale.
 engine_compare() {
   compute_desired
+  find_replaced
+  if grep -q ^statefulset/ "$work/replaced"; then
+    method=replace
+    add_change "$(<"$work/replaced"): recreate with other volumes"
+    : >"$work/stale"
+    return 0
+  fi
   find_changes
   query owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
     --arg logins "${registries[0]+secret/$instance.registry}" \

@@ -21,10 +21,15 @@ print_lines() {
 log() { print_lines '' <<<"$id: $*"; }
 log_error() { print_lines "${0##*/}: " <<<"$*" >&2; }
 
-# die STATUS MESSAGE...: prints an error and exits. The file carries the message out of subshells, for the report.
+# record_error MESSAGE...: prints an error. The file carries the message out of subshells, for the report.
+record_error() {
+  log_error "$@"
+  [[ -z $work ]] || printf '%s\n' "$*" >>"$work/error"
+}
+
+# die STATUS MESSAGE...
 die() {
-  log_error "${@:2}"
-  [[ -z $work ]] || printf '%s\n' "${*:2}" >>"$work/error"
+  record_error "${@:2}"
   exit "$1"
 }
 
@@ -38,6 +43,8 @@ pause() {
 definitions='
 def parse_record: [strings | fromjson? | objects][0] // {};
 def record_variables: {owner, recorded_digest: .digest, recorded_count: .instances};
+# Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
+def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
 '
 
 # query FILE [OPTION]... FILTER: runs jq on $work/FILE.

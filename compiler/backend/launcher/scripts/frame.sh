@@ -11,20 +11,29 @@
 #   engine_fetch        Reads the live state. Sets `exists`, `marker`, `live_count` and the `record_variables`.
 #   engine_read         Reads the generated definition. Sets `declared_count`, and `digest` for the other fields.
 #   engine_compare      Prepares the definition with `count` instances. Sets `method`, and writes $work/changes.
-#   engine_health       Sets `health`, and for an app `summary`, or for a job `last_run` and `next_run`.
+#   engine_health       Sets `health`, and `failures` to the errors of tasks. For a job, sets `last_run` and `next_run`.
+#                       For an app, sets `summary` and the other variables that health.sh lists.
+#   engine_instances    Prints the instances that cannot move to another host, as data.sh describes.
+#   engine_destroy ID   Deletes one of them with its volumes.
 #   engine_apply        Submits the definition and `record` as `method` requires.
 #   engine_wait         Waits for the result, for an app with `await_healthy`.
-#   engine_explain      After a timeout, sets `failures` for the failed tasks and `causes` for the pending ones.
+#   engine_explain      Sets `causes` to the reasons why tasks are pending.
+#   engine_abandon      Notes that the live version of an app has failed, so that the next one may override it.
+#   engine_was_healthy  Succeeds if the live configuration has ever been healthy.
 #   engine_list         Prints NAME KIND for each app and job whose marker is `cluster`, in the order of removal.
 #   engine_has_data     Succeeds if removal would delete persistent volumes.
 #   engine_remove       Removes the app or job with its record, and waits.
-#   engine_previous, engine_restore   Are the compare and apply steps of --rollback.
+#   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
+#   engine_restore      Submits it, and waits.
 #   engine_run, engine_logs           Implement --run and --logs.
 
 exit_status=0
 scheduler='' connected='' # the current scheduler, and the one that requests go to
 streams=()                # the process groups to end on exit, as arguments of `kill`
 declare -A is_declared=() # by SCHEDULER/NAME
+declare -A results=()     # the exit status of each launch, by name
+readonly postponed=4      # the result for an app that is waited for last, and for everything that depends on it
+may_postpone=true has_failed=false
 
 # raise STATUS: records a result that does not stop the script. A failure takes precedence over a timeout.
 raise() { ((exit_status != 0 && exit_status < $1)) || exit_status=$1; }
@@ -36,6 +45,7 @@ select_workload() {
   owner='' recorded_digest='' recorded_count='' digest='' declared_count='' live_count=''
   method='' # keep, add, update in place, replace, restart, run, roll back or remove
   health='' summary='' last_run='' next_run='' failures='' causes='' drift='' notes='' error='' has_data=false claimable=false
+  wait_seconds=${given[wait]:-${default_waits[$name]:-$default_wait}}
   deadline=$((SECONDS + wait_seconds))
   engine_select
 }
@@ -128,53 +138,41 @@ decide() {
   [[ $method != keep || ! -s $work/changes ]] || method='update in place'
 }
 
-# --- Waiting ---
-
-# time_out WHAT: exits with the causes that the scheduler knows, with status 1 if tasks failed and 3 if they are pending.
-time_out() {
-  local code=$waiting
-  engine_explain
-  [[ -z $failures ]] || code=$failed
-  [[ $kind != app ]] || causes+=$'\n'"run \`${0##*/} --rollback $name\` to restore the previous version"
-  die "$code" "$id $1 after $wait_seconds seconds${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
-}
-
-# await_healthy COMMAND...: waits until the app is healthy. COMMAND rereads its state, and exits if the deployment failed.
-await_healthy() {
-  local logged=''
-  while :; do
-    "$@"
-    engine_health
-    [[ $health != healthy ]] || break
-    if [[ $summary$failures != "$logged" ]]; then
-      log "$summary"
-      print_lines '    ' <<<"$failures"
-    fi
-    logged=$summary$failures
-    ((SECONDS < deadline)) || time_out 'is not healthy'
-    sleep 1
-  done
-  log "healthy ($summary)"
-}
-
 # --- Commands ---
 
-find_health() { if $exists; then engine_health; else health=absent; fi; }
+# Exits if a dependency has failed and this launch would change something, or if it must wait until the others are done.
+check_dependencies() {
+  local other
+  for other in ${dependencies[$name]-}; do
+    case ${results[$other]-0} in
+      0) ;;
+      "$postponed") exit "$postponed" ;;
+      *) [[ $method == keep ]] || die "${results[$other]}" "$id is skipped, because it depends on $other, which has failed" ;;
+    esac
+  done
+  if $may_postpone && [[ $kind == app && $method == keep && $health != healthy ]]; then exit "$postponed"; fi
+}
 
 command_launch() {
+  local count_before=$live_count
   decide
+  [[ $kind == job ]] || find_health
+  $plan || check_dependencies
+  guard_data
   announce
   if ! $plan; then
+    destroy_instances
     engine_apply
     engine_wait
     exists=true
   fi
-  if $json && [[ $plan == true || $kind == job ]]; then find_health; fi
+  if $json && [[ $kind == job ]]; then find_health; fi
 }
 
 command_status() {
   decide
   find_health
+  explain_status
   announce
   [[ $method == keep && $health != failed ]] || raise "$failed"
   [[ $kind == job || $health == healthy ]] || raise "$waiting"
@@ -182,10 +180,11 @@ command_status() {
 
 command_rollback() {
   $exists || die "$could_not_run" "cannot roll back $id: it is not deployed"
-  digest='' # the source of the previous version is unknown
-  choose_count
-  engine_previous
+  [[ $kind == job ]] || find_health
+  prepare_rollback
+  [[ -z $obstacle ]] || die "$could_not_run" "cannot roll back $id: $obstacle"
   method='roll back'
+  guard_data
   announce
   $plan || engine_restore
 }
@@ -201,14 +200,7 @@ command_run() {
 
 command_logs() { engine_logs; }
 
-handle_declared() {
-  : >"$work/changes"
-  if [[ $mode == launch ]] && ! require_pins "$name"; then
-    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
-    raise "$failed"
-    return 0
-  fi
-  connect
+handle_connected() {
   engine_fetch
   check_owner
   if [[ -n $error ]]; then
@@ -217,6 +209,38 @@ handle_declared() {
   else
     engine_read
     "command_$mode"
+  fi
+  report
+}
+
+# Launches the current app or job in a subshell, so that its failure does not stop the others.
+launch_isolated() {
+  local code=0
+  handle_connected &
+  streams=("$!")
+  wait "$!" || code=$?
+  streams=() results[$name]=$code
+  case $code in
+    0) ;;
+    "$postponed") remaining+=("$row") ;;
+    "$failed" | "$waiting") raise "$code" && has_failed=true ;;
+    *) exit "$code" ;;
+  esac
+}
+
+handle_declared() {
+  : >"$work/changes"
+  if [[ $mode == launch ]] && ! require_pins "$name"; then
+    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
+    raise "$failed"
+    report
+  elif [[ $mode == launch ]] && ! $plan; then
+    connect
+    ping_server || true # the subshell could not remember which address works
+    launch_isolated
+  else
+    connect
+    handle_connected
   fi
 }
 
@@ -275,6 +299,7 @@ start_up() {
 
 launch_main() {
   local row
+  local -a remaining=()
   parse_options "$@"
   check_options
   start_up
@@ -283,11 +308,15 @@ launch_main() {
   for row in "${workloads[@]}"; do
     select_workload "$row"
     is_declared[$scheduler/$name]=yes
-    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
-      handle_declared
-      report
-    fi
+    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then handle_declared; fi
   done
+  may_postpone=false
+  for row in "${remaining[@]}"; do
+    select_workload "$row"
+    handle_declared
+  done
+  # An undeclared app may be the predecessor of one that has failed.
+  if $has_failed; then return "$exit_status"; fi
   for row in "${schedulers[@]%% *}"; do
     [[ ${given[scheduler]:-$row} == "$row" ]] || continue
     scheduler=$row

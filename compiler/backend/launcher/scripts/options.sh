@@ -13,10 +13,13 @@ options=(
   'tail=LINES Print only the last lines of each log'
   'prune Remove the apps and jobs that are no longer declared, unless they have persistent volumes'
   'remove=ID Launch nothing, and prune only ID'
-  'destroy=ID Let --prune or --remove remove the app ID, which deletes the data in its persistent volumes'
+  'destroy=ID Delete the unused or unreachable instance ID, or let --prune or --remove delete the app ID, with its data'
+  'allow-data-change=VOLUME Let an app start on other data in VOLUME'
   'restart=APP Replace the tasks of APP even if it has not changed'
   'instances=keep|set Keep the count of a scaled app until its declared count changes (default), or reset it'
-  'wait=SECONDS Timeout for each app or job'
+  'wait=SECONDS Timeout for each job, and for each further task of an app to become healthy'
+  'monitor=SECONDS Time for which an updated app must stay healthy (default: 10)'
+  'no-rollback Leave a failed version in place'
   'force Override a deployment that is in progress'
   'adopt Claim declared apps and jobs that were created manually'
   'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
@@ -25,10 +28,11 @@ options=(
 )
 environment_help=''
 
-mode=launch wait_seconds=600
-plan=false json=false follow=false prune=false force=false adopt=false take_over=false
+mode=launch default_wait=600
+plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false
 selected=() restarted=() removed=() destroyed=() # names or IDs
-declare -A given=([instances]=keep)              # the values of the other options
+changeable_volumes=()
+declare -A given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                 # overrides the addresses of one scheduler
 
 is_supported() { [[ " $unsupported " != *" ${1%%[= ]*} "* ]]; }
@@ -49,7 +53,7 @@ END
   cat <<END
 $environment_help
 Names: ${workloads[*]%% *}
-Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $wait_seconds seconds).
+Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $default_wait seconds).
 END
 }
 
@@ -66,7 +70,7 @@ set_option() {
       ;;
     restart) restarted+=("$2") ;;
     destroy) destroyed+=("$2") ;;
-    wait) wait_seconds=$2 ;;
+    allow-data-change) changeable_volumes+=("$2") ;;
     *) if (($# > 1)); then given[$1]=$2; else printf -v "${1//-/_}" true; fi ;;
   esac
 }
@@ -103,9 +107,10 @@ parse_options() {
 check_options() {
   local one row only=${given[scheduler]-}
   local -A known=()
-  [[ $wait_seconds =~ ^[0-9]{1,9}$ ]] || usage_error "--wait requires a number of seconds, got $wait_seconds"
-  wait_seconds=$((10#$wait_seconds))
-  [[ ${given[tail]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--tail requires a number of lines, got ${given[tail]}"
+  for one in wait monitor tail; do
+    [[ ${given[$one]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--$one requires a number, got ${given[$one]}"
+    [[ -z ${given[$one]-} ]] || given[$one]=$((10#${given[$one]}))
+  done
   [[ ${given[instances]} == @(keep|set) ]] || usage_error "--instances requires keep or set"
   [[ $mode != @(rollback|run|logs) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"

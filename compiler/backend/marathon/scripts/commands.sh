@@ -12,21 +12,19 @@ is_locked() {
 # Succeeds if the launcher started the deployment in progress, and its version has failed or is being rolled back.
 is_abandoned() {
   fetch_live
-  $exists && holds record --slurpfile live "$work/live" --arg mode "$mode" '$live[0].app as $app | .version == $app.version
-    and ($mode == "rollback" or .timed_out == .version or $app.lastTaskFailure.version == .version
-      or any($app.tasks[]? | select(.version == $app.version).healthCheckResults[]?; .alive == false))'
+  $exists && holds record --slurpfile live "$work/live" --arg method "$method" '$live[0].app as $app | .version == $app.version
+    and ($method == "roll back" or .timed_out == .version or $app.lastTaskFailure.version == .version
+      or any($app.tasks[]? | select(.version == $app.version) | results[]; .alive == false))'
 }
 
 # Waits for the deployments that lock the app. A version that never becomes healthy keeps its lock, so this sets `force`
-# for an abandoned one. Source for the exception: Marathon 1.11, TaskReplaceActor.scala.
+# for an abandoned one.
 await_unlocked() {
   local logged=''
   while is_locked; do
     if ! $force && is_abandoned; then
-      ! holds live '.app | .tasksHealthy > 0 and any(.healthChecks[]?; is_marathon_check)' ||
-        die "$failed" "$id is locked by the failed $locks; --force overrides it, but with HTTP or TCP health checks," \
-          "Marathon then stops the healthy tasks first"
       log "overriding the failed $locks"
+      discard_failed_tasks
       force=true
       return 0
     fi
@@ -46,7 +44,7 @@ change() {
     [[ $status == 409 ]] || break
     await_unlocked
     fetch_live
-    [[ $method == remove ]] || choose_count # the other deployment may have scaled the app
+    [[ $method == @(remove|roll back) ]] || choose_count # the other deployment may have scaled the app
   done
   [[ $status == 2?? || $method/$status == remove/404 ]] || die "$failed" "Marathon rejected $id: $reason"
   fetch_live
@@ -79,6 +77,7 @@ submit() {
   local pending=.
   [[ ${live_count:-$count} == "$count" ]] || pending='.instances = "pending"'
   save_record '.owner = $new.owner'
+  health=''
   change is_updated "send_$update"
   # Marathon 1.4 introduced both `killSelection` and updates that replace the definition.
   holds live --slurpfile desired "$work/desired" '($desired[0] | normal) as $desired
@@ -90,6 +89,7 @@ submit() {
 engine_apply() {
   if [[ -n $update ]]; then submit; else save_record '$new + . + ($new | {owner, digest}) + {$fingerprint}'; fi
   [[ $method == restart ]] || return 0
+  health=''
   change has_new_version send_restart
   save_record '. + {$version}'
 }
@@ -100,6 +100,7 @@ poll_app() {
   $exists || die "$failed" "$id was removed during the deployment"
   [[ $fingerprint == "$1" && ($update != instances || $live_count == "$count") ]] ||
     die "$failed" "$id is out of date: its deployment was cancelled, or the app was changed"
+  release_stalled_deployment
 }
 
 engine_wait() {
@@ -107,19 +108,18 @@ engine_wait() {
   save_record '.instances = $new.instances'
 }
 
-engine_explain() {
-  causes=$(query live '.app.deployments[]? | "deployment \(.id) is still in progress"')
-  save_record '.timed_out = $version'
-}
+engine_abandon() { save_record '.timed_out = $version'; }
+
+engine_was_healthy() { holds record --arg live "$fingerprint" 'any(.healthy[]?; .fingerprint == $live)'; }
 
 # Marathon's own list of versions includes those that it refused and those that never became healthy. The stored
 # definition is sent unchanged, because Marathon would add a port in place of an omitted empty list.
 engine_previous() {
   local previous=''
   load record --arg live "$fingerprint" '[.healthy[]? | select(.fingerprint != $live)][0] | {previous: .version, digest}'
-  [[ -n $previous ]] || die "$could_not_run" "no previous version of $id is recorded as healthy"
+  [[ -n $previous ]] || { obstacle='no other version is recorded as healthy' && return 0; }
   fetch desired "/v2/apps$id/versions/$previous" '.id | type == "string"'
-  [[ $status != 404 ]] || die "$could_not_run" "Marathon no longer has version $previous of $id"
+  [[ $status != 404 ]] || { obstacle="Marathon no longer has version $previous" && return 0; }
   choose_count # puts that digest into the record
   edit desired 'del(.version, .versionInfo)'
   add_change "version: $version -> $previous"

@@ -48,13 +48,13 @@ engine_fetch() {
     | record_variables'
 }
 
-# save_record FILTER: updates the record, and notes the live version if it is healthy. The jq FILTER can use the frame's
+# save_record FILTER: updates the record, and notes the live version if `health` is good. The jq FILTER can use the frame's
 # record $new, $fingerprint and $version.
 save_record() {
   local before
   before=$(<"$work/record")
-  edit record --argjson new "$record" --arg fingerprint "$fingerprint" --arg version "$version" --slurpfile live "$work/live" "$1"'
-    | if $live[0].app | . and is_healthy then
+  edit record --argjson new "$record" --arg fingerprint "$fingerprint" --arg version "$version" --arg health "$health" "$1"'
+    | if $health == "healthy" then
         .healthy = [{digest: [., .healthy[]? | select(.fingerprint == $fingerprint)][0].digest, $fingerprint, $version},
           (.healthy[]? | select(.fingerprint != $fingerprint))][:2]
       else . end'
@@ -85,25 +85,6 @@ engine_compare() {
   [[ $count != "$live_count" ]] || return 0
   add_change "instances: $live_count -> $count"
   update=${update:-instances}
-}
-
-definitions+='
-def has_checks: .healthChecks | length > 0;
-def is_deploying: .deployments | length > 0;
-def is_healthy: (is_deploying | not) and (.tasksRunning // 0) >= .instances
-  and ((has_checks | not) or (.tasksHealthy >= .tasksRunning and (.tasksUnhealthy // 0) == 0));
-def failures: .version as $version | [
-  (.tasks[]? | select(any(.healthCheckResults[]?; .alive == false)) | "task \(.id) on \(.host) is unhealthy: "
-    + ([.healthCheckResults[]? | .lastFailureCause // empty] | join(", "))),
-  (.lastTaskFailure // empty | select(.version == null or .version >= $version)
-    | "last task failure, on \(.host), \(.timestamp): \(.state) \(.message)")];
-'
-
-engine_health() {
-  load live '.app | {failures: (failures | join("\n")),
-    health: (if is_healthy then "healthy" elif is_deploying and failures == [] then "starting" else "unhealthy" end),
-    summary: ("\(.tasksRunning // 0) of \(.instances) running"
-      + if has_checks then ", \(.tasksHealthy // 0) healthy, \(.tasksUnhealthy // 0) unhealthy" else "" end)}'
 }
 
 engine_list() {

@@ -21,6 +21,12 @@ app_health() {
   if is_deploying; then edit running --slurpfile live "$work/live" 'map(select(.JobVersion == $live[0].Version))'; fi
   running=$(query running length)
   summary="$running of $wanted running"
+  load allocations --slurpfile live "$work/live" --slurpfile running "$work/running" '[.[]? | select(.JobVersion == $live[0].Version)] | {
+    hosts: ($running[0] | map(.NodeName) | join(" ")), updated: (map(select(.DeploymentStatus.Healthy)) | length),
+    crashes: ([.[] | select(.DesiredStatus == "run" or .ClientStatus == "failed") | .ID as $id | .TaskStates[]?
+      | [.Events[] | select(.Type | IN("Terminated", "Driver Failure")).Time / 1e9] as $exits
+      | ($exits[] | select(is_recent)), (select(.State == "running" and (.StartedAt | is_recent)) | $exits[-1] | values)
+      | "\($id)@\(.)"] | join(" "))}'
   if ! holds live 'any(.TaskGroups[0].Services[]?; .Checks | length > 0)'; then
     healthy=$running
   elif is_deploying; then
@@ -37,6 +43,7 @@ app_health() {
   fi
   health=unhealthy
   if is_deploying; then health=starting; elif ((healthy >= wanted && healthy == running)); then health=healthy; fi
+  [[ $health == healthy && -z $crashes ]] || failures=$(task_failures "$(query live .Version)")
 }
 
 # Prints the last events of the tasks in $work/allocations that belong to version $1 and have failed or restarted.
@@ -58,9 +65,31 @@ placement_failures() {
 }
 
 engine_explain() {
-  failures=$(task_failures "$(query live .Version)")
+  local allocation
   causes=$(placement_failures "$job")
-  if is_deploying; then causes+=$'\n'"deployment $(query deployment '.ID[:8]') is still in progress"; fi
+  for allocation in $(query allocations '[.[]? | select(.DesiredStatus == "run" and .ClientStatus == "running"
+    and (.DeploymentStatus.Healthy | not)).ID][:5][]'); do
+    send "/v1/client/allocation/$allocation/checks" --fail --max-time 10 >"$work/checks" 2>/dev/null || continue
+    causes+=$'\n'$(query checks --arg task "${allocation:0:8}" '.[]? | select(.Status == "failure")
+      | "task \($task) fails its health check: \(if .StatusCode then "HTTP \(.StatusCode)" else .Output[:200] end)"')
+  done
+}
+
+# A version that crashes after its deployment must not remain a target of rollbacks.
+engine_abandon() {
+  [[ $method == @(add|replace) ]] && holds live .Stable || return 0
+  query live '{JobID: .ID, JobVersion: .Version, Stable: false}' >"$work/request"
+  api POST "/v1/job/$job/stable" request
+}
+
+definitions+='
+def configuration: {Meta, TaskGroups, Constraints, Priority, Periodic, Datacenters, NodePool}
+  | del(.Meta["org.herdc.restarted"], .TaskGroups[].Count, .TaskGroups[].Update.Canary);
+'
+
+engine_was_healthy() {
+  fetch versions "/v1/job/$job/versions"
+  holds versions '.Versions | (.[0] | configuration) as $now | any(.Stable and configuration == $now)'
 }
 
 # report_failure VERSION: reports a failed deployment, waits until Nomad has restored the last stable version, and exits.
@@ -72,7 +101,9 @@ report_failure() {
   log_error "$(task_failures "$1")"
   fetch_live
   if holds live --argjson version "$1" '.Version > $version'; then
-    log 'roll back'
+    method='roll back'
+    log "$method"
+    ((wait_seconds > default_wait)) || wait_seconds=$default_wait
     deadline=$((SECONDS + wait_seconds))
     while fetch_live && fetch evaluations "/v1/job/$job/evaluations" && holds evaluations \
       'any(.[]; .Status == "pending" and .TriggeredBy == "deployment-watcher")'; do
@@ -92,10 +123,16 @@ poll_app() {
   holds live --argjson version "$1" '.Version == $version' || die "$failed" "$id was changed during the deployment"
 }
 
+# Succeeds if the deployment in progress has no healthy version to protect, or cannot finish.
+is_abandoned() {
+  fetch versions "/v1/job/$job/versions"
+  [[ -n $failures || -n $(placement_failures "$job") ]] || holds versions 'all(.Versions[]; .Stable | not)'
+}
+
 # Waits for a deployment that is in progress, which a new version would cancel.
 await_unlocked() {
   local logged=''
-  while ! $force && fetch_deployment "$(query live '.Version // -1')" && is_deploying; do
+  while ! $force && fetch_deployment "$(query live '.Version // -1')" && is_deploying && ! is_abandoned; do
     [[ -n $logged ]] || log "locked by deployment $(query deployment '.ID[:8]'); waiting"
     logged=yes
     pause "$id is still locked by a deployment; try again later, or use --force"

@@ -80,9 +80,22 @@ engine_run() {
   await_run
 }
 
+# explain_run ID: a run that fits no client, or whose client is unreachable, counts as failed.
+explain_run() {
+  fetch allocations "/v1/job/$1/allocations"
+  failures=$(
+    placement_failures "$1"
+    task_failures "$(query allocations '.[0].JobVersion // 0')"
+    query allocations '.[]? | select(.ClientStatus == "unknown") | "\(.NodeName) is unreachable, and the run may still be going on;"
+      + " if that client is gone for good, run `nomad job stop -purge \(.JobID)`"'
+  )
+  [[ -z $failures ]] || health=failed
+}
+
 job_health() {
   fetch_runs
   load runs --arg trigger "$trigger" '.[-1] | {health: (.State // $trigger), last_run: ((values.SubmitTime / 1e9 | floor | todate) // "")}'
+  if [[ $health == @(running|failed) ]]; then explain_run "$(query runs '.[-1].ID')"; fi
   [[ $health == once ]] || return 0
   if has_succeeded; then health=succeeded; else health=failed; fi
 }

@@ -4,18 +4,16 @@
 # Selects the newest older version that has another configuration and, for an app, was healthy.
 engine_previous() {
   fetch desired "/v1/job/$job/versions"
-  edit desired 'def configuration: {Meta, TaskGroups, Constraints, Priority, Periodic, Datacenters, NodePool}
-      | del(.Meta["org.herdc.restarted"], .TaskGroups[].Count, .TaskGroups[].Update.Canary);
-    .Versions | (.[0] | configuration) as $now
+  edit desired '.Versions | (.[0] | configuration) as $now
     | {Job: map(select((.Stable or .Type == "batch") and (.Stop | not) and configuration != $now))[0]}'
-  holds desired '.Job != null' || die "$could_not_run" "Nomad has no previous version of $id"
+  holds desired '.Job != null' || { obstacle='Nomad has no other version that was healthy' && return 0; }
   fetch variable "/v1/var/nomad/jobs/$job"
   holds desired --slurpfile variable "$work/variable" \
     '.Job.Meta["org.herdc.secrets"] | . == null or IN($variable[0].Items // {} | keys[] | split("/")[0])' ||
-    die "$could_not_run" "the secrets of the previous version of $id are no longer stored"
+    { obstacle='the secrets of the previous version are no longer stored' && return 0; }
   query desired --slurpfile live "$work/live" '.Job | "version: \($live[0].Version) -> \(.Version)",
     (.Meta["org.herdc.secrets"] | select(. != $live[0].Meta["org.herdc.secrets"]) | "secrets: revision \(. // "(none)")")' >"$work/changes"
-  edit desired 'del(.Job.SubmitTime, .Job.VersionTag)'
+  edit desired 'del(.Job.SubmitTime, .Job.VersionTag) | .Job.Stable = false'
   compare
 }
 

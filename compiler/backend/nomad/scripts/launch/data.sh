@@ -55,6 +55,38 @@ fetch_volumes() {
   edit volumes --arg prefix "$job." '[.[]? | select(.Name | startswith($prefix))]'
 }
 
+# An instance is identified by its client, because a client runs at most one task with volumes.
+engine_instances() {
+  holds live '.TaskGroups[0] | .Disconnect.Replace == false or (.Volumes | length > 0)' || return 0
+  fetch_volumes
+  fetch nodes /v1/nodes
+  query allocations --slurpfile live "$work/live" --slurpfile volumes "$work/volumes" --slurpfile nodes "$work/nodes" --arg prefix "$job." '
+    $live[0].TaskGroups[0] as $group | ($nodes[0] | INDEX(.ID)) as $clients | [.[]? | select(.DesiredStatus == "run")] as $wanted
+    | [$group.Volumes[]?.Source | select(startswith($prefix))] as $sources | ($sources | map(ltrimstr($prefix)) | join(",")) as $names
+    | ($volumes[0] | map(select(.Name | IN($sources[])).NodeID) | unique) as $with_data
+    | [$wanted[] | select(.ClientStatus | IN("pending", "running")).NodeID] as $busy
+    | [$wanted[] | select(.ClientStatus == "unknown").NodeID] as $unknown
+    | ($with_data + $unknown | unique[]
+        | (if IN($unknown[]) then "lost" elif IN($busy[]) then "used" elif ($busy + $unknown | length) >= $group.Count then "unused"
+           elif $clients[.].Status == "ready" then "used" else "lost" end) as $state
+        | "\(.[:8]) \($clients[.].Name // .[:8]) \($state) \($names)"),
+      (select($names != "" and $with_data == [] and $group.Count > 0 and length > 0) | "- - missing \($names)")'
+}
+
+# Nomad gives up an unreachable task only together with its client.
+engine_destroy() {
+  local one
+  for one in $(query allocations --arg node "$1" 'map(select(.ClientStatus == "unknown").NodeID | select(startswith($node))) | unique[]'); do
+    api POST "/v1/node/$one/purge"
+    while fetch allocations "/v1/job/$job/allocations" && holds allocations --arg node "$one" 'any(.NodeID == $node and .ClientStatus == "unknown")'; do
+      pause "Nomad has not given up the task of $id"
+    done
+  done
+  for one in $(query volumes --arg node "$1" '.[] | select(.NodeID | startswith($node)).ID'); do
+    api DELETE "/v1/volume/host/$one?force=true"
+  done
+}
+
 # create_volume SOURCE NODE: creates a volume on a client, or lets Nomad choose one if NODE is empty.
 create_volume() {
   query desired --arg source "$1" --arg node "$2" '.Job | (.Meta["org.herdc.owner." + ($source | sub("^[^.]*\\."; ""))]) as $owner

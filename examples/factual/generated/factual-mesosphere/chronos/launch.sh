@@ -20,6 +20,14 @@ workloads=(
   'hello chronos job'
 )
 
+# The apps and jobs that each one depends on.
+declare -A dependencies=(
+)
+
+# The default of --wait, for the apps that need longer to start.
+declare -A default_waits=(
+)
+
 # The paths of the secrets that are not read from $HERD_SECRETS.
 declare -A secret_files=(
 )
@@ -56,10 +64,15 @@ print_lines() {
 log() { print_lines '' <<<"$id: $*"; }
 log_error() { print_lines "${0##*/}: " <<<"$*" >&2; }
 
-# die STATUS MESSAGE...: prints an error and exits. The file carries the message out of subshells, for the report.
+# record_error MESSAGE...: prints an error. The file carries the message out of subshells, for the report.
+record_error() {
+  log_error "$@"
+  [[ -z $work ]] || printf '%s\n' "$*" >>"$work/error"
+}
+
+# die STATUS MESSAGE...
 die() {
-  log_error "${@:2}"
-  [[ -z $work ]] || printf '%s\n' "${*:2}" >>"$work/error"
+  record_error "${@:2}"
   exit "$1"
 }
 
@@ -73,6 +86,8 @@ pause() {
 definitions='
 def parse_record: [strings | fromjson? | objects][0] // {};
 def record_variables: {owner, recorded_digest: .digest, recorded_count: .instances};
+# Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
+def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
 '
 
 # query FILE [OPTION]... FILTER: runs jq on $work/FILE.
@@ -125,6 +140,90 @@ retry() {
   "${@:2}"
 }
 
+# --- Keeping apps on their data ---
+#
+# `engine_instances` prints ID HOST STATE VOLUMES for the instances that cannot move to another host. VOLUMES are the names
+# of their persistent volumes, separated by commas. STATE is one of these:
+#
+#   used      It runs, or is about to.
+#   unused    It has stopped, and the scheduler could give its volumes to any new task.
+#   lost      Its host is unreachable. It is not replaced, because it may still be running or has data.
+#   missing   It should run, but its volumes have been deleted.
+
+lost='' # describes the lost instances
+
+is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; } # ID STATE
+
+# Prints the options that delete instances. `herdc deploy` and `herdc status` are the callers that pass --json.
+destroy_options() { # ID...
+  local engine=${directory##*/} words
+  if $json; then printf -v words " --launch-option $engine=--destroy=%s" "$@"; else printf -v words ' --destroy=%s' "$@"; fi
+  printf '%s' "\`${words:1}\`"
+}
+
+read_instances() {
+  local one host state volumes
+  engine_instances >"$work/instances"
+  while read -r one host state volumes; do
+    [[ $state == lost ]] || continue
+    lost+="${lost:+$'\n'}$host is unreachable, and its task ${volumes:+has the volume $volumes there and }may still be running. Bring $host back."
+    lost+=" If it is gone for good, $(destroy_options "$one") starts a new task${volumes:+ with an empty volume}."
+  done <"$work/instances"
+}
+
+may_change_data() { # VOLUMES
+  local volume
+  for volume in ${1//,/ }; do [[ " ${changeable_volumes[*]} " == *" $volume "* ]] || return 1; done
+}
+
+# Exits if `method` could start a second writer, or a task on other data. A dry run reports that instead.
+guard_data() {
+  local one host state volumes names='' places='' kept=0 is_lost=false is_missing=false
+  local -a unused=()
+  [[ $kind == app && $exists == true ]] || return 0
+  while read -r one host state volumes; do
+    if is_destroyed "$one" "$state"; then
+      add_change "delete the instance $one on $host${volumes:+ with its data in $volumes}"
+      [[ $method != keep ]] || method='update in place'
+      continue
+    fi
+    names=${volumes:-$names}
+    case $state in
+      unused) unused+=("$one") places+=${places:+, }$host ;;
+      lost) is_lost=true ;;
+      missing) is_missing=true ;;
+    esac
+    [[ -z $volumes || $state == missing ]] || ((++kept))
+  done <"$work/instances"
+  if $is_lost; then
+    $plan || die "$failed" "$id: $lost"
+    notes=$lost
+  elif may_change_data "$names" || ((count == 0)); then
+    return 0
+  elif $is_missing; then
+    error="its volume $names has been deleted; --allow-data-change=$names starts it with an empty one"
+  elif ((kept > count)) && [[ $method == @(replace|restart|roll back) || $live_count == 0 ]]; then
+    error="it has $kept copies of the volume $names for $count instances, and a new task could start on any of them; "
+    if ((${#unused[@]} == 0)); then
+      error+='deploy the new count before any other change'
+    elif ((live_count == 0)); then
+      error+="delete those that it does not need with $(destroy_options ID); the IDs on $places are ${unused[*]}"
+    else
+      error+="scale it back up, or delete the unused copies on $places with $(destroy_options "${unused[@]}")"
+    fi
+  fi
+  [[ -z $error ]] || $plan || die "$failed" "$id: $error"
+  [[ -z $error ]] || raise "$failed"
+}
+
+destroy_instances() {
+  local one host state volumes
+  [[ $kind == app && $exists == true ]] || return 0
+  while read -r -u 4 one host state volumes; do
+    if is_destroyed "$one" "$state"; then engine_destroy "$one"; fi
+  done 4<"$work/instances"
+}
+
 # --- The steps of every launcher ---
 #
 # The scheduler keeps a record of each app and job: its owner, and the digest and the instance count of the definition
@@ -137,20 +236,29 @@ retry() {
 #   engine_fetch        Reads the live state. Sets `exists`, `marker`, `live_count` and the `record_variables`.
 #   engine_read         Reads the generated definition. Sets `declared_count`, and `digest` for the other fields.
 #   engine_compare      Prepares the definition with `count` instances. Sets `method`, and writes $work/changes.
-#   engine_health       Sets `health`, and for an app `summary`, or for a job `last_run` and `next_run`.
+#   engine_health       Sets `health`, and `failures` to the errors of tasks. For a job, sets `last_run` and `next_run`.
+#                       For an app, sets `summary` and the other variables that health.sh lists.
+#   engine_instances    Prints the instances that cannot move to another host, as data.sh describes.
+#   engine_destroy ID   Deletes one of them with its volumes.
 #   engine_apply        Submits the definition and `record` as `method` requires.
 #   engine_wait         Waits for the result, for an app with `await_healthy`.
-#   engine_explain      After a timeout, sets `failures` for the failed tasks and `causes` for the pending ones.
+#   engine_explain      Sets `causes` to the reasons why tasks are pending.
+#   engine_abandon      Notes that the live version of an app has failed, so that the next one may override it.
+#   engine_was_healthy  Succeeds if the live configuration has ever been healthy.
 #   engine_list         Prints NAME KIND for each app and job whose marker is `cluster`, in the order of removal.
 #   engine_has_data     Succeeds if removal would delete persistent volumes.
 #   engine_remove       Removes the app or job with its record, and waits.
-#   engine_previous, engine_restore   Are the compare and apply steps of --rollback.
+#   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
+#   engine_restore      Submits it, and waits.
 #   engine_run, engine_logs           Implement --run and --logs.
 
 exit_status=0
 scheduler='' connected='' # the current scheduler, and the one that requests go to
 streams=()                # the process groups to end on exit, as arguments of `kill`
 declare -A is_declared=() # by SCHEDULER/NAME
+declare -A results=()     # the exit status of each launch, by name
+readonly postponed=4      # the result for an app that is waited for last, and for everything that depends on it
+may_postpone=true has_failed=false
 
 # raise STATUS: records a result that does not stop the script. A failure takes precedence over a timeout.
 raise() { ((exit_status != 0 && exit_status < $1)) || exit_status=$1; }
@@ -162,6 +270,7 @@ select_workload() {
   owner='' recorded_digest='' recorded_count='' digest='' declared_count='' live_count=''
   method='' # keep, add, update in place, replace, restart, run, roll back or remove
   health='' summary='' last_run='' next_run='' failures='' causes='' drift='' notes='' error='' has_data=false claimable=false
+  wait_seconds=${given[wait]:-${default_waits[$name]:-$default_wait}}
   deadline=$((SECONDS + wait_seconds))
   engine_select
 }
@@ -254,53 +363,41 @@ decide() {
   [[ $method != keep || ! -s $work/changes ]] || method='update in place'
 }
 
-# --- Waiting ---
-
-# time_out WHAT: exits with the causes that the scheduler knows, with status 1 if tasks failed and 3 if they are pending.
-time_out() {
-  local code=$waiting
-  engine_explain
-  [[ -z $failures ]] || code=$failed
-  [[ $kind != app ]] || causes+=$'\n'"run \`${0##*/} --rollback $name\` to restore the previous version"
-  die "$code" "$id $1 after $wait_seconds seconds${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
-}
-
-# await_healthy COMMAND...: waits until the app is healthy. COMMAND rereads its state, and exits if the deployment failed.
-await_healthy() {
-  local logged=''
-  while :; do
-    "$@"
-    engine_health
-    [[ $health != healthy ]] || break
-    if [[ $summary$failures != "$logged" ]]; then
-      log "$summary"
-      print_lines '    ' <<<"$failures"
-    fi
-    logged=$summary$failures
-    ((SECONDS < deadline)) || time_out 'is not healthy'
-    sleep 1
-  done
-  log "healthy ($summary)"
-}
-
 # --- Commands ---
 
-find_health() { if $exists; then engine_health; else health=absent; fi; }
+# Exits if a dependency has failed and this launch would change something, or if it must wait until the others are done.
+check_dependencies() {
+  local other
+  for other in ${dependencies[$name]-}; do
+    case ${results[$other]-0} in
+      0) ;;
+      "$postponed") exit "$postponed" ;;
+      *) [[ $method == keep ]] || die "${results[$other]}" "$id is skipped, because it depends on $other, which has failed" ;;
+    esac
+  done
+  if $may_postpone && [[ $kind == app && $method == keep && $health != healthy ]]; then exit "$postponed"; fi
+}
 
 command_launch() {
+  local count_before=$live_count
   decide
+  [[ $kind == job ]] || find_health
+  $plan || check_dependencies
+  guard_data
   announce
   if ! $plan; then
+    destroy_instances
     engine_apply
     engine_wait
     exists=true
   fi
-  if $json && [[ $plan == true || $kind == job ]]; then find_health; fi
+  if $json && [[ $kind == job ]]; then find_health; fi
 }
 
 command_status() {
   decide
   find_health
+  explain_status
   announce
   [[ $method == keep && $health != failed ]] || raise "$failed"
   [[ $kind == job || $health == healthy ]] || raise "$waiting"
@@ -308,10 +405,11 @@ command_status() {
 
 command_rollback() {
   $exists || die "$could_not_run" "cannot roll back $id: it is not deployed"
-  digest='' # the source of the previous version is unknown
-  choose_count
-  engine_previous
+  [[ $kind == job ]] || find_health
+  prepare_rollback
+  [[ -z $obstacle ]] || die "$could_not_run" "cannot roll back $id: $obstacle"
   method='roll back'
+  guard_data
   announce
   $plan || engine_restore
 }
@@ -327,14 +425,7 @@ command_run() {
 
 command_logs() { engine_logs; }
 
-handle_declared() {
-  : >"$work/changes"
-  if [[ $mode == launch ]] && ! require_pins "$name"; then
-    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
-    raise "$failed"
-    return 0
-  fi
-  connect
+handle_connected() {
   engine_fetch
   check_owner
   if [[ -n $error ]]; then
@@ -343,6 +434,38 @@ handle_declared() {
   else
     engine_read
     "command_$mode"
+  fi
+  report
+}
+
+# Launches the current app or job in a subshell, so that its failure does not stop the others.
+launch_isolated() {
+  local code=0
+  handle_connected &
+  streams=("$!")
+  wait "$!" || code=$?
+  streams=() results[$name]=$code
+  case $code in
+    0) ;;
+    "$postponed") remaining+=("$row") ;;
+    "$failed" | "$waiting") raise "$code" && has_failed=true ;;
+    *) exit "$code" ;;
+  esac
+}
+
+handle_declared() {
+  : >"$work/changes"
+  if [[ $mode == launch ]] && ! require_pins "$name"; then
+    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
+    raise "$failed"
+    report
+  elif [[ $mode == launch ]] && ! $plan; then
+    connect
+    ping_server || true # the subshell could not remember which address works
+    launch_isolated
+  else
+    connect
+    handle_connected
   fi
 }
 
@@ -401,6 +524,7 @@ start_up() {
 
 launch_main() {
   local row
+  local -a remaining=()
   parse_options "$@"
   check_options
   start_up
@@ -409,11 +533,15 @@ launch_main() {
   for row in "${workloads[@]}"; do
     select_workload "$row"
     is_declared[$scheduler/$name]=yes
-    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
-      handle_declared
-      report
-    fi
+    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then handle_declared; fi
   done
+  may_postpone=false
+  for row in "${remaining[@]}"; do
+    select_workload "$row"
+    handle_declared
+  done
+  # An undeclared app may be the predecessor of one that has failed.
+  if $has_failed; then return "$exit_status"; fi
   for row in "${schedulers[@]%% *}"; do
     [[ ${given[scheduler]:-$row} == "$row" ]] || continue
     scheduler=$row
@@ -421,6 +549,97 @@ launch_main() {
   done
   if $json && is_read_only; then return 0; fi
   return "$exit_status"
+}
+
+# --- Health, waiting and rolling back ---
+
+# For an app, `engine_health` also sets these:
+crashes='' # one word for each exit of a task of the live version, until its replacement has run for a minute
+updated=0  # the number of healthy tasks of the live version
+hosts=''   # the host of each running task
+
+obstacle='' # why there is no rollback
+
+find_health() {
+  crashes='' failures='' hosts='' lost='' updated=0 health=absent
+  : >"$work/instances"
+  $exists || return 0
+  engine_health
+  [[ $kind == app ]] || return 0
+  read_instances
+  [[ -z $crashes ]] || summary+=', crashed recently'
+  [[ -z $crashes$lost ]] || health=unhealthy
+}
+
+# Adds the reasons for a bad health, and the risks of a good one.
+explain_status() {
+  local unused
+  if [[ $health == @(failed|unhealthy|starting) ]]; then
+    [[ $kind == job ]] || engine_explain
+    notes=$lost$'\n'$failures$'\n'$causes
+  fi
+  if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then summary+=", all on ${hosts%% *}"; fi
+  unused=$(grep -c ' unused ' "$work/instances") || return 0
+  summary+=", $unused stopped with data"
+}
+
+prepare_rollback() {
+  obstacle='' digest='' # the source of the previous version is unknown
+  : >"$work/changes"
+  choose_count
+  engine_previous
+}
+
+# give_up WHAT: exits with the causes that the scheduler knows, after rolling back a version that has never been healthy.
+# The status is 3 if tasks are merely pending.
+give_up() {
+  local code=$waiting
+  engine_explain
+  [[ -z $failures$crashes && $method != 'roll back' ]] || code=$failed
+  record_error "$id $1${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
+  [[ $kind == app ]] || exit "$code"
+  engine_abandon
+  if $no_rollback || [[ $method == @(add|restart|roll back) ]]; then exit "$code"; fi
+  if [[ $method != replace ]] && engine_was_healthy; then exit "$code"; fi
+  mode=rollback # which also restores the count from before this launch
+  live_count=$count_before
+  prepare_rollback
+  [[ -z $obstacle ]] || die "$code" "$id is not rolled back: $obstacle"
+  method='roll back' drift='' health=''
+  ((wait_seconds > default_wait)) || wait_seconds=$default_wait
+  deadline=$((SECONDS + wait_seconds))
+  announce
+  engine_restore
+  die "$failed" "$id was rolled back to its last healthy version"
+}
+
+# await_healthy COMMAND...: waits until the app is healthy, and a new version has stayed so. COMMAND rereads its state, and
+# exits if the deployment failed. The app has clearly failed after two crashes.
+await_healthy() {
+  local logged='' healthy_since='' monitor=0 most_updated=0 crash earlier_crashes=''
+  local -A seen=()
+  [[ $method != @(add|replace|restart) ]] || monitor=${given[monitor]}
+  while :; do
+    "$@"
+    exists=true causes=''
+    find_health
+    [[ -z $lost ]] || die "$failed" "$id: $lost"
+    for crash in $crashes; do seen[$crash]=yes; done
+    ((updated <= most_updated)) || most_updated=$updated deadline=$((SECONDS + wait_seconds))
+    if [[ $health == healthy ]]; then
+      ((SECONDS - ${healthy_since:=$SECONDS} < monitor)) || break
+    else
+      healthy_since=''
+      ((${#seen[@]} - ${earlier_crashes:-${#seen[@]}} < 2)) || give_up 'keeps crashing'
+      ((SECONDS < deadline)) || give_up "is not healthy after $wait_seconds seconds"
+      engine_explain
+      [[ $summary$failures$causes == "$logged" ]] || log "$summary$(print_lines '; ' <<<"$failures"$'\n'"$causes" | tr -d '\n')"
+      logged=$summary$failures$causes
+    fi
+    : "${earlier_crashes:=${#seen[@]}}"
+    sleep 1
+  done
+  log "healthy ($summary)"
 }
 
 # --- HTTP client ---
@@ -558,10 +777,13 @@ options=(
   'tail=LINES Print only the last lines of each log'
   'prune Remove the apps and jobs that are no longer declared, unless they have persistent volumes'
   'remove=ID Launch nothing, and prune only ID'
-  'destroy=ID Let --prune or --remove remove the app ID, which deletes the data in its persistent volumes'
+  'destroy=ID Delete the unused or unreachable instance ID, or let --prune or --remove delete the app ID, with its data'
+  'allow-data-change=VOLUME Let an app start on other data in VOLUME'
   'restart=APP Replace the tasks of APP even if it has not changed'
   'instances=keep|set Keep the count of a scaled app until its declared count changes (default), or reset it'
-  'wait=SECONDS Timeout for each app or job'
+  'wait=SECONDS Timeout for each job, and for each further task of an app to become healthy'
+  'monitor=SECONDS Time for which an updated app must stay healthy (default: 10)'
+  'no-rollback Leave a failed version in place'
   'force Override a deployment that is in progress'
   'adopt Claim declared apps and jobs that were created manually'
   'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
@@ -570,10 +792,11 @@ options=(
 )
 environment_help=''
 
-mode=launch wait_seconds=600
-plan=false json=false follow=false prune=false force=false adopt=false take_over=false
+mode=launch default_wait=600
+plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false
 selected=() restarted=() removed=() destroyed=() # names or IDs
-declare -A given=([instances]=keep)              # the values of the other options
+changeable_volumes=()
+declare -A given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                 # overrides the addresses of one scheduler
 
 is_supported() { [[ " $unsupported " != *" ${1%%[= ]*} "* ]]; }
@@ -594,7 +817,7 @@ END
   cat <<END
 $environment_help
 Names: ${workloads[*]%% *}
-Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $wait_seconds seconds).
+Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $default_wait seconds).
 END
 }
 
@@ -611,7 +834,7 @@ set_option() {
       ;;
     restart) restarted+=("$2") ;;
     destroy) destroyed+=("$2") ;;
-    wait) wait_seconds=$2 ;;
+    allow-data-change) changeable_volumes+=("$2") ;;
     *) if (($# > 1)); then given[$1]=$2; else printf -v "${1//-/_}" true; fi ;;
   esac
 }
@@ -648,9 +871,10 @@ parse_options() {
 check_options() {
   local one row only=${given[scheduler]-}
   local -A known=()
-  [[ $wait_seconds =~ ^[0-9]{1,9}$ ]] || usage_error "--wait requires a number of seconds, got $wait_seconds"
-  wait_seconds=$((10#$wait_seconds))
-  [[ ${given[tail]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--tail requires a number of lines, got ${given[tail]}"
+  for one in wait monitor tail; do
+    [[ ${given[$one]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--$one requires a number, got ${given[$one]}"
+    [[ -z ${given[$one]-} ]] || given[$one]=$((10#${given[$one]}))
+  done
   [[ ${given[instances]} == @(keep|set) ]] || usage_error "--instances requires keep or set"
   [[ $mode != @(rollback|run|logs) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
@@ -732,7 +956,7 @@ finish() {
 # --- Chronos ---
 # The sources of these behaviours are cited in herdc's tests/fakes/chronos.py.
 
-server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances force' wait_seconds=60
+server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances monitor no-rollback force' default_wait=60
 options+=(
   'chronos=URL Use this Chronos address (default: $HERD_CHRONOS, or the tasks that Marathon lists)'
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
@@ -741,6 +965,8 @@ options+=(
 )
 readonly api=/v1/scheduler
 loading_seconds=5 # the time in which a new leader loads its jobs
+offer_seconds=15  # the time in which a queued run gets an offer, if an agent has room
+masters=''        # the HOST:PORT of the Mesos masters, separated by commas, if they are known
 
 # Chronos keeps a schedule's start in the local time of the job, so these definitions ignore offsets.
 definitions+='
@@ -800,6 +1026,7 @@ engine_connect() {
     fetch app "/v2/apps$app" '.app.id | type == "string"'
     tasks=$(query app --argjson i "$port_index" '[.app.tasks[]? | select((.state // "TASK_RUNNING") == "TASK_RUNNING" and .ports[$i])
       | "http://\(.host):\(.ports[$i])"] | join(" ")')
+    masters=$(query app '.app.env.CHRONOS_MASTERS | strings')
     [[ -n $tasks ]] || die "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
   fi
   server=Chronos leader_path=$api/jobs
@@ -898,6 +1125,41 @@ engine_health() {
     health: (if .errorsSinceLastSuccess > 0 then "failed" elif .lastSuccess != "" then "succeeded"
       elif is_manual then "manual" else "scheduled" end),
     next_run: (if .schedule and (is_manual | not) then "\(.schedule | split("/")[1][:19]) \(.scheduleTimeZone)" else "" end)}'
+  [[ $mode != status ]] || examine_run
+}
+
+# Reads the job's state in Chronos's memory into `run_state`: "idle", "queued" or "N running".
+fetch_run_state() {
+  fetch summary "$api/jobs/summary"
+  run_state=$(query summary --arg name "$name" 'first(.jobs[]? | select(.name == $name).state) // "idle"')
+}
+
+# Prints the state of the job's last task, unless no master can be read. Only the leader does not redirect.
+last_task() {
+  local master
+  for master in ${masters//,/ }; do
+    curl --disable --silent --fail --max-time 10 "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" &&
+      query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
+        | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
+  done
+  return 0
+}
+
+# Chronos counts neither a run that it cannot start nor a task that was rejected or killed.
+examine_run() {
+  local run_state task since=$SECONDS
+  fetch_run_state
+  while task=$(last_task) && [[ $run_state == queued && $task != @(TASK_STAGING|TASK_STARTING|TASK_RUNNING) ]]; do
+    ((SECONDS - since < offer_seconds)) || { failures='its run stays queued: it fits no agent, or Mesos has rejected its task' && break; }
+    sleep 1
+    fetch_run_state
+  done
+  if [[ $task == @(TASK_ERROR|TASK_KILLED|TASK_DROPPED|TASK_GONE*) ]]; then
+    failures="its last task ended as $task"
+  elif [[ $run_state == idle ]] && holds live --arg now "$(TZ=$zone date +%FT%T)" '.schedule and (.disabled | not) and start < ($now | seconds) - 300'; then
+    failures="its run of $next_run has not started"
+  fi
+  [[ -z $failures ]] || health=failed
 }
 
 engine_run() {

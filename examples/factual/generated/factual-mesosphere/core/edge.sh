@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=edge
-image=registry.example.com:5000/haproxy:23c8db7a3a65c3473287282bb73c582b
+image=registry.example.com:5000/haproxy:37076ff8188cc17b096390c5b3caf160
 hosts=(ops100 ops110 ops120)
 ready_port=80
 

@@ -22,6 +22,14 @@ workloads=(
   'web marathon app'
 )
 
+# The apps and jobs that each one depends on.
+declare -A dependencies=(
+)
+
+# The default of --wait, for the apps that need longer to start.
+declare -A default_waits=(
+)
+
 # The paths of the secrets that are not read from $HERD_SECRETS.
 declare -A secret_files=(
 )
@@ -63,10 +71,15 @@ print_lines() {
 log() { print_lines '' <<<"$id: $*"; }
 log_error() { print_lines "${0##*/}: " <<<"$*" >&2; }
 
-# die STATUS MESSAGE...: prints an error and exits. The file carries the message out of subshells, for the report.
+# record_error MESSAGE...: prints an error. The file carries the message out of subshells, for the report.
+record_error() {
+  log_error "$@"
+  [[ -z $work ]] || printf '%s\n' "$*" >>"$work/error"
+}
+
+# die STATUS MESSAGE...
 die() {
-  log_error "${@:2}"
-  [[ -z $work ]] || printf '%s\n' "${*:2}" >>"$work/error"
+  record_error "${@:2}"
   exit "$1"
 }
 
@@ -80,6 +93,8 @@ pause() {
 definitions='
 def parse_record: [strings | fromjson? | objects][0] // {};
 def record_variables: {owner, recorded_digest: .digest, recorded_count: .instances};
+# Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
+def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
 '
 
 # query FILE [OPTION]... FILTER: runs jq on $work/FILE.
@@ -132,6 +147,90 @@ retry() {
   "${@:2}"
 }
 
+# --- Keeping apps on their data ---
+#
+# `engine_instances` prints ID HOST STATE VOLUMES for the instances that cannot move to another host. VOLUMES are the names
+# of their persistent volumes, separated by commas. STATE is one of these:
+#
+#   used      It runs, or is about to.
+#   unused    It has stopped, and the scheduler could give its volumes to any new task.
+#   lost      Its host is unreachable. It is not replaced, because it may still be running or has data.
+#   missing   It should run, but its volumes have been deleted.
+
+lost='' # describes the lost instances
+
+is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; } # ID STATE
+
+# Prints the options that delete instances. `herdc deploy` and `herdc status` are the callers that pass --json.
+destroy_options() { # ID...
+  local engine=${directory##*/} words
+  if $json; then printf -v words " --launch-option $engine=--destroy=%s" "$@"; else printf -v words ' --destroy=%s' "$@"; fi
+  printf '%s' "\`${words:1}\`"
+}
+
+read_instances() {
+  local one host state volumes
+  engine_instances >"$work/instances"
+  while read -r one host state volumes; do
+    [[ $state == lost ]] || continue
+    lost+="${lost:+$'\n'}$host is unreachable, and its task ${volumes:+has the volume $volumes there and }may still be running. Bring $host back."
+    lost+=" If it is gone for good, $(destroy_options "$one") starts a new task${volumes:+ with an empty volume}."
+  done <"$work/instances"
+}
+
+may_change_data() { # VOLUMES
+  local volume
+  for volume in ${1//,/ }; do [[ " ${changeable_volumes[*]} " == *" $volume "* ]] || return 1; done
+}
+
+# Exits if `method` could start a second writer, or a task on other data. A dry run reports that instead.
+guard_data() {
+  local one host state volumes names='' places='' kept=0 is_lost=false is_missing=false
+  local -a unused=()
+  [[ $kind == app && $exists == true ]] || return 0
+  while read -r one host state volumes; do
+    if is_destroyed "$one" "$state"; then
+      add_change "delete the instance $one on $host${volumes:+ with its data in $volumes}"
+      [[ $method != keep ]] || method='update in place'
+      continue
+    fi
+    names=${volumes:-$names}
+    case $state in
+      unused) unused+=("$one") places+=${places:+, }$host ;;
+      lost) is_lost=true ;;
+      missing) is_missing=true ;;
+    esac
+    [[ -z $volumes || $state == missing ]] || ((++kept))
+  done <"$work/instances"
+  if $is_lost; then
+    $plan || die "$failed" "$id: $lost"
+    notes=$lost
+  elif may_change_data "$names" || ((count == 0)); then
+    return 0
+  elif $is_missing; then
+    error="its volume $names has been deleted; --allow-data-change=$names starts it with an empty one"
+  elif ((kept > count)) && [[ $method == @(replace|restart|roll back) || $live_count == 0 ]]; then
+    error="it has $kept copies of the volume $names for $count instances, and a new task could start on any of them; "
+    if ((${#unused[@]} == 0)); then
+      error+='deploy the new count before any other change'
+    elif ((live_count == 0)); then
+      error+="delete those that it does not need with $(destroy_options ID); the IDs on $places are ${unused[*]}"
+    else
+      error+="scale it back up, or delete the unused copies on $places with $(destroy_options "${unused[@]}")"
+    fi
+  fi
+  [[ -z $error ]] || $plan || die "$failed" "$id: $error"
+  [[ -z $error ]] || raise "$failed"
+}
+
+destroy_instances() {
+  local one host state volumes
+  [[ $kind == app && $exists == true ]] || return 0
+  while read -r -u 4 one host state volumes; do
+    if is_destroyed "$one" "$state"; then engine_destroy "$one"; fi
+  done 4<"$work/instances"
+}
+
 # --- The steps of every launcher ---
 #
 # The scheduler keeps a record of each app and job: its owner, and the digest and the instance count of the definition
@@ -144,20 +243,29 @@ retry() {
 #   engine_fetch        Reads the live state. Sets `exists`, `marker`, `live_count` and the `record_variables`.
 #   engine_read         Reads the generated definition. Sets `declared_count`, and `digest` for the other fields.
 #   engine_compare      Prepares the definition with `count` instances. Sets `method`, and writes $work/changes.
-#   engine_health       Sets `health`, and for an app `summary`, or for a job `last_run` and `next_run`.
+#   engine_health       Sets `health`, and `failures` to the errors of tasks. For a job, sets `last_run` and `next_run`.
+#                       For an app, sets `summary` and the other variables that health.sh lists.
+#   engine_instances    Prints the instances that cannot move to another host, as data.sh describes.
+#   engine_destroy ID   Deletes one of them with its volumes.
 #   engine_apply        Submits the definition and `record` as `method` requires.
 #   engine_wait         Waits for the result, for an app with `await_healthy`.
-#   engine_explain      After a timeout, sets `failures` for the failed tasks and `causes` for the pending ones.
+#   engine_explain      Sets `causes` to the reasons why tasks are pending.
+#   engine_abandon      Notes that the live version of an app has failed, so that the next one may override it.
+#   engine_was_healthy  Succeeds if the live configuration has ever been healthy.
 #   engine_list         Prints NAME KIND for each app and job whose marker is `cluster`, in the order of removal.
 #   engine_has_data     Succeeds if removal would delete persistent volumes.
 #   engine_remove       Removes the app or job with its record, and waits.
-#   engine_previous, engine_restore   Are the compare and apply steps of --rollback.
+#   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
+#   engine_restore      Submits it, and waits.
 #   engine_run, engine_logs           Implement --run and --logs.
 
 exit_status=0
 scheduler='' connected='' # the current scheduler, and the one that requests go to
 streams=()                # the process groups to end on exit, as arguments of `kill`
 declare -A is_declared=() # by SCHEDULER/NAME
+declare -A results=()     # the exit status of each launch, by name
+readonly postponed=4      # the result for an app that is waited for last, and for everything that depends on it
+may_postpone=true has_failed=false
 
 # raise STATUS: records a result that does not stop the script. A failure takes precedence over a timeout.
 raise() { ((exit_status != 0 && exit_status < $1)) || exit_status=$1; }
@@ -169,6 +277,7 @@ select_workload() {
   owner='' recorded_digest='' recorded_count='' digest='' declared_count='' live_count=''
   method='' # keep, add, update in place, replace, restart, run, roll back or remove
   health='' summary='' last_run='' next_run='' failures='' causes='' drift='' notes='' error='' has_data=false claimable=false
+  wait_seconds=${given[wait]:-${default_waits[$name]:-$default_wait}}
   deadline=$((SECONDS + wait_seconds))
   engine_select
 }
@@ -261,53 +370,41 @@ decide() {
   [[ $method != keep || ! -s $work/changes ]] || method='update in place'
 }
 
-# --- Waiting ---
-
-# time_out WHAT: exits with the causes that the scheduler knows, with status 1 if tasks failed and 3 if they are pending.
-time_out() {
-  local code=$waiting
-  engine_explain
-  [[ -z $failures ]] || code=$failed
-  [[ $kind != app ]] || causes+=$'\n'"run \`${0##*/} --rollback $name\` to restore the previous version"
-  die "$code" "$id $1 after $wait_seconds seconds${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
-}
-
-# await_healthy COMMAND...: waits until the app is healthy. COMMAND rereads its state, and exits if the deployment failed.
-await_healthy() {
-  local logged=''
-  while :; do
-    "$@"
-    engine_health
-    [[ $health != healthy ]] || break
-    if [[ $summary$failures != "$logged" ]]; then
-      log "$summary"
-      print_lines '    ' <<<"$failures"
-    fi
-    logged=$summary$failures
-    ((SECONDS < deadline)) || time_out 'is not healthy'
-    sleep 1
-  done
-  log "healthy ($summary)"
-}
-
 # --- Commands ---
 
-find_health() { if $exists; then engine_health; else health=absent; fi; }
+# Exits if a dependency has failed and this launch would change something, or if it must wait until the others are done.
+check_dependencies() {
+  local other
+  for other in ${dependencies[$name]-}; do
+    case ${results[$other]-0} in
+      0) ;;
+      "$postponed") exit "$postponed" ;;
+      *) [[ $method == keep ]] || die "${results[$other]}" "$id is skipped, because it depends on $other, which has failed" ;;
+    esac
+  done
+  if $may_postpone && [[ $kind == app && $method == keep && $health != healthy ]]; then exit "$postponed"; fi
+}
 
 command_launch() {
+  local count_before=$live_count
   decide
+  [[ $kind == job ]] || find_health
+  $plan || check_dependencies
+  guard_data
   announce
   if ! $plan; then
+    destroy_instances
     engine_apply
     engine_wait
     exists=true
   fi
-  if $json && [[ $plan == true || $kind == job ]]; then find_health; fi
+  if $json && [[ $kind == job ]]; then find_health; fi
 }
 
 command_status() {
   decide
   find_health
+  explain_status
   announce
   [[ $method == keep && $health != failed ]] || raise "$failed"
   [[ $kind == job || $health == healthy ]] || raise "$waiting"
@@ -315,10 +412,11 @@ command_status() {
 
 command_rollback() {
   $exists || die "$could_not_run" "cannot roll back $id: it is not deployed"
-  digest='' # the source of the previous version is unknown
-  choose_count
-  engine_previous
+  [[ $kind == job ]] || find_health
+  prepare_rollback
+  [[ -z $obstacle ]] || die "$could_not_run" "cannot roll back $id: $obstacle"
   method='roll back'
+  guard_data
   announce
   $plan || engine_restore
 }
@@ -334,14 +432,7 @@ command_run() {
 
 command_logs() { engine_logs; }
 
-handle_declared() {
-  : >"$work/changes"
-  if [[ $mode == launch ]] && ! require_pins "$name"; then
-    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
-    raise "$failed"
-    return 0
-  fi
-  connect
+handle_connected() {
   engine_fetch
   check_owner
   if [[ -n $error ]]; then
@@ -350,6 +441,38 @@ handle_declared() {
   else
     engine_read
     "command_$mode"
+  fi
+  report
+}
+
+# Launches the current app or job in a subshell, so that its failure does not stop the others.
+launch_isolated() {
+  local code=0
+  handle_connected &
+  streams=("$!")
+  wait "$!" || code=$?
+  streams=() results[$name]=$code
+  case $code in
+    0) ;;
+    "$postponed") remaining+=("$row") ;;
+    "$failed" | "$waiting") raise "$code" && has_failed=true ;;
+    *) exit "$code" ;;
+  esac
+}
+
+handle_declared() {
+  : >"$work/changes"
+  if [[ $mode == launch ]] && ! require_pins "$name"; then
+    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
+    raise "$failed"
+    report
+  elif [[ $mode == launch ]] && ! $plan; then
+    connect
+    ping_server || true # the subshell could not remember which address works
+    launch_isolated
+  else
+    connect
+    handle_connected
   fi
 }
 
@@ -408,6 +531,7 @@ start_up() {
 
 launch_main() {
   local row
+  local -a remaining=()
   parse_options "$@"
   check_options
   start_up
@@ -416,11 +540,15 @@ launch_main() {
   for row in "${workloads[@]}"; do
     select_workload "$row"
     is_declared[$scheduler/$name]=yes
-    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then
-      handle_declared
-      report
-    fi
+    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then handle_declared; fi
   done
+  may_postpone=false
+  for row in "${remaining[@]}"; do
+    select_workload "$row"
+    handle_declared
+  done
+  # An undeclared app may be the predecessor of one that has failed.
+  if $has_failed; then return "$exit_status"; fi
   for row in "${schedulers[@]%% *}"; do
     [[ ${given[scheduler]:-$row} == "$row" ]] || continue
     scheduler=$row
@@ -428,6 +556,97 @@ launch_main() {
   done
   if $json && is_read_only; then return 0; fi
   return "$exit_status"
+}
+
+# --- Health, waiting and rolling back ---
+
+# For an app, `engine_health` also sets these:
+crashes='' # one word for each exit of a task of the live version, until its replacement has run for a minute
+updated=0  # the number of healthy tasks of the live version
+hosts=''   # the host of each running task
+
+obstacle='' # why there is no rollback
+
+find_health() {
+  crashes='' failures='' hosts='' lost='' updated=0 health=absent
+  : >"$work/instances"
+  $exists || return 0
+  engine_health
+  [[ $kind == app ]] || return 0
+  read_instances
+  [[ -z $crashes ]] || summary+=', crashed recently'
+  [[ -z $crashes$lost ]] || health=unhealthy
+}
+
+# Adds the reasons for a bad health, and the risks of a good one.
+explain_status() {
+  local unused
+  if [[ $health == @(failed|unhealthy|starting) ]]; then
+    [[ $kind == job ]] || engine_explain
+    notes=$lost$'\n'$failures$'\n'$causes
+  fi
+  if [[ $hosts == *' '* && $(tr ' ' '\n' <<<"$hosts" | sort -u) == "${hosts%% *}" ]]; then summary+=", all on ${hosts%% *}"; fi
+  unused=$(grep -c ' unused ' "$work/instances") || return 0
+  summary+=", $unused stopped with data"
+}
+
+prepare_rollback() {
+  obstacle='' digest='' # the source of the previous version is unknown
+  : >"$work/changes"
+  choose_count
+  engine_previous
+}
+
+# give_up WHAT: exits with the causes that the scheduler knows, after rolling back a version that has never been healthy.
+# The status is 3 if tasks are merely pending.
+give_up() {
+  local code=$waiting
+  engine_explain
+  [[ -z $failures$crashes && $method != 'roll back' ]] || code=$failed
+  record_error "$id $1${summary:+: $summary}"$'\n'"$(print_lines '  ' <<<"$failures"$'\n'"$causes")"
+  [[ $kind == app ]] || exit "$code"
+  engine_abandon
+  if $no_rollback || [[ $method == @(add|restart|roll back) ]]; then exit "$code"; fi
+  if [[ $method != replace ]] && engine_was_healthy; then exit "$code"; fi
+  mode=rollback # which also restores the count from before this launch
+  live_count=$count_before
+  prepare_rollback
+  [[ -z $obstacle ]] || die "$code" "$id is not rolled back: $obstacle"
+  method='roll back' drift='' health=''
+  ((wait_seconds > default_wait)) || wait_seconds=$default_wait
+  deadline=$((SECONDS + wait_seconds))
+  announce
+  engine_restore
+  die "$failed" "$id was rolled back to its last healthy version"
+}
+
+# await_healthy COMMAND...: waits until the app is healthy, and a new version has stayed so. COMMAND rereads its state, and
+# exits if the deployment failed. The app has clearly failed after two crashes.
+await_healthy() {
+  local logged='' healthy_since='' monitor=0 most_updated=0 crash earlier_crashes=''
+  local -A seen=()
+  [[ $method != @(add|replace|restart) ]] || monitor=${given[monitor]}
+  while :; do
+    "$@"
+    exists=true causes=''
+    find_health
+    [[ -z $lost ]] || die "$failed" "$id: $lost"
+    for crash in $crashes; do seen[$crash]=yes; done
+    ((updated <= most_updated)) || most_updated=$updated deadline=$((SECONDS + wait_seconds))
+    if [[ $health == healthy ]]; then
+      ((SECONDS - ${healthy_since:=$SECONDS} < monitor)) || break
+    else
+      healthy_since=''
+      ((${#seen[@]} - ${earlier_crashes:-${#seen[@]}} < 2)) || give_up 'keeps crashing'
+      ((SECONDS < deadline)) || give_up "is not healthy after $wait_seconds seconds"
+      engine_explain
+      [[ $summary$failures$causes == "$logged" ]] || log "$summary$(print_lines '; ' <<<"$failures"$'\n'"$causes" | tr -d '\n')"
+      logged=$summary$failures$causes
+    fi
+    : "${earlier_crashes:=${#seen[@]}}"
+    sleep 1
+  done
+  log "healthy ($summary)"
 }
 
 # --- HTTP client ---
@@ -565,10 +784,13 @@ options=(
   'tail=LINES Print only the last lines of each log'
   'prune Remove the apps and jobs that are no longer declared, unless they have persistent volumes'
   'remove=ID Launch nothing, and prune only ID'
-  'destroy=ID Let --prune or --remove remove the app ID, which deletes the data in its persistent volumes'
+  'destroy=ID Delete the unused or unreachable instance ID, or let --prune or --remove delete the app ID, with its data'
+  'allow-data-change=VOLUME Let an app start on other data in VOLUME'
   'restart=APP Replace the tasks of APP even if it has not changed'
   'instances=keep|set Keep the count of a scaled app until its declared count changes (default), or reset it'
-  'wait=SECONDS Timeout for each app or job'
+  'wait=SECONDS Timeout for each job, and for each further task of an app to become healthy'
+  'monitor=SECONDS Time for which an updated app must stay healthy (default: 10)'
+  'no-rollback Leave a failed version in place'
   'force Override a deployment that is in progress'
   'adopt Claim declared apps and jobs that were created manually'
   'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
@@ -577,10 +799,11 @@ options=(
 )
 environment_help=''
 
-mode=launch wait_seconds=600
-plan=false json=false follow=false prune=false force=false adopt=false take_over=false
+mode=launch default_wait=600
+plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false
 selected=() restarted=() removed=() destroyed=() # names or IDs
-declare -A given=([instances]=keep)              # the values of the other options
+changeable_volumes=()
+declare -A given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                 # overrides the addresses of one scheduler
 
 is_supported() { [[ " $unsupported " != *" ${1%%[= ]*} "* ]]; }
@@ -601,7 +824,7 @@ END
   cat <<END
 $environment_help
 Names: ${workloads[*]%% *}
-Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $wait_seconds seconds).
+Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --wait (default: $default_wait seconds).
 END
 }
 
@@ -618,7 +841,7 @@ set_option() {
       ;;
     restart) restarted+=("$2") ;;
     destroy) destroyed+=("$2") ;;
-    wait) wait_seconds=$2 ;;
+    allow-data-change) changeable_volumes+=("$2") ;;
     *) if (($# > 1)); then given[$1]=$2; else printf -v "${1//-/_}" true; fi ;;
   esac
 }
@@ -655,9 +878,10 @@ parse_options() {
 check_options() {
   local one row only=${given[scheduler]-}
   local -A known=()
-  [[ $wait_seconds =~ ^[0-9]{1,9}$ ]] || usage_error "--wait requires a number of seconds, got $wait_seconds"
-  wait_seconds=$((10#$wait_seconds))
-  [[ ${given[tail]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--tail requires a number of lines, got ${given[tail]}"
+  for one in wait monitor tail; do
+    [[ ${given[$one]-0} =~ ^[0-9]{1,9}$ ]] || usage_error "--$one requires a number, got ${given[$one]}"
+    [[ -z ${given[$one]-} ]] || given[$one]=$((10#${given[$one]}))
+  done
   [[ ${given[instances]} == @(keep|set) ]] || usage_error "--instances requires keep or set"
   [[ $mode != @(rollback|run|logs) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
@@ -749,21 +973,19 @@ is_locked() {
 # Succeeds if the launcher started the deployment in progress, and its version has failed or is being rolled back.
 is_abandoned() {
   fetch_live
-  $exists && holds record --slurpfile live "$work/live" --arg mode "$mode" '$live[0].app as $app | .version == $app.version
-    and ($mode == "rollback" or .timed_out == .version or $app.lastTaskFailure.version == .version
-      or any($app.tasks[]? | select(.version == $app.version).healthCheckResults[]?; .alive == false))'
+  $exists && holds record --slurpfile live "$work/live" --arg method "$method" '$live[0].app as $app | .version == $app.version
+    and ($method == "roll back" or .timed_out == .version or $app.lastTaskFailure.version == .version
+      or any($app.tasks[]? | select(.version == $app.version) | results[]; .alive == false))'
 }
 
 # Waits for the deployments that lock the app. A version that never becomes healthy keeps its lock, so this sets `force`
-# for an abandoned one. Source for the exception: Marathon 1.11, TaskReplaceActor.scala.
+# for an abandoned one.
 await_unlocked() {
   local logged=''
   while is_locked; do
     if ! $force && is_abandoned; then
-      ! holds live '.app | .tasksHealthy > 0 and any(.healthChecks[]?; is_marathon_check)' ||
-        die "$failed" "$id is locked by the failed $locks; --force overrides it, but with HTTP or TCP health checks," \
-          "Marathon then stops the healthy tasks first"
       log "overriding the failed $locks"
+      discard_failed_tasks
       force=true
       return 0
     fi
@@ -783,7 +1005,7 @@ change() {
     [[ $status == 409 ]] || break
     await_unlocked
     fetch_live
-    [[ $method == remove ]] || choose_count # the other deployment may have scaled the app
+    [[ $method == @(remove|roll back) ]] || choose_count # the other deployment may have scaled the app
   done
   [[ $status == 2?? || $method/$status == remove/404 ]] || die "$failed" "Marathon rejected $id: $reason"
   fetch_live
@@ -816,6 +1038,7 @@ submit() {
   local pending=.
   [[ ${live_count:-$count} == "$count" ]] || pending='.instances = "pending"'
   save_record '.owner = $new.owner'
+  health=''
   change is_updated "send_$update"
   # Marathon 1.4 introduced both `killSelection` and updates that replace the definition.
   holds live --slurpfile desired "$work/desired" '($desired[0] | normal) as $desired
@@ -827,6 +1050,7 @@ submit() {
 engine_apply() {
   if [[ -n $update ]]; then submit; else save_record '$new + . + ($new | {owner, digest}) + {$fingerprint}'; fi
   [[ $method == restart ]] || return 0
+  health=''
   change has_new_version send_restart
   save_record '. + {$version}'
 }
@@ -837,6 +1061,7 @@ poll_app() {
   $exists || die "$failed" "$id was removed during the deployment"
   [[ $fingerprint == "$1" && ($update != instances || $live_count == "$count") ]] ||
     die "$failed" "$id is out of date: its deployment was cancelled, or the app was changed"
+  release_stalled_deployment
 }
 
 engine_wait() {
@@ -844,19 +1069,18 @@ engine_wait() {
   save_record '.instances = $new.instances'
 }
 
-engine_explain() {
-  causes=$(query live '.app.deployments[]? | "deployment \(.id) is still in progress"')
-  save_record '.timed_out = $version'
-}
+engine_abandon() { save_record '.timed_out = $version'; }
+
+engine_was_healthy() { holds record --arg live "$fingerprint" 'any(.healthy[]?; .fingerprint == $live)'; }
 
 # Marathon's own list of versions includes those that it refused and those that never became healthy. The stored
 # definition is sent unchanged, because Marathon would add a port in place of an omitted empty list.
 engine_previous() {
   local previous=''
   load record --arg live "$fingerprint" '[.healthy[]? | select(.fingerprint != $live)][0] | {previous: .version, digest}'
-  [[ -n $previous ]] || die "$could_not_run" "no previous version of $id is recorded as healthy"
+  [[ -n $previous ]] || { obstacle='no other version is recorded as healthy' && return 0; }
   fetch desired "/v2/apps$id/versions/$previous" '.id | type == "string"'
-  [[ $status != 404 ]] || die "$could_not_run" "Marathon no longer has version $previous of $id"
+  [[ $status != 404 ]] || { obstacle="Marathon no longer has version $previous" && return 0; }
   choose_count # puts that digest into the record
   edit desired 'del(.version, .versionInfo)'
   add_change "version: $version -> $previous"
@@ -1035,13 +1259,13 @@ engine_fetch() {
     | record_variables'
 }
 
-# save_record FILTER: updates the record, and notes the live version if it is healthy. The jq FILTER can use the frame's
+# save_record FILTER: updates the record, and notes the live version if `health` is good. The jq FILTER can use the frame's
 # record $new, $fingerprint and $version.
 save_record() {
   local before
   before=$(<"$work/record")
-  edit record --argjson new "$record" --arg fingerprint "$fingerprint" --arg version "$version" --slurpfile live "$work/live" "$1"'
-    | if $live[0].app | . and is_healthy then
+  edit record --argjson new "$record" --arg fingerprint "$fingerprint" --arg version "$version" --arg health "$health" "$1"'
+    | if $health == "healthy" then
         .healthy = [{digest: [., .healthy[]? | select(.fingerprint == $fingerprint)][0].digest, $fingerprint, $version},
           (.healthy[]? | select(.fingerprint != $fingerprint))][:2]
       else . end'
@@ -1074,25 +1298,6 @@ engine_compare() {
   update=${update:-instances}
 }
 
-definitions+='
-def has_checks: .healthChecks | length > 0;
-def is_deploying: .deployments | length > 0;
-def is_healthy: (is_deploying | not) and (.tasksRunning // 0) >= .instances
-  and ((has_checks | not) or (.tasksHealthy >= .tasksRunning and (.tasksUnhealthy // 0) == 0));
-def failures: .version as $version | [
-  (.tasks[]? | select(any(.healthCheckResults[]?; .alive == false)) | "task \(.id) on \(.host) is unhealthy: "
-    + ([.healthCheckResults[]? | .lastFailureCause // empty] | join(", "))),
-  (.lastTaskFailure // empty | select(.version == null or .version >= $version)
-    | "last task failure, on \(.host), \(.timestamp): \(.state) \(.message)")];
-'
-
-engine_health() {
-  load live '.app | {failures: (failures | join("\n")),
-    health: (if is_healthy then "healthy" elif is_deploying and failures == [] then "starting" else "unhealthy" end),
-    summary: ("\(.tasksRunning // 0) of \(.instances) running"
-      + if has_checks then ", \(.tasksHealthy // 0) healthy, \(.tasksUnhealthy // 0) unhealthy" else "" end)}'
-}
-
 engine_list() {
   fetch apps /v2/apps '.apps | type == "array" and all(.[]; .id | type == "string")'
   query apps --arg cluster "$cluster" '.apps[] | select(.labels["org.herdc.cluster"] == $cluster) | "\(.id[1:] | gsub("/"; "_")) app"'
@@ -1101,5 +1306,100 @@ engine_list() {
 # Marathon destroys the persistent volumes of an app that is deleted. Source: mesosphere/marathon 9ee9f3c,
 # docs/docs/persistent-volumes.md.
 engine_has_data() { holds live 'any(.app.container.volumes[]?; .persistent)'; }
+
+# --- Marathon: tasks ---
+
+# The counters of an app are not used. They include the health results of an instance's earlier tasks until Marathon next
+# reconciles. Source: Marathon 1.11, MarathonHealthCheckManager.scala.
+definitions+='
+def state: .state // "TASK_RUNNING";
+def results: .startedAt as $start | [.healthCheckResults[]? | objects | select(([.lastSuccess, .lastFailure] | max // $start) >= $start)];
+def passes($app): results | length >= ($app.healthChecks | length) and all(.alive);
+def is_current($app): .version >= ($app.versionInfo.lastConfigChangeAt // $app.version);
+def instance: sub("[.](_app[.])?[0-9]+$"; "") | sub(".*[.](instance-|marathon-)?"; "");
+def volume_names: [.localVolumes[]?.containerPath] | join(",");
+
+def running: [.tasks[]? | select(state == "TASK_RUNNING")];
+def is_deploying: .deployments | length > 0;
+def last_failure: . as $app | .lastTaskFailure | values | select(.version == null or is_current($app));
+def failures: [
+  (running[] | select(any(results[]; .alive == false)) | "task \(.id) on \(.host) is unhealthy: "
+    + ([results[].lastFailureCause | values] | join(", "))),
+  (last_failure | "last task failure, on \(.host), \(.timestamp): \(.state) \(.message)")];
+
+# The ID of a task ends with the number of tasks that its instance has had. Only that shows an exit with status 0.
+def crashes: . as $app | [running[] | select(is_current($app) and (.startedAt | is_recent))] as $young | [
+  (last_failure | select(.state | IN("TASK_FAILED", "TASK_ERROR", "TASK_KILLED"))
+    | select((.timestamp | is_recent) or (.taskId | instance | IN($young[].id | instance))).taskId),
+  ($young[] | select(volume_names == "").id | capture("(?<prefix>.*_app[.])(?<n>[0-9]+)$")
+    | select(.n != "1") | "\(.prefix)\(.n | tonumber - 1)")];
+'
+
+engine_health() {
+  load live '.app | . as $app | running as $running | ($running | map(select(passes($app)))) as $healthy | {
+    failures: (failures | join("\n")), crashes: (crashes | join(" ")), hosts: ($running | map(.host) | join(" ")),
+    updated: ($healthy | map(select(is_current($app))) | length),
+    health: (if (is_deploying | not) and ($healthy | length) >= ([.instances, ($running | length)] | max) then "healthy"
+      elif is_deploying and failures == [] then "starting" else "unhealthy" end),
+    summary: ("\($running | length) of \(.instances) running" + if .healthChecks | length > 0 then ", \($healthy | length) healthy" else "" end)}'
+}
+
+fetch_queue() {
+  fetch queue /v2/queue
+  edit queue --arg id "$id" '[.queue[]? | select(.app.id == $id and .count > 0)]'
+}
+
+engine_explain() {
+  fetch_queue
+  causes=$(query queue --slurpfile live "$work/live" '
+    ([.[].processedOffersSummary.rejectSummaryLastOffers[]? | select(.declined > 0) | "\(.reason) (\(.declined) of \(.processed))"]
+      | select(length > 0) | "Marathon declines the offers of the agents: " + join(", ")),
+    ($live[0].app | . as $app | .tasks[]? | select(is_current($app))
+      | (select(state | IN("TASK_STAGING", "TASK_STARTING")) | "task \(.id) is being pulled or started on \(.host)"),
+        (select(state == "TASK_RUNNING" and (passes($app) | not) and all(results[]; .alive))
+          | "task \(.id) on \(.host) has not passed its health check yet"))')
+}
+
+# The stopped instances of an app with a persistent volume remain as tasks. Those that exceed its count are unused.
+engine_instances() {
+  query live '.app | .instances as $count | select(.unreachableStrategy == "disabled")
+    | [.tasks[]? | .use = (state | if IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN") then "lost"
+        elif IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING") then "used" else "unused" end)]
+    | (map(select(.use != "unused")) | length >= $count) as $is_complete
+    | .[] | select(.use == "lost" or volume_names != "")
+    | "\(.id | instance) \(.host) \(if .use == "unused" and ($is_complete | not) then "used" else .use end) \(volume_names)"'
+}
+
+# kill_tasks QUERY FILTER [OPTION]...: kills the tasks whose IDs the jq FILTER selects from the app.
+kill_tasks() {
+  local task
+  for task in $(query live "${@:3}" ".app | $2"); do api DELETE "/v2/apps$id/tasks/$task$1"; done
+}
+
+engine_destroy() {
+  kill_tasks '?wipe=true' '.tasks[].id | select(instance == $one)' --arg one "$1"
+  fetch_live
+}
+
+# When a deployment is overridden, Marathon first kills as many tasks as exceed the count. Unless Mesos runs the health
+# check, it does not know which are healthy. Source: Marathon 1.11, TaskReplaceActor.scala.
+discard_failed_tasks() {
+  kill_tasks '?wipe=true' '. as $app | select(.unreachableStrategy != "disabled" and any(running[]; passes($app) and (is_current($app) | not)))
+    | [(.tasks[] | select(is_current($app) and (state != "TASK_RUNNING" or (passes($app) | not))).id), last_failure.taskId]
+    | unique_by(instance)[]'
+}
+
+# A deployment that must stop a task before it starts one waits forever unless Mesos has reported that task as healthy.
+# Source: Marathon 1.11, TaskReplaceActor.computeRestartStrategy.
+stalled_polls=0
+release_stalled_deployment() {
+  if holds live '.app | . as $app | is_deploying and all(.tasks[]?; (is_current($app) and (state | IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING")))
+    or state == "TASK_KILLING" | not) and running != []' && fetch_queue && holds queue 'length == 0'; then
+    ((++stalled_polls == 5)) || return 0
+    kill_tasks '' '. as $app | running[] | select($app.instances == 1 or (passes($app) | not)).id'
+  else
+    stalled_polls=0
+  fi
+}
 
 launch_main "$@"

@@ -546,12 +546,28 @@ redact_report() {
   redacted=$result$rest
 }
 
+forwards_log='' # if set, `collect` prints the log while the command runs
+
+# Keeps reading after the connection is lost.
+forward_log() {
+  local line
+  while IFS= read -r line; do
+    redact "$line"
+    printf '%s\n' "$redacted" || true
+  done
+}
+
 # collect COMMAND...: runs a command with its output in files, so that it finishes even if the connection is lost. Sets
 # `captured_reports` and `captured_log` to its standard output and error, without the secrets.
 collect() {
   local status=0 line
   local -a parts
-  "$@" >"$work/reports" 2>"$work/log" </dev/null 9>&- {report_fd}>&- || status=$?
+  if [[ -n $forwards_log ]]; then
+    "$@" 2>&1 >"$work/reports" </dev/null 9>&- {report_fd}>&- | forward_log >&2 || status=$?
+    : >"$work/log"
+  else
+    "$@" >"$work/reports" 2>"$work/log" </dev/null 9>&- {report_fd}>&- || status=$?
+  fi
   captured_reports=''
   while IFS= read -r line; do
     if [[ $line == '{'*'}' ]]; then
@@ -857,7 +873,7 @@ install_launch_tools() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-ge
 
 launch() { # SCHEDULER [SCRIPT ARG...]
   has_launch_tools || capture as_log install_launch_tools
-  (($# == 1)) || run "${@:2}"
+  (($# == 1)) || forwards_log=yes run "${@:2}"
   touch "$releases/launched-$1"
 }
 

@@ -60,6 +60,8 @@ if [[ -n ${CHRONOS_CLUSTER_NAME-} ]]; then flags+=(--cluster_name "$CHRONOS_CLUS
 [[ -z ${SETTING_http_credentials-} ]] || export MESOSPHERE_HTTP_CREDENTIALS=$SETTING_http_credentials
 [[ -z ${SETTING_ssl_keystore_password-} ]] || export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
 unset SETTING_http_credentials SETTING_ssl_keystore_password
+# A new leader knows no running task until it reconciles, and would start a second run. Chronos's default is 600 seconds.
+: "${SETTING_reconciliation_interval:=1}"
 for name in "${!SETTING_@}"; do
   case ${!name} in
     true) flags+=("--${name#SETTING_}") ;;

@@ -115,7 +115,7 @@ fetch_versions() { # NAME ADDRESS
 
 query_marathon() { # NAME ADDRESS
   rm -f "$scratch/apps" "$scratch/tasks"
-  fetch "$2" /v2/apps "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" && select_tasks "$1" &&
+  fetch "$2" '/v2/apps?embed=apps.readiness' "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" && select_tasks "$1" &&
     fetch_versions "$1" "$2"
 }
 

@@ -1228,18 +1228,36 @@ begin_private_change() { # VERB PATH
   mv -T "$private/new" "$private/previous" || exit
 }
 
+request_restart() { # PATH
+  if [[ $1 =~ ^apps/([^/]+)/ && " ${restarts[*]-} " != *" ${BASH_REMATCH[1]} "* ]]; then restarts+=("${BASH_REMATCH[1]}"); fi
+}
+
+# Succeeds if the executor of one of the app's tasks started before a file of the app was installed. The restart is thus
+# requested until it has happened, however a deployment ends. Source for the fields of `stat`: proc(5).
+has_older_task() { # PATH
+  local environment installed boot
+  local -a fields
+  [[ $1 =~ ^apps/([^/]+)/ ]] || return 1
+  installed=$(stat -c %Y "$private/$1") boot=$(sed -n 's/^btime //p' /proc/stat)
+  while read -r environment; do
+    read -ra fields < <(sed 's/.*) //' "${environment%/*}/stat" 2>/dev/null) || continue
+    ((boot + fields[19] / $(getconf CLK_TCK) + 2 >= installed)) || return 0
+  done < <(grep -lszE "^MESOS_EXECUTOR_ID=${BASH_REMATCH[1]//./[.]}[.](instance-|marathon-)?[0-9a-f]{8}-" /proc/[0-9]*/environ)
+  return 1
+}
+
 # Replaces files one by one, because running tasks have their directories mounted.
 install_private() { # PATTERN
   local path verb
   while IFS= read -r path; do
     # shellcheck disable=SC2053 # $1 is a pattern
     [[ -n $path && $path == $1 ]] || continue
-    ! cmp --silent <(print_private "$path" 2>/dev/null) "$private/$path" || continue # cmp may close the pipe early
-    verb=add
-    [[ ! -e $private/$path ]] || verb=update
-    if [[ $verb == update && $path =~ ^apps/([^/]+)/ && " ${restarts[*]-} " != *" ${BASH_REMATCH[1]} "* ]]; then
-      restarts+=("${BASH_REMATCH[1]}")
+    if cmp --silent <(print_private "$path" 2>/dev/null) "$private/$path"; then # cmp may close the pipe early
+      if has_older_task "$path"; then request_restart "$path"; fi
+      continue
     fi
+    verb=add
+    if [[ -e $private/$path ]]; then verb=update && request_restart "$path"; fi
     begin_private_change "$verb" "$path" || continue
     mkdir -p "$(dirname "$private/$path")"
     rm -rf "$private/new"

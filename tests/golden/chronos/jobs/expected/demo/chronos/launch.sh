@@ -23,6 +23,15 @@ workloads=(
   'compress chronos job'
 )
 
+# The apps and jobs that each one depends on.
+declare -A dependencies=(
+  [compress]='export index'
+)
+
+# The default of --wait, for the apps that need longer to start.
+declare -A default_waits=(
+)
+
 # The paths of the secrets that are not read from $HERD_SECRETS.
 declare -A secret_files=(
 )
@@ -39,7 +48,11 @@ require_pins() { # NAME
 
 <<< embedded: compiler/backend/launcher/scripts/base.sh >>>
 
+<<< embedded: compiler/backend/launcher/scripts/data.sh >>>
+
 <<< embedded: compiler/backend/launcher/scripts/frame.sh >>>
+
+<<< embedded: compiler/backend/launcher/scripts/health.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/http.sh >>>
 

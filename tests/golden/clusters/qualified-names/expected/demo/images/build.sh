@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'haproxy demo/haproxy:0a99d98495fe40faf77b502f787b68b2'
   'zookeeper demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=east
 service=edge
-image=registry.east.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+image=registry.east.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=80
 

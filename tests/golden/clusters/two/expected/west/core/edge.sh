@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=west
 service=edge
-image=registry.west.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+image=registry.west.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=80
 

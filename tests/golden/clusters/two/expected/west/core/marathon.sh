@@ -81,7 +81,7 @@ definition() {
     --env=LIBPROCESS_ADVERTISE_PORT=15101
     --env=LIBPROCESS_IP=0.0.0.0
     --env=LIBPROCESS_PORT=15101
-    --env=MARATHON_ENABLE_FEATURES='external_volumes,gpu_resources'
+    --env=MARATHON_ENABLE_FEATURES='external_volumes,gpu_resources,task_killing'
     --env=MARATHON_HOSTNAME="$env_MARATHON_HOSTNAME"
     --env=MARATHON_HTTP_PORT=8080
     --env=MARATHON_MASTER='zk://west-ops1:2181,west-ops2:2181,west-ops3:2181/mesos'

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=names
 service=edge
-image=names/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+image=names/haproxy:0a99d98495fe40faf77b502f787b68b2
 hosts=(gate1 gate2)
 
 # Configuration files. Changing them does not replace the container.

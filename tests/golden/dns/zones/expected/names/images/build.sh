@@ -21,7 +21,7 @@ images=(
   'pull names/pull:813cbeb5177a7816a5575ea434546622'
   'bind names/bind:3010d6fb9c0b98393dc055633fdfc2fd'
   'debian names/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy names/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'haproxy names/haproxy:0a99d98495fe40faf77b502f787b68b2'
   'keepalived names/keepalived:828ae31bd041d04f4cfae26e25998728'
 )
 

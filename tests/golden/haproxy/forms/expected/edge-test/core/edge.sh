@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=edge-test
 service=edge
-image=edge-test/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+image=edge-test/haproxy:0a99d98495fe40faf77b502f787b68b2
 hosts=(edge1)
 ready_port=18000
 

@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy edge-test/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'haproxy edge-test/haproxy:0a99d98495fe40faf77b502f787b68b2'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,7 +14,7 @@ identity=edge-test::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  edge-test/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+  edge-test/haproxy:0a99d98495fe40faf77b502f787b68b2
 )
 
 gc_main "$@"

@@ -14,7 +14,7 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+  demo/haproxy:0a99d98495fe40faf77b502f787b68b2
   demo/keepalived:828ae31bd041d04f4cfae26e25998728
 )
 

@@ -14,7 +14,7 @@ identity=routing::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+  registry.example.com/haproxy:0a99d98495fe40faf77b502f787b68b2
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=schedulers
 service=edge
-image=registry.example.org/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+image=registry.example.org/haproxy:0a99d98495fe40faf77b502f787b68b2
 hosts=(ops1 ops2)
 ready_port=80
 

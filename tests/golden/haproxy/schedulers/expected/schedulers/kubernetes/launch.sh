@@ -21,6 +21,14 @@ workloads=(
   'shop k8s app'
 )
 
+# The apps and jobs that each one depends on.
+declare -A dependencies=(
+)
+
+# The default of --wait, for the apps that need longer to start.
+declare -A default_waits=(
+)
+
 # The paths of the secrets that are not read from $HERD_SECRETS.
 declare -A secret_files=(
 )
@@ -37,7 +45,11 @@ require_pins() { # NAME
 
 <<< embedded: compiler/backend/launcher/scripts/base.sh >>>
 
+<<< embedded: compiler/backend/launcher/scripts/data.sh >>>
+
 <<< embedded: compiler/backend/launcher/scripts/frame.sh >>>
+
+<<< embedded: compiler/backend/launcher/scripts/health.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/options.sh >>>
 

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=outside
-image=demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+image=demo/haproxy:0a99d98495fe40faf77b502f787b68b2
 hosts=(edge1 edge2 edge3)
 
 # Configuration files. Changing them does not replace the container.

@@ -18,7 +18,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy demo/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'haproxy demo/haproxy:0a99d98495fe40faf77b502f787b68b2'
   'keepalived demo/keepalived:828ae31bd041d04f4cfae26e25998728'
 )
 

@@ -20,7 +20,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'exporter registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0'
-  'haproxy registry.example.com/haproxy:e55529b3ea4daf6b7f62c22c7b928683'
+  'haproxy registry.example.com/haproxy:0a99d98495fe40faf77b502f787b68b2'
 )
 
 # Build options of each image. lib.sh describes the variables.

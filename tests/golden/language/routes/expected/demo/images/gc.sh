@@ -15,7 +15,7 @@ identity=demo::
 # The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:e55529b3ea4daf6b7f62c22c7b928683
+  registry.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2
 )
 
 gc_main "$@"

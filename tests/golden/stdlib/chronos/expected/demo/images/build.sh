@@ -20,7 +20,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'chronos registry.example.com:5000/chronos:fe67cf52b2bdf66629dfed6b3b0c71ee'
+  'chronos registry.example.com:5000/chronos:921a846d3559430f6bacffc6bc8792c2'
   'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
   'marathon registry.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe'
   'zookeeper registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'

@@ -20,6 +20,14 @@ workloads=(
   'chronos marathon app'
 )
 
+# The apps and jobs that each one depends on.
+declare -A dependencies=(
+)
+
+# The default of --wait, for the apps that need longer to start.
+declare -A default_waits=(
+)
+
 # The paths of the secrets that are not read from $HERD_SECRETS.
 declare -A secret_files=(
 )
@@ -36,7 +44,11 @@ require_pins() { # NAME
 
 <<< embedded: compiler/backend/launcher/scripts/base.sh >>>
 
+<<< embedded: compiler/backend/launcher/scripts/data.sh >>>
+
 <<< embedded: compiler/backend/launcher/scripts/frame.sh >>>
+
+<<< embedded: compiler/backend/launcher/scripts/health.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/http.sh >>>
 
@@ -49,5 +61,7 @@ require_pins() { # NAME
 <<< embedded: compiler/backend/marathon/scripts/normal.sh >>>
 
 <<< embedded: compiler/backend/marathon/scripts/state.sh >>>
+
+<<< embedded: compiler/backend/marathon/scripts/tasks.sh >>>
 
 launch_main "$@"

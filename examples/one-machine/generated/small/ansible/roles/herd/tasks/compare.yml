@@ -137,7 +137,7 @@
   loop: "{{ herd_resources | selectattr('kind', 'in', ['setup', 'service', 'agent', 'launcher']) | list }}"
   loop_control:
     label: "{{ item.kind }} {{ item.name }}: {{ ([herd_report.get('action', 'launch')] + herd_report.get('changes', []) + herd_launches) | join(', ') }}"
-  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or herd_launches | length > 0
+  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or (herd_launches + herd_report.get('restarts', [])) | length > 0
   changed_when: ansible_check_mode
 
 - name: List the changes of the host's records

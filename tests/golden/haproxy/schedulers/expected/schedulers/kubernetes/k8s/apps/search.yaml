@@ -81,6 +81,16 @@ spec:
         app.kubernetes.io/name: search
         app.kubernetes.io/part-of: schedulers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/instance: search
+                    app.kubernetes.io/managed-by: herdc
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - env:

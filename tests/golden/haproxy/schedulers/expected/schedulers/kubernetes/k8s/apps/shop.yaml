@@ -94,6 +94,16 @@ spec:
         app.kubernetes.io/name: shop
         app.kubernetes.io/part-of: schedulers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/managed-by: herdc
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - env:

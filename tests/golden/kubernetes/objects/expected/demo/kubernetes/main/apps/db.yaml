@@ -81,6 +81,15 @@ spec:
                   app.kubernetes.io/instance: db
                   app.kubernetes.io/managed-by: herdc
               topologyKey: room
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/instance: db
+                    app.kubernetes.io/managed-by: herdc
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - args:

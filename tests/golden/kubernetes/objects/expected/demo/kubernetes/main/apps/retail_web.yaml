@@ -156,6 +156,15 @@ spec:
                     operator: In
                     values:
                       - ssd
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - podAffinityTerm:
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/instance: retail-web
+                    app.kubernetes.io/managed-by: herdc
+                topologyKey: kubernetes.io/hostname
+              weight: 100
       automountServiceAccountToken: false
       containers:
         - command:

@@ -22,6 +22,7 @@ spec:
     spec:
       activeDeadlineSeconds: 3600
       backoffLimit: 0
+      podReplacementPolicy: Failed
       template:
         metadata:
           labels:

@@ -21,6 +21,7 @@ spec:
         app.kubernetes.io/part-of: demo
     spec:
       backoffLimit: 0
+      podReplacementPolicy: Failed
       template:
         metadata:
           labels:

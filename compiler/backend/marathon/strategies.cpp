@@ -1,0 +1,72 @@
+// Decides how Marathon replaces the tasks of an app, in an update and when their agent is unreachable.
+
+#include <algorithm>
+
+#include "compiler/backend/marathon/validate.h"
+#include "compiler/model/topology/apps.h"
+
+namespace herdc::marathon {
+namespace {
+
+Document& put_capacities(AppBuilder& builder, Span span, Document minimum, Document surge) {
+  auto& strategy = builder.document.put("upgradeStrategy", Document::object(span));
+  strategy.put("minimumHealthCapacity", std::move(minimum));
+  if (builder.version() >= over_capacity_since) strategy.put("maximumOverCapacity", std::move(surge));
+  return strategy;
+}
+
+/// Returns whether Marathon's choice of the tasks to replace takes their health into account.
+/// Source: Marathon 1.11, `Instance.consideredHealthy`.
+bool knows_health(const Document& app) {
+  const auto& checks = app.array_at("healthChecks");
+  return std::ranges::any_of(checks, is_mesos_check) ||
+         (checks.empty() && app.find("readinessChecks") == nullptr && app.find("check") == nullptr);
+}
+
+/// By default, Marathon stops all old tasks at about the same time, before a proxy has seen the new ones.
+/// With a surge of one half, some old tasks outlast the first new ones. A surge of 0 would stall the
+/// deployment when an old task fails, as would one half of one instance unless Marathon `knows_health`.
+/// Source: Marathon 1.11, `TaskReplaceActor.computeRestartStrategy`.
+void put_default_upgrade(AppBuilder& builder, const topology::Exclusivity& exclusivity) {
+  const auto app = builder.app();
+  const auto& document = builder.document;
+  const auto* label = document.find("labels.MARATHON_SINGLE_INSTANCE_APP");
+  const bool is_labelled = document.string_at("labels.MARATHON_SINGLE_INSTANCE_APP") == "true";
+  const bool is_external = find_volume(document, "external") != nullptr;
+  if (!is_labelled && find_volume(document, "persistent") != nullptr)
+    return;  // Marathon stops its task first
+  const bool stops_first = is_labelled || is_external || exclusivity.stops_first;
+  if (!stops_first && (builder.ports.empty() || (*app.instances() < 2 && !knows_health(document)))) return;
+  const auto span = is_labelled ? label->span : app->span;
+  auto& strategy =
+      put_capacities(builder, span, Document::integer(stops_first ? 0 : 1, span),
+                     Document::number(Decimal::from_millionths(stops_first ? 0 : Decimal::scale / 2), span));
+  auto origins = exclusivity.origins;
+  origins.insert(origins.end(), {app.ports().span(), app.marathon().span()});
+  if (label != nullptr) origins.push_back(label->span);
+  if (!knows_health(document)) origins.push_back(app.instances().span());
+  std::ranges::copy(topology::marathon_checks_of(app), std::back_inserter(origins));
+  strategy.extra_origins = origins;
+  for (auto& [name, member] : *strategy.as_object()) member.extra_origins = origins;
+}
+
+}  // namespace
+
+/// Runs after `merge_raw_fields`, which can add volumes and checks.
+void build_strategies(AppBuilder& builder) {
+  const auto exclusivity = topology::exclusivity_of(builder.model(), builder.app());
+  auto& document = builder.document;
+  if (const auto upgrade = builder.app().upgrade()) {
+    const auto minimum = upgrade.minimum_health_capacity(), surge = upgrade.maximum_over_capacity();
+    put_capacities(builder, upgrade.span(), Document::number(*minimum, minimum.span()),
+                   Document::number(*surge, surge.span()));
+  } else {
+    put_default_upgrade(builder, exclusivity);
+  }
+  if (exclusivity.single_writer && builder.version() >= unreachable_since &&
+      document.find("unreachableStrategy") == nullptr && find_volume(document, "persistent") == nullptr)
+    document.put("unreachableStrategy", Document::string("disabled", *exclusivity.single_writer))
+        .extra_origins = exclusivity.origins;
+}
+
+}  // namespace herdc::marathon

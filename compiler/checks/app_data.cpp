@@ -1,0 +1,92 @@
+// The rules that keep an app on its data, with one writer, on every scheduler.
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "compiler/checks/queries.h"
+#include "compiler/checks/rules.h"
+#include "compiler/model/instances.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/support/diagnostics/catalog_marathon.h"
+
+namespace herdc::checks {
+namespace {
+
+bool stops_all_tasks_first(model::UpgradeView upgrade) {
+  return upgrade && *upgrade.minimum_health_capacity() == Decimal{} &&
+         *upgrade.maximum_over_capacity() == Decimal{};
+}
+
+bool has_host_constraint(AppView app, std::initializer_list<std::string_view> operations) {
+  return std::ranges::any_of(topology::constraints_of(app), [&](const auto& constraint) {
+    return constraint.field.ends_with("hostname") && contains(operations, constraint.operation);
+  });
+}
+
+/// Marathon applies `one_per_host` only to the tasks of one version.
+bool can_share_a_host(const Model& model, AppView app) {
+  const bool is_one = *app.instances() <= 1;
+  if (app.upgrade() ? stops_all_tasks_first(app.upgrade()) : is_one)
+    return !is_one && !has_host_constraint(app, {"UNIQUE"});
+  return !has_host_constraint(app, {"UNIQUE"}) || model::runs_on(model, app, "marathon");
+}
+
+}  // namespace
+
+/// A task with a persistent volume is always stopped first.
+void check_overlapping_upgrades(const Model& model, DiagnosticSink& sink) {
+  for (const auto app : all<AppView>(model)) {
+    if (!app.upgrade() || stops_all_tasks_first(app.upgrade()) || topology::has_persistent_volume(model, app))
+      continue;
+    const auto reason = topology::exclusivity_of(model, app).single_writer;
+    if (!reason) continue;
+    const auto mark = sink.mark();
+    sink.report(catalog::overlapping_upgrade, app.upgrade().span(), app->path)
+        .about(app->span)
+        .with_note(*reason, "this allows only one task")
+        .with_hint("remove `upgrade`, so that the old task is stopped first");
+    model::attach_owner(app, mark, sink);
+  }
+}
+
+/// Marathon validates external volumes itself, and its backend reports that.
+void check_unshared_volumes(const Model& model, DiagnosticSink& sink) {
+  std::map<DeclId, AppView> writers;
+  for (const auto app : all<AppView>(model)) {
+    const auto mount = topology::unshared_mount(model, app);
+    if (!mount) continue;
+    const auto [first, is_new] = writers.emplace(*mount.volume(), app);
+    const auto is_on_marathon = [&](AppView one) { return model::runs_on(model, one, "marathon"); };
+    if (is_new ? *app.instances() <= 1 || is_on_marathon(app)
+               : is_on_marathon(app) && is_on_marathon(first->second))
+      continue;
+    const auto mark = sink.mark();
+    sink.report(catalog::several_writers, mount.span(), model[*mount.volume()].path,
+                is_new ? fmt::format("the {} instances of `{}`", *app.instances(), app->path)
+                       : fmt::format("`{}` and `{}`", first->second->path, app->path))
+        .about(app->span)
+        .with_hint(
+            "use one volume for each writer, or set `shared = true` in `external` if the driver supports "
+            "that");
+    model::attach_owner(app, mark, sink);
+  }
+}
+
+void check_host_directories(const Model& model, DiagnosticSink& sink) {
+  for (const auto app : all<AppView>(model)) {
+    const auto mount = topology::stateful_host_mount(model, app);
+    if (!mount) continue;
+    const bool is_shared = can_share_a_host(model, app);
+    if (!is_shared && (*app.instances() > 1 || has_host_constraint(app, {"CLUSTER", "IS", "LIKE"}))) continue;
+    sink.report(
+            catalog::app_in_host_directory, mount.span(), app->path, model[*mount.volume()].path,
+            is_shared ? "two of its tasks can run on one host" : "its next task can start on another host")
+        .about(app->span)
+        .with_hint("give the volume a `size` instead of a `host_path`, so that each task keeps its own")
+        .with_hint("if the tasks do not depend on these files, set `replication = \"stateless\"`");
+  }
+}
+
+}  // namespace herdc::checks

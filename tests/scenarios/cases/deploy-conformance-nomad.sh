@@ -1,0 +1,11 @@
+# The conformance suite on a real Nomad with one server and two clients.
+# shellcheck source=tests/scenarios/deploy/nomad.sh
+source "$scenarios/deploy/nomad.sh"
+# shellcheck source=tests/scenarios/conformance/suite.sh
+source "$scenarios/conformance/suite.sh"
+
+machines=(ops100) agents=(worker130 worker140)
+start_nomad_machines "${agents[@]}"
+sed -i '/^app web/,$d; s/"ops\[100..120 step 10\]"/"ops100"/' "$source/cluster.herd"
+echo 'let batch = nomad' >>"$source/cluster.herd"
+test_guarantees

@@ -1,0 +1,183 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # variables are shared with run.sh and the scenarios
+# The guarantees of docs/concepts/guarantees.md, tested through `herdc deploy` by what a user sees: responses under load,
+# data and running processes. An engine's scenario starts its machines, writes the declarations of the cluster, and calls
+# `test_guarantees`. It lists its agents in `agents`. The cases that need two of them are skipped if it has only one.
+
+get() { at_switch curl --silent --fail --max-time 10 --header "Host: $1.example.com" "http://$(address_of ops100)/"; }
+serves() { [[ $(get "$1") == "$2" ]]; }
+
+# The virtual hosts are PID namespaces inside this one.
+processes() { pgrep --full "^probe $1" || true; }
+runs() { [[ $(processes "$2" | wc -l) == "$1" ]]; } # COUNT 'NAME [VERSION]'
+host_of() { nsenter --target "$1" --uts hostname; }
+
+# Prints the agent of a process, whose parent is the container's shim.
+agent_of() { host_of "$(ps -o ppid= -p "$1" | tr -d ' ')"; }
+
+watch_overlaps() {
+  while sleep 0.2; do ps -e -o args | awk '/^probe (lone|slow) / && seen[$2]++ { print $2 }'; done
+}
+
+assert_no_overlap() { assert_equal "the apps and jobs that ran twice" "" "$(sort -u "$WORK/overlaps.log")"; }
+assert_no_failed_request() { assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"; }
+
+assert_settled() {
+  wait_for 180 "a healthy status" on workstation herdc status
+  deploy "${deploy_options[@]}"
+  assert_matches '^No changes\.'
+}
+
+update() { deploy "${deploy_options[@]}" "$@"; }
+failed_update() { refused herdc deploy --yes "${deploy_options[@]}" "$@"; }
+advised_options() { grep -oE -- '--launch-option [a-z]+=--destroy=[[:alnum:]-]+' <<<"$1" | sort -u; }
+
+test_first_deployment() {
+  cp "$scenarios/conformance/probe.pl" "$source/"
+  cat "$scenarios/conformance/apps.herd" >>"$source/cluster.herd"
+  echo 'export WORD=red' >"$home/environment"
+  start overlaps watch_overlaps
+  update
+  serves client client1,red, || fail "the first version is not served"
+  get store | cut -d , -f 3 >"$WORK/data-id"
+  assert_settled
+  mkdir -p "$WORK/monitor"
+  start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops100)" web.example.com
+  echo "$started" >"$WORK/load"
+  wait_for 30 "a response" grep -q web1 "$requests"
+}
+
+assert_same_data() { wait_for 30 "the data of $1" serves store "$1,,$(<"$WORK/data-id")"; }
+
+test_update() {
+  local name
+  for name in web lone store; do change cluster.herd "${name}1" "${name}2"; done
+  update
+  wait_for 30 "the end of the old tasks" runs 0 'web web1'
+  serves web web2,, && runs 1 'lone lone2' || fail "the new versions do not run"
+  assert_same_data store2
+  assert_no_failed_request
+  assert_no_overlap
+}
+
+# `web` and `store` run but are unhealthy, and `worker` crashes. Only `client` depends on one of them.
+test_rollback() {
+  change cluster.herd '"web2"' '"web3", fault = "error"'
+  change cluster.herd '"store2"' '"store3", fault = "error"'
+  change cluster.herd '"worker1"' '"worker2", fault = "crash"'
+  change cluster.herd lone2 lone3
+  echo 'export WORD=blue' >"$home/environment"
+  failed_update --wait 45
+  assert_matches '^ .*web: .*; .*(health check|probe failed).*\.\.\.$'
+  assert_matches 'worker keeps crashing'
+  wait_for 30 "the end of the broken tasks" runs 0 '(web web3|store store3|worker worker2)'
+  serves web web2,, && runs 1 'worker worker1' || fail "the last healthy versions do not run"
+  assert_same_data store2
+  runs 1 'lone lone3' || fail "an unrelated app was held up"
+  serves client client1,red, || fail "an app was updated although its dependency failed"
+  assert_no_failed_request
+
+  log "the secret that was rotated in the failed deployment arrives, once"
+  change cluster.herd '"web3", fault = "error"' '"web2"'
+  change cluster.herd '"store3", fault = "error"' '"store2"'
+  change cluster.herd '"worker2", fault = "crash"' '"worker1"'
+  local before
+  before=$(processes '(web|store|worker)')
+  update
+  wait_for 30 "the new secret" serves client client1,blue,
+  assert_equal "the processes of the unchanged apps" "$before" "$(processes '(web|store|worker)')"
+  assert_settled
+  assert_no_overlap
+}
+
+# After scaling down, a stopped instance keeps its volume. An update must use the right one, or be refused with advice.
+test_scaling() {
+  local -a options
+  change cluster.herd 'instances = 1' 'instances = 2'
+  update
+  change cluster.herd 'instances = 2, mounts' 'instances = 1, mounts'
+  update
+  wait_for 60 "the end of the second task" runs 1 store
+  assert_same_data store2
+  change cluster.herd store2 store4
+  run workstation herdc deploy --yes "${deploy_options[@]}"
+  if ((code != 0)); then
+    assert_same_data store2
+    read -ra options <<<"$(advised_options "$output" | xargs)"
+    ((${#options[@]})) || fail "the refusal has no advice"
+    update "${options[@]}"
+  fi
+  assert_same_data store4
+}
+
+# A run takes longer than the period of its job.
+test_status_and_runs() {
+  cp "$source/cluster.herd" "$WORK/healthy.herd"
+  cat >>"$source/cluster.herd" <<'END'
+app loop from probe { version = "1", fault = "crash" }
+job huge from run { schedule = "manual", memory = 900GiB }
+job slow from run { schedule = "* * * * *", memory = 64MiB }
+END
+  failed_update
+  start huge on workstation herdc run huge
+  wait_for 120 "a scheduled run" runs 1 slow
+  start slow on workstation herdc run slow
+  local first
+  first=$(processes slow)
+  for _ in 1 2 3; do
+    run workstation herdc status --format json
+    ((code != 0)) || fail "the status is good"
+    for name in loop huge; do
+      jq -e --arg name "$name" '.. | objects | select(.service // "" | endswith($name)) | .drift != []' <<<"$output" >/dev/null ||
+        fail "the status of $name has no reason"
+    done
+    sleep 3
+  done
+  has_next_run() { [[ $(processes slow) != @(|"$first") ]]; }
+  wait_for 180 "the next run" has_next_run
+  sleep 62
+  assert_no_overlap
+  cp "$WORK/healthy.herd" "$source/cluster.herd"
+  update --prune
+  assert_settled
+}
+
+# The agent of `lone` keeps running its tasks, but cannot reach anything.
+test_partition() {
+  local agent single before
+  local -a options
+  assert_no_failed_request
+  kill "$(<"$WORK/load")"
+  single=$(processes lone)
+  agent=$(agent_of "$single")
+  before=$(for pid in $(processes '(web|worker|client)'); do [[ $(agent_of "$pid") != "$agent" ]] || echo "$pid"; done | wc -l)
+  disconnect "$agent"
+  names_agent() { [[ $(on workstation herdc status --limit ops100 --format json || true) == *"$agent is unreachable"* ]]; }
+  wait_for 300 "the status to name the agent" names_agent
+  wait_for 180 "the other apps to fail over" runs $((4 + before)) '(web|worker|client)'
+  change cluster.herd lone3 lone4
+  failed_update --limit "*:!$agent"
+  assert_output "$agent is unreachable"
+  assert_equal "the process of the single instance" "$single" "$(processes lone)"
+  assert_no_overlap
+
+  log "the agent is gone for good"
+  read -ra options <<<"$(advised_options "$output" | xargs)"
+  power_off "$agent"
+  update --limit "*:!$agent" "${options[@]}"
+  runs 1 'lone lone4' || fail "the single instance was not replaced"
+  wait_for 30 "the app with a volume" get store
+}
+
+# test_guarantees [DEPLOY_OPTION…]
+test_guarantees() {
+  local name
+  deploy_options=("$@") requests=$WORK/monitor/requests
+  for name in first_deployment update rollback scaling status_and_runs partition; do
+    [[ $name != partition ]] || ((${#agents[@]} > 1)) || continue
+    log "=== ${name//_/ }"
+    "test_$name"
+  done
+  assert_no_failed_request
+  report "$(wc -l <"$requests") requests during updates and rollbacks; none failed"
+}
