@@ -214,6 +214,10 @@ class DeploymentBuilder {
         add(model::AppView(model_[id]));
       else
         add(model::JobView(model_[id]));
+    const std::set own(source.workloads.begin(), source.workloads.end());
+    for (const auto& edge : model_.edges)
+      if (edge.kind == model::EdgeKind::starts && own.contains(edge.from))
+        launcher.workloads[model_[edge.from].name].after.insert(model_[edge.to].name);
   }
 
   template <class View>

@@ -68,6 +68,7 @@ struct Deployment {
     bool is_job = false;
     Names volumes = {};  ///< those that it writes to
     Names secrets = {};  ///< those that its launcher needs
+    Names after = {};    ///< the names of everything that it waits for
   };
 
   /// The call of ENGINE/launch.sh for one scheduler. See `topology::Launcher`.

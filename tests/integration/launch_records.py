@@ -94,6 +94,18 @@ def case_rollback_to_healthy(fixture):
     fixture.launch("--status")
 
 
+def case_rollback_keeps_one_writer(fixture):
+    declare(fixture)
+    fixture.launch()
+    fixture.control(hang=True)
+    declare(fixture, 'replication = "single"')
+    fixture.launch("--wait=0", "--no-rollback", code=3)
+    fixture.control(hang=False)
+    fixture.launch("--rollback", "one")
+    app = fixture.app("one")
+    check(app["upgradeStrategy"]["maximumOverCapacity"] == 0 and app["unreachableStrategy"] == "disabled", app)
+
+
 def case_restart_once(fixture):
     """A restart is repeated only if it had no effect."""
     declare(fixture)

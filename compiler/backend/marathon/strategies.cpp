@@ -50,6 +50,24 @@ void put_default_upgrade(AppBuilder& builder, const topology::Exclusivity& exclu
   for (auto& [name, member] : *strategy.as_object()) member.extra_origins = origins;
 }
 
+/// Without a surge, Marathon stops only tasks that it considers healthy. launch.sh stops a single one itself.
+void check_progress(const AppBuilder& builder) {
+  const auto& document = builder.document;
+  const auto instances = *builder.app().instances();
+  const auto* surge = document.find("upgradeStrategy.maximumOverCapacity");
+  const bool has_room = surge == nullptr
+                            ? find_volume(document, "persistent") == nullptr
+                            : surge->as_number()->to_double() * static_cast<double>(instances) >= 1;
+  const auto checks = topology::marathon_checks_of(builder.app());
+  if (instances < 2 || has_room || knows_health(document) || checks.empty() ||
+      builder.version() < mesos_checks_since)
+    return;
+  builder.sink()
+      .report(catalog::bad_app_health, checks.front(), "readiness, HTTP or TCP",
+              "stalls the updates of an app that cannot add a task, unless Mesos also runs a check")
+      .with_hint("add a `health` check with a `command`, or without a `protocol`");
+}
+
 }  // namespace
 
 /// Runs after `merge_raw_fields`, which can add volumes and checks.
@@ -63,6 +81,7 @@ void build_strategies(AppBuilder& builder) {
   } else {
     put_default_upgrade(builder, exclusivity);
   }
+  check_progress(builder);
   if (exclusivity.single_writer && builder.version() >= unreachable_since &&
       document.find("unreachableStrategy") == nullptr && find_volume(document, "persistent") == nullptr)
     document.put("unreachableStrategy", Document::string("disabled", *exclusivity.single_writer))

@@ -61,9 +61,10 @@ class Executor {
   bool run_stage(Stage& stage, const std::function<void()>& between_batches) {
     using Clock = std::chrono::steady_clock;
     const std::chrono::milliseconds limit = std::chrono::seconds(hosts_.settings.wait_seconds);
-    if (has_failed_launch_ &&
-        !std::ranges::all_of(stage, [&](const Step& step) { return outlasts_failed_launch(step); }))
+    if (has_failed_launch_ && is_held_up(stage.front())) {
+      note_unfinished(stage.front(), {});
       return true;
+    }
     const auto count_done = [&] { return std::ranges::count_if(stage, &Step::is_done); };
     auto last_progress = Clock::now();
     for (int stalled = 0; count_done() < std::ssize(stage);) {
@@ -114,10 +115,31 @@ class Executor {
 
   bool must_stop() const { return has_failed_ || InterruptCounter::count() > 0; }
 
-  /// A broken app does not hold up the other schedulers or the routes of other apps, but nothing is removed.
-  bool outlasts_failed_launch(const Step& step) const {
-    return step.kind == Kind::launch ||
-           (step.kind == Kind::service && cluster_.find_service(step.name)->is_proxy);
+  /// After a failed launch, only the launches and the proxies that need none of the broken apps go on.
+  bool is_held_up(const Step& step) const {
+    const auto has_broken = [&](const Names& names) {
+      return std::ranges::any_of(names, [&](const auto& name) { return broken_.contains(name); });
+    };
+    if (step.kind == Kind::launch)
+      return std::ranges::any_of(launcher_of(step).workloads,
+                                 [&](const auto& entry) { return has_broken(entry.second.after); });
+    return step.kind != Kind::service || !cluster_.find_service(step.name)->is_proxy ||
+           std::ranges::any_of(cluster_.backends, [&](const auto& entry) {
+             return entry.first.first == step.name && has_broken(entry.second);
+           });
+  }
+
+  const Deployment::Launcher& launcher_of(const Step& step) const {
+    return *std::ranges::find(cluster_.launchers, step.name, &Deployment::Launcher::name);
+  }
+
+  /// A launcher reports only the apps and jobs that have succeeded.
+  void note_unfinished(const Step& step, const HostReport& report) {
+    if (step.kind != Kind::launch) return;
+    has_failed_launch_ = true;
+    const auto finished = report.workloads_on(step.name);
+    for (const auto& name : scope_.workloads_of(launcher_of(step)))
+      if (std::ranges::count(finished, name, &Report::resource) == 0) broken_.insert(name);
   }
 
   void tell(Type type, const Step& step, std::string message, Words details = {}) const {
@@ -361,7 +383,7 @@ class Executor {
       // A launch is alone in its stage. It has already skipped what depends on its failed apps.
       if (step.kind == Kind::launch && !answer.is_lost()) {
         has_failed_ = false;
-        has_failed_launch_ = true;
+        note_unfinished(step, answer.report);
       }
       const std::lock_guard lock(mutex_);
       if (answer.is_lost()) abandoned_.insert(step.host);
@@ -420,7 +442,7 @@ class Executor {
       }
       case Kind::launch:
       case Kind::stop: {
-        const auto& launcher = *std::ranges::find(cluster_.launchers, step.name, &Deployment::Launcher::name);
+        const auto& launcher = launcher_of(step);
         auto answer =
             hosts_.launch(launcher, step.arguments, hosts_.secret_files(launcher_secrets(scope_, launcher)),
                           [&](std::string_view line) {
@@ -449,6 +471,7 @@ class Executor {
   const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
   std::atomic<bool> has_failed_ = false;
   bool has_failed_launch_ = false;
+  Names broken_;   ///< the apps and jobs that have failed or were skipped
   Names drained_;  ///< the hosts whose proxies the current batch has drained
   const std::vector<ProxyRoutes> proxies_;
   Names lost_proxies_;  ///< hosts outside the scope that could not be reached

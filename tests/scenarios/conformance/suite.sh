@@ -30,7 +30,7 @@ assert_settled() {
 
 update() { deploy "${deploy_options[@]}" "$@"; }
 failed_update() { refused herdc deploy --yes "${deploy_options[@]}" "$@"; }
-advised_options() { grep -oE -- '--launch-option [a-z]+=--destroy=[[:alnum:]-]+' <<<"$1" | sort -u; }
+advised_options() { grep -oE -- '--launch-option [a-z]+=--destroy=[[:alnum:]@-]+' <<<"$1" | sort -u; }
 
 test_first_deployment() {
   cp "$scenarios/conformance/probe.pl" "$source/"

@@ -38,10 +38,11 @@ app_health() {
   load pods --slurpfile revisions "$work/revisions" 'pods | map(select(.metadata.deletionTimestamp == null))
     | map(select(is_of($revisions[0][-1]))) as $current | {
       hosts: (map(select(has_condition("Ready")).spec.nodeName) | join(" ")), updated: ($current | map(select(has_condition("Ready"))) | length),
-      crashes: ([$current[] | .metadata.name as $pod | .status.containerStatuses[]?
+      crashes: ([$current[] | .metadata as $pod | .status.containerStatuses[]?
         | (select(.state.running == null or (.state.running.startedAt | is_recent))
-            | .state.terminated // .lastState.terminated | values | "\($pod)@\(.finishedAt)"),
-          (.state.waiting.reason | select(IN("ErrImagePull", "ImagePullBackOff")))] | join(" "))}'
+            | .state.terminated // .lastState.terminated | values | "\($pod.name)@\(.finishedAt)"),
+          (select(.state.waiting.reason | IN("ErrImagePull", "ImagePullBackOff"))
+            | if $pod.creationTimestamp | is_recent then "pull" else "repeated-pull" end)] | join(" "))}'
   [[ $health == healthy && -z $crashes ]] || failures=$(describe_failures)
   [[ -z $failures ]] || health=unhealthy
 }
@@ -119,20 +120,21 @@ engine_was_healthy() { holds revisions '.[-1] | was_healthy'; }
 
 engine_abandon() { :; }
 
-# Waits for the runs of the current job. A launch may still be waiting for its own.
-await_idle() { # [REFERENCE]
-  while fetch runs get jobs --selector "$(pod_selector)" &&
-    holds runs --arg own "${1-}" 'any(reference != $own and job_state == "running" and (.status.ready // 0) > 0)'; do
-    pause "an earlier run of $id has not ended"
-  done
+# has_other_run REFERENCE [CONDITION]: succeeds if another run of the current job has not ended.
+has_other_run() {
+  fetch runs get jobs --selector "$(pod_selector)" || die "$could_not_run" "cannot list the runs of $id"
+  holds runs --arg own "$1" "any(reference != \$own and job_state == \"running\" and ${2:-true})"
 }
+
+await_idle() { while has_other_run "$@"; do pause "an earlier run of $id has not ended"; done; }
 
 engine_apply() {
   local object
   local -a replaced
   create_namespace
   [[ $health != healthy ]] || mark_healthy
-  [[ $method != run ]] || await_idle "$(workload_object)"
+  # An earlier definition that cannot even start must not hold up its fix.
+  [[ $method != run ]] || await_idle "$(workload_object)" '.status.ready > 0'
   mapfile -t replaced <"$work/replaced"
   delete "${replaced[@]}"
   for object in "$secret" "$pull_secret"; do
@@ -182,7 +184,7 @@ has_started() { kube_once get "job/$run" >/dev/null 2>&1; }
 engine_run() {
   local object run
   object=$(workload_object)
-  await_idle
+  await_idle ''
   if [[ $object == cronjob/* ]]; then
     run=$instance-$(date +%s)
     retry has_started attempt '' create job "$run" --from "$object" >/dev/null || die "$failed" "cannot start $id: $reason"
@@ -192,6 +194,10 @@ engine_run() {
       | {status: {active: [{apiVersion, kind} + (.metadata | {name, namespace, uid})]}}')" >/dev/null ||
       log_error "a scheduled run of $id may overlap this one"
     object=job/$run
+    if has_other_run "$object"; then
+      delete "$object"
+      die "$waiting" "a scheduled run of $id has just started"
+    fi
   else
     delete "$object"
     apply_desired

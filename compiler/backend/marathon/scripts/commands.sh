@@ -17,12 +17,18 @@ is_abandoned() {
       or any($app.tasks[]? | select(.version == $app.version) | results[]; .alive == false))'
 }
 
+# Succeeds if the app's only instance is still being stopped. A new deployment would not wait for it.
+is_stopping() {
+  holds live '.app | . as $app | .instances == 1 and .upgradeStrategy.maximumOverCapacity == 0
+    and any(.tasks[]?; state == "TASK_KILLING" or (state == "TASK_RUNNING" and (is_current($app) | not)))'
+}
+
 # Waits for the deployments that lock the app. A version that never becomes healthy keeps its lock, so this sets `force`
 # for an abandoned one.
 await_unlocked() {
   local logged=''
   while is_locked; do
-    if ! $force && is_abandoned; then
+    if ! $force && is_abandoned && ! is_stopping; then
       log "overriding the failed $locks"
       discard_failed_tasks
       force=true
@@ -121,7 +127,10 @@ engine_previous() {
   fetch desired "/v2/apps$id/versions/$previous" '.id | type == "string"'
   [[ $status != 404 ]] || { obstacle="Marathon no longer has version $previous" && return 0; }
   choose_count # puts that digest into the record
-  edit desired 'del(.version, .versionInfo)'
+  # An app that must not run twice now must not do so in its rollback either.
+  edit desired --slurpfile live "$work/live" '$live[0].app as $now | del(.version, .versionInfo)
+    + ($now | {upgradeStrategy} | select(.upgradeStrategy == {minimumHealthCapacity: 0, maximumOverCapacity: 0}) // {})
+    + ($now | {unreachableStrategy} | select(.unreachableStrategy == "disabled") // {})'
   add_change "version: $version -> $previous"
   find_changes >>"$work/changes"
 }

@@ -12,6 +12,7 @@ def instance: sub("[.](_app[.])?[0-9]+$"; "") | sub(".*[.](instance-|marathon-)?
 def volume_names: [.localVolumes[]?.containerPath] | join(",");
 
 def running: [.tasks[]? | select(state == "TASK_RUNNING")];
+def is_bound: .unreachableStrategy == "disabled" or any(.container.volumes[]?; .persistent);
 def is_deploying: .deployments | length > 0;
 def last_failure: . as $app | .lastTaskFailure | values | select(.version == null or is_current($app));
 def failures: [
@@ -54,7 +55,7 @@ engine_explain() {
 
 # The stopped instances of an app with a persistent volume remain as tasks. Those that exceed its count are unused.
 engine_instances() {
-  query live '.app | .instances as $count | select(.unreachableStrategy == "disabled")
+  query live '.app | .instances as $count | select(is_bound)
     | [.tasks[]? | .use = (state | if IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN") then "lost"
         elif IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING") then "used" else "unused" end)]
     | (map(select(.use != "unused")) | length >= $count) as $is_complete
@@ -76,7 +77,7 @@ engine_destroy() {
 # When a deployment is overridden, Marathon first kills as many tasks as exceed the count. Unless Mesos runs the health
 # check, it does not know which are healthy. Source: Marathon 1.11, TaskReplaceActor.scala.
 discard_failed_tasks() {
-  kill_tasks '?wipe=true' '. as $app | select(.unreachableStrategy != "disabled" and any(running[]; passes($app) and (is_current($app) | not)))
+  kill_tasks '?wipe=true' '. as $app | select((is_bound | not) and any(running[]; passes($app) and (is_current($app) | not)))
     | [(.tasks[] | select(is_current($app) and (state != "TASK_RUNNING" or (passes($app) | not))).id), last_failure.taskId]
     | unique_by(instance)[]'
 }

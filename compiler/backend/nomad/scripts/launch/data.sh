@@ -55,7 +55,7 @@ fetch_volumes() {
   edit volumes --arg prefix "$job." '[.[]? | select(.Name | startswith($prefix))]'
 }
 
-# An instance is identified by its client, because a client runs at most one task with volumes.
+# The ID of an instance is JOB@CLIENT, because a client runs at most one task with volumes.
 engine_instances() {
   holds live '.TaskGroups[0] | .Disconnect.Replace == false or (.Volumes | length > 0)' || return 0
   fetch_volumes
@@ -69,20 +69,20 @@ engine_instances() {
     | ($with_data + $unknown | unique[]
         | (if IN($unknown[]) then "lost" elif IN($busy[]) then "used" elif ($busy + $unknown | length) >= $group.Count then "unused"
            elif $clients[.].Status == "ready" then "used" else "lost" end) as $state
-        | "\(.[:8]) \($clients[.].Name // .[:8]) \($state) \($names)"),
+        | "\($prefix[:-1])@\(.[:8]) \($clients[.].Name // .[:8]) \($state) \($names)"),
       (select($names != "" and $with_data == [] and $group.Count > 0 and length > 0) | "- - missing \($names)")'
 }
 
 # Nomad gives up an unreachable task only together with its client.
 engine_destroy() {
   local one
-  for one in $(query allocations --arg node "$1" 'map(select(.ClientStatus == "unknown").NodeID | select(startswith($node))) | unique[]'); do
+  for one in $(query allocations --arg node "${1##*@}" 'map(select(.ClientStatus == "unknown").NodeID | select(startswith($node))) | unique[]'); do
     api POST "/v1/node/$one/purge"
     while fetch allocations "/v1/job/$job/allocations" && holds allocations --arg node "$one" 'any(.NodeID == $node and .ClientStatus == "unknown")'; do
       pause "Nomad has not given up the task of $id"
     done
   done
-  for one in $(query volumes --arg node "$1" '.[] | select(.NodeID | startswith($node)).ID'); do
+  for one in $(query volumes --arg node "${1##*@}" '.[] | select(.NodeID | startswith($node)).ID'); do
     api DELETE "/v1/volume/host/$one?force=true"
   done
 }

@@ -601,13 +601,15 @@ give_up() {
   engine_abandon
   if $no_rollback || [[ $method == @(add|restart|roll back) ]]; then exit "$code"; fi
   if [[ $method != replace ]] && engine_was_healthy; then exit "$code"; fi
-  mode=rollback # which also restores the count from before this launch
-  live_count=$count_before
+  mode=rollback
+  # With fewer instances than volumes, the scheduler could choose a new, empty one.
+  [[ -s $work/instances ]] || live_count=$count_before
   prepare_rollback
   [[ -z $obstacle ]] || die "$code" "$id is not rolled back: $obstacle"
   method='roll back' drift='' health=''
   ((wait_seconds > default_wait)) || wait_seconds=$default_wait
   deadline=$((SECONDS + wait_seconds))
+  guard_data
   announce
   engine_restore
   die "$failed" "$id was rolled back to its last healthy version"

@@ -608,13 +608,15 @@ give_up() {
   engine_abandon
   if $no_rollback || [[ $method == @(add|restart|roll back) ]]; then exit "$code"; fi
   if [[ $method != replace ]] && engine_was_healthy; then exit "$code"; fi
-  mode=rollback # which also restores the count from before this launch
-  live_count=$count_before
+  mode=rollback
+  # With fewer instances than volumes, the scheduler could choose a new, empty one.
+  [[ -s $work/instances ]] || live_count=$count_before
   prepare_rollback
   [[ -z $obstacle ]] || die "$code" "$id is not rolled back: $obstacle"
   method='roll back' drift='' health=''
   ((wait_seconds > default_wait)) || wait_seconds=$default_wait
   deadline=$((SECONDS + wait_seconds))
+  guard_data
   announce
   engine_restore
   die "$failed" "$id was rolled back to its last healthy version"
@@ -978,12 +980,18 @@ is_abandoned() {
       or any($app.tasks[]? | select(.version == $app.version) | results[]; .alive == false))'
 }
 
+# Succeeds if the app's only instance is still being stopped. A new deployment would not wait for it.
+is_stopping() {
+  holds live '.app | . as $app | .instances == 1 and .upgradeStrategy.maximumOverCapacity == 0
+    and any(.tasks[]?; state == "TASK_KILLING" or (state == "TASK_RUNNING" and (is_current($app) | not)))'
+}
+
 # Waits for the deployments that lock the app. A version that never becomes healthy keeps its lock, so this sets `force`
 # for an abandoned one.
 await_unlocked() {
   local logged=''
   while is_locked; do
-    if ! $force && is_abandoned; then
+    if ! $force && is_abandoned && ! is_stopping; then
       log "overriding the failed $locks"
       discard_failed_tasks
       force=true
@@ -1082,7 +1090,10 @@ engine_previous() {
   fetch desired "/v2/apps$id/versions/$previous" '.id | type == "string"'
   [[ $status != 404 ]] || { obstacle="Marathon no longer has version $previous" && return 0; }
   choose_count # puts that digest into the record
-  edit desired 'del(.version, .versionInfo)'
+  # An app that must not run twice now must not do so in its rollback either.
+  edit desired --slurpfile live "$work/live" '$live[0].app as $now | del(.version, .versionInfo)
+    + ($now | {upgradeStrategy} | select(.upgradeStrategy == {minimumHealthCapacity: 0, maximumOverCapacity: 0}) // {})
+    + ($now | {unreachableStrategy} | select(.unreachableStrategy == "disabled") // {})'
   add_change "version: $version -> $previous"
   find_changes >>"$work/changes"
 }
@@ -1320,6 +1331,7 @@ def instance: sub("[.](_app[.])?[0-9]+$"; "") | sub(".*[.](instance-|marathon-)?
 def volume_names: [.localVolumes[]?.containerPath] | join(",");
 
 def running: [.tasks[]? | select(state == "TASK_RUNNING")];
+def is_bound: .unreachableStrategy == "disabled" or any(.container.volumes[]?; .persistent);
 def is_deploying: .deployments | length > 0;
 def last_failure: . as $app | .lastTaskFailure | values | select(.version == null or is_current($app));
 def failures: [
@@ -1362,7 +1374,7 @@ engine_explain() {
 
 # The stopped instances of an app with a persistent volume remain as tasks. Those that exceed its count are unused.
 engine_instances() {
-  query live '.app | .instances as $count | select(.unreachableStrategy == "disabled")
+  query live '.app | .instances as $count | select(is_bound)
     | [.tasks[]? | .use = (state | if IN("TASK_UNREACHABLE", "TASK_LOST", "TASK_UNKNOWN") then "lost"
         elif IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING") then "used" else "unused" end)]
     | (map(select(.use != "unused")) | length >= $count) as $is_complete
@@ -1384,7 +1396,7 @@ engine_destroy() {
 # When a deployment is overridden, Marathon first kills as many tasks as exceed the count. Unless Mesos runs the health
 # check, it does not know which are healthy. Source: Marathon 1.11, TaskReplaceActor.scala.
 discard_failed_tasks() {
-  kill_tasks '?wipe=true' '. as $app | select(.unreachableStrategy != "disabled" and any(running[]; passes($app) and (is_current($app) | not)))
+  kill_tasks '?wipe=true' '. as $app | select((is_bound | not) and any(running[]; passes($app) and (is_current($app) | not)))
     | [(.tasks[] | select(is_current($app) and (state != "TASK_RUNNING" or (passes($app) | not))).id), last_failure.taskId]
     | unique_by(instance)[]'
 }
