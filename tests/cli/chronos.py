@@ -27,7 +27,7 @@ def job(name, fields):
 # The children sort before their parents.
 EXPORT = job("export", 'schedule = "0 4 * * *", time_zone = "Europe/Berlin", env = { FORMAT = "csv" }')
 COMPRESS = job("compress", "after = [export]")
-ARCHIVE = job("archive", "after = [compress, export]")
+ARCHIVE = job("archive", 'after = [compress, export], allow HERD6907 because "a test"')
 RESTORE = job("restore", 'schedule = "manual"')
 CHAIN = EXPORT + COMPRESS + ARCHIVE
 

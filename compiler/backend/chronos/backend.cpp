@@ -132,7 +132,7 @@ void complete_step(const backend::Transition& transition, const backend::Resourc
   step.manual_steps.emplace_back(transition.after.tree.artifacts.contains("chronos/launch.sh")
                                      ? "chronos/launch.sh --prune: otherwise Chronos keeps running the job"
                                      : "delete the job in Chronos, children first: chronos/launch.sh is not "
-                                       "generated for a cluster without jobs");
+                                       "generated for a cluster without Chronos");
 }
 
 }  // namespace
@@ -160,7 +160,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   for (const auto id : order)
     tree.add(print_json(build_job(model, input.images, id, parents[id], sink))
                  .finish(path_of(model[id]), "job " + model[id].path, false));
-  if (!order.empty() || topology::is_move_possible(model, "chronos")) tree.add(launch_script(input, order));
+  if (!order.empty() || topology::keeps_launcher(model, "chronos")) tree.add(launch_script(input, order));
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {

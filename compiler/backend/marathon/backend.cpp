@@ -44,7 +44,7 @@ class AppEmitter {
 
   void run() {
     const auto order = model::only_on(model_, input_.graph.launch_order, "marathon");
-    if (order.empty() && !topology::is_move_possible(model_, "marathon")) return;
+    if (order.empty() && !topology::keeps_launcher(model_, "marathon")) return;
     std::vector<std::optional<BuiltApp>> apps(order.size());
     std::vector<DiagnosticSink> sinks(order.size());
     parallel_for(order.size(), [&](std::size_t i) {

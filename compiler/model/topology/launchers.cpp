@@ -53,11 +53,11 @@ Launcher launcher_for(const model::Model& model, DeclId id) {
 
 }  // namespace
 
-bool is_move_possible(const model::Model& model, std::string_view engine) {
+bool keeps_launcher(const model::Model& model, std::string_view engine) {
   const auto schedulers = all_schedulers(model);
   const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
   return std::ranges::count(schedulers, engine, engine_of) > 0 &&
-         !std::ranges::all_of(schedulers, uses_mesos, engine_of);
+         (engine == "chronos" || !std::ranges::all_of(schedulers, uses_mesos, engine_of));
 }
 
 std::vector<Launcher> launchers_of(const model::Model& model) {
@@ -84,7 +84,7 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
     const auto is_busy = [&](DeclId one) {
       return engine_of(one) == launcher.engine && !workloads[one].empty();
     };
-    if (!std::ranges::any_of(schedulers, is_busy) && !is_move_possible(model, launcher.engine)) continue;
+    if (!std::ranges::any_of(schedulers, is_busy) && !keeps_launcher(model, launcher.engine)) continue;
     if (std::ranges::count(schedulers, launcher.engine, engine_of) > 1)
       launcher.arguments = {"--scheduler=" + launcher.name};
     launcher.workloads = workloads[id];

@@ -30,9 +30,9 @@ inline bool uses_mesos(std::string_view engine) {
   return engine == "marathon" || engine == "chronos";
 }
 
-/// Returns whether the cluster declares a scheduler of `engine` and one that does not use Mesos. The engine
-/// then needs a launcher even without apps and jobs, to remove those that have moved away.
-bool is_move_possible(const model::Model& model, std::string_view engine);
+/// Returns whether `engine` needs a launcher even without apps and jobs, to remove the last ones. That is the
+/// case for Chronos, whose jobs would keep running unseen, and wherever they can move to another engine.
+bool keeps_launcher(const model::Model& model, std::string_view engine);
 
 /// Returns the launchers in launch order: those of Marathon, which runs Chronos, and then the others.
 std::vector<Launcher> launchers_of(const model::Model& model);

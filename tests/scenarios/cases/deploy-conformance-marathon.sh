@@ -28,9 +28,9 @@ slaves cattle {
   address = "$network.\\(host.number)"
   masters = mesos-master
   ssh { user = "admin" }
-  flags { work_dir = "/disk/ssd/mesos" }
+  flags { work_dir = "/disk/ssd/mesos", executor_registration_timeout = 5min }
 }
-app batch from std.chronos.app { cpus = 0.25, memory = 512MiB, network = "host", zookeeper = zookeeper, masters = mesos-master }
+app batch from std.chronos.app { instances = 2, cpus = 0.25, memory = 512MiB, network = "host", zookeeper = zookeeper, masters = mesos-master }
 END
   sed -n '/^volume zookeeper-data /,/^slaves /p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"

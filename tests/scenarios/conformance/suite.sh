@@ -156,7 +156,7 @@ test_partition() {
   wait_for 300 "the status to name the agent" names_agent
   wait_for 180 "the other apps to fail over" runs $((4 + before)) '(web|worker|client)'
   change cluster.herd lone3 lone4
-  failed_update --limit "*:!$agent"
+  failed_update --limit "*:!$agent" --only lone,store
   assert_output "$agent is unreachable"
   assert_equal "the process of the single instance" "$single" "$(processes lone)"
   assert_no_overlap
@@ -164,7 +164,7 @@ test_partition() {
   log "the agent is gone for good"
   read -ra options <<<"$(advised_options "$output" | xargs)"
   power_off "$agent"
-  update --limit "*:!$agent" "${options[@]}"
+  update --limit "*:!$agent" --only lone,store "${options[@]}"
   runs 1 'lone lone4' || fail "the single instance was not replaced"
   wait_for 30 "the app with a volume" get store
 }

@@ -158,6 +158,8 @@ command_launch() {
   decide
   [[ $kind == job ]] || find_health
   $plan || check_dependencies
+  # An app that is neither changed nor being deployed has no image to pull.
+  if [[ $method == keep && $health == unhealthy && -z ${given[wait]-} ]]; then wait_seconds=120 deadline=$((SECONDS + 120)); fi
   guard_data
   announce
   if ! $plan; then
