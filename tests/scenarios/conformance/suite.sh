@@ -10,10 +10,9 @@ serves() { [[ $(get "$1") == "$2" ]]; }
 # The virtual hosts are PID namespaces inside this one.
 processes() { pgrep --full "^probe $1" || true; }
 runs() { [[ $(processes "$2" | wc -l) == "$1" ]]; } # COUNT 'NAME [VERSION]'
-host_of() { nsenter --target "$1" --uts hostname; }
 
 # Prints the agent of a process, whose parent is the container's shim.
-agent_of() { host_of "$(ps -o ppid= -p "$1" | tr -d ' ')"; }
+agent_of() { nsenter --target "$(ps -o ppid= -p "$1" | tr -d ' ')" --uts hostname; }
 
 watch_overlaps() {
   while sleep 0.2; do ps -e -o args | awk '/^probe (lone|slow) / && seen[$2]++ { print $2 }'; done
@@ -54,10 +53,16 @@ test_update() {
   for name in web lone store; do change cluster.herd "${name}1" "${name}2"; done
   update
   wait_for 30 "the end of the old tasks" runs 0 'web web1'
-  serves web web2,, && runs 1 'lone lone2' || fail "the new versions do not run"
+  serves web web2,, || fail "the new version is not served"
+  runs 1 'lone lone2' || fail "the new single instance does not run"
   assert_same_data store2
   assert_no_failed_request
   assert_no_overlap
+  # No scheduler is forced to spread the instances, so `herdc status` must show if they share a host.
+  if ((${#agents[@]} > 1)) && (($(for pid in $(processes web); do agent_of "$pid"; done | sort -u | wc -l) == 1)); then
+    run workstation herdc status
+    assert_output ", all on "
+  fi
 }
 
 # `web` and `store` run but are unhealthy, and `worker` crashes. Only `client` depends on one of them.
@@ -71,7 +76,8 @@ test_rollback() {
   assert_matches '^ .*web: .*; .*(health check|probe failed).*\.\.\.$'
   assert_matches 'worker keeps crashing'
   wait_for 30 "the end of the broken tasks" runs 0 '(web web3|store store3|worker worker2)'
-  serves web web2,, && runs 1 'worker worker1' || fail "the last healthy versions do not run"
+  serves web web2,, || fail "the last healthy version is not served"
+  runs 1 'worker worker1' || fail "the version before the crashing one does not run"
   assert_same_data store2
   runs 1 'lone lone3' || fail "an unrelated app was held up"
   serves client client1,red, || fail "an app was updated although its dependency failed"
@@ -110,6 +116,8 @@ test_scaling() {
   assert_same_data store4
 }
 
+has_other_run() { [[ $(processes slow) != @(|"$1") ]]; }
+
 # A run takes longer than the period of its job.
 test_status_and_runs() {
   cp "$source/cluster.herd" "$WORK/healthy.herd"
@@ -133,14 +141,15 @@ END
     done
     sleep 3
   done
-  has_next_run() { [[ $(processes slow) != @(|"$first") ]]; }
-  wait_for 180 "the next run" has_next_run
+  wait_for 180 "the next run" has_other_run "$first"
   sleep 62
   assert_no_overlap
   cp "$WORK/healthy.herd" "$source/cluster.herd"
   update --prune
   assert_settled
 }
+
+names_agent() { [[ $(on workstation herdc status --limit ops100 --format json || true) == *"$1 is unreachable"* ]]; }
 
 # The agent of `lone` keeps running its tasks, but cannot reach anything.
 test_partition() {
@@ -152,8 +161,7 @@ test_partition() {
   agent=$(agent_of "$single")
   before=$(for pid in $(processes '(web|worker|client)'); do [[ $(agent_of "$pid") != "$agent" ]] || echo "$pid"; done | wc -l)
   disconnect "$agent"
-  names_agent() { [[ $(on workstation herdc status --limit ops100 --format json || true) == *"$agent is unreachable"* ]]; }
-  wait_for 300 "the status to name the agent" names_agent
+  wait_for 300 "the status to name the agent" names_agent "$agent"
   wait_for 180 "the other apps to fail over" runs $((4 + before)) '(web|worker|client)'
   change cluster.herd lone3 lone4
   failed_update --limit "*:!$agent" --only lone,store
