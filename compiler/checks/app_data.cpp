@@ -41,7 +41,10 @@ void check_overlapping_upgrades(const Model& model, DiagnosticSink& sink) {
     if (!app.upgrade() || stops_all_tasks_first(app.upgrade()) || topology::has_persistent_volume(model, app))
       continue;
     const auto reason = topology::exclusivity_of(model, app).single_writer;
-    if (!reason) continue;
+    // Marathon rejects a surge with an external volume, which its backend reports.
+    const bool is_rejected = model::runs_on(model, app, "marathon") && topology::unshared_mount(model, app) &&
+                             Decimal{} < *app.upgrade().maximum_over_capacity();
+    if (!reason || is_rejected) continue;
     const auto mark = sink.mark();
     sink.report(catalog::overlapping_upgrade, app.upgrade().span(), app->path)
         .about(app->span)

@@ -84,7 +84,7 @@ class AppSupport(Case):
         self.assertEqual(typed, raw)
 
     def test_marathon_validates_typed_fields(self):
-        self.assert_refused(6313, "at most one", "ports { http = 80 }, health {}, health_checks = [{ path = \"/b\" }]")
+        self.assert_refused(6340, "would never run", 'health { command = "true" }, health_checks = [{ command = "false" }]')
         self.assert_refused(6313, "less than its interval", "ports { http = 80 }, readiness { interval = 5s }")
         self.assert_refused(6324, "no port", 'readiness = "/ready"')
         self.assert_refused(6310, "container.type", MESOS + ', marathon { container = { type = "MESOS" } }')

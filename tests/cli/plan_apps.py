@@ -50,7 +50,7 @@ class Apps(Plan):
 
     def test_a_thing_of_a_list_as_a_whole(self):
         """A removed health check or an inserted port is one change, not a change to each field or later port."""
-        app = "app cron { image = std.debian.base, ports { http = 80 },"
+        app = "app cron { image = std.debian.base, upgrade {}, ports { http = 80 },"
         for old, now, name, before, after in (
                 ('health { path = "/ping" }', "", "healthChecks.0", "path /ping, protocol MESOS_HTTP", ""),
                 ('health { protocol = "HTTP" }', "", "healthChecks.0", "gracePeriodSeconds 300, intervalSeconds 60, "

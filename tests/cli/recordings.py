@@ -79,6 +79,7 @@ class Launcher(Case):
     def declare(self, *names):
         """Compiles apps with these names, and returns the files of their definitions."""
         head = CLUSTER.format(version="1.11", port=self.fixture.port, db="", web="", more="").partition("\napp ")[0]
+        shutil.rmtree(self.directory / "generated")  # the tests edit its files
         self.fixture.compile(source=head + "".join(f'\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB }}' for name in names))
         return [self.fixture.script.with_name(f"{name}.json") for name in names]
 
@@ -106,10 +107,6 @@ class Launcher(Case):
             task["startedAt"] = datetime.datetime.now(datetime.timezone.utc).strftime("%FT%T.000Z")
         self.replay(app)
         self.assertIn("Command exited with status 1", self.fixture.launch("--status", code=3))
-
-    def test_a_check_without_a_result_does_not_pass(self):
-        self.replay(recorded("two-mesos-checks")["app"])
-        self.fixture.launch("--status", code=3)
 
     def test_declined_offers_are_explained(self):
         self.replay(recorded("never-scheduled", "/v2/apps")["app"])

@@ -76,7 +76,7 @@ class Replication(Case):
         stop_first = "upgrade { minimum_health_capacity = 0, maximum_over_capacity = 0 }"
         self.assertEqual(self.codes(APP.format(stop_first)), [])
         self.assertEqual(self.codes(APP.format("instances = 2")), ["HERD4108"])
-        self.assertEqual(self.codes(APP.format("instances = 1")), ["HERD6363"])
+        self.assertEqual(self.codes(APP.format("instances = 1")), [])
         self.assertEqual(self.codes(APP.format("upgrade { maximum_over_capacity = 0 }")), ["HERD6363"])
 
 

@@ -214,6 +214,9 @@ def expected(blocks, name):
                                    "maximumOverCapacity": upgrade["maximum_over_capacity"]}
     elif want["labels"].get("MARATHON_SINGLE_INSTANCE_APP") == "true":
         want["upgradeStrategy"] = {"minimumHealthCapacity": 0, "maximumOverCapacity": 0}
+    elif ports and (want["instances"] > 1 or all(check["protocol"].startswith(("MESOS_", "COMMAND"))
+                                                 for check in want.get("healthChecks", []))):
+        want["upgradeStrategy"] = {"minimumHealthCapacity": 1, "maximumOverCapacity": 0.5}
     if "constraints" in app:
         want["constraints"] = sorted([text(word) for word in row] for row in app.pop("constraints"))
     if "after" in app:

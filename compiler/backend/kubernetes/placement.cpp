@@ -126,6 +126,8 @@ void build_placement(Builder& builder) {
              with_origins(Document::object(span), origins));
   term.put("podAffinityTerm", own_pods_by(builder, {"hostname", "UNIQUE", "", span}));
   term.put("weight", Document::integer(100, span));
+  for (auto& [name, terms] : *object_at(builder.pod, "spec.affinity.podAntiAffinity", span).as_object())
+    std::ranges::copy(origins, std::back_inserter(terms.extra_origins));
 }
 
 }  // namespace herdc::kubernetes

@@ -36,7 +36,9 @@ void put_default_upgrade(AppBuilder& builder, const topology::Exclusivity& exclu
   if (!is_labelled && find_volume(document, "persistent") != nullptr)
     return;  // Marathon stops its task first
   const bool stops_first = is_labelled || is_external || exclusivity.stops_first;
-  if (!stops_first && (builder.ports.empty() || (*app.instances() < 2 && !knows_health(document)))) return;
+  if (!stops_first && (builder.ports.empty() || builder.version() < over_capacity_since ||
+                       (*app.instances() < 2 && !knows_health(document))))
+    return;
   const auto span = is_labelled ? label->span : app->span;
   auto& strategy =
       put_capacities(builder, span, Document::integer(stops_first ? 0 : 1, span),
