@@ -13,8 +13,8 @@ job tick from brief { args = ["echo", "ticked"], schedule = "* * * * 1-7" }
 job restore from brief { args = ["sh", "-c", "echo restored $WORD"], schedule = "manual", env { WORD = word } }
 END
 launch 1
-assert_output 'k8s/migrate: run' 'migrated 1' 'k8s/migrate failed'
-[[ $output != *analyze* ]] || fail "a job has run after a failed one: $output"
+assert_output 'k8s/migrate: run' 'migrated 1' 'k8s/migrate failed' 'k8s/analyze is skipped'
+[[ $output != *'analyze: run'* ]] || fail "a job has run after a failed one: $output"
 launch 1 migrate
 assert_output 'k8s/migrate: run' 'migrated 1'
 edit 'STATUS = 3' 'STATUS = 0'

@@ -25,7 +25,7 @@ assert_output 'nomad/web: healthy (2 of 2 running, 2 healthy)'
 same "$(pages)" 'v1 red,v1 red' "the first version"
 web v2
 HERD_SECRETS='' launch 1 --status
-assert_output 'nomad/web: 2 of 2 running, 2 healthy, out of date'
+assert_output 'nomad/web: 2 of 2 running, 2 healthy, all on box1, out of date'
 launch 0 --plan
 assert_output 'nomad/web: replace'
 assert_output 'started v2'
