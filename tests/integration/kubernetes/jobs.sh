@@ -13,13 +13,13 @@ job tick from brief { args = ["echo", "ticked"], schedule = "* * * * 1-7" }
 job restore from brief { args = ["sh", "-c", "echo restored $WORD"], schedule = "manual", env { WORD = word } }
 END
 launch 1
-assert_output 'k8s/migrate: run' 'migrated 1' 'k8s/migrate failed' 'k8s/analyze is skipped'
+assert_output 'k8s/migrate: run' 'migrated 1' 'k8s/migrate failed' 'k8s/analyze is skipped' 'k8s/tick: add'
 [[ $output != *'analyze: run'* ]] || fail "a job has run after a failed one: $output"
 launch 1 migrate
 assert_output 'k8s/migrate: run' 'migrated 1'
 edit 'STATUS = 3' 'STATUS = 0'
 launch 0
-assert_output 'k8s/migrate: succeeded' 'k8s/analyze: succeeded' 'k8s/tick: add'
+assert_output 'k8s/migrate: succeeded' 'k8s/analyze: succeeded'
 launch 0
 assert_output 'k8s/migrate: keep' 'k8s/tick: keep' 'k8s/restore: keep'
 edit 'version = "1"' 'version = "2"'
