@@ -62,6 +62,7 @@ nav:
       - how-to/ci.md
       - how-to/merge.md
       - how-to/deploy.md
+      - how-to/operations.md
       - how-to/leave-mesos.md
       - how-to/empty-rack.md
       - how-to/replace-machine.md

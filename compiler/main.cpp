@@ -9,7 +9,7 @@
 
 namespace {
 
-/// Enough for evaluation at the highest `--limit depth`, regardless of `ulimit -s`.
+/// Enough for evaluation at the highest `--max depth`, regardless of `ulimit -s`.
 constexpr std::size_t stack_bytes = 512u << 20;
 
 /// Exits without running destructors, which is slow for large projects. Sanitizer builds return normally so

@@ -68,6 +68,7 @@ struct Step {
   std::string because = {};      ///< why the resource is added or removed
   std::string location = {};     ///< the declaration of an added or removed resource: "cluster.herd:20"
   std::string description = {};  ///< of a new declaration: "image web, 2 instances, 64MiB"
+  std::string stops_first = {};  ///< why the old container stops before the new one starts, if it must
   std::vector<std::string> manual_steps = {};  ///< commands that the operator must run, with their reasons
 };
 

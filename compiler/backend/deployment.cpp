@@ -6,12 +6,15 @@
 #include <charconv>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/agent_secrets.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/overlap.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
@@ -85,20 +88,37 @@ class DeploymentBuilder {
     result_.has_registry = bool(model::ClusterView(model_[model_.cluster]).registry());
     for (const auto kind : {BlockType::machines, BlockType::slaves})
       for (const auto group : model_.of_kind(kind))
-        for (const auto host : model_.hosts_of(group))
-          result_.hosts.push_back({model_.hosts[host].name, model_[group].name, kind == BlockType::slaves,
-                                   topology::ssh_target(model_, host),
-                                   topology::architecture_of(model_[group])});
+        for (const auto host : model_.hosts_of(group)) add_host(host);
+    for (const auto host : model_.retired_hosts) add_host(host);
     for (const auto id : input_.graph.start_order) add_service(id);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
-    for (const auto& launcher : topology::launchers_of(model_)) add_launcher(launcher);
+    for (const auto& launcher : launchers_) add_launcher(launcher);
     for (const auto& [id, pins] : skipped_declarations(input_))
       result_.unpinned[model_[id].name] = fmt::format("{}", fmt::join(pins, ", "));
     return std::move(result_);
   }
 
  private:
+  void add_host(model::HostId id) {
+    const auto& source = model_.hosts[id];
+    const auto& group = model_[source.machines];
+    const auto pool = model::as<model::SlavesView>(group);
+    auto& host = result_.hosts.emplace_back(
+        Deployment::Host{source.name, group.name, bool(pool), topology::ssh_target(model_, id),
+                         topology::architecture_of(group), source.address});
+    host.is_retired = source.is_retired;
+    for (const auto& launcher : launchers_)
+      if (pool && host.scheduler.empty() &&
+          (launcher.engine == "marathon" ? model::runs_on(model_, group, launcher.engine)
+                                         : launcher.scheduler == *pool.masters()))
+        host.scheduler = launcher.name;
+    if (pool || !source.public_address.empty() || topology::is_public_address(source.address)) return;
+    for (const auto proxy : model::all<model::ProxyView>(model_))
+      host.has_private_proxy |=
+          proxy.network() == "bridge" && !proxy.vip() && std::ranges::count(proxy.on().to_vector(), id) > 0;
+  }
+
   void add_service(DeclId id) {
     const model::ServiceView view(model_[id]);
     auto& service = result_.services.emplace_back(Deployment::Service{view->name});
@@ -108,6 +128,8 @@ class DeploymentBuilder {
     Deployment::Names owners = {fmt::format("{} {}", model::keyword_of(model_, *view), view->path)};
     if (const auto block = model_.runners.find(id); block != model_.runners.end()) {
       service.is_proxy = model_[block->second].kind == BlockType::proxy;
+      service.virtual_address =
+          model::as<model::ProxyView>(model_[block->second]).vip().address().value_or("");
       owners.insert(service.is_proxy ? "proxy " + model_[block->second].path : "service " + service.name);
     }
     for (const auto& owner : owners)
@@ -127,6 +149,9 @@ class DeploymentBuilder {
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
+    service.overlap_obstacle = topology::overlap_obstacle(model_, view);
+    if (const auto original = model_.replicas.find(id); original != model_.replicas.end())
+      service.replica_of = model_[original->second].name;
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = batch_size_of(model_, view, service.hosts.size());
@@ -233,10 +258,9 @@ class DeploymentBuilder {
     Deployment::Names names;
     for (const auto secret : user.secrets())
       add_secret(model::SecretView(model_[*secret]), secret.span(), names, origins);
-    for (const auto& [name, value] : user.env())
-      for (const auto variant : value.variants())
-        if (const auto secret = variant.template as<DeclId>())
-          add_secret(model::SecretView(model_[*secret]), secret.span(), names, origins);
+    for (const auto value : model::possible_templates(*user))
+      for (const auto secret : model::secrets_in(model_, value))
+        add_secret(secret, value.span(), names, origins);
     return names;
   }
 
@@ -263,16 +287,19 @@ class DeploymentBuilder {
       if (route.only()) continue;  // no other server could take the requests of a leader
       for (const auto& target : topology::targets_of(route)) {
         if (!target.port) continue;
-        const auto service =
-            std::ranges::find(result_.services, target.port->owner, &Deployment::Service::id);
-        if (service == result_.services.end()) continue;
-        service->routes.push_back(
-            {proxy->name,
-             fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
-                         target.weight ? topology::server_prefix(model_, target.port) : ""),
-             {route.key_span(), route.span(), proxy->span, proxy.name().span(), target.span,
-              target.port.span(), target.weight.span(), model_[service->id].span,
-              model::ServiceView(model_[service->id]).name().span()}});
+        for (const auto port : topology::replica_ports(model_, target.port)) {
+          const auto service = std::ranges::find(result_.services, port->owner, &Deployment::Service::id);
+          if (service == result_.services.end()) continue;
+          const bool has_prefix = target.weight || !service->replica_of.empty();
+          service->routes.push_back(
+              {proxy->name,
+               fmt::format("{}/{}/{}", proxy->name, topology::backend_name(label),
+                           has_prefix ? topology::server_prefix(model_, port) : ""),
+               {route.key_span(), route.span(), proxy->span, proxy.name().span(), target.span,
+                target.port.span(), target.weight.span(), model_[service->id].span,
+                model::ServiceView(model_[service->id]).name().span()},
+               topology::is_private(port)});
+        }
       }
     }
   }
@@ -280,6 +307,7 @@ class DeploymentBuilder {
   void add_backend(model::ProxyView proxy, const std::string& label, model::RouteView route) {
     if (!topology::servers_of(route).empty()) return;
     auto& targets = result_.backends[{proxy->name, topology::backend_name(label)}];
+    if (route.maintenance().enabled().is_true()) return;  // its servers may be down
     for (const auto port : topology::ports_of(route))
       if (const auto app = model::as<model::AppView>(model_[port->owner]); !app || *app.instances() > 0)
         targets.insert(model_[port->owner].name);
@@ -297,12 +325,18 @@ class DeploymentBuilder {
     };
     if (!pattern.host.empty() && pattern.host != topology::any_host) return add(pattern.host);
     if (const auto vip = proxy.vip().address()) return add(*vip);
-    for (const auto host : proxy.on()) add(model_.hosts[*host].address);
+    for (const auto host : proxy.on()) {
+      const auto& address = model_.hosts[*host].public_address;
+      add(address.empty()                          ? model_.hosts[*host].address
+          : address.find(':') == std::string::npos ? address
+                                                   : "[" + address + "]");
+    }
   }
 
   const Input& input_;
   const model::Model& model_;
   const artifact::Tree& tree_;
+  const std::vector<topology::Launcher> launchers_ = topology::launchers_of(model_);
   std::map<std::string, std::vector<std::string>> paths_by_owner_;
   Deployment result_;
 };
@@ -311,6 +345,12 @@ class DeploymentBuilder {
 
 bool Deployment::Service::runs_on(const std::string& host) const {
   return std::ranges::find(hosts, host) != hosts.end();
+}
+
+bool Deployment::is_retired(const std::string& host) const {
+  for (auto one = hosts.rbegin(); one != hosts.rend() && one->is_retired; ++one)
+    if (one->name == host) return true;
+  return false;
 }
 
 bool Deployment::needs_server(const std::string& proxy, const std::string& backend) const {
@@ -361,6 +401,7 @@ std::set<std::string> release_paths(const Deployment& deployment, const Deployme
          file != tree.artifacts.end() && file->first.starts_with(directory); ++file)
       paths.insert(file->first);
   };
+  if (host.is_retired) return {"core/lib.sh", retirement_script};
   std::ranges::for_each(group_paths(host.group), add);
   for (const auto& launcher : deployment.launchers)
     if (std::ranges::count(launcher.hosts, host.name) > 0) add(launcher.engine);

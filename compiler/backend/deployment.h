@@ -15,6 +15,8 @@ namespace herdc::backend {
 /// The generated script through which `herdc deploy`, the playbook and a first boot change a host.
 /// docs/reference/host-reports.md describes its interface.
 inline constexpr const char* host_script = "machines/deploy.sh";
+/// The generated script that removes a deployment from a retired host. No service has such a name.
+inline constexpr const char* retirement_script = "core/herd.retire.sh";
 
 /// The facts that are needed to deploy a generated directory, as plain values. The `origins` of
 /// a part are the spans that determine it, for `herdc blame`.
@@ -26,6 +28,10 @@ struct Deployment {
     bool is_agent = false;  ///< `group` is an agent pool
     topology::SshTarget ssh = {};
     std::string architecture = {};
+    std::string address = {};
+    std::string scheduler = {};      ///< the launcher that can drain an agent
+    bool is_retired = false;         ///< no service runs on it
+    bool has_private_proxy = false;  ///< a proxy listens only on `address`, which is not public
   };
 
   /// A route from which the hosts of a service are drained during an update.
@@ -33,6 +39,7 @@ struct Deployment {
     std::string proxy;
     std::string server_prefix;  ///< "PROXY/BACKEND/" or "PROXY/BACKEND/TARGET:"; a host's name completes it
     std::vector<Span> origins = {};
+    bool is_local = false;  ///< each proxy reaches only the container on its own host
   };
 
   /// An image that herdc builds, for one architecture.
@@ -59,8 +66,12 @@ struct Deployment {
     bool is_replicated = false;  ///< a new host receives the data from the others
     bool keeps_data = false;     ///< it writes data that exists nowhere else
     std::vector<Span> origins = {};
+    std::string overlap_obstacle = {};  ///< see `topology::overlap_obstacle`
+    std::string replica_of = {};        ///< the declared service, if this is one of its further replicas
+    std::string virtual_address = {};   ///< of a proxy, whose service NAME-address holds it
 
     bool runs_on(const std::string& host) const;
+    const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }
   };
 
   /// An app or a job on a scheduler.
@@ -99,7 +110,7 @@ struct Deployment {
   };
 
   std::string name;                 ///< of the generated directory: "shop-staging"
-  std::vector<Host> hosts;          ///< machines before agents; every deployment locks the first one
+  std::vector<Host> hosts;          ///< machines, agents and retired hosts; every deployment locks the first
   std::vector<Service> services;    ///< in start order
   std::vector<Launcher> launchers;  ///< in launch order
   std::vector<AgentSecrets> agent_secrets;
@@ -114,6 +125,8 @@ struct Deployment {
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;
+  /// Returns whether `host` is the name of a retired host.
+  bool is_retired(const std::string& host) const;
   /// Returns whether a backend of a proxy should have a healthy server once everything is deployed.
   bool needs_server(const std::string& proxy, const std::string& backend) const;
 };

@@ -5,6 +5,7 @@
 #include "compiler/backend/registry.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/support/diagnostics/catalog_engines.h"
 
 namespace herdc::backend {
@@ -48,6 +49,11 @@ class SupportCheck {
   }
 
   void check_value(const model::Value& value) {
+    if (value.has_secrets && !engine_.assembles_secrets)
+      sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, engine_.title, "\\(SECRET)")
+          .with_hint("store the whole string as a secret, or choose another scheduler with `on`");
+    else if (value.has_secrets)
+      for (const auto secret : model::secrets_in(model_, model::View(value))) check_fields(*secret);
     if (const auto* list = value.get<model::List>())
       for (const auto& item : *list) check_value(item);
     if (const auto* map = value.get<model::Map>())

@@ -63,6 +63,7 @@ struct Engine {
   std::span<const FieldSupport> support;
   /// Describes how to reach `port` of an app on `scheduler`. The model may have errors.
   Discovery (*discover)(const model::Model& model, model::DeclId scheduler, model::PortView port) = nullptr;
+  bool assembles_secrets = false;  ///< Its launcher delivers strings that contain secrets.
 };
 
 struct Backend;

@@ -56,7 +56,8 @@ void check_host_totals(const Model& model, Field field, std::string (*format)(st
   for (const auto service : all<ServiceView>(model))
     if (!model::job_of(model, service))  // a job needs its resources only while it runs
       for (const auto host : service.on())
-        by_host[host->index].push_back({service->name, units_of(*field(service)), field(service).span()});
+        for (std::int64_t number = 1; number <= service.replicas().value_or(1); ++number)
+          by_host[host->index].push_back({service->name, units_of(*field(service)), field(service).span()});
   std::set<DeclId> reported;
   for (std::uint32_t index = 0; index < by_host.size(); ++index) {
     auto& limits = by_host[index];

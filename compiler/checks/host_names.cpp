@@ -118,9 +118,7 @@ class HostNameCheck {
     if (!topology::is_used_as_host(setting, word, target)) return;
     const auto client = model::as<ServiceView>(*workload);
     const bool is_own = &*workload == &*target;
-    if (is_own &&
-        (word == setting.text || (client && !topology::cluster_network_origins(model_, client).empty())))
-      return;
+    if (is_own && (word == setting.text || client.network() == "bridge")) return;
     const bool can_link = client && !target.is_app() && !is_own && client.network() != "none";
     const auto reason = can_link ? fmt::format("`{}` does not reference that service", workload->path)
                         : target.is_app() ? "it is an app name, not a host name"

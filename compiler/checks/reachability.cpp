@@ -7,12 +7,14 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_network.h"
 #include "compiler/support/diagnostics/replacing.h"
 
 namespace herdc::checks {
@@ -207,6 +209,20 @@ void check_route(const Model& model, ProxyView proxy, model::PortView port, Diag
                     "run both on the same hosts");
 }
 
+/// A proxy is meant for external clients, but a TCP route to a port that is not would open it to them.
+void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticSink& sink) {
+  std::string address;
+  for (const auto host : proxy.on())
+    if (address.empty()) address = model.hosts[*host].public_address;
+  for (const auto& [label, route] : proxy.route())
+    for (const auto port : topology::ports_of(route))
+      if (!address.empty() && !route.allow_from() && !topology::is_http(label, route) &&
+          (topology::is_private(port) || port.allow_from()))
+        sink.report(catalog::public_port, route.span(), port->key, model[port->owner].path, address)
+            .about(proxy->span)
+            .with_hint("set `allow_from` in the route to a list of networks, or to \"0.0.0.0/0\"");
+}
+
 }  // namespace
 
 /// There is no overlay network, so a client on another host can reach only what the host publishes.
@@ -221,16 +237,67 @@ void check_links(const Model& model, DiagnosticSink& sink) {
       for (const auto port : topology::ports_of(route)) check_route(model, proxy, port, sink);
 }
 
+/// Reports each service once. Whether a program encrypts its connections is known only if its ports speak
+/// HTTPS.
+void check_public_traffic(const Model& model, DiagnosticSink& sink) {
+  std::set<DeclId> reported;
+  const auto check = [&](DeclId client, DeclId id, Span span) {
+    const auto target = model::as<ServiceView>(model[id]);
+    const auto is_plain = [](const auto& entry) {
+      return !topology::is_private(entry.second) && entry.second.speaks() != "https";
+    };
+    if (!target || std::ranges::none_of(target.ports(), is_plain)) return;
+    const auto clients = model.hosts_of(client);
+    for (const auto host : target.on()) {
+      const auto& address = model.hosts[*host].address;
+      if (!topology::is_public_address(address) || std::ranges::count(clients, *host) == std::ssize(clients))
+        continue;
+      if (reported.insert(id).second)
+        sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
+            .about(target->span)
+            .with_hint(
+                "set `address` to that of a private network or a VPN, and `public_address` to this one")
+            .with_hint("if the programs encrypt the connections themselves, suppress this warning");
+      return;
+    }
+  };
+  for (const auto client : all<ServiceView>(model)) {
+    const auto id = model.id_of(client);
+    for (const auto& link : topology::links_of(model, client)) {
+      const auto hosts = model.hosts_of(model.id_of(link.target));
+      const auto is_local = [&](auto host) { return std::ranges::count(hosts, *host) > 0; };
+      if (link.required && !(topology::shares_network(model, client, link.target) &&
+                             std::ranges::all_of(client.on(), is_local)))
+        check(id, model.id_of(link.target), link.span);
+    }
+    if (topology::ensemble_of(model, client)) check(id, id, client.on().span());
+  }
+  for (const auto proxy : all<ProxyView>(model))
+    for (const auto& [name, route] : proxy.route())
+      for (const auto port : topology::ports_of(route))
+        if (!route.backend_tls() && !topology::is_private(port))
+          check(model.id_of(proxy), port->owner, route.span());
+  // A service can also find another one by its hosts or addresses.
+  for (const auto& edge : model.edges)
+    if (edge.kind == model::EdgeKind::starts && !edge.named_in_after && !edge.name_use.known())
+      check(edge.from, edge.to, edge.span);
+}
+
 /// Docker forwards published ports past the INPUT chain, so a firewall such as ufw does not protect them.
 void check_public_ports(const Model& model, DiagnosticSink& sink) {
+  for (const auto proxy : all<model::ProxyView>(model)) check_public_routes(model, proxy, sink);
   for (const auto service : all<ServiceView>(model)) {
     if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
     for (const auto& [name, port] : service.ports()) {
       if (topology::is_private(port) || port.allow_from()) continue;
       for (const auto host : service.on()) {
         auto address = port.address().at(*host).value_or(std::string(model::everywhere));
-        if (address == model::everywhere) address = model.hosts[*host].address;
-        if (!topology::is_public_address(address)) continue;
+        const auto& machine = model.hosts[*host];
+        const bool is_everywhere =
+            port.address() ? address == model::everywhere : service.network() == "host";
+        if (address == model::everywhere) address = machine.address;
+        if (is_everywhere && !machine.public_address.empty()) address = machine.public_address;
+        if (address != machine.public_address && !topology::is_public_address(address)) continue;
         sink.report(catalog::public_port, port.span(), name, service->path, address)
             .about(service->span)
             .with_hint("set `publish = false` if only containers on the same host connect to it")

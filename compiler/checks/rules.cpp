@@ -64,6 +64,8 @@ std::span<const topology::Rule> rules() {
       {"host-networking", check_host_networking},
       {"wildcard-address", check_wildcard_addresses},
       {"public-port", check_public_ports},
+      {.name = "public-traffic", .run = check_public_traffic, .superseded_by = catalog::public_port.code},
+      {"secret-argument", check_secret_arguments},
       {"docker-env", check_docker_env},
       {"open-route", check_open_routes},
       {"unauthenticated-port", check_unauthenticated_ports},

@@ -76,6 +76,8 @@ RuleFunction check_host_names;
 // reachability.cpp
 RuleFunction check_links;
 RuleFunction check_public_ports;
+RuleFunction check_public_traffic;
+RuleFunction check_secret_arguments;
 
 // security.cpp
 RuleFunction check_host_networking;

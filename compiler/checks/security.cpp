@@ -11,6 +11,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/kubernetes.h"
 #include "compiler/model/topology/nomad.h"
 #include "compiler/model/topology/routes.h"
@@ -179,8 +180,9 @@ class SecretSearch {
     return std::nullopt;
   }
 
-  bool check(const std::string& text, Span span, const Context& at) {
+  bool check(const std::string& value, Span span, const Context& at) {
     if (is_secret_reference(at)) return false;
+    const auto text = replace_all(value, model::placeholder_start, "${");  // its colon would start a password
     auto name = dockerfile::find_secret(at.name, text, at.field);
     if (!name && at.field == "content") name = find_secret_line(text);
     if (!name) return false;
@@ -197,7 +199,7 @@ class SecretSearch {
     if (is_on_chronos_)
       return "read it from a mounted file on the agents, or run the job on a host and use a `secret`";
     const auto* use =
-        at.field == "env" ? "use NAME as the value"
+        at.field == "env" || at.field == "content" ? "use NAME as the value, or \\(NAME) in the string"
         : declaration_.kind == schema::BlockType::slaves
             ? "set `secrets = [NAME]` and the flag to \"file:///var/lib/herd/agent/secrets/NAME\""
             : "set `secrets = [NAME]`; the process can then read /run/secrets/NAME";
@@ -236,6 +238,19 @@ void check_wildcard_addresses(const Model& model, DiagnosticSink& sink) {
             .with_hint("remove `address` to publish the port only on the host's address from `machines`")
             .with_fix(diagnostics::removal_fix(address.span()));
   }
+}
+
+void check_secret_arguments(const Model& model, DiagnosticSink& sink) {
+  const auto check = [&](const Declaration& owner, model::ListView<AnyView> arguments) {
+    const auto mark = sink.mark();
+    for (const auto argument : arguments)
+      if (std::ranges::any_of(argument.variants(), model::is_template))
+        sink.report(catalog::secret_in_arguments, argument.span(), owner.path)
+            .with_hint("pass it in `env` or in a file, unless the program accepts only an argument");
+    model::attach_owner(owner, mark, sink);
+  };
+  for (const auto workload : all<Workload>(model)) check(*workload, workload.args());
+  for (const auto job : all<model::JobView>(model)) check(*job, job.args());
 }
 
 /// A container with access to a Docker daemon can start privileged containers that herdc does not manage.

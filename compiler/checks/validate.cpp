@@ -11,10 +11,13 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/replicas.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/logins.h"
+#include "compiler/model/topology/overlap.h"
 #include "compiler/model/units.h"
 #include "compiler/model/validation/string_types.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
@@ -217,7 +220,7 @@ void validate_cpus(model::Typed<Decimal> cpus, DiagnosticSink& sink) {
 void validate_hosts(std::string_view field, model::ListView<model::Typed<HostId>> hosts,
                     DiagnosticSink& sink) {
   if (hosts && hosts.empty())
-    sink.report(catalog::out_of_range, hosts.span(), field, "at least one host", "none");
+    sink.report(catalog::out_of_range, hosts.span(), field, "at least one active host", "none");
 }
 
 void validate_batch_size(AnyView size, DiagnosticSink& sink) {
@@ -229,6 +232,31 @@ void validate_batch_size(AnyView size, DiagnosticSink& sink) {
               R"(a positive integer or a percentage from "1%" to "100%")",
               size.as_string() ? fmt::format("\"{}\"", printable(text)) : text)
       .with_hint(R"(write a number of hosts such as `2`, or a share of them such as `"25%"`)");
+}
+
+/// Returns why several containers of a service cannot share a host, or "".
+std::string replica_obstacle(const Model& model, ServiceView service) {
+  if (auto obstacle = topology::overlap_obstacle(model, service); !obstacle.empty()) return obstacle;
+  for (const auto& [name, port] : service.ports())
+    if (port.publish().value_or(true) &&
+        (port.last() || port.host_port().value_or(port.listen().value_or(0)) + *service.replicas() > 65536))
+      return fmt::format("port `{}` has no free number for each of them", name);
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::job})
+    for (const auto id : model.of_kind(kind))
+      for (std::int64_t number = 2; number <= *service.replicas(); ++number)
+        if (model[id].name == model::replica_name(service->name, number))
+          return fmt::format("the name `{}` is taken", model[id].name);
+  return "";
+}
+
+void validate_replicas(const Model& model, ServiceView service, DiagnosticSink& sink) {
+  const auto count = service.replicas();
+  if (count.value_or(1) == 1 || !service->valid) return;
+  if (*count < 1 || *count > 64)
+    sink.report(catalog::out_of_range, count.span(), "replicas", "from 1 to 64", std::to_string(*count));
+  else if (const auto obstacle = replica_obstacle(model, service); !obstacle.empty())
+    sink.report(catalog::invalid_replicas, count.span(), service->path, obstacle)
+        .with_hint("remove `replicas`, and run the service on more hosts instead");
 }
 
 void validate_service(ServiceView service, DiagnosticSink& sink) {
@@ -403,6 +431,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
     else
       validate_one(image, validate_image);
   for (const auto service : all<ServiceView>(model)) validate_one(service, validate_service);
+  for (const auto service : all<ServiceView>(model)) validate_replicas(model, service, sink);
   for (const auto id : validate_jobs(model, sink)) invalid.push_back(id);
   validate_fit(
       model, "memory", [](auto view) { return view.memory(); }, invalid, sink);

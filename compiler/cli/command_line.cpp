@@ -22,6 +22,12 @@ std::vector<std::string> command_names() {
   return names;
 }
 
+const Command* find_command(const std::string& name) {
+  const auto commands = all_commands();
+  const auto found = std::ranges::find(commands, name, &Command::name);
+  return found == commands.end() ? nullptr : &*found;
+}
+
 std::vector<std::string> option_names(const CLI::App& app) {
   std::vector<std::string> names;
   for (const auto* option : app.get_options())
@@ -40,8 +46,11 @@ std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::v
   const auto known = option_names(*chosen);
   for (const auto& word : words) {
     const auto name = word.substr(0, word.find('='));
-    if (word.starts_with('-') && std::find(known.begin(), known.end(), name) == known.end())
-      return did_you_mean(name, known).text;
+    if (!word.starts_with('-') || std::ranges::count(known, name) > 0) continue;
+    if (name == "--limit" && !find_command(chosen->get_name())->contacts_hosts &&
+        std::ranges::count(known, "--max") > 0)
+      return "to override a resource limit, use `--max NAME=N`";
+    return did_you_mean(name, known).text;
   }
   return "";
 }
@@ -63,17 +72,12 @@ int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<
   return exit_fatal;
 }
 
-/// Reports the arguments after `--` of a command that contacts hosts. Returns whether there are any.
-bool reject_old_arguments(const std::vector<std::string>& words, Environment& environment) {
-  const auto commands = all_commands();
-  const auto command = std::ranges::find(commands, words.front(), &Command::name);
-  const auto separator = std::ranges::find(words, "--");
-  if (command == commands.end() || !command->contacts_hosts || words.end() - separator < 2) return false;
-  environment.err << fmt::format("herdc: `herdc {}` no longer takes arguments after `--`\n", command->name);
-  for (const auto& hint : replacements_of({separator + 1, words.end()}))
+void reject_old_arguments(const Command* command, const std::vector<std::string>& arguments,
+                          Environment& environment) {
+  environment.err << fmt::format("herdc: `herdc {}` takes no arguments after `--`\n", command->name);
+  for (const auto& hint : replacements_of(arguments))
     environment.err << fmt::format("  help: {}\n", printable(hint));
   environment.err << fmt::format("  help: run `herdc {} --help` for usage\n", command->name);
-  return true;
 }
 
 OptionUsage usage_of(const CLI::Option& option) {
@@ -99,6 +103,9 @@ std::string_view next_step(std::string_view command, const Options& options) {
   if (command == "plan" || (command == "deploy" && options.dry_run))
     return "run `herdc deploy` to update the hosts";
   if (command == "deploy") return "run `herdc status` to check the services, or `herdc logs SERVICE`";
+  if (command == "drain" && !options.dry_run) return "run `herdc undrain HOST` when the work is done";
+  if (command == "history" && options.remote.entry.empty())
+    return "run `herdc rollback --to ENTRY` to repeat a deployment";
   if (command == "status") return "run `herdc logs SERVICE`, or edit the source and run `herdc deploy`";
   return "";
 }
@@ -154,8 +161,14 @@ int run(const std::vector<std::string>& words, Environment& environment) {
     environment.err << app.help();
     return exit_fatal;
   }
-  if (reject_old_arguments(words, environment)) return exit_fatal;
-  std::vector<std::string> reversed(words.rbegin(), words.rend());
+  const auto* named = find_command(words.front());
+  if (named == nullptr && !words.front().starts_with('-'))  // even with --help
+    return usage_error(app, CLI::ExtrasError(words), words, environment);
+  const auto end = named != nullptr && named->contacts_hosts ? std::ranges::find(words, "--") : words.end();
+  if (end != words.end()) options.remote.arguments.assign(end + 1, words.end());
+  if (!options.remote.arguments.empty() && !named->takes_arguments)
+    return reject_old_arguments(named, options.remote.arguments, environment), exit_fatal;
+  std::vector<std::string> reversed(std::make_reverse_iterator(end), words.rend());
   try {
     app.parse(reversed);
   } catch (const CLI::CallForVersion& version_text) {

@@ -17,6 +17,7 @@ struct Command {
   void (*add_options)(CLI::App& app, Options& options);
   int (*run)(const Options& options, Environment& environment);
   bool contacts_hosts = false;
+  bool takes_arguments = false;  ///< after `--`
 };
 
 /// Returns all commands, sorted by name.

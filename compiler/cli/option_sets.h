@@ -9,8 +9,6 @@ namespace herdc::cli {
 
 /// Accepts only the given values.
 CLI::Validator one_of(const std::vector<std::string>& words);
-/// Applies "NAME=N" to `limits`. Throws CLI::ValidationError if it is invalid.
-void set_limit(const std::string& word, Limits& limits);
 /// Adds a repeatable option that takes comma-separated names.
 CLI::Option* add_names(CLI::App& app, const char* name, const char* value, std::vector<std::string>& names,
                        const char* help);
@@ -23,6 +21,13 @@ void add_data_changes(CLI::App& app, Options& options);
 
 /// Each adds the options of one command.
 void add_deploy(CLI::App& app, Options& options);
+void add_rollback(CLI::App& app, Options& options);
+void add_history(CLI::App& app, Options& options);
+void add_exec(CLI::App& app, Options& options);
+void add_restart(CLI::App& app, Options& options);
+void add_drain(CLI::App& app, Options& options);
+void add_undrain(CLI::App& app, Options& options);
+void add_reboot(CLI::App& app, Options& options);
 void add_status(CLI::App& app, Options& options);
 void add_logs(CLI::App& app, Options& options);
 void add_run(CLI::App& app, Options& options);

@@ -47,7 +47,17 @@ const LimitInfo& find_limit(const std::string& name) {
   if (found != all_limits.end()) return *found;
   const auto names = limit_names();
   throw CLI::ValidationError(
-      "--limit", fmt::format("unknown limit `{}`; {}", name, suggest(name, names, "the limits are").text));
+      "--max", fmt::format("unknown limit `{}`; {}", name, suggest(name, names, "the limits are").text));
+}
+
+void set_limit(const std::string& word, Limits& limits) {
+  const auto equals = word.find('=');
+  const auto value = equals == std::string::npos ? std::nullopt : parse_integer(word.substr(equals + 1));
+  if (!value) throw CLI::ValidationError("--max", "expected NAME=N, found `" + word + "`");
+  const auto& limit = find_limit(word.substr(0, equals));
+  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most)
+    throw CLI::ValidationError("--max", fmt::format("`{}` must be between 1 and {}", limit.name, limit.most));
+  limits.*limit.member = static_cast<std::size_t>(*value);
 }
 
 void add_build_config(CLI::App& app, Options& options) {
@@ -308,12 +318,14 @@ void add_init(CLI::App& app, Options& options) {
 void add_lock(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
   add_build_config(app, options);
-  auto* refresh = app.add_option("--refresh", options.refresh,
-                                 "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
-                                 "name), an installer (its distribution), a herd package (its directory) "
-                                 "or `all` of them, or force a rebuild of an image")
-                      ->type_name("NAME")
-                      ->allow_extra_args(false);  // otherwise it would consume FILE
+  auto* refresh =
+      app.add_option(
+             "--refresh", options.refresh,
+             "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
+             "name), an installer (its distribution), a herd package (its directory), a host's DNS name "
+             "or `all` of them, or force a rebuild of an image")
+          ->type_name("NAME")
+          ->allow_extra_args(false);  // otherwise it would consume FILE
   auto* update = app.add_flag("--update", options.update,
                               "Resolve the tag of every third-party image again, and show which pins moved");
   app.add_option("--allow-unsigned", options.unsigned_packages,
@@ -348,10 +360,14 @@ constexpr std::array commands = {
     Command{"deploy", "Build the images and deploy the cluster to its hosts over SSH", add_deploy, run_deploy,
             true},
     Command{"down", "Stop and remove the containers of `herdc up`", add_down, run_down},
+    Command{"drain", "Take hosts out of service for maintenance", add_drain, run_drain, true},
+    Command{"exec", "Run a command or a shell in the container of a service or an app", add_exec, run_exec,
+            true, true},
     Command{"explain", "Explain a diagnostic code, or search the explanations by keyword", add_explain,
             run_explain},
     Command{"fmt", "Format .herd files", add_fmt, run_fmt},
     Command{"graph", "Draw the dependencies and placement of services and apps", add_graph, run_graph},
+    Command{"history", "Show who deployed or changed what, and when", add_history, run_history, true},
     Command{"init", "Create a project with a web app, a database and a proxy", add_init, run_init},
     Command{"lineage", "Trace each image to its pinned base images, with all suppressions", add_lineage,
             run_lineage},
@@ -360,11 +376,17 @@ constexpr std::array commands = {
     Command{"logs", "Show the logs of a service, an app or a job", add_logs, run_logs, true},
     Command{"man", "Print the man page in roff format", add_man, run_man},
     Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
+    Command{"reboot", "Drain, reboot and undrain each host in turn, optionally with upgraded packages",
+            add_reboot, run_reboot, true},
     Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},
-    Command{"run", "Run a deployed job now and print its output", add_run, run_job, true},
+    Command{"restart", "Restart a service or an app with a rolling update", add_restart, run_restart, true},
+    Command{"rollback", "Redeploy the previous successful deployment, or an earlier one", add_rollback,
+            run_rollback, true},
+    Command{"run", "Run a deployed job now and print its output", add_run, run_job, true, true},
     Command{"status", "Show the health, version and drift of each service on each host", add_status,
             run_status, true},
     Command{"test", "Run the project's tests", add_test, run_test},
+    Command{"undrain", "Return drained hosts to service", add_undrain, run_undrain, true},
     Command{"up", "Run the cluster on this machine with Docker Compose", add_up, run_up},
     Command{"verify", "Check generated files against their manifest, without the sources", add_verify,
             run_verify},
@@ -392,20 +414,9 @@ void add_color(CLI::App& app, Options& options) {
       ->type_name("WHEN");
 }
 
-void set_limit(const std::string& word, Limits& limits) {
-  const auto equals = word.find('=');
-  const auto value = equals == std::string::npos ? std::nullopt : parse_integer(word.substr(equals + 1));
-  if (!value) throw CLI::ValidationError("--limit", "expected NAME=N, found `" + word + "`");
-  const auto& limit = find_limit(word.substr(0, equals));
-  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most)
-    throw CLI::ValidationError("--limit",
-                               fmt::format("`{}` must be between 1 and {}", limit.name, limit.most));
-  limits.*limit.member = static_cast<std::size_t>(*value);
-}
-
 void add_limits(CLI::App& app, Options& options) {
   app.add_option_function<std::vector<std::string>>(
-         "--limit",
+         "--max",
          [&options](const std::vector<std::string>& words) {
            for (const auto& word : words) set_limit(word, options.limits);
          },

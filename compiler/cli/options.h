@@ -26,7 +26,7 @@ struct AuditOptions {
   bool running = false;
 };
 
-/// The options of `herdc deploy`, `herdc status`, `herdc run` and `herdc logs`.
+/// The options of the commands that contact hosts.
 struct RemoteOptions {
   std::string cluster;             ///< "" selects the only cluster
   std::vector<std::string> hosts;  ///< --limit
@@ -49,8 +49,15 @@ struct RemoteOptions {
   bool yes = false;
   bool prune = false;
   bool break_lock = false;
-  std::string service;  ///< logs
-  std::string host;     ///< logs
+  std::string service;                 ///< logs, run, exec, restart
+  std::string host;                    ///< logs, exec
+  std::vector<std::string> arguments;  ///< the words after `--`
+  std::vector<std::string> tolerated;  ///< --allow-downtime
+  std::string entry;                   ///< rollback: --to; history: --diff
+  bool upgrade = false;
+  bool trust = false;
+  bool is_temporary = false;  ///< --rm
+  bool no_terminal = false;
   std::optional<int> tail;
   bool follow = false;
 };
@@ -70,7 +77,7 @@ struct Options {
   std::optional<pipeline::Phase> print;
   std::string layers;         ///< --print=layers: NAME.FIELD
   sema::BuildConfig choices;  ///< --env, --param
-  Limits limits;              ///< --limit
+  Limits limits;              ///< --max
   Color color = Color::automatic;
   bool quiet = false;
   bool locked = false;
@@ -92,7 +99,7 @@ struct Options {
   std::string picture_format;                  ///< graph, lineage: "" infers the format from `output`
   bool everything = false;                     ///< graph
   std::string image;                           ///< lineage
-  bool dry_run = false;                        ///< deploy; fmt: --check
+  bool dry_run = false;                        ///< --dry-run; fmt: --check
   bool diff = false;                           ///< fmt
   std::string directory = ".";                 ///< init
   std::vector<std::string> new_hosts;          ///< init

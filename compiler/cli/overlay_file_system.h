@@ -10,7 +10,9 @@ namespace herdc::cli {
 /// Overlays a project with files that have not been written. `list` does not show new files.
 class OverlayFileSystem : public FileSystem {
  public:
-  explicit OverlayFileSystem(std::unique_ptr<FileSystem> files) : files_(std::move(files)) {}
+  explicit OverlayFileSystem(const FileSystem& files) : files_(&files) {}
+  explicit OverlayFileSystem(std::unique_ptr<FileSystem> files)
+      : files_(files.get()), owned_(std::move(files)) {}
 
   FileStatus status(const std::string& path) const override {
     const auto status = files_->status(path);
@@ -32,7 +34,8 @@ class OverlayFileSystem : public FileSystem {
   std::map<std::string, std::string> contents;  ///< by path
 
  private:
-  std::unique_ptr<FileSystem> files_;
+  const FileSystem* files_;
+  std::unique_ptr<FileSystem> owned_;
 };
 
 }  // namespace herdc::cli

@@ -7,6 +7,7 @@
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_plan.h"
+#include "compiler/support/platform/git.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/streams.h"
 
@@ -50,6 +51,10 @@ Result<std::vector<OutdatedBuild>> outdated_builds(const Project& project, pipel
   if (const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
       !hashed)
     return hashed.failure();
+  return unrecorded_builds(cluster);
+}
+
+std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster) {
   std::vector<OutdatedBuild> builds;
   for (const auto id : cluster.graph.build_order) {
     const auto found = cluster.images.contexts.find(id);
@@ -65,6 +70,23 @@ std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds) {
   std::vector<std::string> keys;
   for (const auto& build : builds) keys.push_back(build.key);
   return keys;
+}
+
+deploy::HistoryEntry history_entry(const Project& project, const Options& options, Environment& environment) {
+  auto words = options.line;
+  if (const auto count = options.remote.arguments.size(); count > 1) {
+    words.resize(words.size() - count + 1);
+    words.emplace_back("...");
+  }
+  auto entry = deploy::start_entry(join(words, " "));
+  entry.commit = platform::commit_id(project.root, "HEAD", environment);
+  entry.is_modified = !entry.commit.empty() && platform::is_modified(project.root, environment);
+  return entry;
+}
+
+Status require_confirmable(const Options& options) {
+  if (options.remote.yes || options.dry_run || platform::input_is_terminal()) return success();
+  return Failure{"cannot ask for confirmation without a terminal; use `--yes` or `--dry-run`"};
 }
 
 Remote::Remote(const Options& options, Environment& environment)
@@ -111,6 +133,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
     return hosts ? *hosts : deploy::Names{};
   };
   scope_.hosts = hosts_of(options_.hosts, "--limit");
+  for (const auto& host : absent_) scope_.hosts.erase(host);
   if (!options_.take_over.empty()) scope_.take_over = hosts_of(options_.take_over, "--take-over");
   for (const auto& word : options_.new_hosts) {
     const auto [pattern, fingerprint] = split_assignment(word);
@@ -124,7 +147,16 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   return status;
 }
 
+std::optional<deploy::HostReports> Remote::identify(const deploy::Names& dispensable) {
+  auto reports = deploy::identify_hosts(hosts(), emit, dispensable);
+  for (const auto& host : cluster_.hosts)
+    if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0)
+      absent_.insert(host.name);
+  return reports;
+}
+
 Status Remote::open() {
+  if (transport_) return success();
   const bool uses_ssh =
       std::ranges::any_of(cluster_.hosts, [](const auto& host) { return !host.ssh.is_local; });
   if (uses_ssh && !platform::is_installed("ssh", environment_.variable("PATH").value_or("/usr/bin:/bin")))

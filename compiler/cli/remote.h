@@ -4,12 +4,11 @@
 
 #include "compiler/cli/project.h"
 #include "compiler/cli/registry_logins.h"
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/executor/deploy.h"
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/deploy/transport/ssh.h"
 
-/// What `herdc deploy`, `herdc status`, `herdc run` and `herdc logs` share. These are the only commands that
-/// contact hosts.
+/// What the commands that contact hosts share.
 namespace herdc::cli {
 
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
@@ -24,8 +23,18 @@ struct OutdatedBuild {
 /// lack a pin. Reads their contexts.
 Result<std::vector<OutdatedBuild>> outdated_builds(const Project& project, pipeline::Cluster& cluster);
 
+/// Works like `outdated_builds`, for a cluster whose contexts already have their digests.
+std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster);
+
 /// Returns the `image::build_key` of each build.
 std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds);
+
+/// Returns the entry of the history for the command that is starting. It omits all but the first word after
+/// `--`, which may be confidential.
+deploy::HistoryEntry history_entry(const Project& project, const Options& options, Environment& environment);
+
+/// Fails unless the user can be asked for confirmation, or does not need to be.
+Status require_confirmable(const Options& options);
 
 /// The output and the connections of one command, as its options configure them.
 class Remote {
@@ -39,11 +48,14 @@ class Remote {
   Result<deploy::Names> find_hosts(const std::vector<std::string>& patterns, std::string_view option) const;
   const deploy::Scope& scope() const { return scope_; }
 
-  /// Prepares the transport, after `select`. From now on, an interrupt does not end the process.
+  /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
+  std::optional<deploy::HostReports> identify(const deploy::Names& dispensable = {});
+
+  /// Prepares the transport once, after `select`. From now on, an interrupt does not end the process.
   Status open();
   /// Carries out `--accept-new-host`, after `open`.
   Status accept_host_keys();
-  deploy::Transport& transport() { return *transport_; }
+  deploy::SshTransport& transport() { return *transport_; }
   deploy::Hosts hosts(deploy::Secrets secrets = {}) {
     return {scope_, *tree_, settings_, *transport_, std::move(secrets)};
   }
@@ -62,6 +74,7 @@ class Remote {
   const artifact::Tree* tree_ = nullptr;
   deploy::Deployment cluster_;
   deploy::Scope scope_{cluster_, {}};
+  deploy::Names absent_;  ///< the hosts that `identify` has left out
   deploy::Settings settings_;
   deploy::SshSettings ssh_;
   std::map<std::string, std::string> new_hosts_;  ///< the expected fingerprint of each, or ""

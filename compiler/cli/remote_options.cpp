@@ -11,6 +11,7 @@ namespace {
 void add_cluster(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
   add_choices(app, options);
+  add_limits(app, options);
   app.add_option("--cluster", options.remote.cluster, "Cluster to use, if the project has several")
       ->type_name("NAME");
   add_color(app, options);
@@ -92,96 +93,180 @@ void add_script_options(CLI::App& app, RemoteOptions& remote) {
   add_launch_options(app, remote);
 }
 
+std::string is_host_pattern(const std::string& word) {
+  return word.find('=') == std::string::npos
+             ? ""
+             : "it selects hosts; to override a resource limit, use `--max " + word + "`";
+}
+
 void add_host_limit(CLI::App& app, Options& options) {
-  const auto add = [&options](const std::vector<std::string>& words) {
-    for (const auto& word : words)
-      if (word.find('=') != std::string::npos)
-        set_limit(word, options.limits);
-      else
-        options.remote.hosts.push_back(word);
-  };
-  app.add_option_function<std::vector<std::string>>(
-         "--limit", add,
-         "Select hosts by name, group or pattern, such as 'web*:!web2'; NAME=N overrides a resource limit")
-      ->type_name("HOSTS")
-      ->delimiter(',')
-      ->allow_extra_args(false);
+  add_names(app, "--limit", "HOSTS", options.remote.hosts,
+            "Select hosts by name, group or pattern, such as 'web*:!web2'")
+      ->check(is_host_pattern);
+}
+
+CLI::Option* add_dry_run(CLI::App& app, Options& options) {
+  return app.add_flag("--dry-run", options.dry_run, "Show what would be done, and change nothing");
+}
+
+void add_format(CLI::App& app, Options& options, const char* help) {
+  app.add_option("--format", options.format, help)
+      ->check(one_of({"text", "json"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
+}
+
+void add_yes(CLI::App& app, Options& options) {
+  app.add_flag("-y,--yes", options.remote.yes, "Do not ask for confirmation");
+}
+
+/// Adds the options of the commands that lock the hosts and run a plan.
+void add_change(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  add_remote(app, options);
+  add_dry_run(app, options);
+  app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
+  app.add_option("--wait", remote.wait,
+                 "Time limit for an instance to become healthy [default: 120 for services, 600 for apps]")
+      ->check(CLI::Range(1, 86400).description(""))
+      ->type_name("SECONDS");
+  app.add_flag("-v,--verbose", remote.verbose, "Show the logs of the builds and the scripts");
+  add_format(app, options, "Output format; json prints one event per line");
+  add_script_options(app, remote);
+}
+
+void add_downtime(CLI::App& app, Options& options) {
+  add_names(app, "--allow-downtime", "SERVICE", options.remote.tolerated,
+            "Continue although these services or apps lose their quorum or their only copy");
+}
+
+/// Adds the options that `deploy` and `rollback` share.
+void add_rollout(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  add_change(app, options);
+  add_host_limit(app, options);
+  add_names(app, "--only", "NAME", remote.only,
+            "Deploy only these services, jobs, proxies, agent pools or apps");
+  add_yes(app, options);
+  app.add_flag("--prune", remote.prune,
+               "Remove services, apps, jobs and members that are no longer declared");
+  add_data_changes(app, options);
+  add_names(app, "--skip-check", "CODE", remote.skipped_checks,
+            "Deploy although these checks of `herdc plan` fail");
+  add_secret_options(app, remote);
+  app.add_option("--secrets-directory", remote.secrets_directory,
+                 "Directory of vault files, in which secret commands run [default: that of FILE]")
+      ->type_name("DIR")
+      ->group("Secrets");
 }
 
 }  // namespace
 
 void add_deploy(CLI::App& app, Options& options) {
   auto& remote = options.remote;
-  add_remote(app, options);
-  add_host_limit(app, options);
-  add_names(app, "--only", "NAME", remote.only,
-            "Deploy only these services, jobs, proxies, agent pools or apps");
-  auto* dry_run =
-      app.add_flag("--dry-run", options.dry_run, "Show the changes; change no host, image or project file");
+  add_rollout(app, options);
   auto* locked =
       app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
-  app.add_flag("-y,--yes", remote.yes, "Do not ask for confirmation");
-  app.add_flag("--prune", remote.prune,
-               "Remove services, apps, jobs and members that are no longer declared");
-  app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
-  add_data_changes(app, options);
-  add_names(app, "--skip-check", "CODE", remote.skipped_checks,
-            "Deploy although these checks of `herdc plan` fail");
   add_names(app, "--take-over", "HOST", remote.take_over,
             "Claim hosts that have no record of this deployment, as after a rename; restarts nothing");
   add_names(app, "--accept-new-host", "HOST[=FINGERPRINT]", remote.new_hosts,
             "Trust the SSH host key of a newly installed host, if you confirm it or it has this fingerprint")
-      ->excludes(dry_run);
+      ->excludes("--dry-run");
   add_names(app, "--rebuild", "IMAGE", remote.rebuild, "Rebuild these images even if they are up to date")
       ->excludes(locked);
-  app.add_option("--wait", remote.wait,
-                 "Time limit for an instance to become healthy [default: 120 for services, 600 for apps]")
-      ->check(CLI::Range(1, 86400).description(""))
-      ->type_name("SECONDS");
   app.add_option("--build-network", remote.build_network, "Network for image builds, such as host")
       ->type_name("MODE");
   add_names(app, "--build-host", "HOST", remote.build_hosts,
             "Build the images for the architecture of this host on it; by default, the first host does if "
             "this machine has another one");
-  app.add_flag("-v,--verbose", remote.verbose, "Show the logs of the builds and the scripts");
-  app.add_option("--format", options.format, "Output format; json prints one event per line")
-      ->check(one_of({"text", "json"}))
-      ->capture_default_str()
-      ->type_name("FORMAT");
-  add_secret_options(app, remote);
-  app.add_option("--secrets-directory", remote.secrets_directory,
-                 "Directory of vault files, in which secret commands run [default: that of FILE]")
-      ->type_name("DIR")
-      ->group("Secrets");
-  add_script_options(app, remote);
+}
+
+void add_rollback(CLI::App& app, Options& options) {
+  add_rollout(app, options);
+  app.add_option("--to", options.remote.entry,
+                 "Entry of `herdc history`, or git commit [default: the previous successful deployment]")
+      ->type_name("ENTRY|COMMIT");
+  app.add_flag("--trust", options.remote.trust,
+               "Let that version use hosts, and send them secrets, that the current one does not");
+}
+
+void add_history(CLI::App& app, Options& options) {
+  add_remote(app, options);
+  add_host_limit(app, options);
+  app.add_option("-n,--tail", options.remote.tail, "Show only the last N entries")
+      ->check(CLI::Range(0, 1'000'000'000).description(""))
+      ->type_name("N");
+  app.add_option("--diff", options.remote.entry,
+                 "Print a patch from the working tree to the sources of a deployment")
+      ->type_name("ENTRY");
+  add_format(app, options, "Output format");
+}
+
+void add_exec(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  app.add_option("SERVICE", remote.service,
+                 "Service, app, job or proxy; the command follows `--`, and is a shell by default")
+      ->type_name("")
+      ->required();
+  add_remote(app, options);
+  app.add_option("--host,--limit", remote.host, "Run on this host [default: the first one that is available]")
+      ->type_name("HOST");
+  app.add_flag("--rm", remote.is_temporary, "Run in a new container, which is removed afterwards");
+  app.add_flag("-T,--no-tty", remote.no_terminal, "Do not give the command a terminal");
+  add_dry_run(app, options);
+  add_launch_options(app, remote);
+}
+
+void add_restart(CLI::App& app, Options& options) {
+  app.add_option("SERVICE", options.remote.service, "Service, app or proxy")->type_name("")->required();
+  add_change(app, options);
+  add_host_limit(app, options);
+}
+
+void add_undrain(CLI::App& app, Options& options) {
+  app.add_option("HOST", options.remote.host, "Host, group or pattern")->type_name("")->required();
+  add_change(app, options);
+}
+
+void add_drain(CLI::App& app, Options& options) {
+  add_undrain(app, options);
+  add_downtime(app, options);
+}
+
+void add_reboot(CLI::App& app, Options& options) {
+  add_change(app, options);
+  add_host_limit(app, options);
+  app.add_flag("--upgrade", options.remote.upgrade, "Upgrade all packages first, including Docker");
+  add_downtime(app, options);
+  add_yes(app, options);
 }
 
 void add_status(CLI::App& app, Options& options) {
   add_remote(app, options);
   add_script_options(app, options.remote);
   add_host_limit(app, options);
-  app.add_option("--format", options.format, "Output format")
-      ->check(one_of({"text", "json"}))
-      ->capture_default_str()
-      ->type_name("FORMAT");
+  add_format(app, options, "Output format");
 }
 
 void add_logs(CLI::App& app, Options& options) {
   auto& remote = options.remote;
   app.add_option("SERVICE", remote.service, "Service, app, job or proxy")->type_name("")->required();
   add_remote(app, options);
-  app.add_option("--host", remote.host, "Show only the logs of this host or group")->type_name("HOST");
+  app.add_option("--host,--limit", remote.host, "Show only the logs of this host or group")
+      ->type_name("HOST");
   app.add_flag("-f,--follow", remote.follow, "Keep printing new lines");
   app.add_option("-n,--tail", remote.tail, "Show only the last N lines of each host")
       ->check(CLI::Range(0, 1'000'000'000).description(""))
       ->type_name("N");
-  add_limits(app, options);
 }
 
 void add_run(CLI::App& app, Options& options) {
-  app.add_option("JOB", options.remote.service, "Job to run")->type_name("")->required();
+  app.add_option("JOB", options.remote.service, "Job to run; words after `--` are appended to its arguments")
+      ->type_name("")
+      ->required();
   add_remote(app, options);
   add_host_limit(app, options);
+  add_dry_run(app, options);
   add_launch_options(app, options.remote);
 }
 
@@ -195,7 +280,6 @@ void add_up(CLI::App& app, Options& options) {
   app.add_flag("--print", options.local.print, "Dry run: print compose.yaml, and start nothing");
   app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
       ->type_name("MODE");
-  add_limits(app, options);
 }
 
 void add_down(CLI::App& app, Options& options) {

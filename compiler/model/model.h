@@ -20,6 +20,10 @@ struct Host {
   Span span;
   /// The values that the inventory gives for this host, by the name of a field of its group.
   std::map<std::string, Value> fields = {};
+  std::string public_address = {};  ///< IPv4 or IPv6; empty if not set.
+  /// A retired host is in no list of hosts, not even in that of its group. Its `fields` also have the `ssh`
+  /// and the `connection` of the group.
+  bool is_retired = false;
 };
 
 /// One field of a declaration.
@@ -193,6 +197,7 @@ struct Model {
   std::vector<Edge> edges;          ///< Sorted and unique.
   std::vector<Edge> outside_edges;  ///< Edges that start in another cluster.
   DeclId cluster;
+  std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.
   /// With the cluster's name, these two identify a deployment to its hosts. Each is empty if there is none.
   std::string environment, project_id;
   ImagePins pins;
@@ -205,6 +210,7 @@ struct Model {
   std::map<DeclId, DeclId>
       runners;  ///< Maps a generated service to the `proxy`, `dns`, `dhcp` or `pxe` that it runs.
   std::map<DeclId, Configuration> configurations;  ///< By service.
+  std::map<DeclId, DeclId> replicas;  ///< Maps each service that `expand_replicas` has added to its original.
   /// The jobs as declared. `expand_jobs` has replaced each of them in `declarations` with a service.
   std::map<DeclId, Declaration> jobs;
   /// The context of each image whose Dockerfile is not in the standard library.

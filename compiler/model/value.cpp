@@ -35,6 +35,9 @@ struct SameData {
   bool operator()(const Value::Shared<Files>& left) const {
     return left->path == std::get<Value::Shared<Files>>(right)->path;
   }
+  bool operator()(const Value::Shared<SecretString>& left) const {
+    return left->text == std::get<Value::Shared<SecretString>>(right)->text;
+  }
   bool operator()(const Value::Shared<PerHost>& left) const {
     return same_pairs(left->values, std::get<Value::Shared<PerHost>>(right)->values);
   }

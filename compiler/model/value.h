@@ -64,15 +64,23 @@ struct PerHost {
   const Value& at(HostId host) const;
 };
 
+/// A string into which secrets are interpolated. Only the evaluator has this type, so that no string function
+/// can be applied to it. See secret_strings.h for its form in the model.
+struct SecretString {
+  std::string text;             ///< with a placeholder for each secret
+  std::vector<DeclId> secrets;  ///< one for each placeholder
+};
+
 /// An immutable value and its source span. Copies are cheap, because containers are shared.
 struct Value {
   template <class T>
   using Shared = std::shared_ptr<const T>;
   /// `std::monostate` is `none`.
-  using Data =
-      std::variant<std::monostate, bool, std::int64_t, Decimal, std::string, Bytes, Duration, HostId, DeclId,
-                   Shared<List>, Shared<Map>, Shared<Record>, Shared<Files>, Shared<PerHost>>;
+  using Data = std::variant<std::monostate, bool, std::int64_t, Decimal, std::string, Bytes, Duration, HostId,
+                            DeclId, Shared<List>, Shared<Map>, Shared<Record>, Shared<Files>, Shared<PerHost>,
+                            Shared<SecretString>>;
   [[no_unique_address]] Data data;  // lets `position` use the variant's padding
+  bool has_secrets = false;         ///< The string has placeholders; see secret_strings.h.
   std::uint32_t position = 0;       ///< For a map entry, its index in source order.
   Span span;
   Span key;  ///< For a map entry, the span of its key.
@@ -87,7 +95,7 @@ struct Value {
   template <class T>
   const T* get() const {
     if constexpr (std::is_same_v<T, List> || std::is_same_v<T, Map> || std::is_same_v<T, Record> ||
-                  std::is_same_v<T, Files> || std::is_same_v<T, PerHost>) {
+                  std::is_same_v<T, Files> || std::is_same_v<T, PerHost> || std::is_same_v<T, SecretString>) {
       const auto* shared = std::get_if<Shared<T>>(&data);
       return shared == nullptr ? nullptr : shared->get();
     } else {
@@ -99,7 +107,7 @@ struct Value {
   Span key_span() const { return key.known() ? key : span; }
 };
 
-/// Wraps a list, map, record, file set or per-host table in a value.
+/// Wraps a list, map, record, file set, per-host table or secret string in a value.
 template <class T>
 Value make_shared_value(T container, Span span) {
   return Value{std::make_shared<const T>(std::move(container)), span};

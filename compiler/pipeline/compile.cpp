@@ -15,6 +15,7 @@
 #include "compiler/frontend/lower/session.h"
 #include "compiler/frontend/syntax/dump.h"
 #include "compiler/model/instances.h"
+#include "compiler/model/replicas.h"
 #include "compiler/pipeline/node_ports.h"
 #include "compiler/pipeline/suppressions.h"
 #include "compiler/support/base/memory_file_system.h"
@@ -50,13 +51,13 @@ sema::Lock read_lock(const Inputs& inputs, SourceMap& sources, DiagnosticSink& s
 void check_edge_limit(const model::Model& model, const Limits& limits, DiagnosticSink& sink) {
   if (model.edges.size() <= limits.edges || !model.cluster.valid()) return;
   sink.report(catalog::too_many_edges, model[model.cluster].span, limits.edges)
-      .with_hint("use `--limit edges=N` to raise the limit");
+      .with_hint("use `--max edges=N` to raise the limit");
 }
 
 void check_output_limit(const Cluster& cluster, const Limits& limits, DiagnosticSink& sink) {
   if (std::max(cluster.images.size, cluster.tree.size) <= limits.output) return;
   sink.report(catalog::tree_too_large, cluster.model[cluster.model.cluster].span, limits.output)
-      .with_hint("use `--limit output=N` to raise the limit");
+      .with_hint("use `--max output=N` to raise the limit");
 }
 
 /// Runs `step` and adds the component instance to each diagnostic that it reports. This must happen before
@@ -173,6 +174,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     backend::expand(cluster.model, inputs.origins);
     cluster.model.node_ports = assign_node_ports(cluster.model, lowered.tree, c.lowered.lock, sink);
     check(cluster.model, inputs, sink);
+    if (!sink.has_errors()) model::expand_replicas(cluster.model);
     ended("check");
 
     const bool acyclic = build_graph(cluster, inputs, sink);

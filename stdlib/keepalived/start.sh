@@ -3,9 +3,12 @@
 # networking and the capabilities NET_ADMIN and NET_RAW.
 #
 #   ADDRESS    The virtual IP address
-#   MACHINES   The hosts' own addresses, comma-separated, in order of priority
+#   MACHINES   The hosts' own addresses, comma-separated, in order of priority (default: those in the file below)
 #   CHECKS     Local TCP ports, comma-separated. A host releases the address if one of them refuses connections
 #   GROUP_ID   VRRP router ID from 1 to 255, unique in the network (default: the last octet of ADDRESS)
+#
+#   /etc/keepalived/herd/NAME.peers   "ADDRESS HOST" for each host; SIGHUP reloads it
+#   /var/lib/haproxy/drained          The hosts that must not hold the address, one per line; optional
 #
 #   keepalived-start           Run until stopped
 #   keepalived-start check     Exit with status 0 if the ports accept connections
@@ -16,6 +19,7 @@ export LC_ALL=C
 
 readonly config=/run/keepalived/keepalived.conf
 readonly state=/run/keepalived/state
+readonly drained=/run/keepalived/drained
 readonly lifetime=5 # seconds
 
 die() {
@@ -33,15 +37,18 @@ require_number() { # NAME VALUE MOST
   fi
 }
 
+list_peers() { grep -hs '^[0-9]' /etc/keepalived/herd/*.peers || true; }
+
 # Finds this host in MACHINES, and sets `own`, `interface`, `peers` and `priority`.
 own='' interface='' priority=''
 peers=()
 find_machine() {
   local -a all
-  local machine found name
+  local machine found name MACHINES=${MACHINES:-$(list_peers | cut -d ' ' -f 1 | paste -sd ,)}
   local -A interface_of=()
   while read -r _ name _ found _; do interface_of[${found%%/*}]=$name; done < <(ip -o -4 addr show)
-  IFS=, read -r -a all <<<"$MACHINES"
+  IFS=, read -r -a all <<<"${MACHINES:?must be set}"
+  peers=()
   for machine in "${all[@]}"; do
     require_address "an address in MACHINES" "$machine"
     if [[ -n ${interface_of[$machine]-} ]]; then own=$machine interface=${interface_of[$machine]}; else peers+=("$machine"); fi
@@ -73,6 +80,10 @@ vrrp_script ports {
   fall 2
   rise 2
 }
+track_file drained {
+  file "$drained"
+  weight 0
+}
 vrrp_instance address {
   state BACKUP
   nopreempt
@@ -90,9 +101,20 @@ $(printf '    %s\n' ${peers[@]+"${peers[@]}"})
   track_script {
     ports
   }
+  track_file {
+    drained
+  }
   notify "/usr/local/bin/keepalived-start note"
 }
 END
+}
+
+# Writes 1 to the file that keepalived tracks if the host with this address is drained, and 0 otherwise.
+note_drained() { # ADDRESS
+  local name value=0
+  name=$(list_peers | awk -v own="$1" '$1 == own { print $2 }')
+  [[ -z $name ]] || ! grep -qsxF -- "$name" /var/lib/haproxy/drained || value=1
+  [[ $(cat "$drained" 2>/dev/null) == "$value" ]] || echo "$value" >"$drained"
 }
 
 # Checks the ports on the host's own address, where containers publish them.
@@ -100,6 +122,7 @@ check() {
   local own interface port
   local -a ports
   read -r own interface <"$state.own"
+  note_drained "$own"
   IFS=, read -r -a ports <<<"$CHECKS"
   for port in "${ports[@]}"; do
     # shellcheck disable=SC2016 # the inner shell expands these
@@ -130,7 +153,7 @@ holds() { [[ $(cat "$state" 2>/dev/null) == MASTER ]]; }
 main() {
   local port
   local -a ports
-  : "${ADDRESS:?must be set}" "${MACHINES:?must be set}" "${CHECKS:?must be set}"
+  : "${ADDRESS:?must be set}" "${CHECKS:?must be set}"
   require_address ADDRESS "$ADDRESS"
   GROUP_ID=${GROUP_ID:-${ADDRESS##*.}}
   require_number GROUP_ID "$GROUP_ID" 255
@@ -140,10 +163,20 @@ main() {
   rm -rf "${config%/*}" # a stale PID file would prevent keepalived from starting
   mkdir -p "${config%/*}"
   printf '%s %s\n' "$own" "$interface" >"$state.own"
+  note_drained "$own"
   write_config
   # Remove an address left by a killed instance, because another host has taken it over.
   ip addr del "$ADDRESS/32" dev "$interface" 2>/dev/null || true
-  exec keepalived --dont-fork --log-console --vrrp --use-file "$config" --pid /run/keepalived/pid --vrrp_pid /run/keepalived/vrrp.pid
+  keepalived --dont-fork --log-console --vrrp --use-file "$config" --pid /run/keepalived/pid --vrrp_pid /run/keepalived/vrrp.pid &
+  supervise "$!"
+}
+
+supervise() { # PID
+  local pid=$1 code=0
+  trap 'find_machine && write_config && kill -HUP "$pid"' HUP
+  trap 'kill -TERM "$pid"' TERM INT
+  while kill -0 "$pid" 2>/dev/null; do wait "$pid" && code=0 || code=$?; done
+  return "$code"
 }
 
 case ${1-} in

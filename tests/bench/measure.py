@@ -61,7 +61,7 @@ def median(values):
 class Bench:
     def __init__(self, work, asked):
         self.work, self.asked, self.number, self.absent = work, asked, 0, []
-        self.limits = [f"--limit={name}=1000000000" for name in ("instances", "steps", "bytes", "edges", "output")
+        self.limits = [f"--max={name}=1000000000" for name in ("instances", "steps", "bytes", "edges", "output")
                        ] if asked.apps > 20_000 else []
 
     def fresh(self, name):

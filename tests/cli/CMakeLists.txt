@@ -51,6 +51,7 @@ set(subjects
     nomad_clients
     nomad_jobs
     old_spellings
+    operations
     packages
     pins
     plan

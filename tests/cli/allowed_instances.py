@@ -32,6 +32,16 @@ class AllowedInstances(Case):
             self.assertTrue((self.directory / "generated/demo/marathon/two.json").exists())
             shutil.rmtree(self.directory / "generated")
 
+    def test_a_secret_argument_is_allowed_for_one_instance(self):
+        self.cluster(more="""secret key { from_env = "KEY" }
+component service common { image = debian, on = ops, cpus = 1, memory = 128MiB, args = ["serve", "--key=\\(key)"] }
+service one from common { allow HERD3043 because "a test" }
+service two from common {}
+""")
+        result = self.herdc("check")
+        self.assert_one(result, "HERD3043")
+        self.assertIn("`two`", result.err)
+
     def test_not_for_its_sibling(self):
         for code, item in REFUSED:
             for allowing, other in ("one", "two"), ("two", "one"):

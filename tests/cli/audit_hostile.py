@@ -187,7 +187,7 @@ class Exhaustion(Hostile):
     def test_gzip_bomb_of_10_gigabytes(self):
         bomb = gzip_bomb(10 << 30)
         self.invalid(tar(oci_files(BASE, compress=lambda _: bomb)), "decompression bomb")
-        self.invalid(bomb, "decompression bomb", "--limit=unpacked=1")
+        self.invalid(bomb, "decompression bomb", "--max=unpacked=1")
 
     def test_large_documents(self):
         self.invalid(tar({"manifest.json": b"[" + b" " * (5 << 20) + b"]"}), "larger than 4 MiB")

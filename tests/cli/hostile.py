@@ -48,7 +48,7 @@ class Hostile(Case):
         """Memory runs out for the compiler's stack (512 MiB), then for its working data, and then for the stack of
         a parser with a higher nesting limit."""
         self.cluster()
-        results = [self.herdc("check", "--limit", "nesting=10000", shell=f'ulimit -v {mebibytes << 10} && exec "$@"')
+        results = [self.herdc("check", "--max", "nesting=10000", shell=f'ulimit -v {mebibytes << 10} && exec "$@"')
                    for mebibytes in [*range(512, 640, 8), *range(640, 1537, 128)]]
         if all(result.code != 0 for result in results):
             self.skipTest("a program that keeps track of its memory needs more address space")

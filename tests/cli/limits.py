@@ -21,12 +21,12 @@ class Limits(Case):
 
     def assert_bound(self, name, text, enough, code):
         """Checks that `enough` is the lowest limit with which the source compiles."""
-        good = self.check(text, "--limit", f"{name}={enough}")
+        good = self.check(text, "--max", f"{name}={enough}")
         self.assert_code(good, 0)
-        bad = self.check(text, f"--limit={name}={enough - 1}")
+        bad = self.check(text, f"--max={name}={enough - 1}")
         self.assert_code(bad, 1)
         self.assertIn(f"error[{code}]", bad.err)
-        self.assertIn(f"--limit {name}=N", bad.err)
+        self.assertIn(f"--max {name}=N", bad.err)
         self.assertEqual(bad.err.count("error["), 1, bad.err)
 
     def lowest(self, name, text):
@@ -34,7 +34,7 @@ class Limits(Case):
         low, high = 0, 50_000 if name == "depth" else 1_000_000
         while high - low > 1:
             middle = (low + high) // 2
-            low, high = (low, middle) if self.check(text, f"--limit={name}={middle}").code == 0 else (middle, high)
+            low, high = (low, middle) if self.check(text, f"--max={name}={middle}").code == 0 else (middle, high)
         return high
 
     def test_nesting(self):
@@ -44,14 +44,14 @@ class Limits(Case):
     def test_nesting_far_above_the_published_one(self):
         text = "let x = " + "[" * 5000 + "1" + "]" * 5000 + "\n"
         self.assert_code(self.check(text), 1)
-        self.assert_code(self.check(text, "--limit", "nesting=5000", "--limit", "depth=20000"), 0)
+        self.assert_code(self.check(text, "--max", "nesting=5000", "--max", "depth=20000"), 0)
 
     def test_mistakes(self):
         text = "".join(f"let x{i} = 1 ^ 2\n" for i in range(7))
         count = lambda words: self.check(text, *words).err.count("error[HERD1004]")
         self.assertEqual(count([]), 7)
-        self.assertEqual(count(["--limit=errors=7"]), 7)
-        self.assertEqual(count(["--limit=errors=6"]), 6)
+        self.assertEqual(count(["--max=errors=7"]), 7)
+        self.assertEqual(count(["--max=errors=6"]), 6)
 
     def test_files(self):
         for i in range(4):
@@ -92,7 +92,7 @@ service web for name in ["a", "b"] {
     def test_values_of_the_flag(self):
         for word, said in ("steps", "NAME=N"), ("stepz=1", "`steps`"), ("steps=0", "between 1 and"), ("steps=x", "NAME=N"), \
                 ("nesting=10001", "between 1 and 10000"):
-            result = self.check("", "--limit", word)
+            result = self.check("", "--max", word)
             self.assert_code(result, 2)
             self.assertIn(said, result.err)
 

@@ -105,7 +105,7 @@ class ManyApps(Case):
         text = HEAD + blocks(3000) + TAIL
         enough = self.lowest(text)
         for limit in enough - 1, enough, enough + 1, 2 * enough - 1, 2 * enough, 3 * enough:
-            result = self.compiled(text, f"--limit=steps={limit}")[0]
+            result = self.compiled(text, f"--max=steps={limit}")[0]
             self.assert_code(result, int(limit < enough))
             self.assertEqual(result.err.count("[HERD3024]"), int(limit < enough))
 
@@ -115,7 +115,7 @@ class ManyApps(Case):
         low, high = 0, 1_000_000
         while high - low > 1:
             middle = (low + high) // 2
-            low, high = (low, middle) if self.herdc("check", f"--limit=steps={middle}").code == 0 else (middle, high)
+            low, high = (low, middle) if self.herdc("check", f"--max=steps={middle}").code == 0 else (middle, high)
         return high
 
     def rows_of_data(self, count, **teams):

@@ -53,7 +53,7 @@ class LimitedOutput(Case):
                 self.assertIn("2800 more of HERD", result.err)
                 self.assertIn("`+`", result.out + result.err)  # the only error with another code
         self.assertEqual(json.loads(self.herdc("check", "--format=json").out)["omitted"], 2800)
-        self.assertNotIn("not shown", self.herdc("check", "--limit=errors=3000").err)
+        self.assertNotIn("not shown", self.herdc("check", "--max=errors=3000").err)
 
     def test_a_long_cycle(self):
         self.cluster(more="".join(f"service s{i} {{ {SMALL}, on = ops, after = [s{(i + 1) % 500}] }}\n" for i in range(500)))
@@ -67,7 +67,7 @@ class LimitedMemory(Case):
 
     def assert_stops_early(self, source, limit, code):
         self.cluster(more=source)
-        with subprocess.Popen([HERDC, "check", f"--limit={limit}"], cwd=self.directory, stdout=subprocess.PIPE,
+        with subprocess.Popen([HERDC, "check", f"--max={limit}"], cwd=self.directory, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True) as process:
             output = process.stdout.read()
             _, status, usage = os.wait4(process.pid, 0)

@@ -92,7 +92,7 @@ class Unchanged(Case):
         self.assertIn("changed", self.compiled().out)
 
     def test_words(self):
-        for words in [["--param", "greeting=hi"], ["--today", "2027-01-01"], ["--limit", "edges=1000"], ["--locked"],
+        for words in [["--param", "greeting=hi"], ["--today", "2027-01-01"], ["--max", "edges=1000"], ["--locked"],
                       ["-o", "elsewhere"]]:
             with self.subTest(words):
                 self.compiled(*words)

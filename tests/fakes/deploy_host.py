@@ -4,6 +4,7 @@
 Each call is appended to $STATE/calls. A host's state is in $STATE/hosts/ADDRESS, where OPERATION.json adds to the answer
 of an operation. A service is up to date if its script has not changed since its last update.
 """
+import hashlib
 import io
 import json
 import os
@@ -61,7 +62,13 @@ time.sleep(extra.get("seconds", 0))
 match None if "status" in extra else operation:
     case "identify": report("host", record=read("record").partition("\n")[0])
     case "record": print(read("record"), end="")
-    case "unlock" if "record" in files: write("record", files["record"].decode())
+    case "read_log": print(read("commands/" + "".join(arguments or "log")), end="")
+    case "unlock" | "log_command":
+        if "record" in files:
+            write("record", files["record"].decode())
+        if "sources" in files:
+            write("commands/" + hashlib.sha256(files["sources"]).hexdigest(), files["sources"].decode())
+        write("commands/log", read("commands/log") + files.get("entry", b"").decode())
     case "probe": probe()
     case "deliver": write("release", arguments[0])
     case "update": write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))

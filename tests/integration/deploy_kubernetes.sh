@@ -57,6 +57,18 @@ wait_for 120 "the log line" logs_token "$token"
 herdc 0 run report
 shows '^all is well'
 
+log "neither do exec and restart"
+herdc 7 exec web -- sh -c 'exit 7'
+[[ $(echo input | on_node "$HERDC" exec web -- cat) == input ]] || fail "the standard streams are not connected"
+herdc 0 run report -- again
+shows '^all is well again'
+herdc 0 exec web -- hostname
+pod=$(<"$WORK/out")
+herdc 0 restart web
+runs_in_other_pod() { [[ $(on_node "$HERDC" exec web -- hostname) == web-* && $(on_node "$HERDC" exec web -- hostname) != "$pod" ]]; }
+wait_for 60 "a new pod" runs_in_other_pod
+wait_for 120 "the secret in the new pod" logs_token "$token"
+
 log "a new secret replaces the pods"
 export TOKEN=second
 herdc 0 deploy --yes --only web

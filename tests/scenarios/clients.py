@@ -16,6 +16,8 @@ import threading
 import time
 
 ARP, ETHERNET, IPV4, REQUEST, REPLY = 0x0806, 1, 0x0800, 1, 2
+# Like a browser, `browse` waits for the kernel to send its SYN again. `ask` measures outages, so it gives up early.
+CONNECT_SECONDS = 10 if sys.argv[1:2] == ["browse"] else 1
 
 
 def record(file, *words):
@@ -24,7 +26,7 @@ def record(file, *words):
 
 def get(connection, name, path, headers):
     if not connection.sock:
-        connection.timeout = 1
+        connection.timeout = CONNECT_SECONDS
         connection.connect()
         connection.sock.settimeout(10)
     connection.request("GET", path, headers={"Host": name, **headers})

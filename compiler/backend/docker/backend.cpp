@@ -36,7 +36,11 @@ class Emitter {
     add_images();
     add_services();
     for (const auto id : groups(model_)) add_machines(id);
-    if (!groups(model_).empty()) put(deploy_script(identity_), backend::host_script, cluster_owner());
+    if (!model_.retired_hosts.empty())
+      put(retirement_script(addresses(model_.retired_hosts), identity_), backend::retirement_script,
+          cluster_owner());
+    if (!groups(model_).empty() || !model_.retired_hosts.empty())
+      put(deploy_script(identity_), backend::host_script, cluster_owner());
   }
 
  private:
@@ -109,12 +113,15 @@ class Emitter {
 
   void add_services() {
     const auto services = model_.of_kind(schema::BlockType::service);
-    if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty())
+    if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty() ||
+        !model_.retired_hosts.empty())
       put(library(model_, identity_), "core/lib.sh", cluster_owner(), false);
     for (const auto id : services) {
       if (tree_.is_too_large()) return;
       const auto& service = model_[id];
-      const auto container = build_container(model_, images_, id, sink_);
+      DiagnosticSink repeated;
+      const auto container =
+          build_container(model_, images_, id, model_.replicas.contains(id) ? repeated : sink_);
       const auto owner = fmt::format("{} {}", model::keyword_of(model_, service), service.path);
       const auto job = model::job_of(model_, service);
       put_named(job ? job_script(container, job_settings(job, images_)) : service_script(container),

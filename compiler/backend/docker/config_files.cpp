@@ -97,6 +97,7 @@ class ConfigBuilder {
       return;
     }
     result_.files.push_back(path);
+    add_template(builder_, entry.content, name, builder_.container.assembled_files);
     if (entry.source != nullptr)
       builder_.container.copies.push_back({path, entry.source->executable, entry.source->source, entry.span});
     else if (!entry.content.varies())

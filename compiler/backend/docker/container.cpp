@@ -185,6 +185,7 @@ void add_env(ContainerBuilder& builder) {
   std::size_t dotted = 0;
   for (const auto& [key, value] : variables) {
     if (add_secret_variable(builder, key, model::AnyView(value))) continue;
+    add_template(builder, model::View(value), key, builder.container.assembled_env);
     // The name of a shell variable cannot contain a dot.
     const auto column = "env_" + (key.find('.') == std::string::npos ? key : std::to_string(++dotted));
     const auto text = builder.word(model::View(value), column, "`" + key + "`", key.size() + 8);
@@ -268,7 +269,11 @@ void add_command(ContainerBuilder& builder) {
   if (const auto program = entrypoint.front()) builder.flag("entrypoint", word(program), {program.span()});
   for (std::size_t i = 1; i < entrypoint.size(); ++i)
     builder.container.args.push_back({word(entrypoint[i]), {entrypoint[i].span()}});
-  for (const auto arg : builder.service().args()) builder.container.args.push_back({word(arg), {arg.span()}});
+  auto& container = builder.container;
+  for (const auto arg : builder.service().args()) {
+    add_template(builder, arg, std::to_string(container.args.size()), container.assembled_args);
+    container.args.push_back({word(arg), {arg.span()}});
+  }
 }
 
 void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images) {

@@ -95,7 +95,7 @@ struct Gate {
   Span image_span;
 };
 
-/// An `--add-host` flag that makes the name of a service lead to one of its hosts.
+/// An `--add-host` flag that makes the name of a service lead to one of its hosts, or a `link_label`.
 struct RemoteName {
   Word flag;
   std::vector<std::string> except;  ///< The addresses of the hosts where the name leads to a container.
@@ -145,12 +145,15 @@ struct Container {
   std::vector<artifact::Artifact> contents;  ///< The files of `config.content`, without an owner.
   std::vector<Secret> secrets;               ///< Mounted as /run/secrets/NAME.
   std::vector<SecretVariable> secret_variables;
+  std::vector<Secret> secret_parts;  ///< Those in the templates below.
+  /// The variables, the positions of the arguments and the configuration files that contain secrets.
+  std::vector<Word> assembled_env, assembled_args, assembled_files;
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
   std::vector<Word> flags;
   std::vector<Word> args;
-  std::vector<Span> cluster_network;  ///< Why it is on the cluster's Docker network; empty if it is not.
+  bool is_on_cluster_network = false;
   std::vector<RemoteName> remote_names;
   std::vector<Restriction> restrictions;
 };

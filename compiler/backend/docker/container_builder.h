@@ -75,6 +75,15 @@ std::optional<ReloadedFiles> add_config_files(ContainerBuilder& builder);
 /// Adds the secrets that the service lists in `secrets`.
 void add_secret_files(ContainerBuilder& builder);
 
+/// Adds `name` to `templates`, and its secrets to the container, if `value` contains a secret on any host.
+void add_template(ContainerBuilder& builder, model::View value, const std::string& name,
+                  std::vector<Word>& templates);
+
+/// Returns the start of a label whose value is the address that `name` leads to. A running container receives
+/// new host entries, but a program may never resolve a name again, so the label replaces it if the address
+/// changes.
+std::string link_label(const std::string& name);
+
 /// Adds the environment variable `name` if `value` is a secret on any host, and returns whether it is.
 bool add_secret_variable(ContainerBuilder& builder, const std::string& name, model::AnyView value);
 

@@ -9,6 +9,7 @@
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/overlap.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {
@@ -110,6 +111,8 @@ void complete_service_step(const backend::Transition& transition, const backend:
       add_quorum_resize_steps(topology::membership_change(before, after, step.name, transition.host_renames),
                               step);
     add_gate_bypass(transition, model::ServiceView(*service), step);
+    if (!step.gated && (step.action == backend::Action::replace || step.action == backend::Action::restart))
+      step.stops_first = topology::overlap_obstacle(after, model::ServiceView(*service));
   }
   for (const auto& change : step.changes) add_ownership_change(change, step);
 }

@@ -74,10 +74,15 @@ void add_remote_names(ContainerBuilder& builder) {
     if (except.size() == builder.hosts().size()) continue;
     for (const auto id : target.on()) {
       const auto& host = model.hosts[*id];
-      builder.container.remote_names.push_back(
-          {{ShellWord::literal(fmt::format("--add-host={}:{}", target->name, host.address)),
-            {span, host.span, id.span(), target->span, target.on().span(), builder.container.hosts_span}},
+      const std::vector origins{span,         host.span,          id.span(),
+                                target->span, target.on().span(), builder.container.hosts_span};
+      auto& names = builder.container.remote_names;
+      names.push_back(
+          {{ShellWord::literal(fmt::format("--add-host={}:{}", target->name, host.address)), origins},
            except});
+      if (*id == hosts.front())
+        names.push_back(
+            {{ShellWord::literal("--label=" + link_label(target->name) + host.address), origins}, except});
     }
   }
 }
@@ -268,6 +273,10 @@ std::string network_name(const Container& container) {
   return "herd-" + container.cluster + (container.environment.empty() ? "" : "-" + container.environment);
 }
 
+std::string link_label(const std::string& name) {
+  return "org.herdc.link." + name + "=";
+}
+
 std::string port_numbers(PortView port, std::int64_t first, std::string_view separator) {
   if (!port.last()) return std::to_string(first);
   return fmt::format("{}{}{}", first, separator, first + *port.last() - *port.listen());
@@ -279,7 +288,7 @@ void add_networking(ContainerBuilder& builder) {
     add_host_entries(builder);
   else
     builder.flag("network", *network, {network.span()});
-  builder.container.cluster_network = topology::cluster_network_origins(builder.model(), builder.service());
+  builder.container.is_on_cluster_network = network == "bridge";
   add_remote_names(builder);
   std::size_t number = 0;
   for (const auto& [name, port] : builder.service().ports()) {

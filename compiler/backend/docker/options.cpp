@@ -118,10 +118,9 @@ void add_extra_hosts(ContainerBuilder& builder) {
           .report(catalog::engine_rule, address.key_span(),
                   fmt::format("`{}` already resolves to a host or a service of the cluster", name))
           .with_hint("remove the entry, or use another name");
-    builder.flag("add-host",
-                 ShellWord::literal(name + ":") +
-                     builder.word(address, fmt::format("extra_host_{}", ++number), "the address", 16),
-                 {address.span()});
+    const auto text = builder.word(address, fmt::format("extra_host_{}", ++number), "the address", 16);
+    builder.flag("add-host", ShellWord::literal(name + ":") + text, {address.span()});
+    builder.flag("label", ShellWord::literal(link_label(name)) + text, {address.span()});
   }
 }
 

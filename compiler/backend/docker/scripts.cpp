@@ -9,6 +9,7 @@
 #include "compiler/backend/docker/build_options.h"
 #include "compiler/backend/image/contexts.h"
 #include "compiler/backend/image/login_table.h"
+#include "compiler/backend/launcher/script.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 
@@ -17,6 +18,7 @@ namespace {
 
 /// Returns the contents of scripts/NAME.sh.
 std::string_view script_part(std::string_view name) {
+  if (name == "assemble") return launcher::assembler().substr(launcher::assembler().find('\n') + 1);
   const auto& files = embedded::docker_scripts;
   const auto path = std::string(name) + ".sh";
   const auto file = std::find_if(files.begin(), files.end(), [&](const auto& f) { return f.path == path; });
@@ -107,11 +109,9 @@ void add_names(artifact::Lines& lines, const Container& container) {
               {container.hosts_span, container.cluster_span});
   if (!container.ready_port.empty())
     lines.add("ready_port=" + container.ready_port, {container.ports_span, container.network_span});
-  if (!container.cluster_network.empty()) {
-    auto origins = container.cluster_network;
-    origins.push_back(container.cluster_span);
-    lines.add("cluster_network=" + literal(network_name(container)), origins);
-  }
+  if (container.is_on_cluster_network)
+    lines.add("cluster_network=" + literal(network_name(container)),
+              {container.cluster_span, container.network_span});
   if (container.settle_seconds != default_settle_seconds)
     lines.add(fmt::format("settle_seconds={}", container.settle_seconds), container.ready_span);
   for (const auto& [name, span] : container.init_variables)
@@ -179,8 +179,18 @@ void add_secret_variables(artifact::Lines& lines, const Container& container) {
   std::vector<Span> origins;
   for (const auto& variable : container.secret_variables)
     origins.push_back(variable.secrets[0].origins.back());
+  for (const auto& part : container.secret_parts) origins.push_back(part.origins.front());
   lines.add("  secret_env=() secret_env_files=()", origins);
   for (const auto& variable : container.secret_variables) add_secret_variable(lines, container, variable);
+  for (const auto& part : container.secret_parts) add_secret_variable(lines, container, {"", {part}});
+}
+
+void add_templates(artifact::Lines& lines, const Container& container) {
+  for (const auto& [name, templates] : {std::pair{"env", &container.assembled_env},
+                                        {"args", &container.assembled_args},
+                                        {"files", &container.assembled_files}})
+    for (const auto& word : *templates)
+      lines.add(fmt::format("assembled_{}+=({}) # contains a secret", name, word.text.text()), word.origins);
 }
 
 void add_program(artifact::Lines& lines, std::string_view name, const std::vector<Word>& words, Span span) {
@@ -250,6 +260,7 @@ void add_restrictions(artifact::Lines& lines, const std::vector<Restriction>& re
 void add_container(artifact::Lines& lines, const Container& container) {
   if (container.configuration) add_configuration(lines, *container.configuration);
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
+  add_templates(lines, container);
   if (container.gate) add_gate(lines, *container.gate);
   if (const auto& check = container.leader_check; !check.empty())
     add_program(lines, "leader_check", check, check.front().origins.front());
@@ -257,7 +268,8 @@ void add_container(artifact::Lines& lines, const Container& container) {
   add_directories(lines, container);
   if (!container.restrictions.empty()) add_restrictions(lines, container.restrictions);
   lines.add("").add("# Arguments for `docker create`.").add("definition() {");
-  if (!container.secret_variables.empty()) add_secret_variables(lines, container);
+  if (!container.secret_variables.empty() || !container.secret_parts.empty())
+    add_secret_variables(lines, container);
   add_words(lines, "flags", container.flags);
   add_remote_names(lines, container);
   if (!container.args.empty()) add_words(lines, "args", container.args);
@@ -374,9 +386,10 @@ artifact::Lines library_head(Span cluster) {
 artifact::Lines library(const model::Model& model, const Identity& identity) {
   auto lines = library_head(identity.span);
   add_owner(lines.add(""), identity);
-  add_parts(lines, {"log",      "report",  "host",       "owner", "inventory", "image",   "volumes", "data",
-                    "firewall", "network", "containers", "apply", "health",    "start",   "roll",    "leave",
-                    "inputs",   "secrets", "commands",   "job",   "timer",     "members", "group"});
+  add_parts(lines, {"log",   "report",   "host",    "owner",  "inventory",  "image",   "volumes",
+                    "data",  "firewall", "network", "names",  "containers", "apply",   "health",
+                    "start", "roll",     "leave",   "inputs", "assemble",   "secrets", "surge",
+                    "exec",  "commands", "job",     "timer",  "members",    "group",   "retire"});
   lines.append(image::login_table(model, topology::all_logins(model)));
   image::add_require_pins(lines);
   return lines;
@@ -394,8 +407,8 @@ artifact::Lines deploy_script(const Identity& identity) {
   artifact::Lines lines(identity.span);
   add_head(lines, "Runs one step of a deployment on a host. See --help.", {identity.span});
   add_owner(lines.add(""), identity);
-  add_parts(lines,
-            {"log", "report", "owner", "inventory", "takeover", "capture", "deploy", "probe", "proxy"});
+  add_parts(lines, {"log", "report", "owner", "inventory", "takeover", "capture", "deploy", "probe", "proxy",
+                    "drain", "maintenance"});
   lines.add("").add("deploy_main \"$@\"");
   return lines;
 }
@@ -419,6 +432,19 @@ artifact::Lines group_script(const GroupServices& group) {
   add_rows(lines, rows_of(group.hosts));
   lines.add("").add("group_main \"$@\"");
   return lines;
+}
+
+artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const Identity& identity) {
+  std::vector origins = {identity.span};
+  for (const auto& host : hosts) origins.push_back(host.span);
+  artifact::Lines lines(identity.span);
+  add_head(lines, fmt::format("Retires a host of cluster {}. See --help.", identity.cluster),
+           {identity.span});
+  add_library(lines);
+  lines.add("").add("cluster=" + literal(identity.cluster)).add("");
+  add_rows(lines, rows_of(hosts));
+  lines.add("").add("retire_main \"$@\"");
+  return artifact::Lines(identity.span).append(lines, origins);
 }
 
 std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, const std::string& domain) {

@@ -69,6 +69,9 @@ struct GroupServices {
 /// Renders core/GROUP-up.sh, which starts all services of a host.
 artifact::Lines group_script(const GroupServices& group);
 
+/// Renders the script that removes the deployment from the retired `hosts`.
+artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const Identity& identity);
+
 /// Renders the systemd unit that runs core/GROUP-up.sh at boot.
 artifact::Lines boot_unit(const GroupServices& group);
 /// Returns the file name of that unit: herd-DEPLOYMENT-GROUP.service.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_haproxy.h"
 
@@ -64,6 +65,19 @@ void add_secret_files(ContainerBuilder& builder) {
     if (check_available(builder, secret, reference.span()))
       builder.container.secrets.push_back(describe(builder, secret, reference.span()));
   }
+}
+
+void add_template(ContainerBuilder& builder, model::View value, const std::string& name,
+                  std::vector<Word>& templates) {
+  const auto variants = model::AnyView(value).variants();
+  if (std::ranges::none_of(variants, model::is_template)) return;
+  templates.push_back({ShellWord::literal(name), {value.span(), value.key_span()}});
+  auto& parts = builder.container.secret_parts;
+  for (const auto own : variants)
+    for (const auto secret : model::secrets_in(builder.model(), own))
+      if (std::ranges::count(parts, secret->name, &Secret::name) == 0 &&
+          check_available(builder, secret, value.span()))
+        parts.push_back(describe(builder, secret, value.span()));
 }
 
 bool add_secret_variable(ContainerBuilder& builder, const std::string& name, model::AnyView value) {

@@ -79,7 +79,8 @@ class Flags {
     for (const auto* word : lists_.at(name))
       list.add(property_of_flag(text_at(*word, row), {}).value, word->origins);
     const auto first = list.text.empty() ? container_.network_span : origin_of(list.origins[0]);
-    return backend::property(name, std::move(list), Effect::replace, first);
+    return backend::property(name, std::move(list),
+                             name == "add-host" ? Effect::update_in_place : Effect::replace, first);
   }
 
   const Container& container_;
@@ -119,6 +120,11 @@ void add_secrets(const Container& container, const Row& row, std::vector<Propert
   for (const auto& secret : container.secrets)
     properties.push_back(backend::property("secret " + secret.name, source_of(secret),
                                            effect_of_files(container), secret.origins));
+  const bool is_in_definition = !container.assembled_env.empty() || !container.assembled_args.empty();
+  for (const auto& secret : container.secret_parts)
+    properties.push_back(backend::property("secret " + secret.name + " in a string", source_of(secret),
+                                           is_in_definition ? Effect::replace : effect_of_files(container),
+                                           secret.origins));
   for (const auto& variable : container.secret_variables) {
     const auto& secret = variable.secrets[static_cast<std::size_t>(&row - container.rows.data())];
     properties.push_back(backend::property("env " + variable.name,
@@ -157,19 +163,19 @@ void add_configuration(const Container& container, const Row& row, const backend
   }
 }
 
-/// Adds the names of other services, the cluster's network and the firewall rules; see scripts/network.sh.
+/// Adds the names of other services and the firewall rules; see scripts/names.sh and scripts/network.sh.
 void add_network(const Container& container, const Row& row, std::vector<Property>& properties) {
   backend::LineList names;
   for (const auto& [flag, except] : container.remote_names)
-    if (std::ranges::count(except, row.address) == 0)
-      names.add(property_of_flag(flag.text.text(), {}).value, flag.origins);
+    if (std::ranges::count(except, row.address) == 0) {
+      auto property = property_of_flag(flag.text.text(), flag.origins);
+      if (property.name == "add-host")
+        names.add(property.value, flag.origins);
+      else
+        properties.push_back(std::move(property));
+    }
   const auto first = names.text.empty() ? container.span : origin_of(names.origins[0]);
-  properties.push_back(backend::property("service names", std::move(names), Effect::replace, first));
-  if (!container.cluster_network.empty()) {
-    properties.push_back(backend::property("cluster network", "connected", Effect::update_in_place,
-                                           container.cluster_network));
-    properties.back().stays = true;
-  }
+  properties.push_back(backend::property("service names", std::move(names), Effect::update_in_place, first));
   for (const auto& [port, target, clients] : container.restrictions) {
     backend::LineList lines;
     for (const auto& client : clients) lines.add(client.text.text(), client.origins);

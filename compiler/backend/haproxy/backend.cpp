@@ -7,6 +7,7 @@
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
+#include "compiler/backend/image/contexts.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/support/diagnostics/catalog_plan.h"
 
@@ -40,6 +41,16 @@ void check_renamed_port(const backend::PlanContext& context, const std::string& 
       .with_hint(fmt::format("running tasks have no port `{}`, and new tasks have no port `{}`; keep the "
                              "old name, or deploy a version with both ports first",
                              new_port->key, old_port->key));
+}
+
+/// Renders the list of hosts for stdlib/keepalived/start.sh.
+artifact::Lines render_peers(const model::Model& model, model::ProxyView proxy) {
+  artifact::Lines lines(proxy.vip().span());
+  lines.add(image::banner).add("# The hosts that can hold the virtual IP address, in order of priority.");
+  for (const auto id : proxy.on())
+    lines.add(model.hosts[*id].address + " " + model.hosts[*id].name,
+              {id.span(), model.hosts[*id].span, proxy.vip().span()});
+  return lines;
 }
 
 }  // namespace
@@ -99,6 +110,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     if (has_apps(proxy)) put(render_app_table(proxy), "haproxy/" + proxy.name + ".apps");
     if (has_settings_file(input.model, model::ProxyView(input.model[id])))
       put(render_settings(proxy), "haproxy/" + proxy.name + ".settings");
+    if (const model::ProxyView view(input.model[id]); view.vip())
+      tree.add(render_peers(input.model, view)
+                   .finish("haproxy/" + proxy.name + ".peers", "service " + view->path + "-address", false));
   }
 }
 

@@ -71,6 +71,24 @@ void add_authentication(Lines& lines, const Route& route) {
   lines.add("  http-request del-header Authorization", route.users->span);
 }
 
+void add_maintenance(Lines& all, model::MaintenanceView maintenance) {
+  if (!maintenance.enabled().is_true()) return;
+  constexpr auto notice =
+      "<!doctype html><title>Maintenance</title><p>This site is down for maintenance. Please try again "
+      "later.";
+  Lines lines(maintenance.span());
+  for (const auto network : maintenance.allow_from())
+    lines.add("  acl maintainer src " + word(*network), network.span());
+  std::string page;  // Adjacent strings form one word, and `\n` between them is a line break.
+  for (const auto& line : split(replace_all(maintenance.page().value_or(notice), "\r", ""), "\n"))
+    page += (page.empty() ? "" : "\\n") + word(line);
+  lines.add(fmt::format("  http-request return status 503 content-type 'text/html; charset=utf-8' string {} "
+                        "hdr Cache-Control no-store hdr Retry-After 60{}",
+                        page, maintenance.allow_from().empty() ? "" : " unless maintainer"),
+            {maintenance.page().span(), maintenance.allow_from().span()});
+  all.append(lines, std::array{maintenance.span(), maintenance.enabled().span()});
+}
+
 void add_rewrites(Lines& lines, const Route& route) {
   if (const auto prefix = route.source.strip_prefix()) {
     // Further slashes are removed as well, because `//host` in a redirect would lead to another site.
@@ -260,6 +278,7 @@ void add_backend(Lines& all, const Proxy& proxy, const Route& route) {
   add_allow_list(lines, route);
   add_rate_limit(lines, proxy, route);
   add_https_redirect(lines, proxy, route);
+  add_maintenance(lines, source.maintenance());
   add_authentication(lines, route);
   add_rewrites(lines, route);
   add_headers(lines, "http-request", source.request_headers());

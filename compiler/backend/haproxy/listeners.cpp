@@ -25,9 +25,9 @@ std::vector<SpannedString> nonempty_networks(model::ListView<model::Typed<std::s
 
 /// Docker forwards IPv6 connections to an IPv4 bridge through its userland proxy, which hides the client's
 /// address from `allow_from`, the limits and the logs.
-void check_ipv6_network(model::ProxyView declaration, DiagnosticSink& sink) {
+void check_ipv6_network(model::ProxyView declaration, Span span, DiagnosticSink& sink) {
   if (declaration.network() == "host") return;
-  sink.report(catalog::ipv6_needs_host_network, declaration.ipv6().span(), declaration->name)
+  sink.report(catalog::ipv6_needs_host_network, span, declaration->name)
       .with_hint(
           "set `network = \"host\"`; on a bridge network, all IPv6 clients would have Docker's address");
 }
@@ -69,11 +69,16 @@ void add_stats(artifact::Lines& all, const Proxy& proxy, const Stats& stats) {
 
 }  // namespace
 
-Listeners build_listeners(model::ProxyView declaration, DiagnosticSink& sink) {
+Listeners build_listeners(const model::Model& model, model::ProxyView declaration, DiagnosticSink& sink) {
   Listeners result;
   result.ipv6 = declaration.ipv6().is_true();
   if (declaration.ipv6().exists()) result.ipv6_span = declaration.ipv6().span();
-  if (result.ipv6) check_ipv6_network(declaration, sink);
+  for (const auto id : declaration.on())
+    if (!declaration.ipv6().exists() && model.hosts[*id].public_address.find(':') != std::string::npos) {
+      result.ipv6 = true;
+      result.ipv6_span = declaration.on().span();
+    }
+  if (result.ipv6) check_ipv6_network(declaration, result.ipv6_span, sink);
   result.proxy_protocol =
       nonempty_networks(declaration.proxy_protocol(), "proxy_protocol",
                         "list the networks of the load balancers, or remove the field", sink);

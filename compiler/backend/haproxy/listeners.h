@@ -7,7 +7,7 @@
 namespace herdc::haproxy {
 
 /// Reads the settings that apply to all listeners of a proxy, and reports those that are invalid.
-Listeners build_listeners(model::ProxyView declaration, DiagnosticSink& sink);
+Listeners build_listeners(const model::Model& model, model::ProxyView declaration, DiagnosticSink& sink);
 
 /// Adds a `bind` line for each address family. `options` is appended to them, and starts with a space unless
 /// it is empty.

@@ -137,7 +137,7 @@ Proxy build_proxy(const model::Model& model, model::DeclId id, DiagnosticSink& s
   proxy.port = *declaration.port();
   proxy.port_span = declaration.port().span();
   proxy.tls = build_tls(model, declaration, sink);
-  proxy.listeners = build_listeners(declaration, sink);
+  proxy.listeners = build_listeners(model, declaration, sink);
   proxy.raw = build_raw_block(declaration, sink);
   if (const auto secret = marathon_login(model, declaration))
     proxy.marathon_credentials = SpannedString{model[*secret].name, secret.span()};

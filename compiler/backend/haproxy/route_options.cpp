@@ -17,9 +17,9 @@ namespace {
 namespace option = schema::field::route;
 
 constexpr std::array http_fields = {
-    option::auth,          option::redirect,      option::strip_prefix,    option::location_prefix,
-    option::redirect_root, option::sticky,        option::request_headers, option::response_headers,
-    option::hsts,          option::https_redirect};
+    option::auth,          option::redirect,       option::strip_prefix,    option::location_prefix,
+    option::redirect_root, option::sticky,         option::request_headers, option::response_headers,
+    option::hsts,          option::https_redirect, option::maintenance};
 constexpr std::array server_fields = {
     option::only,        option::check,          option::check_port,      option::check_status,
     option::balance,     option::sticky,         option::location_prefix, option::timeouts,
@@ -168,6 +168,11 @@ void check_options(const RouteBuilder& builder) {
   for (const auto& [name, value] : source.request_headers())
     check_header_secret(model::ProxyView(builder.model[source->owner]), name, value, builder.sink);
   check_expected_status(builder);
+  // A response must fit into one buffer of 16 KiB.
+  if (const auto page = source.maintenance().page();
+      page && (page->size() > 8192 || page->find('\0') != std::string::npos))
+    report_invalid(builder, page.span(), "page", "it is larger than 8 KiB, or has a NUL byte")
+        .with_hint("link to images and style sheets on another route");
   check_backend_tls(builder);
   check_duration(builder, source.timeouts().connect(), "connect");
   check_duration(builder, source.timeouts().server(), "server");

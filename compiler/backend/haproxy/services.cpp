@@ -7,6 +7,7 @@
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {
@@ -47,7 +48,28 @@ Declaration generated_service(const Declaration& proxy, std::string_view suffix,
 
 // The proxy's own service
 
-Value published_port(ProxyView proxy, const Value& number, DeclId owner, std::string name) {
+/// Returns the address on which a bridged proxy publishes its routes, or `none` for the default. It is all
+/// addresses if there is a virtual IP, which moves between machines, or a public address, which a provider
+/// may translate instead of assigning it to an interface.
+Value published_address(const Model& model, ProxyView proxy) {
+  const std::string everywhere(model::everywhere);
+  if (proxy.network() != "bridge") return {};
+  if (proxy.vip().is_set()) return {everywhere, proxy.vip().span()};
+  model::PerHost addresses;
+  std::size_t public_hosts = 0;
+  Span span;
+  for (const auto id : proxy.on()) {
+    const auto& host = model.hosts[*id];
+    addresses.values.emplace_back(*id,
+                                  Value{host.public_address.empty() ? host.address : everywhere, host.span});
+    if (!host.public_address.empty()) ++public_hosts, span = host.span;
+  }
+  if (public_hosts == 0) return {};
+  return public_hosts == proxy.on().size() ? Value{everywhere, span}
+                                           : model::make_shared_value(std::move(addresses), span);
+}
+
+Value published_port(const Value& address, const Value& number, DeclId owner, std::string name) {
   namespace port = schema::field::port;
   model::Record record{BlockType::port,
                        {{port::listen, number},
@@ -55,26 +77,25 @@ Value published_port(ProxyView proxy, const Value& number, DeclId owner, std::st
                         {port::protocol, Value{std::string("tcp"), number.span}}},
                        owner,
                        std::move(name)};
-  // The virtual IP moves between machines, so a bridged proxy must be published on all addresses. The
-  // statistics describe one host, and stay on its address.
-  if (proxy.vip().is_set() && proxy.network() == "bridge" && record.key != "stats")
-    record.fields.push_back({port::address, Value{std::string("0.0.0.0"), proxy.vip().span()}});
+  // The statistics describe one host, and stay on its address.
+  if (!address.is_none() && record.key != "stats") record.fields.push_back({port::address, address});
   return model::make_shared_value(std::move(record), number.span);
 }
 
-Value proxy_ports(ProxyView proxy, DeclId owner, ProvenanceGraph* provenance) {
+Value proxy_ports(const Model& model, ProxyView proxy, DeclId owner, ProvenanceGraph* provenance) {
+  const auto address = published_address(model, proxy);
   model::Map ports;
-  if (const auto http = proxy.port()) ports["http"] = published_port(proxy, *http.raw(), owner, "http");
+  if (const auto http = proxy.port()) ports["http"] = published_port(address, *http.raw(), owner, "http");
   if (const auto https = proxy.tls().port())
     ports["https"] = published_port(
-        proxy, {*https, derive_span(provenance, https.span(), {proxy.tls().span()})}, owner, "https");
+        address, {*https, derive_span(provenance, https.span(), {proxy.tls().span()})}, owner, "https");
   for (const auto& [label, route] : proxy.route())
     for (const auto& pattern : topology::patterns_of(label, route))
       if (const auto name = fmt::format("route-{}", pattern.port); pattern.port != 0)
-        ports[name] = published_port(proxy, {pattern.port, pattern.span}, owner, name);
+        ports[name] = published_port(address, {pattern.port, pattern.span}, owner, name);
   if (const auto stats = proxy.stats().port())
     ports["stats"] = published_port(
-        proxy, {*stats, derive_span(provenance, stats.span(), {proxy.stats().span()})}, owner, "stats");
+        address, {*stats, derive_span(provenance, stats.span(), {proxy.stats().span()})}, owner, "stats");
   // With a virtual IP, the statistics are the only port on the host's own address, which the script waits
   // for.
   const auto stats = proxy.stats();
@@ -147,8 +168,9 @@ Declaration state_volume(const Declaration& proxy) {
   return volume;
 }
 
-Value state_mounts(DeclId volume, Span span) {
+Value state_mounts(DeclId volume, Span span, bool is_read_only = false) {
   model::Record mount{BlockType::mount, {{schema::field::mount::volume, Value{volume, span}}}, {}, ""};
+  if (is_read_only) mount.fields.emplace_back(schema::field::mount::read_only, Value{true, span});
   model::Map mounts;
   mounts[std::string(proxy_state_directory)] = model::make_shared_value(std::move(mount), span);
   return model::make_shared_value(std::move(mounts), span);
@@ -163,7 +185,7 @@ Declaration proxy_service(const Model& model, ProxyView proxy, DeclId id, DeclId
       {service::pids, Value{std::int64_t{4096}, span}, true},
       {service::stop_timeout, Value{model::Duration{60'000}, span},
        true},  // lets requests in progress finish
-      {service::ports, proxy_ports(proxy, id, provenance), true},
+      {service::ports, proxy_ports(model, proxy, id, provenance), true},
       {service::mounts, state_mounts(volume, span), true},
       {service::secrets, proxy_secrets(model, proxy, polling), true},
   };
@@ -208,13 +230,7 @@ Value vip_capabilities(Span span) {
       span);
 }
 
-Value vip_environment(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
-  std::vector<std::string> addresses;
-  auto addresses_span = proxy.on().span();
-  for (const auto host : proxy.on()) {
-    addresses.push_back(model.hosts[*host].address);
-    addresses_span = derive_span(provenance, addresses_span, {model.hosts[*host].span});
-  }
+Value vip_environment(ProxyView proxy, ProvenanceGraph* provenance) {
   auto ports = std::to_string(*proxy.port());
   auto ports_span = proxy.port().span();
   if (const auto tls = proxy.tls()) {
@@ -223,14 +239,14 @@ Value vip_environment(const Model& model, ProxyView proxy, ProvenanceGraph* prov
   }
   model::Map env;
   env["ADDRESS"] = *proxy.vip().address().raw();
-  env["MACHINES"] = Value{join(addresses, ","), addresses_span};
   env["CHECKS"] =
       Value{std::move(ports), ports_span};  // A machine holds the address only while these respond.
   if (const auto group = proxy.vip().group()) env["GROUP_ID"] = *group.raw();
   return model::make_shared_value(std::move(env), proxy.vip().span());
 }
 
-Declaration vip_service(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
+/// It reads the list of drained hosts from the proxy's `volume`.
+Declaration vip_service(ProxyView proxy, DeclId volume, ProvenanceGraph* provenance) {
   const auto span = derive_span(provenance, proxy.vip().span(), {proxy->span});
   return generated_service(
       proxy, "-address", span,
@@ -241,7 +257,8 @@ Declaration vip_service(const Model& model, ProxyView proxy, ProvenanceGraph* pr
           {service::cpus, Value{Decimal::from_millionths(100'000), span}, true},
           {service::restart, Value{std::string("always"), span}, true},
           {service::network, Value{std::string("host"), span}, true},
-          {service::env, vip_environment(model, proxy, provenance), true},
+          {service::mounts, state_mounts(volume, span, true), true},
+          {service::env, vip_environment(proxy, provenance), true},
           {service::pids, Value{std::int64_t{64}, span}, true},
           {service::stop_timeout, Value{model::Duration{10'000}, span}, true},
           {service::capabilities, vip_capabilities(span), true},
@@ -262,7 +279,10 @@ void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
     if (edge.from == id && edge.kind != model::EdgeKind::routes) edge.from = runner;
 
   if (!proxy.vip().is_set() || !declaration.valid) return;  // An invalid proxy may lack required fields.
-  const auto holder = model.declarations.push(vip_service(model, proxy, provenance));
+  const auto holder = model.declarations.push(vip_service(proxy, volume, provenance));
+  // A reload applies a new list of hosts without moving the address.
+  model.configurations[holder] = {
+      {"haproxy/" + proxy->name + ".peers"}, "/etc/keepalived/herd", {}, {}, "SIGHUP", proxy.vip().span()};
   for (auto& edge : model.edges)
     if (edge.from == runner && edge.to == *proxy.vip().image() && edge.kind == model::EdgeKind::reads) {
       edge.from = holder;

@@ -24,12 +24,13 @@ void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source,
 }
 
 /// Adds one server for each host of a service, or its container on the proxy's host if the port is private.
-void add_service(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
-  const auto port = source.port;
+void add_service(const RouteBuilder& builder, const RouteTarget& source, PortView port, Target& target) {
   const auto number = topology::reachable_number(port);
   if (!number) return;
   const model::ServiceView service(builder.model[port->owner]);
-  const auto prefix = source.weight ? topology::server_prefix(builder.model, port) : "";
+  const bool is_replica = port->owner != source.port->owner;
+  const auto prefix = source.weight || is_replica ? topology::server_prefix(builder.model, port) : "";
+  if (is_replica) target.spans.push_back(service.replicas().span());
   if (source.weight) target.spans.insert(target.spans.end(), {service->span, service.name().span()});
   if (is_private(port)) {
     target.servers.push_back({prefix + "local",
@@ -71,6 +72,13 @@ void set_check_port(const RouteBuilder& builder, PortView port, Target& target) 
   target.check_tls = target.tls || port.speaks() == "https";
   if (!field) return;
   target.spans.push_back(field.span());
+  if (port && !is_private(port) && topology::replica_ports(builder.model, port).size() > 1) {
+    builder.sink
+        .report(catalog::invalid_route_field, field.span(), "check_port", builder.route.label,
+                "each replica publishes it under another number")
+        .with_hint("check the routed port, or set `publish = false` in both ports");
+    return;
+  }
   if (const auto number = field.as<std::int64_t>()) {
     check_range(builder, field.span(), "check_port", *number, 65535);
     target.check_port = *number;
@@ -96,7 +104,8 @@ Target build_fixed_target(const RouteBuilder& builder, const RouteTarget& source
   Target target;
   target.port = source.port;
   if (source.port)
-    add_service(builder, source, target);
+    for (const auto port : topology::replica_ports(builder.model, source.port))
+      add_service(builder, source, port, target);
   else
     add_literal_servers(builder, source, target);
   if (source.on)

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -107,6 +108,12 @@ Document Builder::seconds(model::Typed<model::Duration> duration, std::int64_t l
                                         least > 0 ? "positive " : ""))
         .with_hint(fmt::format("write `{}s`", std::max(whole + 1, least)));
   return Document::integer(whole, duration.span());
+}
+
+Document Builder::secret_key(model::Typed<std::string> string) {
+  const auto key = model::assembled_name(*string);
+  secrets[key].origins.push_back(string.span());
+  return text(key, string.span());
 }
 
 Document Builder::secret_key(model::SecretView secret, bool is_variable, Span use) {

@@ -39,7 +39,7 @@ struct Port {
 
 /// An entry of the Secret that launch.sh creates for an app or a job.
 struct SecretKey {
-  model::SecretView secret;
+  model::SecretView secret;  ///< absent for a string that contains secrets
   std::vector<Span> origins;
 };
 
@@ -73,6 +73,8 @@ class Builder {
   /// Adds a secret to the Secret, and returns its key there. launch.sh removes one trailing newline from the
   /// value of a variable.
   Document secret_key(model::SecretView secret, bool is_variable, Span use);
+  /// Does the same for a string that contains secrets.
+  Document secret_key(model::Typed<std::string> text);
 
   const Cluster& cluster;
   const model::Model& model;

@@ -8,6 +8,7 @@
 #include "compiler/backend/image/release.h"
 #include "compiler/backend/image/run_options.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
@@ -22,7 +23,9 @@ constexpr std::int64_t default_grace_seconds = 30;
 
 void put_words(Builder& builder, std::string_view member, const model::Value* list) {
   for (const auto word : model::AnyView(list).as_list())
-    append(builder.container, member, literal(builder, model::word(builder.model, *word), word.span()));
+    append(builder.container, member,
+           model::is_template(word) ? text("$(" + model::argument_variable(word) + ")", word.span())
+                                    : literal(builder, model::word(builder.model, *word), word.span()));
 }
 
 void build_command(Builder& builder) {
@@ -89,15 +92,23 @@ void add_task_variables(Builder& builder) {
 
 void build_environment(Builder& builder) {
   if (builder.app) add_task_variables(builder);
+  const auto add_secret = [&](const std::string& name, Span span, Document key) {
+    put(add_variable(builder, name, span, "valueFrom.secretKeyRef.key", std::move(key)),
+        "valueFrom.secretKeyRef.name", builder.name_with());
+  };
+  std::set<std::string> added;
+  for (const auto value : builder.workload.args())
+    if (model::is_template(value) && added.insert(model::argument_variable(value)).second)
+      add_secret(model::argument_variable(value), value.span(), builder.secret_key(value.as_string()));
   for (const auto& [name, value] : builder.workload.env()) {
     const auto span = value.span();
     if (std::ranges::any_of(name, [](unsigned char c) { return c > '~'; }))
       builder.reject(value.key_span(), fmt::format("the name of the variable `{}` is not ASCII", name))
           .with_hint("rename the variable");
     if (const auto secret = model::as<model::SecretView>(builder.model, value.as<model::DeclId>())) {
-      auto& entry = add_variable(builder, name, span, "valueFrom.secretKeyRef.key",
-                                 builder.secret_key(secret, true, span));
-      put(entry, "valueFrom.secretKeyRef.name", builder.name_with());
+      add_secret(name, span, builder.secret_key(secret, true, span));
+    } else if (model::is_template(value)) {
+      add_secret(name, span, builder.secret_key(value.as_string()));
     } else {
       add_variable(builder, name, span, "value", literal(builder, model::word(builder.model, *value), span));
     }

@@ -147,6 +147,7 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
 
 }  // namespace
 
-const backend::Engine engine = {.title = "Kubernetes", .support = support, .discover = &discover};
+const backend::Engine engine = {
+    .title = "Kubernetes", .support = support, .discover = &discover, .assembles_secrets = true};
 
 }  // namespace herdc::kubernetes

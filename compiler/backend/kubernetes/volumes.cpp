@@ -7,6 +7,7 @@
 
 #include "compiler/backend/image/config_entries.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 
@@ -125,8 +126,21 @@ std::string config_key(const std::string& path) {
 void build_config_files(Builder& builder) {
   const auto config = builder.job.config();
   if (!config) return;
-  const auto files = image::config_entries(builder.model, config, *builder.job, builder.sink);
+  auto files = image::config_entries(builder.model, config, *builder.job, builder.sink);
   if (!files) return;
+  const auto is_secret = [](const image::ConfigEntry& entry) {
+    return model::is_template(entry.content.uniform());
+  };
+  const auto secret_name = text("herdc-secret-config", config.span());
+  if (std::ranges::any_of(files->entries, is_secret))
+    add_volume(builder, secret_name)
+        .object_at("secret", config.span())
+        .put("secretName", builder.name_with());
+  for (const auto& entry : files->entries)
+    if (is_secret(entry))
+      mount_file(builder, secret_name, entry.target, builder.secret_key(entry.content.uniform()));
+  std::erase_if(files->entries, is_secret);
+  if (files->entries.empty()) return;
   auto object = builder.new_object("v1", "ConfigMap", config.span());
   auto& data = object.object_at("data", config.span());
   const auto name = text("herdc-config", config.span());

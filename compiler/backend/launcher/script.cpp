@@ -10,6 +10,7 @@
 #include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/marathons.h"
 
@@ -91,8 +92,18 @@ void add_tables(artifact::Lines& lines, const Script& script, const model::Model
           dependencies_of(model, script.engine));
   add_map(lines, "The default of --wait, for the apps that need longer to start.", "default_waits",
           default_waits_of(model, script.engine));
-  add_map(lines, "The paths of the secrets that are not read from $HERD_SECRETS.", "secret_files",
-          script.secret_files);
+  Rows templates, files = script.secret_files;
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
+    for (const auto id : model::of_kind_on(model, kind, script.engine))
+      for (const auto value : model::possible_templates(model[id])) {
+        if (!model::is_template(value)) continue;
+        templates.emplace(model::assembled_name(*value.as_string()), Row{*value.as_string(), {value.span()}});
+        for (const auto secret : model::secrets_in(model, value))
+          if (secret.file())
+            files.emplace(secret->name, Row{*secret.file(), {value.span(), secret.file().span()}});
+      }
+  add_map(lines, "The paths of the secrets that are not read from $HERD_SECRETS.", "secret_files", files);
+  add_map(lines, "The strings that contain secrets.", "secret_templates", templates);
 }
 
 /// Appends a shell file without its first line.
@@ -109,6 +120,12 @@ void add_api_password(Script& script, Row& row, const model::Model& model, model
   row.text += " " + (secret ? secret->name : "-");
   row.origins.insert(row.origins.end(), origins.begin(), origins.end());
   if (secret && secret.file()) script.secret_files.emplace(secret->name, Row{*secret.file(), origins});
+}
+
+std::string_view assembler() {
+  return std::ranges::find(embedded::launcher_scripts, "assemble.sh",
+                           [](const auto& file) { return file.path; })
+      ->bytes;
 }
 
 artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,

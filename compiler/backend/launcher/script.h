@@ -38,6 +38,9 @@ struct Script {
 /// Marathon or a Chronos requires, or "-".
 void add_api_password(Script& script, Row& row, const model::Model& model, model::DeclId scheduler);
 
+/// Returns scripts/assemble.sh, for the other scripts that deliver secrets.
+std::string_view assembler();
+
 /// Generates ENGINE/launch.sh for the generated directory named `tree`. The script skips the apps and jobs in
 /// `pins`.
 artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,

@@ -9,10 +9,12 @@
 #include "compiler/backend/image/data_owner.h"
 #include "compiler/backend/image/health.h"
 #include "compiler/backend/image/quoting.h"
+#include "compiler/backend/launcher/script.h"
 #include "compiler/backend/local/flags.h"
 #include "compiler/backend/local/proxy.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/ports.h"
@@ -309,10 +311,62 @@ class Generator {
     return entry->second;
   }
 
-  void add_secrets(const Unit& unit, std::size_t index, const LocalProxy& proxy, Document& service) {
-    const auto variable = [](std::string_view kind, std::size_t number) {
-      return Document::string(fmt::format("${{HERD_{}_{}?run herdc up}}", kind, number), {});
+  static Document variable(std::string_view kind, std::size_t number) {
+    return Document::string(fmt::format("${{HERD_{}_{}?run herdc up}}", kind, number), {});
+  }
+
+  /// Makes run.sh assemble `text`, which is `value` with local names. Returns its number, as `need_secret`
+  /// does.
+  std::size_t need_template(model::View value, const std::string& text) {
+    for (const auto secret : model::secrets_in(model_, value)) need_secret(secret);
+    const auto [entry, is_new] = secrets_.emplace(model::assembled_name(text), secrets_.size() + 1);
+    if (is_new)
+      reads_ += command({"secret", std::to_string(entry->second), entry->first, "from_template", text});
+    return entry->second;
+  }
+
+  /// Replaces the variables, the arguments and the files that contain secrets.
+  void add_templates(const Unit& unit, std::size_t index, Document& service) {
+    const auto on_host = [&](model::View value) {
+      return model::AnyView(value).at(unit.host(index)).as_string();
     };
+    const auto localized = [&](const std::string& name, model::View value) {
+      return selection_.localize(unit, name, *on_host(value),
+                                 model::AnyView(value).varies() ? unit.host(index) : model::HostId{});
+    };
+    const auto exported = [&](const std::string& name, model::View value) {
+      const auto text = localized(name, value) + "\n";  // export_secret removes the newline
+      const auto number = need_template(on_host(value), text);
+      if (exported_.insert(number).second)
+        reads_ += command({"export_secret", std::to_string(number), model::assembled_name(text)});
+      return variable("SECRET", number);
+    };
+    for (const auto& [name, value] : unit.view.env())
+      if (model::is_template(on_host(value)))
+        service.object_at("environment", {}).put(name, exported(name, value));
+    const auto args = unit.view.args();
+    for (std::size_t i = 0; i < args.size(); ++i)
+      if (model::is_template(on_host(args[i]))) {
+        auto& words = *service.as_object()->at("command").as_array();
+        words[words.size() - args.size() + i] = exported("args", args[i]);
+      }
+    const auto config = unit.job ? unit.job.config() : model::as<model::ServiceView>(*unit.view).config();
+    for (const auto& [path, content] : config.content()) {
+      if (!model::is_template(on_host(content))) continue;
+      const auto text = localized(path, content), name = model::assembled_name(text);
+      service.object_at("labels", {})
+          .put("org.herdc.secret." + name, variable("DIGEST", need_template(on_host(content), text)));
+      const auto target = path.starts_with('/') ? path : image::with_slash(*config.to()) + path;
+      auto& mounts = *service.as_object()->at("volumes").as_array();
+      std::erase_if(mounts, [&](const Document& entry) {
+        return *entry.find("target")->as_string() == *literal(target).as_string();
+      });
+      mounts.push_back(mount("bind", "./secrets/" + name, target, true));
+    }
+  }
+
+  void add_secrets(const Unit& unit, std::size_t index, const LocalProxy& proxy, Document& service) {
+    add_templates(unit, index, service);
     for (const auto& [name, value] : unit.view.env())
       if (const auto secret = model::as<model::SecretView>(model_, value.at(unit.host(index)).as<DeclId>())) {
         const auto number = need_secret(secret);
@@ -403,7 +457,7 @@ class Generator {
     for (const auto& [key, volume] : volumes_)
       if (!volume.owner.empty())
         volumes += command({"create_volume", volume.name, volume.owner, volume.image});
-    std::string text(embedded::compose_scripts.front().bytes);
+    auto text = fmt::format("{}\n{}", embedded::compose_scripts.front().bytes, launcher::assembler());
     for (const auto& [name, body] :
          {std::pair{"read_secrets", reads_}, std::pair{"create_volumes", volumes},
           std::pair{"start_all", steps_}, std::pair{"show_urls", routes_ + ports_}})

@@ -130,7 +130,7 @@ void Selection::add(DeclId id) {
   const bool is_app = declaration.kind == BlockType::app;
   const auto scheduled_job = model::as<model::JobView>(declaration);
   if ((!is_app && !scheduled_job && declaration.kind != BlockType::service) || !declaration.in_use ||
-      infrastructure_.contains(id) || !visited_.insert(id).second)
+      model.replicas.contains(id) || infrastructure_.contains(id) || !visited_.insert(id).second)
     return;
   const auto job = scheduled_job ? scheduled_job : model::job_of(model, declaration);
   if (const auto reason = reason_to_omit(id, job); !reason.empty())

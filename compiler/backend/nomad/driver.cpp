@@ -7,6 +7,7 @@
 #include "compiler/backend/image/release.h"
 #include "compiler/backend/image/run_options.h"
 #include "compiler/backend/nomad/job_builder.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 #include "compiler/support/diagnostics/catalog_marathon.h"
@@ -29,7 +30,9 @@ void put_words(JobBuilder& builder, const std::string& name, model::ListView<mod
   if (!words) return;
   auto& list = builder.config.put(name, Document::array(words.span()));
   list.on_one_line = true;
-  for (const auto value : words) list.add(literal(builder.word(value), value.span()));
+  for (const auto value : words)
+    list.add(model::is_template(value) ? text("${" + model::argument_variable(value) + "}", value.span())
+                                       : literal(builder.word(value), value.span()));
 }
 
 /// Sets an entry of a map. In JSON, the driver accepts a map only inside a list.
@@ -153,7 +156,8 @@ void put_config_files(JobBuilder& builder) {
     const auto span = entry.span;
     const auto* source = entry.source;
     const auto content = source ? source->bytes : entry.content.uniform().value_or("");
-    const auto path = "local/config" + entry.target;
+    const bool is_secret = model::is_template(entry.content.uniform());
+    const auto path = (is_secret ? "secrets/config" : "local/config") + entry.target;
     if (utf8::first_invalid(content) || path.find("${") != std::string::npos)
       builder.sink
           .report(catalog::config_file, span, entry.subject, "Nomad requires UTF-8, and a path without `${`")
@@ -163,8 +167,10 @@ void put_config_files(JobBuilder& builder) {
         span, config.to().span(),
         source ? Span{source->source, 0, static_cast<std::uint32_t>(content.size())} : entry.content.span()};
     // Nomad rejects an empty template.
-    put_members(file, "DestPath", text(path, span), "EmbeddedTmpl",
-                text(content.empty() ? "{{``}}" : replace_all(content, "{{", "{{`{{`}}"), span), "Perms",
+    auto body = is_secret ? builder.with_id(secret_template(builder, model::assembled_name(content), ""))
+                          : text(content.empty() ? "{{``}}" : replace_all(content, "{{", "{{`{{`}}"), span);
+    if (is_secret) file.put("ChangeMode", text("noop", span));
+    put_members(file, "DestPath", text(path, span), "EmbeddedTmpl", std::move(body), "Perms",
                 text(source && source->executable ? "0555" : "0444", span));
     append(builder.task, "Templates", std::move(file));
     auto mount = record(span, "type", text("bind", span), "source", literal(path, span), "target",

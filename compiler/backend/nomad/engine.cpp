@@ -164,6 +164,7 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
 
 }  // namespace
 
-const backend::Engine engine = {.title = "Nomad", .support = support, .discover = &discover};
+const backend::Engine engine = {
+    .title = "Nomad", .support = support, .discover = &discover, .assembles_secrets = true};
 
 }  // namespace herdc::nomad

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/nomad/job_builder.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -36,19 +37,6 @@ void put_address_variables(JobBuilder& builder, Document& env) {
   put("PORTS", join(references, ","));
 }
 
-/// Returns a template that prints a secret, filtered by `pipeline`.
-///
-/// launch.sh stores each value in Base64 as the item REVISION/NAME of the job's variable, and sets the
-/// revision in the job's metadata. Each version of a job thus keeps its own values during an update and a
-/// rollback.
-std::string secret_template(const JobBuilder& builder, model::SecretView secret, std::string_view pipeline) {
-  return fmt::format(
-      "{{{{ with nomadVar `nomad/jobs/{}` }}}}"
-      "{{{{ (index . (print (env `NOMAD_META_org.herdc.secrets`) `/{}`)).Value | base64Decode{} }}}}{{{{ end "
-      "}}}}",
-      builder.id, secret->name, pipeline);
-}
-
 /// Adds a template. It never restarts the task, because launch.sh rolls out a changed secret as an update.
 Document& add_template(JobBuilder& builder, const std::string& path, const std::string& content,
                        std::vector<Span> origins) {
@@ -66,7 +54,7 @@ void put_secret_files(JobBuilder& builder) {
   std::set<model::DeclId> seen;
   for (const auto use : secrets)
     if (const model::SecretView secret(builder.model[*use]); seen.insert(*use).second)
-      add_template(builder, "files/" + secret->name, secret_template(builder, secret, ""),
+      add_template(builder, "files/" + secret->name, secret_template(builder, secret->name, ""),
                    {use.span(), secret->span})
           .put("Perms", text("0444", use.span()));
   const auto span = secrets.span();
@@ -77,6 +65,14 @@ void put_secret_files(JobBuilder& builder) {
 
 }  // namespace
 
+std::string secret_template(const JobBuilder& builder, const std::string& name, std::string_view pipeline) {
+  return fmt::format(
+      "{{{{ with nomadVar `nomad/jobs/{}` }}}}"
+      "{{{{ (index . (print (env `NOMAD_META_org.herdc.secrets`) `/{}`)).Value | base64Decode{} }}}}{{{{ end "
+      "}}}}",
+      builder.id, name, pipeline);
+}
+
 /// `Env` has no escape for `${`, so such values go through a template, as secrets do. Nomad reads its result
 /// as lines of NAME=JSON and interpolates nothing. Source: Nomad 1.11, `loadTemplateEnv` and `buildEnv`.
 void build_environment(JobBuilder& builder) {
@@ -84,6 +80,9 @@ void build_environment(JobBuilder& builder) {
   put_address_variables(builder, env);
   std::string lines;
   std::vector<Span> origins;
+  const auto assembled = [&](model::AnyView value) {
+    return secret_template(builder, model::assembled_name(*value.as_string()), " | toJSON");
+  };
   for (const auto& [name, value] : builder.workload.env()) {
     const auto secret = model::as<model::SecretView>(builder.model, value.as<model::DeclId>());
     auto word = secret ? "" : builder.word(value);
@@ -97,11 +96,17 @@ void build_environment(JobBuilder& builder) {
                       fmt::format("the variable `{}` cannot hold a secret or a value with `${{`", name),
                       "use a name that consists of letters, digits, `_` and `.`");
     lines += name + "=" +
-             (secret ? secret_template(builder, secret, " | trimSuffix \"\\n\" | toJSON")
-                     : replace_all(json::quoted(word), "{{", "{\\u007b")) +
+             (secret ? secret_template(builder, secret->name, " | trimSuffix \"\\n\" | toJSON")
+              : model::is_template(value) ? assembled(value)
+                                          : replace_all(json::quoted(word), "{{", "{\\u007b")) +
              "\n";
     origins.insert(origins.end(), {value.span(), secret ? secret->span : value.key_span()});
   }
+  for (const auto value : builder.workload.args())
+    if (model::is_template(value)) {
+      lines += model::argument_variable(value) + "=" + assembled(value) + "\n";
+      origins.push_back(value.span());
+    }
   if (!origins.empty())
     add_template(builder, "environment", lines, origins)
         .put("Envvars", Document::boolean(true, origins.front()));

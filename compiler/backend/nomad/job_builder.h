@@ -124,4 +124,11 @@ Document record(Span span, Members&&... members) {
 /// Appends `item` to the array `name` of `object`, which is created if it is missing. Returns the array.
 Document& append(Document& object, const std::string& name, Document item);
 
+/// Returns a template that prints a secret, filtered by `pipeline`.
+///
+/// launch.sh stores each value in Base64 as the item REVISION/NAME of the job's variable, and sets the
+/// revision in the job's metadata. Each version of a job thus keeps its own values during an update and a
+/// rollback.
+std::string secret_template(const JobBuilder& builder, const std::string& name, std::string_view pipeline);
+
 }  // namespace herdc::nomad

@@ -6,6 +6,7 @@
 #include "compiler/backend/launcher/script.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/nomad.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_marathon.h"
@@ -76,6 +77,11 @@ class LaunchScript {
     };
     for (const auto reference : app ? app.secrets() : job.secrets()) add_secret("file", reference);
     for (const auto& [name, value] : app ? app.env() : job.env()) add_secret("env", value.as<DeclId>());
+    for (const auto value : model::possible_templates(declaration))
+      if (model::is_template(value)) {
+        row += " env:" + model::assembled_name(*value.as_string());
+        origins.push_back(value.span());
+      }
     const auto& waits = input_.graph.order_origins_for(id);
     origins.insert(origins.end(), waits.begin(), waits.end());
     script_.workloads.push_back({row, origins});

@@ -10,6 +10,7 @@
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/remote.h"
+#include "compiler/cli/restoration.h"
 #include "compiler/deploy/executor/deploy.h"
 #include "compiler/deploy/executor/images.h"
 #include "compiler/model/topology/architectures.h"
@@ -60,6 +61,7 @@ bool lacks_pins(const CompiledProject& run) {
                              [](const auto& cluster) { return !cluster.images.missing_pins.empty(); }) ||
          std::ranges::any_of(run.sink.sorted(), [](const auto& diagnostic) {
            return diagnostic.code.number == catalog::missing_pin.code.number ||
+                  diagnostic.code.number == catalog::unresolved_host.code.number ||
                   diagnostic.code.number == catalog::unlocked_package.code.number;
          });
 }
@@ -95,6 +97,7 @@ class DeployCommand {
   }
 
   int run() {
+    entry_ = history_entry(project_, options_, environment_);  // before herd.lock changes
     if (!compile_with_pins() || !check_options() || !force_rebuilds() || !ensure_project_id() ||
         !find_outdated_images())
       return exit_fatal;
@@ -103,7 +106,20 @@ class DeployCommand {
     if (!reach_hosts()) return stop(exit_findings);  // before the build, which may take minutes
     if (!(options_.dry_run ? preview_images() : generate() && provide_images()) || !find_outdated_images())
       return stop(exit_fatal);
+    return roll_out();
+  }
 
+  int restore(const Restoration& restoration) {
+    restoration_ = &restoration;
+    entry_ = restoration.entry;
+    if (!compile() || !check_options() || !check_restoration()) return stop(exit_fatal);
+    return reach_hosts() ? roll_out() : stop(exit_findings);
+  }
+
+ private:
+  using Type = deploy::Event::Type;
+
+  int roll_out() {
     const auto& skipped = options_.remote.skipped_checks;
     const auto sources = collector_->finish(cluster_->model, project_.entry, options_.choices);
     const deploy::Target target{
@@ -112,12 +128,37 @@ class DeployCommand {
     const auto confirm = [&] {
       return options_.remote.yes || remote_.confirm("Apply these changes to " + cluster_->tree.name + "?");
     };
+    const auto snapshot =
+        deploy::write_snapshot(collector_->snapshot(cluster_->model, project_.entry, options_.choices));
     return Remote::exit_status(deploy::deploy(
-        remote_.hosts(secrets_), {identities_, &target, tree(), options_.dry_run, confirm}, remote_.emit));
+        remote_.hosts(secrets_), {identities_, &target, tree(), options_.dry_run, confirm, entry_, snapshot},
+        remote_.emit));
   }
 
- private:
-  using Type = deploy::Event::Type;
+  bool check_restoration() {
+    if (!entry_.restores.empty())
+      deploy::trust_recorded_builds(*cluster_);
+    else if (!find_outdated_images())
+      return false;
+    if (const auto builds = unrecorded_builds(*cluster_); !builds.empty())
+      return fail(
+          fmt::format("herd.lock of that version has no up-to-date build of {}; choose an entry of `herdc "
+                      "history`, or check the version out and deploy it",
+                      enumerate(keys_of(builds))));
+    std::vector<std::string> further;
+    std::ranges::set_difference(grants_of(remote_.scope().cluster), restoration_->grants,
+                                std::back_inserter(further));
+    if (!further.empty() && !options_.remote.trust) {
+      further.emplace_back("If that is intended, pass --trust.");
+      remote_.emit({Type::error, "", "", "unlike the current version, that one:", further});
+      return false;
+    }
+    for (const auto& [name, source] : deploy::needed_secrets(remote_.scope()))
+      if (!restoration_->secrets.contains(name))
+        return fail(
+            fmt::format("that version needs the secret `{}`; declare it again in the current source", name));
+    return true;
+  }
 
   int stop(int status) {
     remote_.emit({Type::summary, "", "", "No host was changed."});
@@ -201,14 +242,17 @@ class DeployCommand {
   }
 
   bool reach_hosts() {
-    logins_.add(cluster_->model);
     auto sources = deploy::needed_secrets(remote_.scope());
+    if (restoration_ == nullptr)
+      logins_.add(cluster_->model);
+    else
+      for (auto& [name, source] : sources) source = restoration_->secrets.at(name);
     if (!outdated_.empty()) sources.merge(logins_.password_sources());
     auto secrets = deploy::resolve_secrets(sources, secret_settings(project_, options_), environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
     if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
-    auto identities = deploy::identify_hosts(remote_.hosts(), remote_.emit);
+    auto identities = remote_.identify();
     if (identities) identities_ = std::move(*identities);
     return identities.has_value();
   }
@@ -276,7 +320,7 @@ class DeployCommand {
     const auto& scope = remote_.scope();
     std::vector<std::string> candidates;
     for (const auto& host : scope.cluster.hosts)
-      if (host.architecture == architecture && scope.hosts.contains(host.name))
+      if (!host.is_retired && host.architecture == architecture && scope.hosts.contains(host.name))
         candidates.push_back(host.name);
     for (const auto& host : candidates)
       if (chosen->contains(host)) return host;
@@ -339,14 +383,44 @@ class DeployCommand {
   std::vector<OutdatedBuild> outdated_;
   deploy::Secrets secrets_;
   deploy::HostReports identities_;
+  deploy::HistoryEntry entry_;
+  const Restoration* restoration_ = nullptr;
 };
 
 }  // namespace
 
+deploy::Names grants_of(const deploy::Deployment& cluster) {
+  deploy::Scope everything{cluster, {}};
+  for (const auto& host : cluster.hosts) everything.hosts.insert(host.name);
+  deploy::Names grants;
+  const auto add = [&](const std::string& place, const std::string& way, const deploy::Names& secrets) {
+    grants.insert(fmt::format("deploys to {} {}", place, way));
+    for (const auto& name : secrets) grants.insert(fmt::format("sends the secret `{}` to {}", name, place));
+  };
+  for (const auto& host : cluster.hosts)
+    if (const auto& ssh = host.ssh; !host.is_retired)
+      add(host.name,
+          ssh.is_local
+              ? "on this machine"
+              : fmt::format("at {}{}{}", ssh.host, ssh.port ? fmt::format(", port {}", *ssh.port) : "",
+                            ssh.jump_host.empty() ? "" : ", through " + ssh.jump_host),
+          deploy::host_secrets(everything, host));
+  for (const auto& launcher : cluster.launchers)
+    if (launcher.is_local)
+      add(launcher.name, "from this machine", deploy::launcher_secrets(everything, launcher));
+  return grants;
+}
+
+int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
+                    Environment& environment) {
+  auto as_text = options;
+  as_text.format = "text";
+  return DeployCommand(project, remote, as_text, environment).restore(restoration);
+}
+
 int run_deploy(const Options& options, Environment& environment) {
-  if (!options.remote.yes && !options.dry_run && !platform::input_is_terminal())
-    return report_fatal("cannot ask for confirmation without a terminal; use `--yes` or `--dry-run`",
-                        environment);
+  if (const auto status = require_confirmable(options); !status)
+    return report_fatal(status.failure().message, environment);
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   Remote remote(options, environment);

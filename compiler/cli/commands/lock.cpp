@@ -8,6 +8,8 @@
 #include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
+#include "compiler/cli/overlay_file_system.h"
+#include "compiler/cli/pin_addresses.h"
 #include "compiler/cli/pin_images.h"
 #include "compiler/cli/pin_packages.h"
 #include "compiler/model/topology/architectures.h"
@@ -25,7 +27,7 @@ struct Pinnable {
   std::vector<image::ThirdPartyImage> third_party;
   std::vector<PinnedFile> debs;
   std::vector<PinnedFile> installers;
-  std::set<std::string> images;
+  std::set<std::string> images, dns_names;
   std::map<std::string, std::string> packages;  ///< digests by directory
 };
 
@@ -55,8 +57,15 @@ bool can_lock(const CompiledProject& run, const Options& options) {
          });
 }
 
+std::set<std::string> dns_names_of(const ProjectCheck& check) {
+  std::set<std::string> names;
+  for (const auto& run : check.runs) names.merge(std::set(run->compilation.lowered.dns_names));
+  return names;
+}
+
 Pinnable find_pinnable(const ProjectCheck& check, const Options& options) {
   Pinnable found;
+  found.dns_names = dns_names_of(check);
   found.packages = packages_of(check.runs.front()->compilation.program);
   for (const auto& run : check.runs)
     for (const auto& cluster : run->compilation.clusters) {
@@ -88,6 +97,7 @@ sema::Lock with_new_ordinals(const ProjectCheck& check) {
 /// Returns an error message if `--refresh` names something that does not exist.
 std::optional<std::string> unknown_refresh(const Options& options, const Pinnable& pinnable) {
   auto names = pinnable.images;
+  names.insert(pinnable.dns_names.begin(), pinnable.dns_names.end());
   for (const auto& use : pinnable.third_party)
     if (use.name.digest.empty()) names.insert(use.name.text());
   for (const auto& deb : pinnable.debs) names.insert(deb.name);
@@ -166,7 +176,18 @@ int update_lock(const Project& project, const Options& options, Environment& env
                 const LockWriter& write) {
   auto compile_only = options;
   compile_only.print = pipeline::Phase::graph;
-  const auto check = check_project(project, compile_only, environment);
+  auto check = check_project(project, compile_only, environment);
+  const auto previous = check.runs.front()->compilation.lock;
+  // The rest of the source cannot be checked before the hosts have their addresses.
+  auto overlay = std::make_unique<OverlayFileSystem>(*project.files);
+  auto& overlaid = overlay->contents;
+  const Project resolved{project.root, project.entry, std::move(overlay)};
+  if (auto lock = previous; lock.usable) {
+    if (const auto pinned = pin_addresses(dns_names_of(check), options, lock, environment); !pinned)
+      return report_fatal(pinned.failure().message, environment);
+    overlaid[std::string(pipeline::lock_file)] = sema::write_lock(lock);
+    if (lock != previous) check = check_project(resolved, compile_only, environment);
+  }
   for (const auto& run : check.runs)
     if (!can_lock(*run, options)) return show_diagnostics(*run, options, environment);
   const auto& first = check.runs.front()->compilation;
@@ -186,12 +207,14 @@ int update_lock(const Project& project, const Options& options, Environment& env
                           lock.debs != first.lock.debs || lock.installers != first.lock.installers;
   if (!complete && !pinned_any) return exit_fatal;
   if (complete && sees_all_users(project, first, options)) {
+    std::erase_if(lock.addresses,
+                  [&](const auto& entry) { return !pinnable.dns_names.contains(entry.first); });
     prune_pins(pinnable.third_party, options, lock, environment);
     prune_file_pins(pinnable.debs, options, lock.debs, environment);
     prune_file_pins(pinnable.installers, options, lock.installers, environment);
   }
   force_rebuilds(pinnable.images, options, lock);
-  return std::max(write(lock, first.lock), complete ? exit_success : exit_fatal);
+  return std::max(write(lock, previous), complete ? exit_success : exit_fatal);
 }
 
 int run_lock(const Options& options, Environment& environment) {
@@ -205,8 +228,8 @@ int run_lock(const Options& options, Environment& environment) {
         environment.out << fmt::format(
             "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
             image);
-    has_new_pins =
-        lock.bases != previous.bases || lock.debs != previous.debs || lock.installers != previous.installers;
+    has_new_pins = lock.bases != previous.bases || lock.debs != previous.debs ||
+                   lock.installers != previous.installers || lock.addresses != previous.addresses;
     has_new_id = previous.project_id.empty();
     const int saved = save_lock(*project, with_project_id(lock), previous, options, environment);
     return saved != exit_success ? saved : report_provenance(*project, options, environment);

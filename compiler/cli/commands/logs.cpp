@@ -17,6 +17,7 @@ namespace {
 struct LogSource {
   std::string host;
   deploy::Command command;
+  std::string replica = {};  ///< its name, unless it is the first
 };
 
 /// Finds the sources of the logs of a service, an app or a job.
@@ -88,16 +89,19 @@ class LogFinder {
     constexpr const char* unless_foreign = R"(for claim in /var/lib/herd/owners/*/services/"$1"; do
       [ -e "$claim" ] && owner=$(tail -n 1 "${claim%/services/*}/history") && [ "$owner" != "$2" ] || continue
       echo "$1 on this host belongs to another deployment: $owner" >&2; exit 2; done; shift 2; exec "$@")";
-    for (const auto& host : *hosts) {
-      const auto owner = fmt::format("{} {} {}:{}:{}", remote_.scope().cluster.name, to_lower(host),
-                                     model_[model_.cluster].name, model_.environment, model_.project_id);
-      sources.push_back(
-          {host,
-           {.words = deploy::concat({{"sh", "-c", unless_foreign, "herd", name_, owner, "docker", "logs"},
-                                     log_options(),
-                                     {name_}}),
-            .user = deploy::Command::User::docker}});
-    }
+    for (const auto& replica : remote_.scope().cluster.services)
+      for (const auto& host : *hosts) {
+        if (replica.name != name_ && replica.replica_of != name_) break;
+        const auto owner = fmt::format("{} {} {}:{}:{}", remote_.scope().cluster.name, to_lower(host),
+                                       model_[model_.cluster].name, model_.environment, model_.project_id);
+        sources.push_back({host,
+                           {.words = deploy::concat(
+                                {{"sh", "-c", unless_foreign, "herd", replica.name, owner, "docker", "logs"},
+                                 log_options(),
+                                 {replica.name}}),
+                            .user = deploy::Command::User::docker},
+                           replica.name == name_ ? "" : replica.name});
+      }
     return sources;
   }
 
@@ -134,12 +138,13 @@ int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
   using Type = deploy::Event::Type;
   const auto hosts = remote.hosts();
   std::size_t width = 0;
-  for (const auto& source : sources) width = std::max(width, source.host.size());
+  const auto label_of = [](const LogSource& source) { return join_path(source.host, source.replica); };
+  for (const auto& source : sources) width = std::max(width, label_of(source).size());
   std::atomic<bool> succeeded = true;
   platform::for_each_concurrently(
       sources.size(), follows ? sources.size() : hosts.settings.parallel, [&](std::size_t i) {
         const auto& host = sources[i].host;
-        const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", host, width) : "";
+        const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", label_of(sources[i]), width) : "";
         sources[i].command.on_line = [&](bool, std::string_view line) {
           remote.emit({Type::output, host, "", fmt::format("{}{}\n", prefix, line)});
         };

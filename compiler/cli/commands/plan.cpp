@@ -87,7 +87,7 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
   if (!options.from.empty())
     if (auto files = environment.open(options.from)) {
       if (options.from.find('/') == std::string::npos &&
-          platform::is_revision(project.root, options.from, environment)) {
+          !platform::commit_id(project.root, options.from, environment).empty()) {
         report_fatal(fmt::format("`{0}` is both a directory and a git revision; use `./{0}` for the "
                                  "directory or `refs/heads/{0}` for the branch",
                                  options.from),
@@ -380,7 +380,7 @@ int run_plan(const Options& options, Environment& environment) {
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   if (project->files->status(project->entry).kind == FileKind::missing &&
-      platform::is_revision(project->root, options.file, environment))
+      !platform::commit_id(project->root, options.file, environment).empty())
     return report_fatal(
         fmt::format("`{0}` is a git revision, not a file; did you mean `herdc plan --from {0}`?",
                     options.file),

@@ -27,7 +27,7 @@ std::string_view describe_failure(const deploy::Answer& answer) {
 }  // namespace
 
 int run_job(const Options& options, Environment& environment) {
-  return with_remote(options, environment, [&](const Project&, pipeline::Cluster&, Remote& remote) {
+  return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
     using Type = deploy::Event::Type;
     const auto& job = options.remote.service;
     if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0)
@@ -35,10 +35,19 @@ int run_job(const Options& options, Environment& environment) {
           fmt::format("unknown job `{}`; {}", job,
                       jobs.empty() ? "the cluster has none" : suggest(job, jobs, "the jobs are").text),
           environment);
-    remote.emit({Type::phase, "", "",
-                 "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
-                 "its progress."});
-    const auto answer = remote.hosts().run_job(job);
+    const auto hosts = remote.hosts();
+    const auto* service = remote.scope().cluster.find_service(job);
+    const auto host = service == nullptr ? "" : service->hosts.front();
+    const auto entry = history_entry(project, options, environment);
+    if (!options.dry_run) {
+      remote.emit({Type::phase, "", "",
+                   "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
+                   "its progress."});
+      deploy::append_entry(hosts, host, entry, remote.emit);
+    }
+    const auto answer = hosts.run_job(job, options.remote.arguments, options.dry_run);
+    if (!options.dry_run)
+      deploy::append_entry(hosts, host, deploy::end_entry(entry, answer.ok()), remote.emit);
     if (answer.ok())
       remote.emit({Type::output, "", job, answer.log});
     else

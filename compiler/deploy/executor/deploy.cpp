@@ -2,12 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <ctime>
 #include <ranges>
 
 #include "compiler/deploy/executor/executor.h"
 #include "compiler/deploy/executor/renderer.h"
-#include "compiler/support/base/json.h"
+#include "compiler/support/base/hash.h"
 #include "compiler/support/platform/process.h"
 
 namespace herdc::deploy {
@@ -52,10 +51,13 @@ class DeploymentRun {
         reports_(identities_) {}
 
   bool run() {
-    emit_({Type::phase, "", "", "Compare the hosts with the source"});
-    const bool succeeded = lock_cluster() && probe() && read_record() && find_unrecorded_data() &&
-                           find_firewalls() && make_plan() && apply();
-    unlock();
+    const bool is_deployment = !request_.maintenance;
+    emit_({Type::phase, "", "", is_deployment ? "Compare the hosts with the source" : "Examine the hosts"});
+    const bool succeeded =
+        lock_cluster() && probe() &&
+        (!is_deployment || (read_record() && find_unrecorded_data() && find_firewalls())) && make_plan() &&
+        apply();
+    unlock(succeeded);
     summarize(succeeded);
     return succeeded;
   }
@@ -65,17 +67,6 @@ class DeploymentRun {
   using Type = Event::Type;
 
   // --- Locks ---
-
-  static std::string describe_owner() {
-    const auto self = platform::this_process();
-    const auto now = std::time(nullptr);
-    char since[32];
-    std::strftime(since, sizeof since, "%F %T UTC", std::gmtime(&now));
-    auto line = json::write_line(json::Value::Object{
-        {"user", self.user}, {"machine", self.machine}, {"pid", std::to_string(self.pid)}, {"since", since}});
-    line.pop_back();
-    return line;
-  }
 
   /// Runs an operation that takes the lock, given OWNER and BREAK. Takes over the lock of a dead process on
   /// this machine.
@@ -125,11 +116,15 @@ class DeploymentRun {
     refreshed_ = Clock::now();
   }
 
-  void unlock() {
+  void unlock(bool succeeded) {
     const auto record = has_applied_ && request_.target != nullptr ? next_record() : "";
     const int interrupts = platform::InterruptCounter::count();
     const auto unlock_host = [&](const std::string& host) {
       Command command{.words = {"unlock"}, .tolerated_interrupts = interrupts};
+      if (is_in_history() && hosts_.keeps_records(host)) {
+        command.files = entry_files(end_entry(entry(), succeeded));
+        command.files["sources"] = {request_.snapshot};
+      }
       if (!record.empty() && !record.starts_with(record_on(host) + "\n") && should_keep_record(host))
         command.files["record"] = {record};
       return hosts_.call(host, std::move(command));
@@ -142,6 +137,18 @@ class DeploymentRun {
         plan_.notes.push_back(
             host +
             ": the lock was not released, or the deployment record was not stored: " + answer.reason());
+  }
+
+  // --- The history ---
+
+  bool is_in_history() const { return has_applied_ && !plan_.stages.empty() && !request_.entry.id.empty(); }
+
+  HistoryEntry entry() const {
+    auto entry = request_.entry;
+    if (request_.snapshot.empty()) return entry;
+    entry.sources = snapshot_digest_;
+    entry.is_partial = scope_.is_limited() || !scope_.only.empty();
+    return entry;
   }
 
   // --- The deployment record ---
@@ -160,7 +167,7 @@ class DeploymentRun {
     std::vector<Record> records;
     Names seen = {""};  // first lines
     for (const auto& [host, report] : identities_) {
-      if (host != first_host_ && (hosts_[host].is_agent || seen.contains(record_on(host)))) continue;
+      if (host != first_host_ && (!hosts_.keeps_records(host) || seen.contains(record_on(host)))) continue;
       const auto answer = hosts_.read(host, {concat({{"record"}, hosts_.claims(host)})});
       if (!collect({{host, answer}}, reports_, emit_)) return false;
       if (auto record = parse_record(answer.log)) {
@@ -178,7 +185,7 @@ class DeploymentRun {
   Names other_machines() const {
     Names others;
     for (const auto& host : scope_.cluster.hosts)
-      if (!host.is_agent && !scope_.hosts.contains(host.name)) others.insert(host.name);
+      if (hosts_.keeps_records(host.name) && !scope_.hosts.contains(host.name)) others.insert(host.name);
     return others;
   }
 
@@ -221,10 +228,10 @@ class DeploymentRun {
     return write_record(next);
   }
 
-  /// Agents run other people's tasks, so they get no sources. A missing record also tells the planner that a
+  /// A missing record tells the planner that a
   /// host has lost its data, so such a host gets none until all services with data have been deployed again.
   bool should_keep_record(const std::string& host) const {
-    if (hosts_[host].is_agent) return false;
+    if (!hosts_.keeps_records(host)) return false;
     const auto is_deployed = [&](const std::string& name) {
       const auto is_pending = [&](const Step& step) {
         return !step.is_done && step.name == name && step.host == host;
@@ -244,9 +251,10 @@ class DeploymentRun {
   bool probe() {
     for (const auto& host : scope_.hosts)
       if (!request_.is_dry_run && hosts_.is_machine(host)) locked_.insert(host);
+    const auto* mode = request_.maintenance ? "--status" : "--plan";
     const auto answers = hosts_.on_each(scope_.hosts, [&](const auto& host) {
-      if (request_.is_dry_run) return hosts_.probe(host, "--plan");
-      return with_lock([&](const Words& lock) { return hosts_.probe(host, "--plan", lock); });
+      if (request_.is_dry_run) return hosts_.probe(host, mode);
+      return with_lock([&](const Words& lock) { return hosts_.probe(host, mode, lock); });
     });
     for (const auto* job : excluded_jobs(scope_))
       std::ranges::copy(hosts_.probe_job(*job).report.lines,
@@ -255,10 +263,12 @@ class DeploymentRun {
   }
 
   bool make_plan() {
-    plan_ = plan_deployment(scope_, reports_, record_, request_.target);
+    plan_ = request_.maintenance ? plan_maintenance(scope_, reports_, *request_.maintenance)
+                                 : plan_deployment(scope_, reports_, record_, request_.target);
     for (const auto& stage : plan_.stages)
       for (const auto& step : stage)
-        if (step.kind != Step::Kind::cleanup) emit_(event_of(Type::change, step));
+        if (!step.is_implied) emit_(event_of(Type::change, step));
+    if (!plan_.outages.empty()) say("Unavailable while a host is down:", plan_.outages);
     for (const auto& finding : plan_.findings) emit_({Type::finding, "", "", finding.text});
     for (const auto& refusal : plan_.refusals) emit_({Type::error, "", "", refusal});
     if (!plan_.refusals.empty()) plan_.notes.clear();  // they may advise completing the refused change
@@ -270,6 +280,7 @@ class DeploymentRun {
     if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
     has_applied_ = true;
     start_ = Clock::now();
+    if (is_in_history() && !first_host_.empty()) append_entry(hosts_, first_host_, entry(), emit_);
     ImageArchives archives(request_.directory);
     return execute(
         plan_, hosts_, archives, emit_, [&] { refresh_lock(); }, abandoned_);
@@ -285,7 +296,7 @@ class DeploymentRun {
   Words describe_state() const {
     Words lines;
     for (const auto& stage : plan_.stages) {
-      if (stage.front().name.empty()) continue;
+      if (stage.front().is_implied || (stage.front().name.empty() && !plan_.is_maintenance)) continue;
       Words done, pending, parts;
       for (const auto& step : stage)
         (step.is_done ? done : pending).push_back(event_of(Type::summary, step).host);
@@ -300,11 +311,29 @@ class DeploymentRun {
     return lines;
   }
 
+  void summarize_maintenance(bool succeeded) const {
+    if (request_.is_dry_run) return say("This was a dry run, so no host was changed.");
+    if (succeeded) return say(fmt::format("Finished in {:.0f} s.", seconds_since_start()));
+    auto state = describe_state();
+    Names marked;
+    for (const auto& step : plan_.stages | std::views::join)
+      if (step.kind == Step::Kind::mark && step.arguments.front() == "drained" && step.is_done)
+        marked.insert(step.host);
+      else if (step.kind == Step::Kind::mark && step.is_done)
+        marked.erase(step.host);
+    for (const auto& host : marked)
+      state.push_back(fmt::format("{0} stays drained until `herdc undrain {0}`.", host));
+    say(was_interrupted() ? "The command was interrupted." : "The command stopped.", state);
+  }
+
+  double seconds_since_start() const { return std::chrono::duration<double>(Clock::now() - start_).count(); }
+
   void summarize(bool succeeded) const {
     const auto& cluster = scope_.cluster;
     for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end()))
       emit_({Type::note, "", "", note});
     if (!succeeded && !has_applied_) return say("No host was changed.");
+    if (plan_.is_maintenance) return summarize_maintenance(succeeded);
     if (!succeeded)
       return say(
           fmt::format("The deployment {} again; it continues where it left off.",
@@ -330,7 +359,7 @@ class DeploymentRun {
       say("This was a dry run, so no host was changed.");
     else
       say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"),
-                      std::chrono::duration<double>(Clock::now() - start_).count()));
+                      seconds_since_start()));
     if (!cluster.urls.empty() && !request_.is_dry_run) say("Routes:", cluster.urls);
   }
 
@@ -338,7 +367,8 @@ class DeploymentRun {
   const Scope& scope_;
   const Request& request_;
   const EventSink& emit_;
-  const std::string owner_ = describe_owner();
+  const std::string& owner_ = hosts_.lock_owner;
+  const std::string snapshot_digest_ = sha256(request_.snapshot);
   Clock::time_point start_ = Clock::now(), refreshed_ = start_;
   std::string first_host_;  ///< empty if it does not take part
   Names locked_, abandoned_;
@@ -351,20 +381,38 @@ class DeploymentRun {
 
 }  // namespace
 
-std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit) {
+std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit,
+                                          const Names& dispensable) {
   auto machines = hosts.scope.hosts;
   std::erase_if(machines, [&](const auto& host) { return !hosts.is_machine(host); });
   if (!machines.empty())
     emit({Event::Type::phase, "", "", "Connect to " + count_noun(machines.size(), "host")});
-  const auto answers = hosts.on_each(machines, [&](const auto& host) {
+  auto answers = hosts.on_each(machines, [&](const auto& host) {
     return hosts.call(host, {concat({{"identify"}, hosts.take_over_option(host), hosts.claims(host)})});
+  });
+  std::erase_if(answers, [&](const auto& entry) {
+    const auto& [host, answer] = entry;
+    const bool is_retired = hosts[host].is_retired;
+    const auto* identity = answer.report.find(Report::Kind::host);
+    if (is_retired && answer.ok() && identity != nullptr && identity->is_new)
+      emit({Event::Type::finding, host, "",
+            fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host)});
+    else if (!answer.ok() && !was_interrupted() && (is_retired || dispensable.contains(host)))
+      emit({Event::Type::finding, host, "",
+            fmt::format("warning: continuing without {}{}: {}", host,
+                        is_retired ? ", so nothing is removed from it" : "", answer.reason())});
+    else
+      return false;
+    return true;
   });
   HostReports reports;
   bool is_valid = collect(answers, reports, emit);
   for (const auto& [name, report] : reports) {
     const auto& host = hosts[name];
     const auto* line = report.find(Report::Kind::host);
-    if (line == nullptr || line->architecture.empty() || line->architecture == host.architecture) continue;
+    if (line == nullptr || host.is_retired || line->architecture.empty() ||
+        line->architecture == host.architecture)
+      continue;
     emit({Event::Type::error, name, "",
           fmt::format("this host is {}, but the `architecture` of {} is {}", line->architecture, host.group,
                       host.architecture)});

@@ -1,13 +1,16 @@
 #pragma once
 
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/executor/journal.h"
 
 namespace herdc::deploy {
 
 /// Verifies SSH, sudo and the owner of each machine in the scope. Sends no secret, and changes nothing.
 ///
-/// Returns their reports, or std::nullopt after an error event for each host that must not be deployed to.
-std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit);
+/// Returns their reports, or std::nullopt after an error event for each host that must not be deployed to. A
+/// host that is retired or `dispensable` causes only a warning, and gets no report. Neither does a host whose
+/// retirement is complete.
+std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit,
+                                          const Names& dispensable = {});
 
 struct Request {
   HostReports identities;          ///< the result of `identify_hosts`
@@ -16,6 +19,9 @@ struct Request {
   bool is_dry_run = false;
   /// Is called after the planned changes have been reported, and before the first is made.
   std::function<bool()> confirm = [] { return true; };
+  HistoryEntry entry = {};    ///< is added to the history if the command changes something
+  std::string snapshot = {};  ///< the result of `write_snapshot`, which is stored with the entry
+  std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment
 };
 
 /// Locks and examines the hosts, plans, executes, updates the deployment record and unlocks, the last two

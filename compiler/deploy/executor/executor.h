@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/deploy/executor/images.h"
+#include "compiler/deploy/executor/progress.h"
 
 namespace herdc::deploy {
 
@@ -12,8 +13,5 @@ namespace herdc::deploy {
 /// `abandoned` receives the hosts that may still be running a step.
 bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
              const std::function<void()>& between_batches, Names& abandoned);
-
-/// Returns an event about a step, with its action as the message.
-Event event_of(Event::Type type, const Step& step);
 
 }  // namespace herdc::deploy

@@ -4,7 +4,9 @@
 
 #include "compiler/backend/image/quoting.h"
 #include "compiler/support/base/hash.h"
+#include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/process.h"
 #include "compiler/support/platform/random.h"
 
 namespace herdc::deploy {
@@ -31,13 +33,13 @@ std::string redact(std::string text, const Secrets& secrets) {
   return text;
 }
 
-Words launcher_words(const Deployment::Launcher& launcher, const Settings& settings) {
-  const auto options = settings.launch_options.find(launcher.engine);
-  return concat({{launcher.engine + "/launch.sh"},
-                 launcher.arguments,
-                 settings.launch_wait_seconds ? Words{fmt::format("--wait={}", *settings.launch_wait_seconds)}
-                                              : Words{},
-                 options == settings.launch_options.end() ? Words{} : options->second});
+std::string describe_owner() {
+  const auto self = platform::this_process();
+  const auto since = replace_all(platform::utc_now().substr(0, 19), "T", " ") + " UTC";
+  auto line = json::write_line(json::Value::Object{
+      {"user", self.user}, {"machine", self.machine}, {"pid", std::to_string(self.pid)}, {"since", since}});
+  line.pop_back();
+  return line;
 }
 
 }  // namespace
@@ -58,6 +60,7 @@ Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& set
              Secrets secrets)
     : scope(scope),
       settings(settings),
+      lock_owner(describe_owner()),
       tree_(tree),
       transport_(transport),
       secrets_(std::move(secrets)),
@@ -123,6 +126,7 @@ Answer Hosts::launch(const Deployment::Launcher& launcher, const Words& argument
 }
 
 Words Hosts::probe_commands(const std::string& host, const std::string& mode) const {
+  if (hosts_.at(host).is_retired) return {};
   const auto& group = hosts_.at(host).group;
   Words commands = {probe_entry("setup", group, {"machines/" + group + "/prepare.sh", "--plan"})};
   for (const auto* service : scope.services_on(host)) {
@@ -175,24 +179,28 @@ Answer Hosts::probe_launcher(const std::string& host, const Deployment::Launcher
   return answer;
 }
 
-Answer Hosts::run_job(const std::string& name) const {
+Answer Hosts::run_job(const std::string& name, const Words& arguments, bool is_dry_run) const {
+  const auto options = concat({is_dry_run ? Words{"--dry-run"} : Words{}, {"--"}, arguments});
   if (const auto* job = scope.cluster.find_service(name); job != nullptr && job->job)
     return !scope.hosts.contains(job->hosts.front())
                ? Answer{2, {}, "--limit excludes its host"}
                : call(job->hosts.front(),
-                      {{"run_job", name},
+                      {concat({{"run_job", name}, options}),
                        {{"SHA256SUMS", {checksums({job->files.begin(), job->files.end()})}}}});
-  for (const auto& launcher : scope.cluster.launchers) {
-    const auto host = scope.host_of(launcher);
-    if (!launcher.workloads.contains(name) || host.empty()) continue;
-    const auto words = concat({launcher_words(launcher, settings), {"--run", name}});
-    if (!launcher.is_local) return call(host, {concat({{"run_script"}, words}), release_files(host)});
-    const auto result = transport_.run(
-        hosts_.at(host),
-        {.words = words, .files = launcher_files(tree_, launcher.engine), .user = Command::User::any});
-    return result ? Answer{result->exit_code, {}, result->output + result->errors} : parse_answer(result);
-  }
+  for (const auto& launcher : scope.cluster.launchers)
+    if (launcher.workloads.contains(name) && !scope.host_of(launcher).empty())
+      return run_launcher(launcher, concat({{"--run", name}, options}));
   return {2, {}, "no selected host can run the launcher of its scheduler"};
+}
+
+Answer Hosts::run_launcher(const Deployment::Launcher& launcher, const Words& arguments) const {
+  const auto host = scope.host_of(launcher);
+  const auto words = concat({launcher_words(launcher), arguments});
+  if (!launcher.is_local) return call(host, {concat({{"run_script"}, words}), release_files(host)});
+  const auto result = transport_.run(
+      hosts_.at(host),
+      {.words = words, .files = launcher_files(tree_, launcher.engine), .user = Command::User::any});
+  return result ? Answer{result->exit_code, {}, result->output + result->errors} : parse_answer(result);
 }
 
 Words Hosts::claims(const std::string& host) const {
@@ -252,11 +260,20 @@ Words Hosts::provision_command(const std::string& name) const {
   return apps.empty() ? apps : concat({command, apps});
 }
 
+Words Hosts::launcher_words(const Deployment::Launcher& launcher) const {
+  const auto options = settings.launch_options.find(launcher.engine);
+  return concat({{launcher.engine + "/launch.sh"},
+                 launcher.arguments,
+                 settings.launch_wait_seconds ? Words{fmt::format("--wait={}", *settings.launch_wait_seconds)}
+                                              : Words{},
+                 options == settings.launch_options.end() ? Words{} : options->second});
+}
+
 Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& arguments) const {
   Words options;
   for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
-  return concat({launcher_words(launcher, settings), options, take_over_option(scope.host_of(launcher)),
-                 arguments, scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
+  return concat({launcher_words(launcher), options, take_over_option(scope.host_of(launcher)), arguments,
+                 scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
 }
 
 Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher) {
@@ -312,7 +329,7 @@ std::vector<StatusRow> query_status(const Hosts& hosts) {
   for (const auto& [host, answer] : answers)
     if (answer.ok())
       std::ranges::move(status_rows(reachable, host, answer.report), std::back_inserter(rows));
-    else
+    else if (!hosts[host].is_retired)
       rows.push_back({host, "(host)", answer.is_lost() ? "unreachable" : "unknown", {answer.reason()}});
   std::ranges::stable_sort(rows, NaturalLess(), &StatusRow::host);
   return rows;

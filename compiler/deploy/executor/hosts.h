@@ -43,10 +43,18 @@ class Hosts {
 
   const Scope& scope;
   const Settings& settings;
+  const std::string
+      lock_owner;  ///< describes this process, as the OWNER of the operations that take the lock
 
   /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
   const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
   bool is_machine(const std::string& name) const { return !hosts_.at(name).group.empty(); }
+
+  /// Returns whether a host may store the sources and the history. Agents run other people's tasks.
+  bool keeps_records(const std::string& name) const {
+    return hosts_.contains(name) && is_machine(name) && !hosts_.at(name).is_agent &&
+           !hosts_.at(name).is_retired;
+  }
 
   /// Calls `body` for each host, on as many at once as the settings allow. Returns the answers by host.
   std::map<std::string, Answer> on_each(const Names& names,
@@ -76,8 +84,10 @@ class Hosts {
   Answer probe_job(const Deployment::Service& job) const;
   /// Reports only the apps and jobs of a launcher, from any of its hosts.
   Answer probe_launcher(const std::string& host, const Deployment::Launcher& launcher) const;
-  /// Runs the deployed version of a job. The log of the answer is its output.
-  Answer run_job(const std::string& name) const;
+  /// Runs the deployed version of a job, with further `arguments`. The log of the answer is its output.
+  Answer run_job(const std::string& name, const Words& arguments, bool is_dry_run) const;
+  /// Runs a launcher without delivering a release, and without secrets. The log of the answer is its output.
+  Answer run_launcher(const Deployment::Launcher& launcher, const Words& arguments) const;
 
   /// Returns what the deployment claims on a host, for `identify` and `take_over`.
   Words claims(const std::string& host) const;
@@ -93,6 +103,8 @@ class Hosts {
   Words take_over_option(const std::string& host) const;
   Words service_options() const;
   Words provision_command(const std::string& host) const;
+  /// Returns the relative path of a launcher, with the options that each of its calls needs.
+  Words launcher_words(const Deployment::Launcher& launcher) const;
   /// Returns the call of a launcher. It names the workloads only if some are left out.
   Words launch_command(const Deployment::Launcher& launcher, const Words& arguments) const;
 

@@ -26,13 +26,6 @@ Status copy_builds(const std::string& from, const std::string& to) {
   return builds ? platform::replace_file(to + builds_file, *builds) : success();
 }
 
-Status write_file(const std::string& path, const File& file) {
-  fs::create_directories(parent_path(path));
-  auto written = platform::replace_cache_file(path, file.bytes);
-  if (written) fs::permissions(path, fs::perms(file.is_executable ? 0755 : 0644));
-  return written;
-}
-
 Status write_build_directory(const artifact::Tree& tree, const std::string& directory,
                              const std::string& copy) {
   for (const auto& [path, file] : tree.artifacts) {
@@ -122,6 +115,13 @@ class ImageSender {
 };
 
 }  // namespace
+
+Status write_file(const std::string& path, const File& file) {
+  fs::create_directories(parent_path(path));
+  auto written = platform::replace_cache_file(path, file.bytes);
+  if (written) fs::permissions(path, fs::perms(file.is_executable ? 0755 : 0644));
+  return written;
+}
 
 bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
                   const EventSink& emit) {

@@ -5,6 +5,9 @@
 /// Building images, and delivering them to hosts.
 namespace herdc::deploy {
 
+/// Writes a file on this machine, and creates its directory.
+Status write_file(const std::string& path, const File& file);
+
 /// One run of images/build.sh, which builds for the architecture of its Docker engine.
 struct ImageBuild {
   /// The generated directory. The script runs in a private copy, so nothing in it is executed or enters an

@@ -62,6 +62,16 @@ std::string with_suffix(const std::string& text, std::string_view suffix) {
   return text.empty() ? text : text + std::string(suffix);
 }
 
+/// Appends a column to the `lines` of a table, of which the first is its heading.
+void append_column(std::vector<std::string>& lines, const std::string& title,
+                   const std::function<std::string(std::size_t row)>& cell) {
+  std::vector cells = {title};
+  for (std::size_t row = 0; row + 1 < lines.size(); ++row)
+    cells.push_back(cell(row).empty() ? "-" : printable(cell(row)));
+  const auto width = std::ranges::max(cells, {}, &std::string::size).size();
+  for (std::size_t i = 0; i < cells.size(); ++i) lines[i] += fmt::format("{:{}}  ", cells[i], width);
+}
+
 std::string work_line(const Event& event) {
   return fmt::format("  {}{}: {}{}", with_suffix(event.host, "  "), simplify(event.resource),
                      event.type == Event::Type::waiting ? "waiting: " : "", event.message);
@@ -216,10 +226,7 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
   }
   std::vector<std::string> lines(rows.size() + 1);
   const auto add_column = [&](const std::string& title, std::string StatusRow::*member) {
-    std::vector cells = {title};
-    for (const auto& row : rows) cells.push_back((row.*member).empty() ? "-" : printable(row.*member));
-    const auto width = std::ranges::max(cells, {}, &std::string::size).size();
-    for (std::size_t i = 0; i < cells.size(); ++i) lines[i] += fmt::format("{:{}}  ", cells[i], width);
+    append_column(lines, title, [&](std::size_t row) { return rows[row].*member; });
   };
   Names schedulers;
   for (const auto& row : rows) schedulers.insert(row.scheduler);
@@ -242,6 +249,30 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
     auto text = drift.empty() ? "none" : replace_all(simplify(drift.front()), "\n", " ");
     if (drift.size() > 1) text += fmt::format(" (and {} more)", drift.size() - 1);
     write(out_, lines[i + 1] + text, rows[i].is_fine() ? "" : yellow);
+  }
+}
+
+void Renderer::print_history(const History& history) {
+  const std::lock_guard lock(mutex_);
+  if (style_.is_json) {
+    json::Value::Array entries;
+    for (const auto& entry : history) entries.push_back(to_json(entry));
+    out_ << json::write(json::Value::Object{{"version", 1}, {"entries", std::move(entries)}});
+    return;
+  }
+  std::vector<std::string> lines(history.size() + 1);
+  append_column(lines, "ENTRY", [&](std::size_t i) { return history[i].id; });
+  append_column(lines, "USER", [&](std::size_t i) { return history[i].user + "@" + history[i].machine; });
+  append_column(lines, "COMMIT", [&](std::size_t i) {
+    return history[i].commit.substr(0, 12) + (history[i].is_modified ? "-dirty" : "");
+  });
+  append_column(lines, "RESULT",
+                [&](std::size_t i) { return history[i].result.empty() ? "unfinished" : history[i].result; });
+  write(out_, lines.front() + "COMMAND");
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const auto& entry = history[i];
+    const auto origin = entry.restores.empty() ? "" : " (to " + entry.restores + ")";
+    write(out_, lines[i + 1] + printable(entry.command + origin), entry.has_succeeded() ? "" : yellow);
   }
 }
 

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "compiler/deploy/executor/events.h"
+#include "compiler/deploy/planner/history.h"
 #include "compiler/deploy/planner/status.h"
 
 namespace herdc::deploy {
@@ -31,6 +32,8 @@ class Renderer {
   void flush();
   /// Prints the table of `herdc status`, or its JSON document.
   void print_status(const std::vector<StatusRow>& rows);
+  /// Prints the table of `herdc history`, or its JSON document.
+  void print_history(const History& history);
 
  private:
   using Clock = std::chrono::steady_clock;

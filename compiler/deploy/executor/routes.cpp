@@ -18,7 +18,8 @@ std::string backend_of(const Deployment::Route& route) {
 std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
   const auto affects_routes = [](const Step& step) {
     using enum Step::Kind;
-    return step.kind == service || step.kind == agent || step.kind == launch || step.kind == stop;
+    return (step.kind == service && !step.is_implied) || step.kind == agent || step.kind == launch ||
+           step.kind == stop;
   };
   if (std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
       std::ranges::count(hosts.service_options(), "--force") > 0)

@@ -205,6 +205,28 @@ void check_init_variables(const PlanContext& context, model::Workload workload) 
   }
 }
 
+/// A deployment cannot reach a host that the source does not name, so it removes nothing there.
+void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& steps) {
+  const auto &before = context.before.model, &after = context.after.model;
+  if (!after.cluster.valid()) return;
+  std::set<std::string> known;
+  for (const auto& host : after.hosts) known.insert(host.name);
+  std::vector<std::string> deleted;
+  for (const auto& host : before.hosts)
+    if (before[host.machines].in_use && !host.is_retired && !known.contains(host.name) &&
+        !context.host_renames.contains(host.name))
+      deleted.push_back(host.name);
+  if (deleted.empty()) return;
+  const std::set<std::string> names(deleted.begin(), deleted.end());
+  std::erase_if(steps,
+                [&](const Step& step) { return names.contains(step.host) && step.manual_steps.empty(); });
+  context.sink.report(catalog::host_not_retired, after[after.cluster].span, backend::describe_hosts(deleted))
+      .with_hint(fmt::format(
+          "keep it in `hosts`, add `retired = [\"{}\"]` to its group, and deploy; delete it afterwards",
+          deleted.front()))
+      .with_hint("if the machine is gone for good, there is nothing to do");
+}
+
 }  // namespace
 
 ClusterPlan plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
@@ -227,6 +249,7 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
     if (scope.includes(workload->name)) check_init_variables(context, workload);
   for (const auto& backend : backend::all())
     for (const auto backend_check : backend.plan_checks) backend_check(context);
+  drop_steps_on_deleted_hosts(context, steps);
   return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves)};
 }
 

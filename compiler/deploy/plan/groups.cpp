@@ -18,7 +18,7 @@ using backend::max_listed_names;
 constexpr std::ptrdiff_t max_shown_lines = 8;
 
 std::string values_of(const Step& step) {
-  auto values = step.description + "\n";
+  auto values = step.description + "\n" + step.stops_first + "\n";
   for (const auto& c : step.changes)
     values += fmt::format("{}\n{}\n{}\n", c.before, c.after, join(c.lines, "\n"));
   return values;

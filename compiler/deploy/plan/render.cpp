@@ -32,6 +32,8 @@ void add_group(const StepGroup& group, std::string& text) {
   if (!step.description.empty()) text += fmt::format("    {}\n", single_line(step.description));
   if (!step.because.empty()) text += fmt::format("    because {}\n", step.because);
   for (const auto& change : step.changes) add_change(change, text);
+  if (!step.stops_first.empty())
+    text += fmt::format("    stops first, because {}\n", printable(step.stops_first));
   for (const auto& manual_step : step.manual_steps)
     text += fmt::format("    manual step: {}\n", printable(manual_step));
   if (!group.others.empty()) text += fmt::format("    ({})\n", values_note(group));
@@ -96,6 +98,7 @@ void add_row(const StepGroup& group, std::string& text) {
   if (!step.description.empty()) cells.push_back(code_span(step.description));
   if (!step.because.empty()) cells.push_back(code_span(step.because));
   for (const auto& change : step.changes) cells.push_back(change_cell(change));
+  if (!step.stops_first.empty()) cells.push_back("stops first, because " + code_span(step.stops_first));
   for (const auto& manual_step : step.manual_steps)
     cells.push_back("**manual step**: " + code_span(manual_step));
   if (!group.others.empty()) cells.push_back(values_note(group));
@@ -158,6 +161,7 @@ json::Value step_value(const Step& step) {
     object["place"] = step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
   if (!step.because.empty()) object["because"] = step.because;
   if (!step.description.empty()) object["contents"] = step.description;
+  if (!step.stops_first.empty()) object["stops_first"] = step.stops_first;
   if (!step.manual_steps.empty()) object["by_hand"] = json_strings(step.manual_steps);
   return object;
 }

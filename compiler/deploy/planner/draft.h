@@ -15,12 +15,31 @@ struct Draft {
 
   /// Returns a line of a host's report, as `HostReport::find` does. The host need not have reported.
   const Report* find(const std::string& host, Report::Kind kind, std::string_view resource = {}) const;
+  /// Returns whether a host reports that a service runs and is healthy.
+  bool is_healthy(const std::string& host, const std::string& service) const;
+  /// Returns the hosts that are drained. The proxies remember those outside the scope.
+  Names drained_hosts() const;
   /// Refuses the deployment because of `problem`, unless the user has allowed a change of all `volumes`.
   void guard_data(const Names& volumes, const std::string& problem);
 };
 
 /// Adds the steps of one host: its files, its setup, its services and its agent.
 void plan_host(const Deployment::Host& host, Draft& draft);
+
+/// Adds the steps that empty a retired host.
+void plan_retirement(const Deployment::Host& host, Draft& draft);
+
+/// Decides for each step that stops a routed service whether it needs a surge container, and can have one.
+void choose_surges(Draft& draft);
+
+/// Returns the steps that run `--drain` or `--undrain` for an agent and then wait for the apps, except those
+/// in `tolerated`. Refuses the change if no selected host can run the launcher.
+std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::string& verb,
+                                 const Names& tolerated, Draft& draft);
+
+/// Returns the reports of the apps on the scheduler of an agent, each with its declaration.
+std::vector<std::pair<const Report*, const Deployment::Workload*>> apps_for(const Deployment::Host& agent,
+                                                                            const Draft& draft);
 
 /// Adds the steps of all launchers.
 void plan_launchers(Draft& draft);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -32,7 +33,24 @@ class HostPlanner {
       add(Step::Kind::images, "", "deliver", {"for " + join(need_images_, ", ")}).arguments = need_images_;
     if (!files->drained.empty())
       add(Step::Kind::resume, "", "restore", {"still drained: " + join(files->drained, ", ")});
-    if (replaces_container_) add(Step::Kind::cleanup, "", "remove old images");
+    if (replaces_container_) add(Step::Kind::cleanup, "", "remove old images").is_implied = true;
+  }
+
+  /// A deployment of selected services leaves a retired host as it is.
+  void retire() {
+    if (!scope_.only.empty() || require(Report::Kind::files, "", "its files") == nullptr) return;
+    add(Step::Kind::files, "", "update").is_implied = true;
+    plan_removals();
+    for (const auto& [app, workload] : apps_for(host_, draft_))
+      if (app->tasks_on(host_.name, host_.address) > 0)
+        draft_.guard_data(workload->volumes,
+                          fmt::format("{} would continue without its data on {}", app->resource, host_.name));
+    std::ranges::move(schedule_agent(host_, "drain", {}, draft_), std::back_inserter(draft_.steps));
+    add(Step::Kind::retire, "", "retire", {"its secrets, units and rules are deleted, and its data is kept"});
+    if (scope_.is_limited())
+      draft_.plan.refusals.push_back(fmt::format(
+          "retiring {0} changes the other hosts too; remove --limit, or exclude it with `--limit '!{0}'`",
+          host_.name));
   }
 
  private:
@@ -90,14 +108,17 @@ class HostPlanner {
         plan_dead_routes(name, routes->notes);
       return;
     }
+    if (service.is_proxy) warn_about_private_proxy(name);
     const auto label = action != keep     ? to_text(action)
                        : line->unfinished ? "finish the last update"
                                           : "wait until healthy";
     auto& step = add(Step::Kind::service, name, label, line->changes);
     step.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
-    step.is_leader = line->leader;
+    step.is_last = line->leader;
     step.is_urgent = line->unfinished || !is_healthy;
     step.is_parallel = !line->unfinished && (action == keep || !is_running);
+    // A new host would take the address, unless the present holder already sends its advertisements there.
+    step.is_last |= action == Action::add && holds_address(scope_.cluster, service);
   }
 
   /// A deployment that changes a service ends with a check of the routes, so a step that does nothing is
@@ -126,7 +147,33 @@ class HostPlanner {
       add(Step::Kind::members, name, "change the members", line->changes);
   }
 
+  /// Moves each virtual IP address away from a host that leaves its proxy, if another host can take it.
+  void release_addresses() {
+    for (const auto& proxy : scope_.cluster.services)
+      if (!proxy.virtual_address.empty() && !proxy.runs_on(host_.name) && scope_.includes(proxy.name) &&
+          report_.find(Report::Kind::container, proxy.name) != nullptr &&
+          std::ranges::any_of(proxy.hosts,
+                              [&](const auto& host) { return draft_.is_healthy(host, proxy.name); })) {
+        auto drained = draft_.drained_hosts();
+        drained.insert(host_.name);
+        add(Step::Kind::exclude, proxy.name, "release " + proxy.virtual_address).arguments = {drained.begin(),
+                                                                                              drained.end()};
+      }
+  }
+
+  void warn_about_private_proxy(const std::string& proxy) {
+    const auto* identity = report_.find(Report::Kind::host);
+    if (!host_.has_private_proxy || identity == nullptr) return;
+    if (const auto found = std::ranges::find_if(identity->addresses, topology::is_public_address);
+        found != identity->addresses.end())
+      draft_.plan.findings.push_back({fmt::format(
+          "warning: {}: proxy {} listens only on the private address {}; to accept requests on {}, set the "
+          "host's `public_address`\n",
+          host_.name, proxy, host_.address, *found)});
+  }
+
   void plan_removals() {
+    if (scope_.prune || host_.is_retired) release_addresses();
     Names names;  // a service can have several containers
     for (const auto& line : report_.lines) {
       if (line.kind != Report::Kind::container) continue;
@@ -162,6 +209,35 @@ class HostPlanner {
 
 void plan_host(const Deployment::Host& host, Draft& draft) {
   HostPlanner(host, draft).run();
+}
+
+void plan_retirement(const Deployment::Host& host, Draft& draft) {
+  HostPlanner(host, draft).retire();
+}
+
+void choose_surges(Draft& draft) {
+  const auto& cluster = draft.scope.cluster;
+  const auto drained = draft.drained_hosts();
+  // The hosts of the containers that can take requests, by declared service. One with replicas repeats them.
+  std::map<std::string, std::multiset<std::string>> serving;
+  for (const auto& service : cluster.services)
+    for (const auto& host : service.hosts)
+      if (!drained.contains(host) && draft.is_healthy(host, service.name))
+        serving[service.declared_name()].insert(host);
+
+  for (auto& step : draft.steps) {
+    if (step.kind != Step::Kind::service || !step.stops) continue;
+    const auto& service = *cluster.find_service(step.name);
+    const auto& peers = serving[service.declared_name()];
+    const bool is_needed = std::ranges::any_of(service.routes, [&](const auto& route) {
+      return route.is_local ? peers.count(step.host) == 1
+                            : peers.contains(step.host) && peers.size() <= service.batch_size;
+    });
+    if (!is_needed) continue;
+    step.surges = service.overlap_obstacle.empty();
+    step.details.push_back(step.surges ? "the new container starts first"
+                                       : "it stops first, because " + service.overlap_obstacle);
+  }
 }
 
 }  // namespace herdc::deploy

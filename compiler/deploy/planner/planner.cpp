@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -13,18 +14,31 @@ namespace {
 /// The parts of a deployment, in order. Each has one stage per service or scheduler.
 enum class Phase {
   hosts,
+  former_addresses,  ///< before the other holders of a virtual IP address stop talking to one that leaves
   deleted_services,  ///< first, because a successor may need their ports or volumes
   services,
   agents,
   launches,
   proxies,        ///< their new routes may need the new services and apps
+  drained_hosts,  ///< a new proxy does not know them yet
   former_hosts,   ///< of routed services, once the new hosts have the traffic
   former_apps,    ///< once the proxies no longer use them
   agent_pruning,  ///< until the apps have stopped, they may need their secrets and permissions
+  retired_agents,
+  retired_services,  ///< in reverse start order
+  retirement,
   cleanup,
 };
 
 using StageKey = std::tuple<Phase, std::ptrdiff_t, std::string>;
+
+/// Returns whether `name`, which is not declared, is what a replica of a routed service would be called.
+bool is_former_replica(const Deployment& cluster, const std::string& name) {
+  const auto stem = strip_trailing_digits(name);
+  const auto* service =
+      stem.ends_with('-') ? cluster.find_service(std::string(stem.substr(0, stem.size() - 1))) : nullptr;
+  return service != nullptr && !service->routes.empty();
+}
 
 StageKey stage_of(const Deployment& cluster, const Step& step) {
   const auto* service = cluster.find_service(step.name);
@@ -37,7 +51,12 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
     case Step::Kind::members:
       return of_service(Phase::services);
     case Step::Kind::remove:
-      if (service == nullptr) return {Phase::deleted_services, 0, step.name};
+      if (cluster.is_retired(step.host) && (service == nullptr || !service->is_gated))
+        return {Phase::retired_services, service == nullptr ? 1 : cluster.services.data() - service,
+                step.name};
+      if (service == nullptr)
+        return {is_former_replica(cluster, step.name) ? Phase::former_hosts : Phase::deleted_services, 0,
+                step.name};
       return of_service(service->routes.empty() || service->is_gated ? Phase::services : Phase::former_hosts);
     case Step::Kind::agent:
       return {Phase::agents, 0, step.name};
@@ -49,16 +68,27 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
       return {Phase::agent_pruning, 0, step.name};
     case Step::Kind::cleanup:
       return {Phase::cleanup, 0, ""};
+    case Step::Kind::exclude:
+      return of_service(service->runs_on(step.host) ? Phase::drained_hosts : Phase::former_addresses);
+    case Step::Kind::schedule:
+    case Step::Kind::settle:
+      return {Phase::retired_agents, launcher, step.kind == Step::Kind::settle ? "settle" : ""};
+    case Step::Kind::retire:
+      return {Phase::retirement, 0, ""};
     default:
       return {Phase::hosts, 0, ""};
   }
+}
+
+bool may_remove_from(const Scope& scope, const std::string& host) {
+  return scope.prune || scope.cluster.is_retired(host);
 }
 
 std::vector<Stage> order_steps(Draft& draft) {
   std::ranges::stable_sort(draft.steps, {}, &Step::kind);
   std::map<StageKey, Stage> by_key;
   for (const auto& step : draft.steps)
-    if (step.kind == Step::Kind::remove && !draft.scope.prune)
+    if (step.kind == Step::Kind::remove && !may_remove_from(draft.scope, step.host))
       draft.plan.notes.push_back(
           fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name));
     else
@@ -80,9 +110,12 @@ std::vector<std::string> hosts_with(const Draft& draft, Step::Kind kind, const s
 void guard_members(const Deployment::Service& service, Draft& draft) {
   if (!service.is_gated || draft.scope.prune) return;
   const auto changers = hosts_with(draft, Step::Kind::members, service.name);
-  const bool shrinks = !hosts_with(draft, Step::Kind::remove, service.name).empty() ||
-                       (!changers.empty() &&
-                        !draft.find(changers.front(), Report::Kind::members, service.name)->leaving.empty());
+  auto leaving = hosts_with(draft, Step::Kind::remove, service.name);
+  if (!changers.empty())
+    std::ranges::copy(draft.find(changers.front(), Report::Kind::members, service.name)->leaving,
+                      std::back_inserter(leaving));
+  const bool shrinks =
+      !std::ranges::all_of(leaving, [&](const auto& host) { return may_remove_from(draft.scope, host); });
   if (shrinks && !(changers.empty() && hosts_with(draft, Step::Kind::service, service.name).empty()))
     draft.plan.refusals.push_back(
         fmt::format("this deployment removes a member of {}; pass --prune to allow that", service.name));
@@ -139,10 +172,21 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
 
 /// Refuses to remove an instance whose data the remaining instances do not have.
 void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
-  if (!draft.scope.prune || !service.keeps_data || service.is_gated) return;
+  if (!service.keeps_data || service.is_gated) return;
   for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name))
-    draft.guard_data(reported_volumes(draft, host, service.name),
-                     fmt::format("{} would continue without its data on {}", service.name, host));
+    if (may_remove_from(draft.scope, host))
+      draft.guard_data(reported_volumes(draft, host, service.name),
+                       fmt::format("{} would continue without its data on {}", service.name, host));
+}
+
+/// Refuses to take a routed service from a host if only drained ones would remain.
+void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
+  if (service.routes.empty() || hosts_with(draft, Step::Kind::remove, service.name).empty()) return;
+  const auto drained = draft.drained_hosts();
+  if (std::ranges::all_of(service.hosts, [&](const auto& host) { return drained.contains(host); }))
+    draft.plan.refusals.push_back(
+        fmt::format("{} would run only on drained hosts; run `herdc undrain {}` first", service.name,
+                    service.hosts.front()));
 }
 
 void guard_excluded_jobs(Draft& draft) {
@@ -188,7 +232,7 @@ std::map<std::string, Names> hosts_by_name(const Scope& scope) {
   for (const auto& service : scope.cluster.services)
     hosts[service.name].insert(service.hosts.begin(), service.hosts.end());
   for (const auto& host : scope.cluster.hosts)
-    if (host.is_agent) hosts[host.group].insert(host.name);
+    if (host.is_agent && !host.is_retired) hosts[host.group].insert(host.name);
   for (const auto& launcher : scope.cluster.launchers) {
     const auto host = scope.host_of(launcher);
     for (const auto& [name, workload] : launcher.workloads) hosts[name].insert(host);
@@ -220,9 +264,28 @@ void run_plan_checks(const Target& target, Draft& draft) {
   Names deployed;
   for (const auto& [name, hosts] : hosts_by_name(draft.scope))
     if (draft.scope.includes(name) && is_selected(draft.scope, hosts)) deployed.insert(name);
-  draft.plan.findings = check_against_record(draft.record, target, deployed, draft.scope.changeable_volumes);
+  std::ranges::move(check_against_record(draft.record, target, deployed, draft.scope.changeable_volumes),
+                    std::back_inserter(draft.plan.findings));
   if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error))
     draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");
+}
+
+/// Tells the proxies about the drained hosts if they have another list.
+void plan_exclusions(Draft& draft) {
+  const auto drained = draft.drained_hosts();
+  const std::vector list(drained.begin(), drained.end());
+  for (const auto& proxy : draft.scope.cluster.services) {
+    if (!proxy.is_proxy || !draft.scope.includes(proxy.name)) continue;
+    for (const auto& host : proxy.hosts)
+      if (const auto* routes = draft.find(host, Report::Kind::routes, proxy.name);
+          draft.scope.hosts.contains(host) && (routes == nullptr ? !list.empty() : routes->drained != list))
+        draft.steps.push_back({Step::Kind::exclude,
+                               host,
+                               proxy.name,
+                               "update the drained hosts",
+                               {list.empty() ? "none" : join(list, ", ")},
+                               list});
+  }
 }
 
 void add_batches(const Batch& steps, std::size_t size, std::vector<Batch>& batches) {
@@ -237,6 +300,23 @@ const Report* Draft::find(const std::string& host, Report::Kind kind, std::strin
   return report == reports.end() ? nullptr : report->second.find(kind, resource);
 }
 
+bool Draft::is_healthy(const std::string& host, const std::string& service) const {
+  const auto* line = find(host, Report::Kind::service, service);
+  return line != nullptr && line->running && line->is_healthy();
+}
+
+Names Draft::drained_hosts() const {
+  Names drained, remembered;
+  for (const auto& [host, report] : reports)
+    for (const auto& line : report.lines)
+      if (line.kind == Report::Kind::routes) remembered.insert(line.drained.begin(), line.drained.end());
+  for (const auto& host : scope.cluster.hosts)
+    if (const auto* files = find(host.name, Report::Kind::files);
+        !host.is_retired && (files == nullptr ? remembered.contains(host.name) : files->is_drained))
+      drained.insert(host.name);
+  return drained;
+}
+
 void Draft::guard_data(const Names& volumes, const std::string& problem) {
   if (std::ranges::includes(scope.changeable_volumes, volumes)) return;
   auto refusal =
@@ -249,12 +329,15 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
                      const Target* target) {
   Draft draft{scope, reports, record};
   for (const auto& host : scope.cluster.hosts)
-    if (scope.hosts.contains(host.name)) plan_host(host, draft);
+    if (scope.hosts.contains(host.name)) (host.is_retired ? plan_retirement : plan_host)(host, draft);
   plan_launchers(draft);
+  plan_exclusions(draft);
+  choose_surges(draft);
   for (const auto& service : scope.cluster.services) {
     guard_members(service, draft);
     guard_new_hosts(service, draft);
     guard_former_hosts(service, draft);
+    guard_drained_hosts(service, draft);
   }
   guard_excluded_jobs(draft);
   guard_firewalls(draft);
@@ -275,15 +358,15 @@ std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
 std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled) {
   using enum Step::Kind;
   // A host that is already down goes first, so that no other one is taken down beside it.
-  enum class Turn { parallel, urgent, normal, leader };
+  enum class Turn { parallel, urgent, normal, last };
   std::map<std::pair<Step::Kind, Turn>, Batch> groups;
   bool is_updating = false;
   for (auto& step : stage) {
     if (step.is_done) continue;
-    groups[{step.kind, step.is_parallel ? Turn::parallel
-                       : step.is_urgent ? Turn::urgent
-                       : step.is_leader ? Turn::leader
-                                        : Turn::normal}]
+    groups[{step.kind, step.is_last && (step.is_parallel || !step.is_urgent) ? Turn::last
+                       : step.is_parallel                                    ? Turn::parallel
+                       : step.is_urgent                                      ? Turn::urgent
+                                                                             : Turn::normal}]
         .push_back(&step);
     is_updating |= step.kind == service;
   }
@@ -292,7 +375,7 @@ std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_s
     const auto [kind, turn] = key;
     if (kind == service && turn != Turn::parallel) {
       add_batches(steps, cluster.find_service(steps.front()->name)->batch_size, batches);
-    } else if (kind == members || kind == remove) {
+    } else if (kind == members || kind == remove || kind == schedule) {
       if (is_stalled || !is_updating) add_batches(steps, 1, batches);
     } else if (kind == agent || kind == prune) {
       batches.push_back({steps.front()});  // a canary, followed by batches of 10 %

@@ -25,7 +25,13 @@ struct Step {
     launch,
     stop,
     prune,
-    cleanup
+    cleanup,
+    mark,      ///< records on a host whether it is drained
+    exclude,   ///< gives a proxy the list of the drained hosts
+    schedule,  ///< runs a launcher to drain an agent, to undrain it, or to restart an app
+    settle,    ///< waits until apps are healthy
+    reboot,
+    retire,
   };
 
   Kind kind;
@@ -34,12 +40,14 @@ struct Step {
   std::string action;  ///< for display: "replace"
   std::vector<std::string> details = {};  ///< for display: "memory: 64m -> 128m"
   /// For `files`, the services that already match them. For `images`, the services that need one. For
-  /// `launch` and `stop`, the launcher's options.
+  /// `exclude`, the hosts. For `settle`, the apps. Otherwise, the options of the script.
   std::vector<std::string> arguments = {};
   bool stops = false;        ///< it stops a container, so the host is drained from the proxies first
+  bool surges = false;       ///< a temporary container of the new version takes the requests meanwhile
+  bool is_implied = false;   ///< it belongs to another step, so the plan does not list it
   bool is_urgent = false;    ///< the service is already down or unhealthy on this host
   bool is_parallel = false;  ///< it disturbs no running container, so all hosts can run it at once
-  bool is_leader = false;    ///< it replaces the leader of its service, so it runs last
+  bool is_last = false;      ///< it follows the other hosts, as the replacement of a leader does
   bool is_done = false;      ///< set by the executor
 };
 
@@ -48,9 +56,11 @@ using Stage = std::vector<Step>;
 
 struct Plan {
   std::vector<Stage> stages;
-  std::vector<std::string> refusals;  ///< if there is one, no step may run
-  std::vector<std::string> notes;     ///< manual steps
-  std::vector<Finding> findings;      ///< of the checks of `herdc plan`; each error also has a refusal
+  std::vector<std::string> refusals;      ///< if there is one, no step may run
+  std::vector<std::string> notes;         ///< manual steps
+  std::vector<Finding> findings;          ///< of the checks of `herdc plan`; each error also has a refusal
+  std::vector<std::string> outages = {};  ///< what will be unavailable, and why
+  bool is_maintenance = false;            ///< its steps run the deployed scripts, and deliver nothing
 };
 
 /// Plans the deployment of `scope`.
@@ -60,6 +70,20 @@ struct Plan {
 /// unless that is null.
 Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record = {},
                      const Target* target = nullptr);
+
+/// A change to the running cluster that leaves its definition as it is.
+struct Maintenance {
+  enum class Kind { restart, drain, undrain, reboot };
+
+  Kind kind;
+  Names hosts = {};      ///< `restart` applies to the `only` of the scope instead
+  Names tolerated = {};  ///< --allow-downtime
+  bool upgrades = false;
+  std::string own_machine = {};  ///< the `machine` that this one would report
+};
+
+/// Plans a change from the `--status` reports of the hosts in `scope`. All other hosts count as down.
+Plan plan_maintenance(const Scope& scope, const HostReports& reports, const Maintenance& change);
 
 /// Returns the jobs that other services wait for, but whose host is outside the scope.
 std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope);

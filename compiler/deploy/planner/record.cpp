@@ -12,6 +12,7 @@
 #include "compiler/support/base/hex.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/memory_file_system.h"
+#include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 #include "compiler/support/diagnostics/catalog_plan.h"
 
@@ -22,6 +23,7 @@ using Array = json::Value::Array;
 using Object = json::Value::Object;
 
 constexpr std::size_t max_copied_bytes = 256u << 10;
+constexpr const char* vault_placeholder = "$ANSIBLE_VAULT;";
 
 Names names_at(const json::Value& object, const std::string& key) {
   const auto texts = object.texts_at(key);
@@ -92,16 +94,14 @@ void add_findings(const DiagnosticSink& sink, const SourceMap& sources, const Ta
 Status check_version(const Record::Version& version, const Target& target, const Names& deployed,
                      const Names& changeable_volumes, std::vector<Finding>& findings) {
   const auto& sources = version.sources;
-  MemoryFileSystem files;
-  for (const auto& [path, bytes] : sources.files) files.add(path, bytes, sources.executables.contains(path));
+  const auto files = open_sources(sources);
   auto old =
-      compile_deployed({files, pipeline::standard_library(), sources.entry, sources.choices, target.limits});
+      compile_deployed({*files, pipeline::standard_library(), sources.entry, sources.choices, target.limits});
   if (!old) return old.failure();
   const auto cluster = std::ranges::find(old->clusters, sources.cluster,
                                          [](const auto& one) { return one.model[one.model.cluster].name; });
   if (cluster == old->clusters.end()) return Failure{"it has no cluster " + sources.cluster};
-  for (auto& [id, context] : cluster->images.contexts)
-    if (const auto* build = context.any_build()) context.checkout_digest = build->context;
+  trust_recorded_builds(*cluster);
 
   // The hosts explain the changes, so these revisions need no provenance.
   const ProvenanceGraph no_origins;
@@ -123,32 +123,72 @@ Status check_version(const Record::Version& version, const Target& target, const
 
 }  // namespace
 
+std::string write_snapshot(const Snapshot& snapshot) {
+  return json::write_line(to_json(Record::Version{snapshot.sources, snapshot.placeholders}));
+}
+
+Result<Snapshot> parse_snapshot(std::string_view text) {
+  const auto document = json::parse(text);
+  if (!document) return document.failure();
+  auto [sources, names] = version_from(*document);
+  for (const auto& [path, bytes] : sources.files)
+    if (printable(path) != path || std::ranges::any_of(split(path, "/"), [](const auto& part) {
+          return part.empty() || part == ".." || part == ".git";
+        }))
+      return Failure{fmt::format("the stored sources have the invalid path `{}`", path)};
+  return Snapshot{std::move(sources), std::move(names)};
+}
+
+std::unique_ptr<FileSystem> open_sources(const Sources& sources) {
+  auto files = std::make_unique<MemoryFileSystem>();
+  for (const auto& [path, bytes] : sources.files) files->add(path, bytes, sources.executables.contains(path));
+  return files;
+}
+
+void trust_recorded_builds(pipeline::Cluster& cluster) {
+  for (auto& [id, context] : cluster.images.contexts)
+    if (const auto* build = context.any_build()) context.checkout_digest = build->context;
+}
+
 FileStatus SourceCollector::status(const std::string& path) const {
   const auto found = files_.status(path);
-  if (found.kind == FileKind::regular || found.kind == FileKind::symlink) seen_.files.try_emplace(path);
+  if ((found.kind == FileKind::regular || found.kind == FileKind::symlink) &&
+      seen_.files.try_emplace(path).second)
+    unread_.insert(path);
   if (found.executable) seen_.executables.insert(path);
   return found;
 }
 
 Result<std::string> SourceCollector::read(const std::string& path, std::uint64_t max_bytes) const {
   auto bytes = files_.read(path, max_bytes);
-  if (bytes) seen_.files[path] = *bytes;
+  if (!bytes) return bytes;
+  seen_.files[path] = *bytes;
+  unread_.erase(path);
   return bytes;
+}
+
+Snapshot SourceCollector::snapshot(const model::Model& model, const std::string& entry,
+                                   const sema::BuildConfig& choices) const {
+  Snapshot snapshot{{entry, model[model.cluster].name, choices, seen_.files, seen_.executables}, unread_};
+  for (const auto& declaration : model.declarations)  // also those of other clusters
+    if (const auto vault = model::as<model::SecretView>(declaration).vault()) {
+      snapshot.sources.files[vault.file()->path] = vault_placeholder;
+      snapshot.placeholders.insert(vault.file()->path);
+    }
+  return snapshot;
 }
 
 Sources SourceCollector::finish(const model::Model& model, const std::string& entry,
                                 const sema::BuildConfig& choices) const {
-  Sources sources{entry, model[model.cluster].name, choices, seen_.files, seen_.executables};
+  auto [sources, placeholders] = snapshot(model, entry, choices);
   std::vector<std::string> copied;
   for (const auto& file : model.files) {
     if (!sources.files.contains(file.path)) continue;  // it is in the standard library
+    if (placeholders.contains(file.path)) continue;
     copied.push_back(file.path);
     if (file.bytes.size() > max_copied_bytes) sources.files[file.path] = sha256(file.bytes);
   }
   for (const auto& path : dockerfile::git_ignored_files(files_, copied)) sources.files[path] = "";
-  for (const auto& declaration : model.declarations)  // also those of other clusters
-    if (const auto vault = model::as<model::SecretView>(declaration).vault())
-      sources.files[vault.file()->path] = "$ANSIBLE_VAULT;";
   return sources;
 }
 

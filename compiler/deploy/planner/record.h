@@ -18,6 +18,21 @@ struct Sources {
   bool operator==(const Sources&) const = default;
 };
 
+/// The inputs of a compilation, from which it can be repeated. It has neither secrets nor build contexts.
+struct Snapshot {
+  Sources sources;
+  Names placeholders;  ///< the files whose contents are left out
+};
+
+std::string write_snapshot(const Snapshot& snapshot);
+Result<Snapshot> parse_snapshot(std::string_view text);
+
+/// Returns the files of `sources`.
+std::unique_ptr<FileSystem> open_sources(const Sources& sources);
+
+/// Treats the recorded builds of `cluster` as up to date, for sources whose build contexts are placeholders.
+void trust_recorded_builds(pipeline::Cluster& cluster);
+
 /// A view of a project that remembers what the compiler reads. The files of build contexts are only examined
 /// in parts, so they are remembered as empty.
 class SourceCollector : public FileSystem {
@@ -33,13 +48,16 @@ class SourceCollector : public FileSystem {
   }
   Result<std::string> read_link(const std::string& path) const override { return files_.read_link(path); }
 
-  /// Returns the sources of `model`, which was compiled from this view. Placeholders replace vault files, and
-  /// copied files that are large or that git ignores.
+  /// Returns the sources of `model`, which was compiled from this view.
+  Snapshot snapshot(const model::Model& model, const std::string& entry,
+                    const sema::BuildConfig& choices) const;
+  /// Works like `snapshot`, but placeholders also replace copied files that are large or that git ignores.
   Sources finish(const model::Model& model, const std::string& entry, const sema::BuildConfig& choices) const;
 
  private:
   const FileSystem& files_;
   mutable Sources seen_;
+  mutable Names unread_;
 };
 
 struct Record {

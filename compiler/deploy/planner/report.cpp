@@ -20,7 +20,8 @@ constexpr std::pair<const char*, bool Report::*> flag_members[] = {
     {"running", &Report::running},         {"unfinished", &Report::unfinished},
     {"needs_image", &Report::needs_image}, {"needs_docker", &Report::needs_docker},
     {"claimable", &Report::claimable},     {"is_new", &Report::is_new},
-    {"has_data", &Report::has_data},       {"leader", &Report::leader}};
+    {"has_data", &Report::has_data},       {"leader", &Report::leader},
+    {"is_drained", &Report::is_drained}};
 constexpr std::pair<const char*, std::string Report::*> string_members[] = {
     {"resource", &Report::resource},
     {"health", &Report::health},
@@ -43,10 +44,11 @@ constexpr std::pair<const char*, std::string Report::*> string_members[] = {
     {"pid", &Report::pid},
     {"since", &Report::since}};
 constexpr std::pair<const char*, Report::Strings Report::*> list_members[] = {
-    {"changes", &Report::changes},   {"notes", &Report::notes},       {"linked", &Report::linked},
-    {"admits", &Report::admits},     {"drained", &Report::drained},   {"abandons", &Report::abandons},
-    {"volumes", &Report::volumes},   {"joining", &Report::joining},   {"leaving", &Report::leaving},
-    {"removals", &Report::removals}, {"restarts", &Report::restarts}, {"drift", &Report::drift}};
+    {"changes", &Report::changes},     {"notes", &Report::notes},         {"linked", &Report::linked},
+    {"admits", &Report::admits},       {"drained", &Report::drained},     {"abandons", &Report::abandons},
+    {"volumes", &Report::volumes},     {"joining", &Report::joining},     {"leaving", &Report::leaving},
+    {"removals", &Report::removals},   {"restarts", &Report::restarts},   {"drift", &Report::drift},
+    {"endpoints", &Report::endpoints}, {"addresses", &Report::addresses}, {"hosts", &Report::hosts}};
 
 std::optional<Report> parse_line(std::string_view line) {
   const auto object = json::parse(line);
@@ -70,6 +72,12 @@ std::optional<Report> parse_line(std::string_view line) {
 bool Report::is_healthy() const {
   constexpr std::array good = {"healthy", "running", "succeeded", "scheduled", "manual"};
   return std::ranges::find(good, health) != good.end();
+}
+
+std::size_t Report::tasks_on(const std::string& name, const std::string& address) const {
+  return std::ranges::count_if(hosts, [&](const auto& host) {
+    return host == name || host == address || host.starts_with(name + ".") || name.starts_with(host + ".");
+  });
 }
 
 const Report* HostReport::find(Report::Kind kind, std::string_view resource) const {

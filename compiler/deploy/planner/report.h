@@ -53,16 +53,19 @@ struct Report {
   std::string health = {}, waiting = {}, error = {};
 
   bool running = false, unfinished = false, needs_image = false, needs_docker = false;
-  bool claimable = false, has_data = false, is_new = false, leader = false;
+  bool claimable = false, has_data = false, is_new = false, leader = false, is_drained = false;
   std::string service = {}, image = {}, record = {}, last_run = {}, next_run = {};
   std::string restart_count = {}, last_success = {}, architecture = {};
   std::string scheduler = {}, id = {}, summary = {};
   std::string token = {}, user = {}, machine = {}, pid = {}, since = {};
   Strings linked = {}, drained = {}, abandons = {}, volumes = {}, joining = {}, leaving = {};
   Strings removals = {}, restarts = {}, drift = {}, admits = {};
+  Strings endpoints = {}, addresses = {}, hosts = {};
 
   /// Returns whether the resource works. A job does unless its last run has failed.
   bool is_healthy() const;
+  /// Returns the number of an app's tasks on an agent. A scheduler may know it by another name.
+  std::size_t tasks_on(const std::string& name, const std::string& address) const;
 };
 
 /// Everything that one host has reported.

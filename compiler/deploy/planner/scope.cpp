@@ -83,13 +83,18 @@ Result<std::vector<std::string>> match_term(const std::vector<Selectable>& all, 
 }  // namespace
 
 bool Scope::is_limited() const {
-  return hosts.size() <
-         cluster.hosts.size() + std::ranges::count_if(cluster.launchers, &Deployment::Launcher::is_local);
+  const auto is_left_out = [&](const auto& host) { return !host.is_retired && !hosts.contains(host.name); };
+  return std::ranges::any_of(cluster.hosts, is_left_out) ||
+         std::ranges::any_of(cluster.launchers, [&](const auto& launcher) {
+           return launcher.is_local && !hosts.contains(launcher.hosts.front());
+         });
 }
 
 bool Scope::includes(const std::string& name) const {
   if (cluster.unpinned.contains(name)) return false;
-  return only.empty() || only.contains(name) ||
+  if (only.empty() || only.contains(name)) return true;
+  const auto* service = cluster.find_service(name);
+  return (service != nullptr && only.contains(service->declared_name())) ||
          std::ranges::any_of(waiting_for(cluster, name),
                              [&](const auto& later) { return only.contains(later); });
 }
@@ -138,11 +143,19 @@ std::vector<const Deployment::Service*> Scope::services_on(const std::string& ho
 std::vector<const Deployment::AgentSecrets*> Scope::agent_secrets_on(const Deployment::Host& host) const {
   std::vector<const Deployment::AgentSecrets*> entries;
   for (const auto& entry : cluster.agent_secrets)
-    if (host.is_agent && entry.pool == host.group &&
+    if (host.is_agent && !host.is_retired && entry.pool == host.group &&
         (entry.hosts.empty() || entry.hosts.contains(host.name)) &&
         (includes(entry.pool) || (!entry.app.empty() && includes(entry.app))))
       entries.push_back(&entry);
   return entries;
+}
+
+bool holds_address(const Deployment& cluster, const Deployment::Service& service) {
+  constexpr std::string_view suffix = "-address";
+  const auto* proxy = service.name.ends_with(suffix)
+                          ? cluster.find_service(service.name.substr(0, service.name.size() - suffix.size()))
+                          : nullptr;
+  return proxy != nullptr && !proxy->virtual_address.empty();
 }
 
 Names waiting_for(const Deployment& cluster, const std::string& name) {

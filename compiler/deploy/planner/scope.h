@@ -19,8 +19,8 @@ struct Scope {
 
   /// Returns whether some hosts are left out.
   bool is_limited() const;
-  /// Returns whether a service, job, agent pool or app is deployed. `only` implies the jobs that must run
-  /// first.
+  /// Returns whether a service, job, agent pool or app is deployed. `only` implies replicas, and the jobs
+  /// that must run first.
   bool includes(const std::string& name) const;
   /// Returns whether all apps and jobs of a launcher are deployed. Only then does it look for undeclared
   /// ones.
@@ -37,6 +37,9 @@ struct Scope {
   /// Returns the secrets that are installed on an agent.
   std::vector<const Deployment::AgentSecrets*> agent_secrets_on(const Deployment::Host& host) const;
 };
+
+/// Returns whether `service` is the one that holds the virtual IP address of a proxy.
+bool holds_address(const Deployment& cluster, const Deployment::Service& service);
 
 /// Returns the services and jobs that must not be deployed until the job `name` has succeeded.
 Names waiting_for(const Deployment& cluster, const std::string& name);

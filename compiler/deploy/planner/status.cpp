@@ -25,7 +25,10 @@ class StatusTable {
 
   std::vector<StatusRow> build() && {
     if (const auto host = std::ranges::find(cluster_.hosts, host_, &Deployment::Host::name);
-        host != cluster_.hosts.end()) {
+        host != cluster_.hosts.end() && host->is_retired) {
+      if (std::ranges::any_of(report_.lines, [](const auto& line) { return !line.service.empty(); }))
+        add_problem("(host)", "retired", "it still has containers; `herdc deploy` removes them");
+    } else if (host != cluster_.hosts.end()) {
       for (const auto& service : cluster_.services)
         if (service.runs_on(host_) && !add_if_skipped(service.name)) add_service(service);
       add_strays(host->is_agent);
@@ -110,7 +113,9 @@ class StatusTable {
     auto drift = drift_of(*setup);
     for (const auto& server : files->drained) drift.push_back(server + " is still drained");
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
-    if (!drift.empty()) rows_.push_back({host_, "(host)", "", std::move(drift)});
+    if (drift.empty() && !files->is_drained) return;
+    rows_.emplace_back(StatusRow{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)})
+        .is_healthy = true;
   }
 
   void add_workloads(const Deployment::Launcher& launcher) {

@@ -10,6 +10,7 @@
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/process.h"
 #include "compiler/support/platform/streams.h"
 
 namespace herdc::deploy {
@@ -143,6 +144,23 @@ std::string SshTransport::shell_command(const backend::Deployment::Host& host, c
   if (!sends_password) return line;
   return fmt::format("{} < <(printf '%s\\n' {}; exec cat)", line,
                      image::posix_word(*settings_.sudo_password));
+}
+
+Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Words& words,
+                                 bool has_terminal) {
+  const bool needs_password = need_password_.contains(host.name);
+  if (needs_password && !has_terminal) {  // the password must not be an argument
+    const platform::TemporaryDirectory directory(platform::memory_directory());
+    const auto script = directory.path() + "/attach";
+    if (auto written = platform::replace_cache_file(script, shell_command(host, words)); !written)
+      return written.failure();
+    return platform::run_attached({"bash", script});
+  }
+  auto command = words;
+  if (needs_password) command.insert(command.begin(), "sudo");  // it asks on the terminal
+  command = on_host(host, needs_password ? Command::User::any : Command::User::root, false, command);
+  if (has_terminal && !host.ssh.is_local) command.insert(command.begin() + 2, {"-tt", "-q", "-e", "none"});
+  return platform::run_attached(command);
 }
 
 SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,

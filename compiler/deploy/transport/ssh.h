@@ -25,6 +25,10 @@ class SshTransport : public Transport {
   Result<platform::ProgramResult> run(const backend::Deployment::Host& host, const Command& command) override;
   std::string shell_command(const backend::Deployment::Host& host,
                             const std::vector<std::string>& words) override;
+  /// Runs `words` as root on a host that has been reached, with the standard streams of this process. Returns
+  /// the exit status. With `has_terminal`, the program gets one too.
+  Result<int> attach(const backend::Deployment::Host& host, const std::vector<std::string>& words,
+                     bool has_terminal);
 
  private:
   struct Attempt {

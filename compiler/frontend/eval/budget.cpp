@@ -23,7 +23,7 @@ bool Budget::spend_edges(std::size_t count, Span span) {
   edges_ += count;
   if (!exhausted_ && edges_ > limits_.edges) {
     sink_.report(catalog::too_many_edges, span, limits_.edges)
-        .with_hint("if this is intended, raise the limit with `--limit edges=N`");
+        .with_hint("if this is intended, raise the limit with `--max edges=N`");
     exhausted_ = true;
   }
   return !exhausted_;
@@ -32,7 +32,7 @@ bool Budget::spend_edges(std::size_t count, Span span) {
 void Budget::exceed(Span span, std::string_view amount, std::string_view limit) {
   if (!exhausted_)
     sink_.report(catalog::limit_exceeded, span, amount)
-        .with_hint(fmt::format("if this is intended, raise the limit with `--limit {}=N`", limit));
+        .with_hint(fmt::format("if this is intended, raise the limit with `--max {}=N`", limit));
   exhausted_ = true;
 }
 

@@ -25,7 +25,7 @@ class Budget {
   bool spend_bytes(std::size_t bytes, Span span);
   /// Counts edges of the dependency graph before they are stored.
   bool spend_edges(std::size_t count, Span span);
-  /// Reports that `amount`, such as "100 hosts", is exceeded. `limit` is the name for the `--limit` option.
+  /// Reports that `amount`, such as "100 hosts", is exceeded. `limit` is the name for the `--max` option.
   void exceed(Span span, std::string_view amount, std::string_view limit);
 
   /// A guard that counts one level of expression nesting.

@@ -6,6 +6,7 @@
 #include "compiler/frontend/eval/conversion.h"
 #include "compiler/frontend/eval/fields.h"
 #include "compiler/frontend/eval/hosts.h"
+#include "compiler/frontend/eval/string_builder.h"
 #include "compiler/frontend/syntax/units.h"
 #include "compiler/model/validation/quantity.h"
 #include "compiler/model/validation/string_types.h"
@@ -86,6 +87,7 @@ EvalResult Conversion::convert_scalar(const Value& value, Scalar scalar) {
   if (scalar == Scalar::any) return check_plain_data(value) ? EvalResult(value) : std::nullopt;
   if (scalar == Scalar::scalar) return convert_any_scalar(value);
   if (scalar == Scalar::env_value) return convert_env_value(value);
+  if (scalar == Scalar::text && value.get<model::SecretString>() != nullptr) return convert_any_scalar(value);
   if (scalar == Scalar::text && value.lines != nullptr) return value;
   if (const auto* text = value.get<std::string>())  // A string from a data file is reported there.
     return ev_.files().is_data(value.span) ? for_element(name_, value.span).convert_string(*text, scalar)
@@ -173,14 +175,18 @@ EvalResult Conversion::check_range(const Value& value, Scalar scalar) {
 }
 
 /// Converts the value of an environment variable, label or argument. It keeps its type, except that a host
-/// becomes its name.
+/// becomes its name, and a secret a template. Lowering decides whether the field can hold a template.
 EvalResult Conversion::convert_any_scalar(const Value& value) {
   if (value.get<std::string>() != nullptr) return value;
   if (auto text = string_form(ev_, value))
     return value.get<HostId>() == nullptr ? value : Value{std::move(*text), value.span};
-  const auto* id = value.get<DeclId>();
-  const bool secret = id != nullptr && ev_.instance(*id).kind() == schema::BlockType::secret;
-  if (secret || value.get<model::Bytes>() != nullptr || value.get<model::Duration>() != nullptr) {
+  if (const auto* text = value.get<model::SecretString>()) {
+    for (const auto secret : text->secrets) ev_.record_read(secret, span_);
+    return value;
+  }
+  if (auto text = template_of(ev_, value, span_))
+    return model::make_shared_value(std::move(*text), value.span);
+  if (value.get<model::Bytes>() != nullptr || value.get<model::Duration>() != nullptr) {
     report_no_string_form(ev_, value, span_, frame_);
     return std::nullopt;
   }
@@ -262,6 +268,7 @@ EvalResult Conversion::convert_hosts(const Value& value) {
   model::List list;
   std::set<HostId> seen;
   for (const auto host : found) {
+    if (hosts[host].is_retired) continue;
     if (!seen.insert(host).second) {
       report(catalog::duplicate_host, span_, hosts[host].name)
           .with_fix(duplicate_host_fix(value, "\"" + hosts[host].name + "\"", ev_.sources()));
@@ -357,7 +364,8 @@ bool Conversion::check_plain_data(const Value& value) {
     if ((named == image || named == base) && (owner == app || owner == job)) return true;
   }
   const bool is_reference = value.get<DeclId>() != nullptr || value.get<model::Record>() != nullptr ||
-                            value.get<model::Files>() != nullptr;
+                            value.get<model::Files>() != nullptr ||
+                            value.get<model::SecretString>() != nullptr;
   if (is_reference)
     report_wrong_type(value, "a string, number, bool, size or duration, or a list or map of these");
   return !is_reference;

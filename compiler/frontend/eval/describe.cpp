@@ -30,6 +30,7 @@ class ValueFormatter {
   std::string format_scalar(const Value& value) const {
     if (value.is_none()) return "none";
     if (const auto* v = value.get<std::string>()) return fmt::format("\"{}\"", *v);
+    if (const auto* v = value.get<model::SecretString>()) return fmt::format("\"{}\"", v->text);
     if (const auto* v = value.get<model::Bytes>()) return to_text(*v);
     if (const auto* v = value.get<model::Duration>()) return to_text(*v);
     if (const auto* v = value.get<DeclId>()) return ev_.instance(*v).path;
@@ -117,7 +118,7 @@ std::string describe(const Evaluator& ev, const Value& value) {
   if (const auto* v = value.get<model::Map>())
     return "a map with " + count_noun(v->size(), "entry", "entries");
   if (const auto* v = value.get<model::Record>()) return fmt::format("a {}", schema::info(v->shape).name);
-  return "files";
+  return value.get<model::SecretString>() != nullptr ? "a string that contains a secret" : "files";
 }
 
 std::string format_value(const Evaluator& ev, const Value& value) {

@@ -57,10 +57,7 @@ struct ExprVisitor {
         continue;
       }
       const auto value = evaluate(ev, **part.expr, frame);
-      const auto piece = value ? string_form(ev, *value) : std::nullopt;
-      if (value && !piece) report_no_string_form(ev, *value, (*part.expr)->span, frame);
-      if (piece) result.add(*piece, *value);
-      failed |= !piece;
+      failed |= !value || !result.add(*value, (*part.expr)->span, frame);
     }
     return failed ? std::nullopt : std::move(result).finish(span);
   }

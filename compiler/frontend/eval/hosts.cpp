@@ -11,6 +11,7 @@
 #include "compiler/frontend/eval/fields.h"
 #include "compiler/frontend/eval/instantiate.h"
 #include "compiler/model/validation/host_pattern.h"
+#include "compiler/model/validation/string_types.h"
 #include "compiler/model/validation/type_names.h"
 #include "compiler/model/view_types.h"
 #include "compiler/support/base/decimal.h"
@@ -99,7 +100,28 @@ class HostDefiner {
                         *names, [&](const std::string& name) { return add_host(name, attributes, span); });
   }
 
-  std::vector<HostId> take_hosts() { return std::move(hosts_); }
+  /// Reads `retired`, before any host is added. Returns false after an error.
+  bool read_retired() {
+    const auto patterns =
+        evaluate_field(ev_, machines_, *schema::find_field(ev_.instance(machines_).kind(), "retired"));
+    if (!patterns) return false;
+    for (const auto pattern : model::ListView<model::Typed<std::string>>(*patterns)) {
+      const auto names = expand_pattern(ev_, *pattern, pattern.span(), frame_);
+      if (!names) return false;
+      for (const auto& name : *names) retired_.emplace(name, pattern.span());
+    }
+    return true;
+  }
+
+  /// Returns the hosts that are not retired. Reports a name in `retired` that was not added.
+  std::vector<HostId> take_hosts() {
+    for (const auto& [name, span] : retired_)
+      ev_.report(frame_, catalog::unknown_host, span, name)
+          .with_hint(
+              "a retired host stays in `hosts` until a deployment has retired it; then remove it from both "
+              "fields");
+    return std::move(hosts_);
+  }
 
  private:
   bool add_host(const std::string& name, model::Host host, Span span) {
@@ -118,7 +140,8 @@ class HostDefiner {
     host.name = name;
     host.machines = machines_;
     host.span = span;
-    hosts_.push_back(ev_.hosts().add(std::move(host)));
+    host.is_retired = retired_.erase(name) > 0;
+    if (const auto id = ev_.hosts().add(std::move(host)); !ev_.hosts()[id].is_retired) hosts_.push_back(id);
     return true;
   }
 
@@ -193,6 +216,7 @@ class HostDefiner {
   }
 
   std::set<std::string> own_attributes_;
+  std::map<std::string, Span> retired_;  ///< the names that have not been added yet
   Evaluator& ev_;
   DeclId machines_;
   const Frame& frame_;
@@ -234,6 +258,24 @@ EvalResult machine_field(Evaluator& ev, HostId host, std::string_view name) {
   }
   ev.inherit_start_order(dependencies.reads);
   return value;
+}
+
+/// Returns the address that herd.lock records for a DNS name. Reports the first name for which it has none.
+EvalResult locked_address(Evaluator& ev, const std::string& name, bool needs_ipv4, Span span) {
+  ev.features().dns_names.insert(name);
+  const auto found = ev.lock().addresses.find(name);
+  const bool is_locked = found != ev.lock().addresses.end();
+  if (is_locked && !is_dns_name(found->second) &&
+      validate_string_type(needs_ipv4 ? schema::Scalar::address : schema::Scalar::public_address,
+                           found->second)
+          .empty())
+    return Value{found->second, span};
+  if (ev.lock().usable && ev.sink().find(catalog::unresolved_host.code) == nullptr)
+    ev.sink()
+        .report(catalog::unresolved_host, span, needs_ipv4 ? "IPv4" : "IP", name)
+        .with_hint(fmt::format("run `herdc lock{}`, which resolves the name",
+                               is_locked ? " --refresh " + name : ""));
+  return std::nullopt;
 }
 
 /// Returns the number that the first label of `name` ends with, if any.
@@ -278,7 +320,7 @@ void record_ordinal_inputs(Evaluator& ev, DeclId service) {
 
 EvalResult define_hosts(Evaluator& ev, DeclId machines, const Value& value, Span span, const Frame& frame) {
   HostDefiner definer(ev, machines, frame);
-  if (!definer.add(value, {}, span)) return std::nullopt;
+  if (!definer.read_retired() || !definer.add(value, {}, span)) return std::nullopt;
   auto hosts = definer.take_hosts();
   if (value.get<model::Map>() != nullptr)
     std::ranges::sort(
@@ -307,7 +349,8 @@ std::optional<HostId> find_host(Evaluator& ev, const std::string& name, Span spa
                                 bool in_range) {
   if (const auto found = ev.hosts().find(name)) return found;
   for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
-    if (schema::defines_hosts(ev.instance(id).kind()) && hosts_of(ev, id).empty())
+    if (schema::defines_hosts(ev.instance(id).kind()) && hosts_of(ev, id).empty() &&
+        !is_retired_group(ev, id))
       return std::nullopt;  // reported
   if (const auto found = ev.hosts().find(name)) return found;
   // After a syntax error, the host may be in a block that was dropped.
@@ -320,6 +363,12 @@ std::optional<HostId> find_host(Evaluator& ev, const std::string& name, Span spa
 std::vector<HostId> hosts_of(Evaluator& ev, DeclId id) {
   Dependencies ignored;
   return evaluate_host_list(ev, id, ignored);
+}
+
+bool is_retired_group(Evaluator& ev, DeclId id) {
+  return schema::defines_hosts(ev.instance(id).kind()) && hosts_of(ev, id).empty() &&
+         std::ranges::any_of(ev.hosts().all(),
+                             [&](const auto& host) { return host.machines == id && host.is_retired; });
 }
 
 std::vector<HostId> read_hosts(Evaluator& ev, DeclId id) {
@@ -350,6 +399,10 @@ EvalResult host_attribute(Evaluator& ev, HostId id, const std::string& name, Spa
   if (name == "name") return Value{host.name, span};
   if (name == "rack") return Value{host.rack, span};
   if (name == "address") return host_address(ev, id);
+  if (name == "public_address") {
+    const auto address = host_address(ev, id, name);
+    return address && address->is_none() ? host_address(ev, id) : address;
+  }
   if (name == "mac") return host.mac.empty() ? machine_field(ev, id, "mac") : Value{host.mac, span};
   if (name == "number") {
     ev.record_read({}, span);
@@ -361,19 +414,30 @@ EvalResult host_attribute(Evaluator& ev, HostId id, const std::string& name, Spa
   }
   const auto object = describe(ev, Value{id, span});
   if (name != "ordinal")
-    return report_unknown_member(ev, object, name, {"name", "address", "rack", "number", "mac", "ordinal"},
+    return report_unknown_member(ev, object, name,
+                                 {"name", "address", "public_address", "rack", "number", "mac", "ordinal"},
                                  span, frame);
   ev.report(frame, catalog::unknown_member, span, object, name)
       .with_hint("only the current host of a service has an ordinal: write `host.ordinal`");
   return std::nullopt;
 }
 
-EvalResult host_address(Evaluator& ev, HostId id) {
-  if (const auto& host = ev.hosts()[id]; !host.address.empty()) return Value{host.address, host.span};
-  auto address = machine_field(ev, id, "address");
-  const bool required = ev.instance(ev.hosts()[id].machines).kind() == schema::BlockType::machines;
-  return required && address && address->is_none() ? EvalResult{}
-                                                   : address;  // Lowering reports the missing field.
+EvalResult host_field(Evaluator& ev, HostId id, const std::string& name) {
+  const auto& host = ev.hosts()[id];
+  if (const auto own = host.fields.find(name); own != host.fields.end() && !own->second.is_none())
+    return with_span(own->second, host.span);
+  return machine_field(ev, id, name);
+}
+
+EvalResult host_address(Evaluator& ev, HostId id, const std::string& field) {
+  const bool is_private = field == "address";
+  const auto address = host_field(ev, id, field);
+  if (!address) return address;
+  if (const auto* text = address->get<std::string>())
+    return is_dns_name(*text) ? locked_address(ev, *text, is_private, address->span) : address;
+  const bool required =
+      is_private && ev.instance(ev.hosts()[id].machines).kind() == schema::BlockType::machines;
+  return required ? EvalResult{} : address;  // Lowering reports the missing field.
 }
 
 EvalResult host_ordinal(Evaluator& ev, Span span, const Frame& frame) {

@@ -195,7 +195,8 @@ EvalResult check_binding(Evaluator& ev, const ast::Binding& binding, const Frame
   if (dependencies.varies)
     ev.report(scope, catalog::must_not_vary, binding.value.span, binding.name.text)
         .with_hint("an output has a single value; use `at(x, \"HOST\")` to read the value on one host");
-  if (value && contains_secret(ev, *value))
+  // A template, such as the URL of a database, reveals nothing, and only its users receive the secret.
+  if (value && value->get<model::SecretString>() == nullptr && contains_secret(ev, *value))
     ev.report(scope, catalog::secret_output, binding.value.span, binding.name.text)
         .with_hint(
             "refer to the secret directly in the block that needs it, or pass it as a param of type `secret`")

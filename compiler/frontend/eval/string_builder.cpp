@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include "compiler/frontend/eval/describe.h"
+#include "compiler/frontend/eval/fields.h"
+#include "compiler/model/secret_strings.h"
+
 namespace herdc::sema {
 namespace {
 
@@ -24,7 +28,14 @@ void StringBuilder::add(std::string_view text, Span origin) {
   } while (!text.empty());
 }
 
-void StringBuilder::add(std::string_view text, const Value& value) {
+bool StringBuilder::add(const Value& value, Span span, const Frame& frame) {
+  auto string = string_form(ev_, value);
+  if (auto secret = string ? std::nullopt : template_of(ev_, value, span)) {
+    string = std::move(secret->text);
+    secrets_.insert(secrets_.end(), secret->secrets.begin(), secret->secrets.end());
+  }
+  if (!string) return report_no_string_form(ev_, value, span, frame), false;
+  std::string_view text = *string;
   const bool ends_line = text.ends_with('\n') && ev_.provenance().enabled();
   if (value.lines == nullptr)
     add(text, value.span);
@@ -32,6 +43,7 @@ void StringBuilder::add(std::string_view text, const Value& value) {
     for (const auto origin : *value.lines)
       add(take_line(text), ev_.provenance().derive(origin, {value.span.without_provenance()}));
   ended_line_ = ends_line ? lines_.back().front() : Span{};
+  return true;
 }
 
 void StringBuilder::add(const ast::StringPart& literal) {
@@ -59,12 +71,30 @@ void StringBuilder::add(const ast::StringPart& literal) {
 
 EvalResult StringBuilder::finish(Span span) && {
   if (!ev_.budget().spend_bytes(text_.size(), span)) return std::nullopt;
-  Value value{std::move(text_), span};
-  if (lines_.size() < 2) return value;
+  auto value = string_value(ev_, {std::move(text_), std::move(secrets_)}, span);
+  if (!value || lines_.size() < 2) return value;
   std::vector<Span> lines;
   for (const auto& origins : lines_) lines.push_back(ev_.provenance().derive(origins.front(), origins));
-  value.lines = std::make_shared<const std::vector<Span>>(std::move(lines));
+  value->lines = std::make_shared<const std::vector<Span>>(std::move(lines));
   return value;
+}
+
+std::optional<model::SecretString> template_of(Evaluator& ev, const Value& value, Span use) {
+  if (const auto* text = value.get<model::SecretString>()) return *text;
+  const auto* id = value.get<DeclId>();
+  if (id == nullptr || ev.instance(*id).kind() != schema::BlockType::secret) return std::nullopt;
+  ev.record_read(*id, use);
+  return model::SecretString{model::placeholder(emitted_name(ev, *id)), {*id}};
+}
+
+EvalResult string_value(Evaluator& ev, model::SecretString text, Span span) {
+  if (text.secrets.empty()) return Value{std::move(text.text), span};
+  if (split(text.text, model::placeholder_start).size() == text.secrets.size() + 1)
+    return model::make_shared_value(std::move(text), span);
+  ev.sink()
+      .report(catalog::misplaced_secret, span, "a string with the literal `${secret:`")
+      .with_hint("the generated files mark secrets that way; move that part to another variable or file");
+  return std::nullopt;
 }
 
 }  // namespace herdc::sema

@@ -151,7 +151,7 @@ class Loader {
     if (std::exchange(too_many_, true)) return;
     report_unreadable(
         path, use,
-        fmt::format("the project has more than {} files (use `--limit files=N` to raise the limit)",
+        fmt::format("the project has more than {} files (use `--max files=N` to raise the limit)",
                     limits_.files));
   }
 

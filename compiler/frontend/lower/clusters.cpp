@@ -9,6 +9,7 @@
 #include <set>
 
 #include "compiler/frontend/lower/edges.h"
+#include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
 
 namespace herdc::sema {
@@ -96,6 +97,12 @@ LoweredCluster select_cluster(Evaluator& ev, Model model, DeclId cluster) {
   for (DeclId id{0}; id.index < model.declarations.size(); ++id.index)
     model.declarations[id].in_use &= instances.cluster_of(id) == cluster;
   mark_reachable(model, [&](DeclId id) { return !instances.cluster_of(id).valid(); });
+  for (HostId id{0}; id.index < model.hosts.size(); ++id.index)
+    if (const auto group = model.hosts[id].machines;
+        model.hosts[id].is_retired && instances.cluster_of(group) == cluster) {
+      model.retired_hosts.push_back(id);
+      model.declarations[group].in_use = !model::host_list(model[group]).empty();
+    }
 
   const auto starts_outside = [&](const model::Edge& edge) { return !model[edge.from].in_use; };
   std::ranges::copy_if(model.edges, std::back_inserter(model.outside_edges), starts_outside);

@@ -10,6 +10,7 @@
 #include "compiler/frontend/eval/hosts.h"
 #include "compiler/frontend/eval/names.h"
 #include "compiler/frontend/lower/edges.h"
+#include "compiler/frontend/lower/secret_strings.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
@@ -189,9 +190,10 @@ class DeclarationBuilder {
   bool add_field(const schema::Field& field) {
     auto value = evaluate_field_on_all_hosts(ev_, id_, field.id);
     add_host_readings(instance_, field.id, result_);
-    if (!value) return false;
+    if (!value) return is_retired_group(ev_, id_);  // It has no host to evaluate the field for.
     if (value->is_none()) return !field.is(schema::required) || check_absent_field(field.id);
-    if (!check_varying(*value, result_.kind, field, ev_.sink()) || !check_records_complete(*value))
+    if (!check_varying(*value, result_.kind, field, ev_.sink()) || !check_records_complete(*value) ||
+        !lower_secret_strings(*value, field.id, result_, ev_.sink()))
       return false;
     ev_.provenance().derive_from_keys(*value);
     // Capacity errors should point at the argument that the user can change, not into the component.

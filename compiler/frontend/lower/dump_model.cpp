@@ -52,6 +52,7 @@ struct ValuePrinter {
   std::string operator()(const Value::Shared<model::Files>& v) const {
     return fmt::format("files({}: {})", quote(v->path), v->files.size());
   }
+  std::string operator()(const Value::Shared<model::SecretString>& v) const { return quote(v->text); }
   std::string operator()(const Value::Shared<model::PerHost>& v) const {
     return "per host " + dump_elements('{', '}', v->values, [&](const auto& e) {
              return fmt::format("{}: {}", model.hosts[e.first].name, dump_value(model, e.second));

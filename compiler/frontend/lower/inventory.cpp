@@ -35,8 +35,8 @@ void override_field(Model& model, DeclId id, const std::vector<HostId>& hosts, s
     const auto own = model.hosts[host].fields.find(name);
     return own != model.hosts[host].fields.end() && !own->second.is_none();
   };
-  // Backends read the address and the MAC address from the host.
-  if (name == "address" || name == "mac" || std::ranges::none_of(hosts, has_own)) return;
+  // Backends read the addresses from the host.
+  if (name.ends_with("address") || name == "mac" || std::ranges::none_of(hosts, has_own)) return;
   auto& group = model.declarations[id];
   const auto* shared = group.find(field);
   const auto span = model::host_list(group).span();
@@ -110,12 +110,19 @@ void add_hosts(Evaluator& ev, Model& model) {
   std::set<DeclId> failed;  // An invalid address is reported once for each `machines` block.
   for (HostId id{0}; id.index < model.hosts.size(); ++id.index) {
     auto& host = model.hosts[id];
-    if (host.address.empty() && !failed.contains(host.machines)) {
-      if (const auto address = host_address(ev, id); !address)
+    for (const auto& [field, member] :
+         {std::pair{"address", &model::Host::address}, {"public_address", &model::Host::public_address}}) {
+      if (failed.contains(host.machines) && !host.fields.contains(field)) continue;
+      (host.*member).clear();  // It may be a DNS name.
+      if (const auto address = host_address(ev, id, field))
+        fill(ev, host, member, &*address);
+      else if (ev.sink().find(catalog::unresolved_host.code) == nullptr)  // `herdc lock` needs all names
         failed.insert(host.machines);
-      else
-        fill(ev, host, &model::Host::address, &*address);
     }
+    if (host.is_retired)
+      for (const auto* field : {"ssh", "connection"})
+        if (schema::find_field(model[host.machines].kind, field))
+          host.fields[field] = host_field(ev, id, field).value_or(Value{});
     const auto& group = model[host.machines];
     if (const auto* mac = group.find(*schema::find_field(group.kind, "mac")))
       fill(ev, host, &model::Host::mac, model::AnyView(mac).at(id).raw());
@@ -125,7 +132,8 @@ void add_hosts(Evaluator& ev, Model& model) {
     if (!schema::defines_hosts(model[id].kind) || !model[id].valid) continue;
     const auto hosts = model.hosts_of(id);
     for (const auto field : schema::info(model[id].kind).fields) override_field(model, id, hosts, field);
-    if (model::runs_on(model, model[id], "marathon")) add_attribute_flag(ev, model, id, hosts);
+    if (!hosts.empty() && model::runs_on(model, model[id], "marathon"))
+      add_attribute_flag(ev, model, id, hosts);
   }
 }
 

@@ -26,6 +26,8 @@ struct Lowered {
   std::vector<LoweredCluster> clusters = std::vector<LoweredCluster>(1);
   Lock lock;                    ///< the new contents of herd.lock, including newly assigned ordinals
   std::set<std::string> trees;  ///< the generated directories of all clusters in all environments
+  std::set<std::string>
+      dns_names;  ///< of the hosts that are given by name, whether or not herd.lock has them
   std::vector<model::RemovedField> removed;  ///< filled only if provenance is recorded
   std::optional<model::Model> combined;      ///< see `project_model`; empty if there is only one cluster
 

@@ -110,6 +110,7 @@ Lowered Session::lower() {
     for (const auto& instance : ev_.instances())
       std::ranges::move(removed_fields(instance), std::back_inserter(result.removed));
   result.trees = tree_names(ev_);
+  result.dns_names = ev_.features().dns_names;
   split_into_clusters(ev_, std::move(model), result);
   if (result.combined) declare_inline_bases(*result.combined);
   for (auto& cluster : result.clusters) {

@@ -14,6 +14,7 @@ constexpr std::array function_signatures = {
     FunctionSignature{"replace", 3, 3, "replace(string, from, to)"},
     FunctionSignature{"upper", 1, 1, "upper(string)"},
     FunctionSignature{"lower", 1, 1, "lower(string)"},
+    FunctionSignature{"url_encode", 1, 1, "url_encode(string or secret)"},
     FunctionSignature{"pad", 2, 2, "pad(7, 5) is \"00007\""},
     FunctionSignature{"contains", 2, 2, "contains(string, part)"},
     FunctionSignature{"starts_with", 2, 2, "starts_with(string, part)"},

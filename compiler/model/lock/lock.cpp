@@ -61,6 +61,8 @@ class LockReader {
       for (const auto& [image, build] : members(&images)) add_build(lock.builds[tree], image, build);
     for (const auto& [image, count] : members(document.member("rebuilds"))) add_rebuilds(lock, image, count);
     add_node_ports(lock, document.member("node_ports"));
+    for (const auto& [name, value] : members(document.member("addresses")))
+      lock.addresses[name] = value.text() == nullptr ? "" : *value.text();  // validated where it is used
     return lock;
   }
 
@@ -374,6 +376,8 @@ std::string write_lock(const Lock& lock) {
   for (const auto& [tree, ports] : lock.node_ports)
     node_ports[tree] = json::Value::Object(ports.begin(), ports.end());
   if (!node_ports.empty()) document["node_ports"] = std::move(node_ports);
+  if (!lock.addresses.empty())
+    document["addresses"] = json::Value::Object(lock.addresses.begin(), lock.addresses.end());
   if (!lock.verdicts.empty()) document["verdicts"] = to_json(lock.verdicts);
   return separate_digests(separate_digests(json::write(document), "bases"), "packages");
 }

@@ -30,6 +30,8 @@ struct Lock {
   std::map<std::string, std::int64_t> rebuilds = {};
   /// Kubernetes node ports by output tree and "APP/PORT". Unused entries are kept.
   std::map<std::string, std::map<std::string, std::int64_t>> node_ports = {};
+  std::map<std::string, std::string> addresses =
+      {};                   ///< of the hosts that are given by DNS name, by that name
   bool usable = true;       ///< false after a parse error, so that missing entries are not reported
   bool conflicted = false;  ///< The file has conflict markers; the members combine both sides.
 

@@ -28,6 +28,8 @@ constexpr std::array scalar_names = {
     ScalarName{Scalar::host, "host"},
     ScalarName{Scalar::hosts, "hosts"},
     ScalarName{Scalar::address, "address"},
+    ScalarName{Scalar::host_address, "host_address"},
+    ScalarName{Scalar::public_address, "public_address"},
     ScalarName{Scalar::cidr, "cidr"},
     ScalarName{Scalar::client_network, "client_network"},
     ScalarName{Scalar::mac, "mac"},

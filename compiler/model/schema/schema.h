@@ -64,6 +64,8 @@ enum class Scalar : std::uint8_t {
   host,
   hosts,
   address,
+  host_address,
+  public_address,
   cidr,
   client_network,
   mac,

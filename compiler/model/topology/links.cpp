@@ -6,7 +6,6 @@
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
-#include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::topology {
@@ -50,21 +49,6 @@ std::optional<Link> link_of(const Model& model, const model::Edge& edge,
   return std::nullopt;
 }
 
-/// Returns the use of a service's own name. With several hosts, the name would not identify one instance.
-Span own_name_use(const std::vector<Setting>& settings, ServiceView service) {
-  return service.on().size() == 1 ? find_mention(settings, service) : Span{};
-}
-
-std::vector<Span> origins_of(ServiceView client, const Link& link) {
-  return {link.span,
-          client.on().span(),
-          link.target.on().span(),
-          client.network().span(),
-          link.target.network().span(),
-          client.after().span(),
-          client.links().span()};
-}
-
 }  // namespace
 
 std::vector<Link> links_of(const Model& model, ServiceView client) {
@@ -89,28 +73,6 @@ bool shares_network(const Model& model, ServiceView client, ServiceView target) 
   return client.network() == "bridge" && target.network() == "bridge" &&
          (has_private_port(target) || !ensemble_of(model, *target)) &&
          model::share_a_host(model, model.id_of(client), model.id_of(target));
-}
-
-std::vector<Span> cluster_network_origins(const Model& model, ServiceView service) {
-  if (service.network() != "bridge") return {};
-  for (const auto& [name, port] : service.ports())
-    if (is_private(port)) return {port.publish().span(), port.span()};
-  const auto id = model.id_of(service);
-  if (const auto proxy = model.runners.find(id); proxy != model.runners.end())
-    for (const auto& [domain, route] : model::as<model::ProxyView>(model[proxy->second]).route())
-      for (const auto port : ports_of(route))
-        if (is_private(port)) return {port.span(), port.publish().span(), route.span()};
-  for (const auto& link : links_of(model, service))
-    if (shares_network(model, service, link.target)) return origins_of(service, link);
-  for (const auto& edge : model.edges) {
-    if (edge.to != id) continue;
-    const auto client = model::as<ServiceView>(model[edge.from]);
-    if (!client || !shares_network(model, client, service)) continue;
-    if (const auto link = link_of(model, edge, settings_of(model, client))) return origins_of(client, *link);
-  }
-  if (const auto use = own_name_use(settings_of(model, service), service); use.known())
-    return {use, service.on().span()};
-  return {};
 }
 
 }  // namespace herdc::topology

@@ -23,8 +23,4 @@ std::vector<Link> links_of(const model::Model& model, model::ServiceView client)
 /// all other hosts, and if the result is false, the name leads to the addresses of the target's hosts.
 bool shares_network(const model::Model& model, model::ServiceView client, model::ServiceView target);
 
-/// Returns the reasons why the containers of `service` are on the cluster's Docker network: a private port,
-/// or either end of a link or a route within a host. The result is empty if they are not.
-std::vector<Span> cluster_network_origins(const model::Model& model, model::ServiceView service);
-
 }  // namespace herdc::topology

@@ -67,6 +67,13 @@ std::string server_prefix(const model::Model& model, model::PortView port) {
   return fmt::format("{}.{}:", model[port->owner].name, port->key);
 }
 
+std::vector<model::PortView> replica_ports(const model::Model& model, model::PortView port) {
+  std::vector ports = {port};
+  for (const auto& [replica, original] : model.replicas)
+    if (original == port->owner) ports.push_back(model::ServiceView(model[replica]).ports()[port->key]);
+  return ports;
+}
+
 bool is_http(const std::string& label, model::RouteView route) {
   if (std::ranges::any_of(patterns_of(label, route), [](const auto& pattern) { return pattern.port == 0; }))
     return true;

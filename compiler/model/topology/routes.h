@@ -57,6 +57,9 @@ std::vector<model::Typed<std::string>> servers_of(model::RouteView route);
 /// Returns "SERVICE.PORT:", which precedes the host in the name of a server for an entry of `targets`.
 std::string server_prefix(const model::Model& model, model::PortView port);
 
+/// Returns `port` and the same port of each replica of its service.
+std::vector<model::PortView> replica_ports(const model::Model& model, model::PortView port);
+
 /// Returns whether a route forwards HTTP requests, as opposed to TCP connections.
 bool is_http(const std::string& label, model::RouteView route);
 

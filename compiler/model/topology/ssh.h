@@ -16,7 +16,7 @@ struct SshTarget {
 };
 
 /// Returns the `ssh` settings of the group that declares `host`. The target is `ssh.host`, or else the host's
-/// address, or else its name.
+/// public address unless there is a jump host, or else its address, or else its name.
 SshTarget ssh_target(const model::Model& model, model::HostId host);
 
 }  // namespace herdc::topology

@@ -90,6 +90,11 @@ std::string validate_label(std::string_view name) {
 
 }  // namespace
 
+bool is_dns_name(std::string_view text) {
+  const auto label = text.substr(text.rfind('.') + 1);
+  return text.find(':') == std::string_view::npos && !label.empty() && is_letter(label.front());
+}
+
 std::string validate_domain(std::string_view text) {
   if (text.size() > 253) return "it is longer than 253 characters";
   if (text.size() > 1 && text.ends_with('.')) return "remove the trailing dot";

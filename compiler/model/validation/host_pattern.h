@@ -18,6 +18,9 @@ Result<std::vector<std::string>> expand_hosts(std::string_view pattern, std::siz
 /// Validates a name of lowercase DNS labels. Returns an error message, or "" if it is valid.
 std::string validate_domain(std::string_view text);
 
+/// Returns whether the value of an address field is meant as a DNS name: its last label starts with a letter.
+bool is_dns_name(std::string_view text);
+
 /// Validates a short or fully qualified host name like `validate_domain`, but rejects an IPv4 address.
 std::string validate_host_name(std::string_view name);
 

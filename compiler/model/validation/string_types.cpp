@@ -1,5 +1,6 @@
 #include "compiler/model/validation/string_types.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -76,6 +77,18 @@ std::string validate_address(std::string_view text) {
   const bool valid = parts.size() == 4 && std::all_of(parts.begin(), parts.end(),
                                                       [](const auto& p) { return is_number_up_to(p, 255); });
   return valid ? "" : "write four numbers from 0 to 255 without leading zeros, such as 10.0.0.1";
+}
+
+std::string validate_host_address(std::string_view text) {
+  return is_dns_name(text) ? validate_domain(text) : validate_address(text);
+}
+
+std::string validate_public_address(std::string_view text) {
+  if (text.find(':') == std::string_view::npos) return validate_host_address(text);
+  in6_addr parsed;
+  const bool is_valid = text.find('\0') == std::string_view::npos &&
+                        ::inet_pton(AF_INET6, std::string(text).c_str(), &parsed) == 1;
+  return is_valid ? "" : "write an IPv6 address without brackets, such as 2001:db8::1";
 }
 
 /// Rejects a network address with host bits set, which is probably not what the user intended.
@@ -432,6 +445,8 @@ constexpr std::array string_types = {
     StringType{Scalar::host, "a host name", validate_host_name},
     StringType{Scalar::hosts, "a host pattern", validate_hosts},
     StringType{Scalar::address, "an IPv4 address", validate_address},
+    StringType{Scalar::host_address, "an IPv4 address or a DNS name", validate_host_address},
+    StringType{Scalar::public_address, "an IP address or a DNS name", validate_public_address},
     StringType{Scalar::cidr, "a CIDR block", validate_cidr},
     StringType{Scalar::client_network, "a CIDR block or \"cluster\"", validate_client_network},
     StringType{Scalar::mac, "a MAC address", validate_mac},

@@ -16,7 +16,7 @@ struct LimitInfo {
   std::string_view name;
   std::size_t Limits::*member;
   std::size_t value;
-  std::size_t most;  ///< the highest value that `--limit` accepts
+  std::size_t most;  ///< the highest value that `--max` accepts
   std::string_view doc;
 };
 

@@ -235,7 +235,7 @@ std::string Quota::summary() const {
   std::string text;
   for (const auto& [code, count] : counts_)
     if (count > per_code_)
-      text += fmt::format("{} more of {} not shown; use `--limit errors=N` to show more\n", count - per_code_,
+      text += fmt::format("{} more of {} not shown; use `--max errors=N` to show more\n", count - per_code_,
                           code);
   return text;
 }

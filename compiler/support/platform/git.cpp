@@ -245,8 +245,14 @@ std::unique_ptr<FileSystem> checkout(const std::string& directory, Environment& 
 
 }  // namespace
 
-bool is_revision(const std::string& directory, const std::string& revision, Environment& environment) {
-  return find_commit(directory, revision, environment).exit_code == 0;
+std::string commit_id(const std::string& directory, const std::string& revision, Environment& environment) {
+  const auto commit = find_commit(directory, revision, environment);
+  return commit.exit_code == 0 ? std::string(trim(commit.output, "\n")) : "";
+}
+
+bool is_modified(const std::string& directory, Environment& environment) {
+  return !run_git(directory, {"--no-optional-locks", "status", "--porcelain", "--", "."}, environment)
+              .output.empty();
 }
 
 Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,

@@ -18,8 +18,11 @@ namespace herdc::platform {
 Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,
                                                   std::vector<std::string>& notes, Environment& environment);
 
-/// Returns true if `revision` names a commit in the repository that contains `directory`.
-bool is_revision(const std::string& directory, const std::string& revision, Environment& environment);
+/// Returns the ID of the commit that `revision` names in the repository that contains `directory`, or "".
+std::string commit_id(const std::string& directory, const std::string& revision, Environment& environment);
+
+/// Returns whether `directory` has changes or new files that are not committed.
+bool is_modified(const std::string& directory, Environment& environment);
 
 /// Returns the members of `paths`, relative to `directory`, that git ignores.
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,

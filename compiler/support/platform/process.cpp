@@ -1,5 +1,6 @@
 #include "compiler/support/platform/process.h"
 
+#include <fmt/format.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/ioctl.h>
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <ctime>
 
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
@@ -92,6 +94,15 @@ ProcessIdentity this_process() {
   ::uname(&system);
   const char* user = std::getenv("USER");
   return {user != nullptr ? user : "uid " + std::to_string(::getuid()), system.nodename, ::getpid()};
+}
+
+std::string utc_now() {
+  timespec now{};
+  std::tm parts{};
+  ::clock_gettime(CLOCK_REALTIME, &now);
+  std::array<char, 32> text{};
+  std::strftime(text.data(), text.size(), "%FT%T", ::gmtime_r(&now.tv_sec, &parts));
+  return fmt::format("{}.{:03}Z", text.data(), now.tv_nsec / 1'000'000);
 }
 
 bool is_running(std::int64_t pid) {

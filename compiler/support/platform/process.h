@@ -35,6 +35,9 @@ struct ProcessIdentity {
 };
 ProcessIdentity this_process();
 
+/// Returns the current time, such as "2026-12-29T10:15:30.123Z".
+std::string utc_now();
+
 /// Returns whether a process with this ID exists on this machine.
 bool is_running(std::int64_t pid);
 

@@ -46,7 +46,7 @@ struct Report {
   std::vector<Finding> findings;
   std::vector<std::string> projects;  ///< the files that were compiled
   std::size_t suppressed = 0;
-  std::size_t omitted = 0;         ///< findings beyond `--limit errors`
+  std::size_t omitted = 0;         ///< findings beyond `--max errors`
   json::Value::Object properties;  ///< further members of the JSON report, and the SARIF run's properties
 };
 

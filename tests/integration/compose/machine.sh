@@ -66,7 +66,7 @@ for site in "$shop" "$quorum"; do
   for path in env/TOKEN file/run/secrets/token; do receives "$site$path" lab/token; done
 done
 for name in printed sealed placed; do receives "${quorum}file/run/secrets/$name" lab/token; done
-receives "${quorum}file/etc/lab/text" hostile
+for path in file/etc/lab/text file/etc/lab/both env/BOTH; do receives "$quorum$path" hostile; done
 get "${quorum}file/proc/self/limits" | grep -Eq 'open files +512 +1024' || fail "the ulimit is not set"
 
 log "a job on Kubernetes has run, with its secret and its file"

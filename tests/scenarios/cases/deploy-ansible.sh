@@ -120,7 +120,6 @@ assert_cleaned_up
 
 log "an update under load"
 start_writer
-requests=$WORK/monitor/requests
 load=()
 for host in ops100 ops110; do
   start "client-$host" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of "$host")" www.test.example.com

@@ -35,7 +35,6 @@ deploy
 for host in "${machines[@]}"; do wait_for 20 "the page on $host" page "$host"; done
 
 log "a host leaves the routed service"
-requests=$WORK/monitor/requests
 mkdir "$WORK/monitor"
 start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops100)" www.test.example.com
 wait_for 30 "a slow response" grep -q 'slow v1' "$requests"

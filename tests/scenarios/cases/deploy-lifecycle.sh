@@ -34,7 +34,6 @@ expect 0 workstation herdc logs web --host ops110
 assert_output "serving v1"
 
 log "an update under load"
-requests=$WORK/monitor/requests
 mkdir "$WORK/monitor"
 start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.test.example.com
 load=$started

@@ -24,7 +24,6 @@ deploy
 commit "On Nomad"
 for host in "${machines[@]}"; do wait_for 60 "the page on $host" greeting "$host"; done
 proxies=$(instances edge)
-requests=$WORK/monitor/requests
 mkdir "$WORK/monitor"
 start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
 load=$started

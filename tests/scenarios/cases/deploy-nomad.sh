@@ -33,7 +33,6 @@ assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" "$(on worker1
 assert_equal "the secrets of a proxy" "nomad-ca nomad-reader-tls" "$(on ops100 docker exec edge ls /run/secrets | paste -s -d ' ')"
 [[ $(nomad_cli ops100 operator gossip keyring list) == *"$(<"$source/secrets/nomad/gossip-key")"* ]] || fail "the gossip is not encrypted"
 
-requests=$WORK/monitor/requests
 mkdir "$WORK/monitor"
 start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
 load=$started
@@ -44,8 +43,21 @@ deploy
 wait_for 60 "the new version" greets ops110 "Greetings from Nomad"
 two_tasks() { [[ $(tasks | wc -l) == 2 ]]; }
 wait_for 60 "the old tasks to stop" two_tasks
-running=$(tasks)
 log "the app is updated"
+
+expect 7 workstation bash -c "echo 7 | herdc exec web -- sh -c 'exit \$(cat)'"
+running=$(tasks)
+expect 0 workstation herdc restart web
+wait_for 60 "the old tasks to stop" two_tasks
+! grep -Fxf <(echo "$running") <(tasks) || fail "a task was not restarted"
+busy=$(for host in "${nomad_clients[@]}"; do on "$host" docker ps --quiet --filter name=web | sed "s/.*/$host/"; done | head -n 1)
+expect 0 workstation herdc drain "$busy"
+assert_equal "the tasks of a drained client" "" "$(on "$busy" docker ps --quiet --filter name=web)"
+two_tasks
+expect 0 workstation herdc undrain "$busy"
+assert_equal "the eligible clients" 2 "$(nomad_api nodes | jq 'map(select(.SchedulingEligibility == "eligible")) | length')"
+running=$(tasks)
+log "the app is restarted, and a client is drained"
 
 leader=$(nomad_leader)
 mapfile -t followers < <(printf '%s\n' "${machines[@]}" | grep -vxF "$leader")

@@ -6,14 +6,7 @@ commit v1
 first_image=$(on ops100 docker inspect --format '{{.Image}}' web)
 others=$(instances zookeeper edge)
 
-requests=$WORK/monitor/requests
-mkdir "$WORK/monitor"
-load=()
-for host in "${machines[@]}"; do
-  start "client-$host" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of "$host")" www.test.example.com
-  load+=("$started")
-done
-wait_for 30 "a slow response" grep -q 'slow v1' "$requests"
+for host in "${machines[@]}"; do start_load "$(address_of "$host")" www.test.example.com; done
 
 change web/server.pl "'v1'" "'v2'"
 deploy
@@ -34,10 +27,8 @@ deploy --locked
 assert_equal "the versions after the rollback" "v1 v1 v1" "$(versions)"
 assert_equal "the image after the rollback" "$first_image" "$(on ops120 docker inspect --format '{{.Image}}' web)"
 
-kill "${load[@]}"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+stop_load
 for kind in new kept slow; do grep -q "$kind v2" "$requests" || fail "no $kind request reached the new version"; done
-report "$(wc -l <"$requests") requests during an update, a failed update and a rollback; none failed"
 
 # The change to ZooKeeper is not selected, so the reboot must not apply it either.
 change web/server.pl "'v1'" "'v4'"

@@ -101,6 +101,25 @@ instances() {
 # page HOST: requests the web page through the proxy on HOST.
 page() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.test.example.com' "http://$(address_of "$1")/"; }
 
+requests=$WORK/monitor/requests
+load=()
+
+# start_load ADDRESS NAME: requests the virtual host NAME until `stop_load`.
+start_load() {
+  mkdir -p "${requests%/*}"
+  start "client-$1" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$1" "$2"
+  load+=("$started")
+  wait_for 30 "a slow response" grep -qs ' slow [^-]' "$requests"
+}
+
+assert_no_failed_request() { assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"; }
+
+stop_load() {
+  kill "${load[@]}"
+  assert_no_failed_request
+  report "none of $(grep -c . "$requests") requests failed"
+}
+
 # Prints the version of the web service on each host, bypassing the proxies.
 versions() {
   local host

@@ -33,7 +33,11 @@ runs_sshd() { machine_pid[$1]=$(pgrep -x systemd -P "${machine_process[$1]}") &&
 # reboot_server HOST: shuts a server down in order and boots it again. `power_off HOST` cuts the power instead.
 reboot_server() {
   on "$1" systemctl start --no-block reboot.target
-  wait_for 120 "$1 to shut down" test ! -e "/proc/${machine_pid[$1]}"
+  await_reboot "$1"
+}
+
+await_reboot() { # HOST
+  wait_for 240 "$1 to shut down" test ! -e "/proc/${machine_pid[$1]}"
   wait "${machine_process[$1]}" || true
   at_switch ip link delete "$1" 2>/dev/null || true
   boot_server "$1"

@@ -2,7 +2,7 @@
 # --- Chronos ---
 # The sources of these behaviours are cited in herdc's tests/fakes/chronos.py.
 
-server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances monitor no-rollback force' default_wait=60
+server=Chronos client=curl unsupported='rollback logs follow tail destroy restart instances monitor no-rollback force exec tty drain undrain arguments' default_wait=60
 options+=(
   'chronos=URL Use this Chronos address (default: $HERD_CHRONOS, or the tasks that Marathon lists)'
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'

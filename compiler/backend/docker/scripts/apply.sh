@@ -4,23 +4,25 @@
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description name=$1 status=0
-  local -a carried
-  mapfile -d '' carried < <(anonymous_flags)
+  local -a carried=() plain
+  [[ $name == *.surge ]] || mapfile -d '' carried < <(anonymous_flags)
+  mapfile -d '' plain < <(plain_flags)
   description=$(describe_desired)
   # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
   ((${#description} < 100000)) || description=''
   # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
+  [[ -z $restart_token ]] || set -- "$@" --label=org.herdc.restart="$restart_token"
   prepare_network
   record_containers "$1"
   if [[ -n $(flag_value health-cmd) ]]; then
     name=$service.herd-template
     docker rm --volumes "$name" >/dev/null 2>&1 || true # left by an interrupted run
   fi
-  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${plain[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
-    "$image" "${args[@]}" || return
+    "$image" "${full_args[@]}" || return
   if [[ $name != "$1" ]]; then
     copy_with_exec_check "$name" "$1" || status=1
     docker_quiet rm --volumes "$name" || true

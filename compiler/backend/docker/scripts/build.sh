@@ -23,7 +23,7 @@ builds_changed=''
 
 build_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
+Usage: ${0##*/} [--dry-run] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
 Build the images of cluster $cluster in dependency order, and store them in the Docker engine. Only the images for
 the architecture of that engine are built. For another one, run the script again with DOCKER_HOST=ssh://HOST.
@@ -34,7 +34,7 @@ image is written to built.json, for \`herdc lock --built\`. An image is reused o
 that merely carries the tag, such as the result of \`docker commit\`, is rebuilt.
 
 Options:
-  --plan            Show what would be done (dry run)
+  --dry-run         Show what would be done; --plan is an alias
   --json            Print the progress as JSON lines, and the log on standard error
   --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources [default: the parent of generated/, or the working directory]
@@ -324,7 +324,7 @@ select_bundle() { # IMAGE
 build_main() {
   while (($# > 0)); do
     case $1 in
-      --plan) plan=yes ;;
+      --dry-run | --plan) plan=yes ;;
       --json) start_reports ;;
       --outdated) outdated=yes ;;
       --push) push=yes ;;

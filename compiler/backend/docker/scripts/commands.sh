@@ -44,7 +44,7 @@ describe() {
   list_containers
   require_adoptable
   check_volumes
-  if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
+  if exists "$service.next" || exists "$service.prev" || exists "$service.surge" || was_adopting || has_unreported_outcome; then
     report_flag unfinished
   fi
   decide
@@ -93,18 +93,23 @@ pull_or_report() {
   return 1
 }
 
-up() {
+begin_changes() {
   acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
   list_containers
   require_adoptable
   prepare_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
+}
+
+up() {
+  begin_changes
   trap 'abort interrupted' INT TERM HUP
   repair
   decide
   require_safe_start
   report
+  write_names keep
   prepare_network
   case $action in
     add | adopt | restart | replace)
@@ -151,6 +156,8 @@ finish() {
   ((result == converged)) || return "$result"
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
   [[ -z $stopped_old ]] || remove_previous
+  [[ -n $keep_surge ]] || ! exists "$service.surge" || remove_surge
+  write_names
   commit_network
   leave_gate works || return "$?"
   [[ $action == keep ]] || show_manual_steps
@@ -169,7 +176,8 @@ remove_previous() {
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status | --pull | --leave | --break-lock] [OPTION...]
+Usage: ${0##*/} [--dry-run | --status | --pull | --leave | --break-lock] [OPTION...]
+       ${0##*/} --exec [--rm] [--tty] [-- COMMAND...]
 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
@@ -178,10 +186,15 @@ If the service sets rolling_update.gate, that program, the rolling-update gate, 
 container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
-  --plan          Show what would be done (dry run)
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the status of the container
   --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the images that the service needs
+  --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
+  --surge         Only start the new version as $service.surge, for a proxy to use during the update
+  --keep-surge    Do not remove that container after the update
+  --end-surge     Only remove that container
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
@@ -215,9 +228,19 @@ parse_seconds() { # VARIABLE OPTION VALUE
 }
 
 parse_options() {
+  local is_dry_run=''
   while (($# > 0)); do
     case $1 in
-      --plan | --status | --pull) mode=${1#--} ;;
+      --dry-run | --plan) is_dry_run=yes ;;
+      --status | --pull | --surge) mode=${1#--} ;;
+      --end-surge) mode=end_surge ;;
+      --keep-surge) keep_surge=yes ;;
+      --restart) restart_token=$(date +%s%N) ;;
+      --restart=?*) restart_token=${1#*=} ;;
+      --exec) mode=execute ;;
+      --rm) is_temporary=yes ;;
+      --tty) terminal=(--tty) ;;
+      --) further_args=("${@:2}") && break ;;
       --json) start_reports ;;
       --allow-data-change=?*) allowed_volumes+=("${1#*=}") ;;
       --allow-init-change) allow_init_change=yes ;;
@@ -236,6 +259,8 @@ parse_options() {
     esac
     shift
   done
+  [[ ${#further_args[@]} == 0 || $mode == execute || -n $on_demand ]] || die "$could_not_run" "unexpected words after --; see --help"
+  [[ -z $is_dry_run || $mode == status ]] || mode=plan
   [[ -n $report_fd && ($mode == plan || $mode == status) ]] || return 0
   [[ $mode == plan ]] || unset HERD_SECRETS
   mode=describe
@@ -260,7 +285,17 @@ service_main() {
   find_host
   require_docker
   identify_service "$service"
+  if [[ $mode == execute || $mode == end_surge ]]; then
+    "$mode"
+    return
+  fi
   find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
+  if [[ $mode == surge ]]; then
+    mode=up # it fetches the image, and needs every file
+    compute_desired
+    surge
+    return
+  fi
   compute_desired
   find_needed_inputs
   "$mode"

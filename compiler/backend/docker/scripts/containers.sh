@@ -19,8 +19,9 @@ config_verify=()    # command that verifies a reload in the running container
 config_reload=''    # signal that reloads the configuration
 secret_names=()     # secrets, mounted as /run/secrets/NAME
 secret_files=()     # their source files on this host; empty for a delivered secret
-secret_env=()       # VARIABLE=SECRET for each environment variable that holds a secret
+secret_env=()       # VARIABLE=SECRET for each environment variable that holds a secret, and =SECRET for one in a template
 secret_env_files=() # their source files, as in `secret_files`
+assembled_env=() assembled_args=() assembled_files=() # the variables, indices of `args` and files that are templates
 # A service script also defines three functions: `at_host NAME` sets `address` and the other per-host variables, and
 # fails for an unknown host; `definition` sets `flags`, `args` and the `secret_env` arrays; `directories` calls
 # `directory` for each volume.
@@ -36,6 +37,8 @@ image_reference='' # the original value of `image`, which tag_image may replace 
 desired_digest=''
 stopped_old='' # set while the previous container is stopped for a replacement
 was_running='' # set once a running container is restarted or reloaded
+further_args=() # the words after `--`
+restart_token='' # set by --restart
 abort_status='' # overrides the exit status of abort
 
 log() { print_line "$host $service: $*"; }
@@ -120,7 +123,9 @@ record_image() {
 # Sets `desired_digest`, a hash of the arguments of `docker create`. The first hashed word is a format version.
 compute_desired() {
   find_image
-  definition
+  load_definition
+  args+=("${further_args[@]}")
+  full_args=("${args[@]}")
   desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}" | sha256sum)
   desired_digest="sha256:${desired_digest%% *}"
 }
@@ -249,7 +254,12 @@ decide_for_managed() {
     inputs_changed || true
     return
   fi
+  if [[ -n $restart_token && -z $stopped_old && $(own_label "$live_id" restart) != "$restart_token" ]]; then
+    action=replace changes+=("a restart was requested")
+    return
+  fi
   find_drift
+  find_names_drift
   find_network_drift
   case $live_state in
     running | restarting) action=keep ;;
@@ -293,6 +303,7 @@ split_flag() {
   fi
   case $1 in
     --env=* | --label=*) key=${1%%=*} value=${1#*=} key="${key#--} ${value%%=*}" value=${value#*=} ;;
+    --secret-env==*) key="secret ${1#*==}" value='in a string' ;;
     --secret-env=*) value=${1#*=} key="env ${value%%=*}" value="secret ${value#*=}" ;;
     --add-host=* | --publish=* | --mount=* | --log-opt=* | --security-opt=* | --ulimit=* | --cap-*=* | --tmpfs=* | --sysctl=* | \
       --device*=* | --dns*=* | --group-add=* | --expose=* | --annotation=* | --storage-opt=* | --blkio-weight-device=*)

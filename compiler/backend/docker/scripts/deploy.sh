@@ -43,7 +43,7 @@ admit() {
 
 identify() { # SERVICE...
   local line='' action=keep
-  local -a admitted
+  local -a admitted addresses
   admit "$@"
   [[ -z $conflict ]] || action='take over'
   [[ ! -f $owners/$present_name/record ]] || IFS= read -r line <"$owners/$present_name/record" || true
@@ -51,6 +51,10 @@ identify() { # SERVICE...
   report_list changes ${conflict:+"$conflict"}
   report_string record "$line"
   report_string architecture "$architecture"
+  report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"
+  mapfile -t addresses < <(ip -o -4 address show scope global 2>/dev/null | awk '{ sub("/.*", "", $4); print $4 }')
+  report_list addresses "${addresses[@]}"
+  [[ ! -e $drained_marker ]] || report_flag is_drained
   grep -qsxF -- "# herd begin $present_name" /etc/hosts || report_flag is_new
   if grep -qsF -- "@$present_name " /etc/herd/firewall/*.rules; then
     mapfile -t admitted < <(sed -n "/^# herd begin $present_name\$/,/^# herd end /s/^[0-9.]* //p" /etc/hosts | tr ' ' '\n')
@@ -129,6 +133,7 @@ unlock() {
   local status=0
   holds_lock || return 0
   [[ ! -f $work/record ]] || store_record || status=$failed
+  log_command || status=$failed
   rm -f "$lock_file"
   return "$status"
 }
@@ -239,8 +244,17 @@ revert() { # SERVICE [OPTION...]
   sync "$releases/services"
 }
 
+# Runs the script that last deployed a service.
+run_deployed() { # SERVICE [OPTION...]
+  admit "$1"
+  HERD_RELEASE=$(readlink -e -- "$releases/services/$1") || die "$could_not_run" "$1 has not been deployed to this host"
+  run "core/$1.sh" "${@:2}"
+}
+
 remove() { # GROUP SERVICE
-  run "core/$1-up.sh" --remove "$2"
+  local script=core/herd.retire.sh
+  [[ ! -e $HERD_RELEASE/core/$1-up.sh ]] || script=core/$1-up.sh
+  run "$script" --remove "$2"
   rm -f "$releases"/{services,former}/"$2"
 }
 
@@ -251,11 +265,11 @@ pull() { # SERVICE...
 }
 
 # Runs the deployed version of a job, if its files match SHA256SUMS. This needs no deployment lock.
-run_job() { # JOB
+run_job() { # JOB [--dry-run] [-- ARGUMENT...]
   local release=$releases/services/$1
   (cd "$release" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
     die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $1\` first"
-  capture as_log "$release/core/$1.sh" --run
+  capture as_log "$release/core/$1.sh" --run "${@:2}"
 }
 
 # Runs a script of the files that were sent, without installing them. This needs no deployment lock.
@@ -293,14 +307,20 @@ deploy_main() {
   trap '' PIPE HUP
   export HERD_HOST=$host PATH=$PATH:/usr/sbin:/sbin
   [[ ! -d $work/secrets ]] || export HERD_SECRETS=$work/secrets
+  [[ ! -e $drained_marker ]] || export HERD_DRAINED=yes
   start_reports
   read_secrets
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
-    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script | count_layers) admit ;;
+    drain | recheck | resume | restore_routes | hand_over | routes | certificates) admit ;;
+    run_job | run_script | count_layers | rebooted | log_command | read_log) admit ;;
     take_over | deliver) require_lock ;;
-    run | update | revert | remove | pull | load | launch)
+    mark | exclude | reboot)
+      require_lock
+      admit
+      ;;
+    run | run_deployed | update | revert | remove | pull | load | launch)
       require_lock
       admit
       export HERD_RELEASE=$releases/$1

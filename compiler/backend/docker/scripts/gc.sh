@@ -9,7 +9,7 @@ deployment='' identity='' # see core/lib.sh
 
 gc_usage() {
   cat <<END
-Usage: ${0##*/} [--plan]
+Usage: ${0##*/} [--dry-run]
 
 Remove unused images that images/build.sh built for cluster $cluster from this host.
 
@@ -17,8 +17,8 @@ An image is kept if a running or stopped container uses it, if the generated dir
 the last three images of a service on this host. Images from other sources or of other deployments are never removed.
 
 Options:
-  --plan   Show what would be removed (dry run)
-  --help   Show this help and exit
+  --dry-run  Show what would be removed; --plan is an alias
+  --help     Show this help and exit
 
 Exit status: 0 success, 1 an image could not be removed, 2 could not run.
 END
@@ -95,7 +95,7 @@ remove_images() {
 gc_main() {
   while (($# > 0)); do
     case $1 in
-      --plan) plan=yes ;;
+      --dry-run | --plan) plan=yes ;;
       --help | -h) gc_usage && return ;;
       *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac

@@ -10,7 +10,7 @@ blocking_jobs=() # the jobs among them that must succeed before the rest is depl
 
 group_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [OPTION...]
+Usage: ${0##*/} [--dry-run | --status] [OPTION...]
 
 Run the script of each service that machine group $group has on this host, in start order. Options are passed on to
 each script. If a job fails, the remaining services are skipped.
@@ -19,7 +19,7 @@ If a service sets rolling_update.gate, that program, the rolling-update gate, mu
 container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
-  --plan          Show what would be done (dry run)
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the status of each container
   --json          Print reports as JSON, and the log on the standard error
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
@@ -113,7 +113,9 @@ prune() { # CONTAINER SERVICE
   mapfile -t gate < <(own_label "$1" gate | grep .)
   read -r gate_image gate_id gate_digest <<<"${gate[0]-}" || true
   gate=("${gate[@]:1}")
-  mapfile -t flags < <(grep -E '^--(add-host|network)=' <<<"$live_description")
+  mapfile -t flags < <(grep -e '^--network=' <<<"$live_description")
+  mapfile -t host_entries < <(grep -e '^--add-host=' <<<"$live_description")
+  read_host_entries "$2"
   remove_job "$1" "$2" || return
   may_leave "$1" "$2" || return
   remove_container "$1" "$2"

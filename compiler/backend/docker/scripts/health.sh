@@ -9,13 +9,13 @@ read_uptime() {
   now=$((10#${now/./}))
 }
 
-# Waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
+# await [CONTAINER]: waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
 await() {
   local up_since restarts start_period waited=0
   read_uptime
   up_since=$now
   list_containers
-  inspect "$service"
+  inspect "${1:-$service}"
   check_health once
   restarts=$live_restarts start_period=${check_start_period:-$(starting_seconds)}
   while :; do
@@ -34,7 +34,7 @@ await() {
     sleep 1
     read_uptime # first, so that the inspection is at least this recent
     waited=$(((now - up_since) / 100))
-    inspect "$service"
+    inspect "${1:-$service}"
     check_health once
   done
   some_host_is_missing || return "$failed"
@@ -44,7 +44,7 @@ await() {
 # Prints how many seconds Docker reports a container as `starting` while its health check fails.
 starting_seconds() {
   local period interval format='{{with .Config.Healthcheck}}{{printf "%d %d" .StartPeriod .Interval}}{{end}}'
-  read -r period interval < <(docker container inspect --format "$format" "$service") || true
+  read -r period interval < <(docker container inspect --format "$format" "$live_id") || true
   ((interval > 0)) || interval=30000000000 # Docker's default, in nanoseconds
   echo $(((period + interval) / 1000000000))
 }

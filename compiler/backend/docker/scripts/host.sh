@@ -45,3 +45,20 @@ has_address() {
   done <<<"$answer"
   [[ " ${addresses[*]} " == *" $1 "* ]]
 }
+
+# --- The /etc/hosts of containers; see names.sh ---
+
+readonly names_root=/var/lib/herd/hosts host_names_marker='# The rest is the /etc/hosts of the host.'
+
+# overwrite FILE TEXT: changes a file that a container has mounted. It is written at once, and is never empty.
+overwrite() {
+  local text=$2$'\n' size
+  size=$(stat --format=%s -- "$1" 2>/dev/null) || size=0
+  printf '%-*s' "$size" "$text" | dd of="$1" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
+    truncate --size="${#text}" -- "$1"
+}
+
+# Prints a file without the part that comes from the host.
+own_names() { sed "\\|^$host_names_marker|,\$d" -- "$1"; } # FILE
+
+with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(cat /etc/hosts)"; } # TEXT

@@ -143,6 +143,8 @@ copies_differ() {
   while read_input; do
     if [[ $name == */ ]]; then
       diff --recursive --brief -- "$source" "$(input_dir "$kind")/$name" >/dev/null 2>&1 || return 0
+    elif is_template "$kind" "$name"; then
+      print_assembled "$source" | cmp --silent - "$(input_dir "$kind")/$name" || return 0
     else
       cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
     fi
@@ -152,16 +154,14 @@ copies_differ() {
 
 # --- Staging and validating new copies ---
 
-# The parent directory of the secrets is private to root. Any user in the container can list the mounted directory.
+# The parent directory is private to root. Any user in the container can list the mounted directory.
 make_input_dirs() { # KIND
-  local mode=0755
-  [[ $1 == config ]] || mode=0700
   install -d -m 0755 -- "$state_root"
-  install -d -m "$mode" -- "$state_root/$1"
+  install -d -m 0700 -- "$state_root/$1"
   install -d -m 0755 -- "$(input_dir "$1")" "$(input_dir "$1").next"
 }
 
-# A delivered secret is readable only by the container's user. A host file stays readable by every user in the
+# A delivered secret, or a file that contains a secret, is readable only by the container's user. A host file stays readable by every user in the
 # container, for images that drop privileges before they read it.
 stage_inputs() {
   local kind name source copy uid=''
@@ -173,9 +173,10 @@ stage_inputs() {
     copy=$(input_dir "$kind").next/$name
     if [[ $kind == env-secrets ]]; then
       install -m 0400 -- "$source" "$copy"
-    elif is_delivered "$kind" "$name"; then
+    elif is_delivered "$kind" "$name" || is_template "$kind" "$name"; then
       [[ -n $uid ]] || uid=$(container_uid) || exit "$could_not_run"
-      install -m 0400 -- "$source" "$copy"
+      install -D -m 0400 -- "$source" "$copy"
+      [[ $kind != config ]] || print_assembled "$source" >"$copy"
       chown -- "+$uid" "$copy"
     elif [[ $name == */ ]]; then
       install -d -m 0755 -- "$copy"
@@ -234,7 +235,7 @@ validate_inputs() {
   local output mount user
   local -a words=(run --rm --pull=never "--network=${cluster_network:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
-  mapfile -t -O "${#words[@]}" words < <(host_flags) # programs such as nginx resolve names while validating
+  words+=("${host_entries[@]}") # programs such as nginx resolve names while validating
   user=$(flag_value user)
   [[ -z $user ]] || words+=("--user=$user")
   for mount in "${config_mounts[@]}"; do
@@ -314,7 +315,7 @@ sync_file() {
   for mount in "${config_mounts[@]}"; do
     [[ -n $mount && $2 == "$(input_dir config)$mount" && -f $2 ]] || continue
     cmp --silent -- "$1" "$2" || cp -- "$1" "$2" || return 1
-    chmod --reference="$1" -- "$2" || return 1
+    chown --reference="$1" -- "$2" && chmod --reference="$1" -- "$2" || return 1
     return 0
   done
   cp -a -- "$1" "$temporary" && mv -T -- "$temporary" "$2"
@@ -326,6 +327,7 @@ commit_inputs() {
   remove_copies .prev
   ((${#secret_env[@]} > 0)) || rm -rf -- "$(input_dir env-secrets)"
   ((${#config_files[@]} + ${#secret_names[@]} > 0)) || rm -rf -- "$(input_dir secrets)"
+  ((${#config_files[@]} > 0)) || rm -rf -- "$(input_dir config)"
   has_inputs || rm -f -- "$state_root/state/$service"
   inputs_installed=''
 }

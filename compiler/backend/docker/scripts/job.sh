@@ -321,6 +321,7 @@ job_now() {
   lock_job
   lock_run
   inspect_run
+  [[ $run_state != running || ${#further_args[@]} == 0 ]] || die "$waiting" "job $service is already running"
   [[ $run_state == running ]] || { finish_run; update_job_inputs; }
   run_job
 }
@@ -371,14 +372,17 @@ remove_job() { # CONTAINER JOB
 
 job_usage() {
   cat <<END
-Usage: ${0##*/} [--run | --plan | --status | --pull] [OPTION...]
+Usage: ${0##*/} [--run | --dry-run | --status | --pull] [OPTION...]
+       ${0##*/} --run -- ARGUMENT...
+       ${0##*/} --exec [--rm] [--tty] [-- COMMAND...]
 
 Deploy job $service on ${hosts[0]}. The script is idempotent: it installs the timer of a job that has a schedule, and runs
 any other job unless the same definition has already succeeded on this host.
 
 Options:
-  --run           Run the job now and print its output, even if it has already succeeded
-  --plan          Show what would be done (dry run)
+  --run           Run the job now and print its output, even if it has already succeeded; ARGUMENTs follow its own
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the result of the last run and the time of the next one
   --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the job's image
@@ -398,21 +402,24 @@ END
 job_main() {
   local word
   local -a options=()
-  for word in "$@"; do
+  while (($# > 0)) && [[ $1 != -- ]]; do
+    word=$1
+    shift
     case $word in
       --run) on_demand=yes ;;
       --help | -h) job_usage && return ;;
-      --leave | --break-lock) die "$could_not_run" "$word does not apply to a job; see --help" ;;
+      --leave | --break-lock | --restart* | --*surge) die "$could_not_run" "$word does not apply to a job; see --help" ;;
       *) options+=("$word") ;;
     esac
   done
-  parse_options "${options[@]}"
+  parse_options "${options[@]}" "$@"
   [[ $mode == up ]] || on_demand=''
   [[ -z $on_demand ]] || trap 'record_early_exit "$?"' EXIT
   [[ $mode == status || $mode == describe ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
   identify_service "$service"
+  [[ $mode != execute ]] || execute
   compute_desired
   find_needed_inputs
   find_job_key

@@ -146,7 +146,7 @@ leave() {
   is_removed_host || die "$could_not_run" "$host is still a host of $service; remove it from the source first"
   acquire_lock "$first_name-$service"
   at_host "${hosts[0]}" # this host is no longer in the table; any other host provides the members' names
-  definition
+  load_definition
   may_leave "$service" "$service" || return
   remove_container "$service" "$service"
   release_claim "$service"
@@ -158,8 +158,8 @@ release_claim() {
   local kind
   read_containers || die "$could_not_run" "failed to list containers"
   [[ " ${service_of[*]} " != *" $1 "* ]] || return 0
-  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside}; done
-  rm -f -- "$state_root/state/$1" "$owners/$deployment/services/$1"
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside,.surge}; done
+  rm -f -- "$state_root/state/$1" "$state_root/data/$1/drained" "$(names_file "$1")" "$owners/$deployment/services/$1"
 }
 
 # Removes the container and prints where its data remains.
@@ -170,7 +170,7 @@ remove_container() { # CONTAINER SERVICE
   docker_quiet update --restart=no "$1" || die "$failed" "failed to update container $1"
   docker_quiet stop "$1" || die "$failed" "failed to stop $1"
   docker_quiet rm "$1" || die "$failed" "failed to remove $1"
-  [[ $1 == "$2" ]] || set -- "$1" '' # a leftover container does not own the rules
+  [[ $1 == "$2" || $1 == "$2.surge" ]] && set -- "$1" "$1" || set -- "$1" '' # a leftover container owns no rules
   release_network "$2" || die "$failed" "removed $1, but not its firewall rules or its network"
   print_line "$host $1: removed; data is kept${mounts:+ in ${mounts% }}"
 }

@@ -5,7 +5,7 @@ members=() # membership command and its first arguments; runs in the service's c
 
 members_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json]
+Usage: ${0##*/} [--dry-run] [--json]
 
 Change the membership of ensemble $service to the declared hosts: ${hosts[*]}.
 
@@ -14,7 +14,7 @@ healthy. To add a host, run core/$service.sh on it first. To remove a host, run 
 core/$service.sh --leave on that host, unless it is permanently lost.
 
 Options:
-  --plan     Show what would be done (dry run)
+  --dry-run  Show what would be done; --plan is an alias
   --json     Print a report as JSON, and the log on the standard error
   --help     Show this help and exit
 
@@ -29,7 +29,7 @@ members_main() {
   local word operation=apply code=0
   for word in "$@"; do
     case $word in
-      --plan) operation=plan ;;
+      --dry-run | --plan) operation=plan ;;
       --json) start_reports ;;
       --help | -h) members_usage && return ;;
       *) die "$could_not_run" "unknown option $word; see --help" ;;
@@ -48,7 +48,7 @@ members_main() {
   exists "$service" || die "$could_not_run" "$service has no container on $host; run this script on a current member"
   require_managed "$service"
   [[ $live_state == running ]] || die "$could_not_run" "$service is not running on this host ($(describe_state)); run this script on a healthy member"
-  [[ $operation == plan ]] || update_container_hosts
+  [[ $operation == plan ]] || add_member_names
   run_members "$operation" || code=$?
   ((code != 0)) || log "$([[ $operation == plan ]] && echo 'no further changes' || echo 'membership is up to date')"
   [[ -n $report_fd && $operation == plan && $code == "$waiting" ]] || return "$code"

@@ -5,7 +5,7 @@
 # rules are part of a container's definition, so both change without a restart. A new container is only on that network;
 # an existing one joins it and also stays on the default bridge.
 
-cluster_network='' # name of the network; empty if the service does not need it; see `identify_service`
+cluster_network='' # name of the network; empty unless the service has a bridge network; see `identify_service`
 
 # A service script redefines this function to call `restrict` for each port with `allow_from`.
 restrictions() { return 0; }
@@ -31,13 +31,6 @@ restrict() {
 cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }
 
 service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
-
-host_flags() {
-  local flag
-  for flag in "${flags[@]}"; do
-    [[ $flag != --add-host=* ]] || printf '%s\n' "$flag"
-  done
-}
 
 network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 

@@ -13,8 +13,8 @@ log() {
 
 prepare_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json] [--docker]
-       ${0##*/} [--plan] --take-over [SERVICE...]
+Usage: ${0##*/} [--dry-run] [--json] [--docker]
+       ${0##*/} [--dry-run] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
@@ -24,7 +24,7 @@ services at boot, and enables memory accounting in the kernel. It admits the clu
 allow_from = "cluster", and restricts the port of a Mesos agent.
 
 Options:
-  --plan       Show what would be done (dry run)
+  --dry-run    Show what would be done; --plan is an alias
   --json       Print a report as JSON, and the log on the standard error
   --docker     Only install Docker if it is missing, so that images can be built here
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
@@ -132,6 +132,9 @@ prepare_names() {
   chmod 0644 /etc/hosts.herd-new
   ! uses_cluster_clients || rm -f -- "$firewall_state" # so that `prepare_firewall` loads the new addresses
   mv -T /etc/hosts.herd-new /etc/hosts
+  for there in "$names_root"/*; do
+    ! grep -qsxF -- "$host_names_marker" "$there" || overwrite "$there" "$(with_host_names "$(own_names "$there")")"
+  done
 }
 
 # --- Firewall ---
@@ -304,7 +307,7 @@ prepare_main() {
   local -a services=()
   for word in "$@"; do
     case $word in
-      --plan) mode=plan ;;
+      --dry-run | --plan) mode=plan ;;
       --json) start_reports ;;
       --docker) task=prepare_builder ;;
       --take-over) taking_over=yes task=prepare_owner ;;

@@ -90,6 +90,7 @@ report_files() {
   report_string action "$action"
   report_list linked "${linked[@]}"
   report_list drained "${drained[@]}"
+  [[ ! -e $drained_marker ]] || report_flag is_drained
   print_report files "$host"
 }
 

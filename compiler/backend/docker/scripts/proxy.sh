@@ -1,68 +1,13 @@
 # shellcheck shell=bash
 # --- Proxies ---
 #
-# Checks the certificates of the proxies on this host, and drains servers through HAProxy's runtime API. A server is
-# written as PROXY/BACKEND/HOST, or as PROXY/BACKEND/TARGET:HOST in a route with `targets`.
+# Checks the routes and the certificates of the proxies on this host, through HAProxy's runtime API.
 # Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
-
-# Lists the servers that a deployment has drained, so that the next one can restore them after an interruption.
-readonly drained_file=/run/herd/$deployment.drained
-# Lists those of them whose route is about to change, so that the proxy's current health check does not apply to them.
-# Each line is "SERVER ADDRESS:PORT", with the address that the route will have.
-readonly outdated_file=$drained_file.outdated
-# Lists the servers that were not drained because they are the only ones, but must still pass their health checks.
-readonly watched_file=$drained_file.watched
-readonly drain_seconds=30
 
 # Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
 haproxy_command() { timeout 10 docker exec --interactive "$1" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<"$2"; } # PROXY COMMAND
 
 is_running() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; } # PROXY
-
-set_server() { haproxy_command "${1%%/*}" "set server ${1#*/} $2" >/dev/null; } # SERVER SETTING
-
-# Prints "SERVER SESSIONS STATUS" for each server in the backend of SERVER.
-list_servers() {
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  haproxy_command "$proxy" "show stat $backend 4 -1" |
-    awk -F , -v proxy="$proxy" -v backend="$backend" '$1 == backend { print proxy "/" $1 "/" $2, $5, $18 }'
-}
-
-# state_of SERVER: prints "SESSIONS STATUS", or nothing if the proxy does not have that server.
-state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3 }'; }
-
-is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
-
-new_address_of() { awk -v server="$1" '$1 == server { print $2; found = 1 } END { exit !found }' "$outdated_file" 2>/dev/null; } # SERVER
-
-# passes_check SERVER PATTERN: fails if the status of SERVER matches PATTERN. If its route is about to change, it only has
-# to accept connections at the new address, unless that is the name of a container.
-passes_check() {
-  local address
-  if address=$(new_address_of "$1"); then
-    [[ ! $address =~ ^[0-9.]+:[0-9]+$ ]] || any_accepts "$address"
-  elif list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"; then
-    return 1
-  fi
-}
-
-# route_of SERVER DIRECTORY: prints the address and the health check of SERVER, from the configuration in DIRECTORY.
-route_of() {
-  local proxy backend host
-  IFS=/ read -r proxy backend host <<<"$1"
-  awk -v backend="$backend" -v host="$host" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && ($1 == "http-check" || $1 == "server" && $2 == host)' "$2/$proxy.cfg"
-}
-
-route_is_current() { [[ $(route_of "$1" "/var/lib/herd/config/${1%%/*}") == "$(route_of "$1" "$work/haproxy")" ]]; }
-
-is_sticky() { # SERVER
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  awk -v backend="$backend" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && $1 == "cookie" { found = 1 } END { exit !found }' "/var/lib/herd/config/$proxy/$proxy.cfg"
-}
 
 wait_until() { # SECONDS COMMAND...
   local deadline=$((SECONDS + $1))
@@ -76,76 +21,6 @@ postpone() { # PROXY REASON
   report_string waiting "$2"
   print_report service "$1"
   die "$waiting" "update postponed: $2"
-}
-
-list_drained() { cat "$drained_file" 2>/dev/null || true; }
-
-# drain PEERS SERVER...: stops sending requests to the SERVERs, and waits for those in progress. Exits with status 3 if
-# a SERVER is up while one of the PEERS, a comma-separated list of hosts, is not. haproxy/ in the working directory
-# holds the desired configurations.
-drain() {
-  local peers=$1 server table peer prefix
-  resume 0 || true
-  for server in "${@:2}"; do
-    is_running "${server%%/*}" || continue
-    table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
-    # A private port is reachable only from its own host, where its server is named `local`.
-    if [[ ${server##*[/:]} == "$host" ]] && ! grep -q "^$server " <<<"$table"; then server=${server%"$host"}local; fi
-    mkdir -p "${drained_file%/*}"
-    route_is_current "$server" ||
-      echo "$server $(route_of "$server" "$work/haproxy" | awk '$1 == "server" { print $3 }')" >>"$outdated_file"
-    if grep -q "^$server [0-9]* UP" <<<"$table"; then
-      prefix=${server%"${server##*[/:]}"}
-      for peer in ${peers//,/ }; do
-        route_is_current "$prefix$peer" || continue
-        ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
-      done
-      grep -v "^$server " <<<"$table" | grep -q ' UP' || { echo "$server" >>"$watched_file" && continue; }
-    elif ! grep -q "^$server [0-9]* DOWN" <<<"$table"; then
-      continue # unknown to this proxy, or an operator has disabled it
-    fi
-    echo "$server" >>"$drained_file"
-    # A draining server still receives the clients whose cookie names it. Neither state closes connections.
-    if is_sticky "$server"; then set_server "$server" 'state maint'; else set_server "$server" 'state drain'; fi
-  done
-  for server in $(list_drained); do
-    wait_until "$drain_seconds" is_idle "$server" || echo "$server still has connections after $drain_seconds s"
-  done
-}
-
-# Marks the drained servers as down, because their last successful check may have reached the previous container.
-recheck() {
-  local server
-  for server in $(list_drained); do
-    set_server "$server" 'state drain' # there are no checks during maintenance
-    set_server "$server" 'health down'
-  done
-}
-
-await_check() { # SECONDS SERVER PATTERN
-  local address
-  ! wait_until "$1" passes_check "${@:2}" || return 0
-  if address=$(new_address_of "$2"); then
-    echo "${2##*/} accepts no connection at $address, the new address of route ${2%/*}"
-  else
-    echo "${2##*/} fails the health check of route ${2%/*}"
-  fi
-  return 1
-}
-
-# resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
-resume() {
-  local server status=0
-  local -a watched=()
-  for server in $(list_drained); do
-    await_check "$1" "$server" 'DOWN$' || status=1
-    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
-  done
-  [[ ! -f $watched_file ]] || mapfile -t watched <"$watched_file"
-  # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
-  for server in "${watched[@]}"; do await_check "$1" "$server" 'DOWN|UP ' || status=1; done
-  rm -f "$drained_file" "$outdated_file" "$watched_file"
-  return "$status"
 }
 
 # moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each working route that keeps none of its healthy
@@ -226,6 +101,8 @@ routes() {
   fi
   mapfile -t dead < <(dead_routes "$1")
   report_list notes "${dead[@]}"
+  mapfile -t dead < <(list_excluded "$1")
+  report_list drained "${dead[@]}"
   print_report routes "$1"
 }
 

@@ -42,7 +42,7 @@ find_roll_digest() {
   roll_digest=$(
     for name in "${hosts[@]}"; do
       at_host "$name"
-      definition
+      load_definition
       printf '%s\0' herd-roll-2 "$name" "$image${recorded_ids:-$recorded_id}" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
@@ -59,39 +59,16 @@ members() (
   [[ -z $ready_port ]] || printf '%s' "${list#,}"
 )
 
-# Adds the current members to /etc/hosts in the running container, until its next start. Docker fixes these entries at
-# creation, so a container that cannot be replaced yet, such as after the loss of a member, could not reach a new
-# member.
-update_container_hosts() {
-  local name before after
-  before=$(docker exec "$service" cat /etc/hosts 2>/dev/null </dev/null) || return 0
-  after=$before
-  for name in "${hosts[@]}"; do
-    after=$(
-      at_host "$name"
-      ending="[[:space:]]${name//./\\.}\$"
-      if grep -qE "^${address//./\\.}([[:space:]].*)?$ending" <<<"$after"; then
-        printf '%s\n' "$after" # with `network = "host"` the entry comes from the host and may have aliases
-      else
-        grep -v "$ending" <<<"$after"
-        printf '%s\t%s\n' "$address" "$name"
-      fi
-    )
-  done
-  [[ $after == "$before" ]] || docker exec --interactive --user=0 "$service" /bin/sh -c 'cat >/etc/hosts' <<<"$after" >/dev/null 2>&1 ||
-    log_error "cannot add the new members to /etc/hosts in container $service: the file is read-only"
-}
-
 is_leader() { ((${#leader_check[@]} > 0)) && timeout 15 docker exec "$service" "${leader_check[@]}" &>/dev/null </dev/null; }
 
 # run_gate OPERATION SERVICE [ARG...]: runs the gate in a temporary container with the service's network, host entries
 # and installed secrets. This works even if the service's own container is broken or predates the gate command.
 run_gate() {
   local flag
-  local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
+  local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none "${host_entries[@]}")
   for flag in "${flags[@]}"; do
     case $1:$flag in
-      *:--network=* | *:--add-host=* | data:--env=* | data:--user=*) words+=("$flag") ;;
+      *:--network=* | data:--env=* | data:--user=*) words+=("$flag") ;;
       data:--mount=*"source=$state_root/"*) ;; # skip configuration and secrets, which may not exist yet
       data:--mount=*) words+=("$flag,readonly") ;;
     esac
@@ -139,7 +116,6 @@ enter_gate() {
   ((code != 0)) || return 0
   log_postponed "${reason:-${gate[0]} exited with status $code}"
   log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"
-  update_container_hosts
   return "$waiting"
 }
 

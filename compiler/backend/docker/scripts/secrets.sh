@@ -5,6 +5,7 @@
 # variable, as at boot, the copy that an earlier run installed is used. inputs.sh installs the copies.
 
 declare -A secret_values=() # values of the environment variables that hold secrets, by variable name
+full_args=()                # `args`, with the secrets in them
 
 # secret_source NAME HOST_FILE: sets `source` to the file to read. HOST_FILE is empty for a delivered secret.
 secret_source() {
@@ -62,6 +63,9 @@ hide_secrets() {
       [[ ! -f $source || ! -r $source ]] || mapfile -t -O "${#parts[@]}" parts <"$source"
     done
   done < <(each_secret)
+  if ((${#assembled_env[@]} + ${#assembled_args[@]} + ${#assembled_files[@]} > 0)); then
+    for part in "${parts[@]}"; do for kind in url json; do escape_secret "$kind" "$part" && parts+=("$escaped"); done; done
+  fi
   while IFS= read -r line || [[ -n $line ]]; do
     for part in "${parts[@]}"; do
       ((${#part} < 4)) || line=${line//"$part"/[secret]}
@@ -104,25 +108,30 @@ uid_in_image() { # NAME
 
 # --- Environment variables ---
 
-# Sets `secret_values`, without one trailing newline. Exits if Docker cannot pass a value unchanged.
+# Sets `secret_values` and `full_args`. A secret loses one trailing newline. Exits if Docker cannot pass a value unchanged.
 read_secret_values() {
   local i variable name source value
   secret_values=()
+  read_templates
   for i in "${!secret_env[@]}"; do
     variable=${secret_env[i]%%=*} name=${secret_env[i]#*=}
     secret_source "$name" "${secret_env_files[i]}"
-    [[ -f $source ]] || continue # only with --status
+    [[ -n $variable && -f $source ]] || continue # it is missing only with --status
     if IFS= read -r -d '' value <"$source"; then
       reject_value "it contains a NUL byte"
     fi
-    # Docker's API is JSON. The client would replace invalid bytes, or print them in its error.
-    iconv -f UTF-8 -t UTF-32 <"$source" >/dev/null 2>&1 || reject_value "it is not valid UTF-8"
-    value=${value%$'\n'}
-    if ! fits_env_file "$value" && is_client_variable "$variable"; then
-      reject_value "it is not a single line, and the variable would affect the Docker client"
-    fi
-    secret_values[$variable]=$value
+    set_secret_value "${value%$'\n'}"
   done
+}
+
+# set_secret_value VALUE: sets `variable` to the secret `name`.
+set_secret_value() {
+  # Docker's API is JSON. The client would replace invalid bytes, or print them in its error.
+  printf %s "$1" | iconv -f UTF-8 -t UTF-32 >/dev/null 2>&1 || reject_value "it is not valid UTF-8"
+  if ! fits_env_file "$1" && is_client_variable "$variable"; then
+    reject_value "it is not a single line, and the variable would affect the Docker client"
+  fi
+  secret_values[$variable]=$1
 }
 
 reject_value() { # REASON
@@ -165,6 +174,8 @@ create_with_secrets() (
 has_secret_values() {
   local -A live=()
   local entry variable
+  ((${#assembled_args[@]} == 0)) || cmp --silent <(printf '%s\0' "${full_args[@]}" && echo) \
+    <(docker container inspect --format '{{range .Config.Cmd}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}") || return 1
   ((${#secret_values[@]} > 0)) || return 0
   while IFS= read -r -d '' entry; do
     [[ $entry != ?*=* ]] || live[${entry%%=*}]=$entry
@@ -172,4 +183,49 @@ has_secret_values() {
   for variable in "${!secret_values[@]}"; do
     [[ ${live[$variable]-} == "$variable=${secret_values[$variable]}" ]] || return 1
   done
+}
+
+# --- Templates ---
+
+find_part() { # NAME
+  local i source
+  for i in "${!secret_env[@]}"; do [[ ${secret_env[i]} != "=$1" ]] || secret_source "$1" "${secret_env_files[i]}"; done
+  secret_file=$source
+}
+
+# fill TEMPLATE SUBJECT: sets `assembled`. A status tolerates a secret that has not been delivered.
+fill() {
+  assemble "$1" find_part || [[ $mode != up && $mode != plan ]] || die "$could_not_run" "a secret in $2 contains a NUL byte"
+}
+
+read_templates() {
+  local i flag variable name='in a string'
+  for i in "${assembled_args[@]}"; do fill "${args[i]}" 'an argument' && full_args[i]=$assembled; done
+  for variable in "${assembled_env[@]}"; do
+    for flag in "${flags[@]}"; do
+      [[ $flag != "--env=$variable="* ]] || { fill "${flag#*=*=}" "$variable" && set_secret_value "$assembled"; }
+    done
+  done
+}
+
+# Prints the flags, each followed by NUL, except the variables that `create_with_secrets` passes.
+plain_flags() {
+  local flag variable
+  for flag in "${flags[@]}"; do
+    for variable in "${assembled_env[@]}"; do [[ $flag != "--env=$variable="* ]] || continue 2; done
+    printf '%s\0' "$flag"
+  done
+}
+
+is_template() { # KIND NAME
+  local name
+  for name in "${assembled_files[@]}"; do [[ $1/$2 != "config/$name" ]] || return 0; done
+  return 1
+}
+
+print_assembled() { # FILE
+  local text
+  IFS= read -r -d '' text <"$1" || true
+  fill "$text" "${1##*/}"
+  printf %s "$assembled"
 }

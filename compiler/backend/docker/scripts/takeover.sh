@@ -73,7 +73,7 @@ move_releases() { # OLD_NAME
     target=$(readlink -- "$path") || continue
     [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
   done
-  for path in drained drained.outdated drained.watched; do
+  for path in drained drained.next drained.watched drained.surge; do
     [[ ! -e /run/herd/$1.$path ]] || mv -T -- "/run/herd/$1.$path" "/run/herd/$deployment.$path"
   done
 }

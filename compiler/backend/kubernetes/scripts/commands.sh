@@ -184,10 +184,14 @@ has_started() { kube_once get "job/$run" >/dev/null 2>&1; }
 engine_run() {
   local object run
   object=$(workload_object)
+  [[ ${#arguments[@]} == 0 || $object == cronjob/* ]] ||
+    die "$could_not_run" "$id takes no arguments, because a deployment runs it; give it \`schedule = \"manual\"\`"
   await_idle ''
   if [[ $object == cronjob/* ]]; then
     run=$instance-$(date +%s)
-    retry has_started attempt '' create job "$run" --from "$object" >/dev/null || die "$failed" "cannot start $id: $reason"
+    retry has_started attempt "$(kube create job "$run" --from "$object" --dry-run=client --output json |
+      jq '.spec.template.spec.containers[0].args += $ARGS.positional' --args -- "${arguments[@]}")" create --filename - >/dev/null ||
+      die "$failed" "cannot start $id: $reason"
     # A CronJob skips its schedule only for the runs in its status.
     poll "job/$run"
     kube_once patch "$object" --subresource status --type merge --patch "$(query live 'workload
@@ -209,6 +213,8 @@ engine_logs() {
   kube_once logs --selector "$(pod_selector)" --all-containers --prefix --ignore-errors --max-log-requests 1000 \
     --tail "${given[tail]--1}" --follow="$follow" || die "$failed" "cannot read the logs of $id"
 }
+
+engine_exec() { kube_once exec --stdin --tty="$tty" "$(workload_object)" -- "${arguments[@]}"; }
 
 engine_list() {
   query owned 'group_by(declared_name)[] | "\(.[0] | declared_name | values) \(if any(.kind | endswith("Job")) then "job" else "app" end)"'

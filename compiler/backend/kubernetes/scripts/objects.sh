@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # the variables in single quotes are jq's
 # --- Kubernetes: desired and live objects ---
 
-server=Kubernetes client=kubectl unsupported=force
+server=Kubernetes client=kubectl unsupported='force drain undrain'
 environment_help='
 Environment:
   KUBECONFIG    Configuration of kubectl, which must have the declared contexts
@@ -125,14 +125,13 @@ engine_read() {
 
 # Prints `KEY BASE64` for each key of the Secret. A key that ends in .env is the value of a variable.
 encode_secrets() {
-  local key file value
+  local key secret_file value
   for key in $keys; do
-    file=${secret_files[${key%.env}]:-${HERD_SECRETS:+$HERD_SECRETS/${key%.env}}}
-    [[ -r $file ]] || die "$could_not_run" "$id needs the secret ${key%.env}, but ${file:-\$HERD_SECRETS/${key%.env}} cannot be read"
+    [[ $key != *.env ]] || find_secret "${key%.env}"
     printf '%s ' "$key"
     if [[ $key != *.env ]]; then
-      base64 <"$file"
-    elif IFS= read -rd '' value <"$file"; then
+      print_secret "$key" | base64
+    elif IFS= read -rd '' value <"$secret_file"; then
       die "$could_not_run" "the secret ${key%.env} contains a NUL byte, which a variable cannot hold"
     else
       printf '%s' "${value%$'\n'}" | base64

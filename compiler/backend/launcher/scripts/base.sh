@@ -73,6 +73,25 @@ digest_of() {
     if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -c 1-32
 }
 
+# Sets `secret_file` to the file of a secret of the current app or job.
+find_secret() { # NAME
+  secret_file=${secret_files[$1]:-${HERD_SECRETS:+$HERD_SECRETS/$1}}
+  [[ -f $secret_file && -r $secret_file ]] ||
+    die "$could_not_run" "cannot read the secret $1 of $id from ${secret_file:-\$HERD_SECRETS/$1}"
+}
+
+# Prints a secret, or the result of one of the `secret_templates`.
+print_secret() { # NAME
+  local secret_file
+  if [[ -z ${secret_templates[$1]-} ]]; then
+    find_secret "$1"
+    cat -- "$secret_file"
+  else
+    assemble "${secret_templates[$1]}" find_secret || die "$could_not_run" "a secret in a string of $id contains a NUL byte"
+    printf %s "$assembled"
+  fi
+}
+
 await_leader() {
   local since=$SECONDS logged=''
   until ping_server; do

@@ -25,7 +25,7 @@
 #   engine_remove       Removes the app or job with its record, and waits.
 #   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
 #   engine_restore      Submits it, and waits.
-#   engine_run, engine_logs           Implement --run and --logs.
+#   engine_run, engine_logs, engine_exec, engine_drain, engine_undrain   Implement the options of these names.
 
 exit_status=0
 scheduler='' connected='' # the current scheduler, and the one that requests go to
@@ -202,6 +202,24 @@ command_run() {
 
 command_logs() { engine_logs; }
 
+command_exec() {
+  [[ $kind == app ]] || die "$could_not_run" "$id is a job, and --exec requires an app"
+  $exists || die "$could_not_run" "$id is not deployed"
+  ((${#arguments[@]} > 0)) || arguments=(/bin/sh -c 'command -v bash >/dev/null && exec bash; exec sh')
+  $plan || engine_exec || exit
+}
+
+# Runs --drain or --undrain. The engine finds the agent by its name or by `agent_address`.
+command_agent() {
+  scheduler=${given[scheduler]:-${schedulers[0]%% *}} id=${given[host]}
+  wait_seconds=${given[wait]:-$default_wait}
+  deadline=$((SECONDS + wait_seconds))
+  read -r agent_address _ < <(getent ahostsv4 "$id") || agent_address=$id
+  connect
+  log "$mode"
+  $plan || "engine_$mode"
+}
+
 handle_connected() {
   engine_fetch
   check_owner
@@ -306,6 +324,10 @@ launch_main() {
   check_options
   start_up
   engine_prepare
+  if [[ $mode == *drain ]]; then
+    command_agent
+    return
+  fi
   infer_scheduler
   for row in "${workloads[@]}"; do
     select_workload "$row"

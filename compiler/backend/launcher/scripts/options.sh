@@ -3,11 +3,15 @@
 
 # Each row is NAME[=VALUE] and the help. Engines append their own rows, and list those that they lack in `unsupported`.
 options=(
-  'plan Show what would be done (dry run)'
+  'dry-run Show what would be done; --plan is an alias'
   'status Print the status of each app and job'
   'json Print the report as JSON lines, and the log on standard error'
   'rollback Restore the previous version of each NAME'
   'run Run the given jobs now'
+  'exec Run the command after --, or a shell, in a task of an app'
+  'tty Give that command a terminal'
+  'drain=HOST Move all tasks away from an agent, and place no new ones there'
+  'undrain=HOST Place tasks on that agent again'
   'logs Print the logs of an app or a job'
   'follow Keep printing new lines of the logs'
   'tail=LINES Print only the last lines of each log'
@@ -29,7 +33,8 @@ options=(
 environment_help=''
 
 mode=launch default_wait=600
-plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false
+plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false tty=false
+arguments=() # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
 changeable_volumes=()
 declare -A given=([instances]=keep [monitor]=10) # the values of the other options
@@ -40,7 +45,7 @@ is_supported() { [[ " $unsupported " != *" ${1%%[= ]*} "* ]]; }
 usage() {
   local row
   cat <<END
-Usage: ${0##*/} [OPTION]... [NAME]...
+Usage: ${0##*/} [OPTION]... [NAME]... [-- ARGUMENT...]
 
 Deploy $deployment_name to $server in dependency order, from the files next to this script. If NAMEs are given, only
 those apps and jobs are deployed. The script is idempotent.
@@ -63,9 +68,10 @@ usage_error() { die "$could_not_run" "$*; see --help"; }
 set_option() {
   case $1 in
     help) usage && exit 0 ;;
-    status | rollback | run | logs | remove)
+    status | rollback | run | logs | exec | remove | drain | undrain)
       [[ $mode == launch || $mode == "$1" ]] || usage_error "--$mode and --$1 are mutually exclusive"
       mode=$1
+      [[ $1 != *drain ]] || given[host]=$2
       [[ $1 != remove ]] || removed+=("$2") prune=true
       ;;
     restart) restarted+=("$2") ;;
@@ -84,7 +90,8 @@ parse_options() {
   while (($# > 0)); do
     case $1 in
       -h) set_option help ;;
-      --dry-run) set_option plan ;;
+      --dry-run | --plan) plan=true ;;
+      --) arguments=("${@:2}") && break ;;
       -*)
         option=${1%%=*}
         case ${takes_value[$option]-unknown}:$1 in
@@ -112,8 +119,10 @@ check_options() {
     [[ -z ${given[$one]-} ]] || given[$one]=$((10#${given[$one]}))
   done
   [[ ${given[instances]} == @(keep|set) ]] || usage_error "--instances requires keep or set"
-  [[ $mode != @(rollback|run|logs) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
+  [[ $mode != @(rollback|run|logs|exec) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
+  [[ ${#arguments[@]} == 0 || $mode == exec ]] || { [[ $mode == run ]] && is_supported arguments; } ||
+    usage_error "$server cannot pass arguments to a run; change the job's \`args\`, or run it on a host"
   [[ $mode == logs ]] || ! $follow || usage_error "--follow requires --logs"
   [[ -z $only || " ${schedulers[*]%% *} " == *" $only "* ]] || usage_error "unknown scheduler $only"
   for row in "${workloads[@]}"; do

@@ -13,9 +13,11 @@ describe() {
   for member in kind scheduler id method health summary drift notes error last_run next_run; do
     members+=(--arg "$member" "${!member}")
   done
+  if is_read_only && [[ $kind == app ]]; then members+=(--arg hosts "$hosts"); fi
   query changes -cRs "${members[@]}" --arg resource "$name" --argjson has_data "$has_data" --argjson claimable "$claimable" '
     def lines: split("\n") - [""];
     $ARGS.named + {changes: lines, drift: ($drift | lines), notes: ($notes | lines)}
+    | .hosts |= (. // "" | split(" "))
     | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
       else .action = if $health == "absent" then "add" else "update" end end
     | with_entries(select(.value | IN("", [], false) | not))' >"$work/line"

@@ -56,6 +56,12 @@ from_command() { (cd -- "$sources" && "$@" </dev/null) | sed -z '$s/\n$//'; }
 
 from_vault() { cat -- "$directory/secrets/.vault-$1" && rm -- "$directory/secrets/.vault-$1"; } # herdc has decrypted it
 
+# shellcheck disable=SC2034,SC2154 # herdc appends `assemble`
+{
+  stored_secret() { secret_file=$directory/secrets/$1; }
+  from_template() { assemble "$1" stored_secret && printf '%s' "$assembled"; }
+}
+
 # Stores a secret, and sets HERD_DIGEST_NUMBER. Any user in a container can read the file, but on this machine the
 # directory is private.
 secret() { # NUMBER NAME SOURCE…

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # --- Marathon: desired and live state ---
 
-server=Marathon client=curl unsupported='run logs follow tail' leader_path=/v2/deployments
+server=Marathon client=curl unsupported='run logs follow tail exec tty arguments' leader_path=/v2/deployments
 options+=(
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
   'credentials=FILE Read user:password from FILE, which must be accessible only to its owner (default: the secret of Marathon)'

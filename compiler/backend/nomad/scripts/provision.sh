@@ -10,7 +10,7 @@ wait_seconds=60
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--json] [--prune] [--wait SECONDS]
+Usage: ${0##*/} [--dry-run | --status] [--json] [--prune] [--wait SECONDS]
 
 Provision this host as a Nomad client of cluster $cluster. The script is idempotent.
 
@@ -18,7 +18,7 @@ It installs the Nomad binary that herd.lock pins, client.json next to this scrip
 directories that tasks mount. The client is restarted only if something changed, and its tasks keep running.
 
 Options:
-  --plan          Show what would be done (dry run)
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the client's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
   --json          Print a JSON report, and the log on standard error; --status then exits with 0
   --prune         Remove the permissions that no app needs any more, such as capabilities and host mounts
@@ -37,7 +37,7 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --plan) mode=plan ;;
+      --dry-run | --plan) mode=plan ;;
       --status) mode=status ;;
       --json) start_reports ;;
       --prune) prune=yes ;;

@@ -2,6 +2,9 @@
 
 #include "compiler/formats/artifact/document.h"
 #include "compiler/frontend/eval/describe.h"
+#include "compiler/frontend/eval/string_builder.h"
+#include "compiler/model/secret_strings.h"
+#include "compiler/support/base/json.h"
 #include "compiler/support/base/utf8.h"
 
 namespace herdc::sema {
@@ -9,11 +12,22 @@ namespace {
 
 using artifact::Document;
 
+/// Returns a string that both formats print in double quotes and without escapes.
+std::string stand_in(std::size_t number) {
+  return "{" + model::placeholder(std::to_string(number));
+}
+
+std::string json_escaped(std::string_view text) {
+  const auto quoted = json::quoted(std::string(text));
+  return quoted.substr(1, quoted.size() - 2);
+}
+
 /// A converter from values to documents. It stops at the first error.
 struct DocumentConverter {
   Evaluator& ev;
   Span call;
   const Frame& frame;
+  std::vector<model::SecretString>& templates;  ///< each is represented by its `stand_in`
 
   std::optional<Document> convert(const Value& value, std::size_t depth) const {
     // Shared elements can make a small value print as a huge document.
@@ -26,6 +40,11 @@ struct DocumentConverter {
     if (const auto* flag = value.get<bool>()) return Document::boolean(*flag, value.span);
     if (const auto* integer = value.get<std::int64_t>()) return Document::integer(*integer, value.span);
     if (const auto* number = value.get<Decimal>()) return Document::number(*number, value.span);
+    if (auto secret = template_of(ev, value, call)) {
+      if (!check_string(secret->text)) return std::nullopt;
+      templates.push_back(std::move(*secret));
+      return Document::string(stand_in(templates.size()), value.span);
+    }
     auto text = string_form(ev, value);
     if (!text) report_no_string_form(ev, value, is_inside(value.span, call) ? value.span : call, frame);
     if (!text || !check_string(*text)) return std::nullopt;
@@ -67,18 +86,26 @@ struct DocumentConverter {
 
 EvalResult format_document(Evaluator& ev, const Value& value, DataFormat format, Span span,
                            const Frame& frame) {
-  const auto document = DocumentConverter{ev, span, frame}.convert(value, 0);
+  std::vector<model::SecretString> templates;
+  const auto document = DocumentConverter{ev, span, frame, templates}.convert(value, 0);
   if (!document) return std::nullopt;
   auto printed =
       (format == DataFormat::yaml ? print_yaml(*document) : print_json(*document)).finish("", "", false);
-  Value result{std::move(printed.bytes), span};
-  if (!ev.provenance().enabled() || printed.origins.size() < 2) return result;
+  // A JSON string is also a YAML string.
+  model::SecretString text{std::move(printed.bytes), {}};
+  for (std::size_t i = 0; i < templates.size(); ++i) {
+    text.text = replace_all(text.text, stand_in(i + 1),
+                            model::filter_template(templates[i].text, "json", json_escaped));
+    text.secrets.insert(text.secrets.end(), templates[i].secrets.begin(), templates[i].secrets.end());
+  }
+  auto result = string_value(ev, std::move(text), span);
+  if (!result || !ev.provenance().enabled() || printed.origins.size() < 2) return result;
   std::vector<Span> lines;
   for (std::size_t line = 0; line < printed.origins.size(); ++line) {
     const auto origins = printed.origins[line];
     lines.push_back(ev.provenance().derive(origins.empty() ? span : origins.front(), {span}));
   }
-  result.lines = std::make_shared<const std::vector<Span>>(std::move(lines));
+  result->lines = std::make_shared<const std::vector<Span>>(std::move(lines));
   return result;
 }
 

@@ -14,6 +14,7 @@
 #include "compiler/frontend/eval/expressions.h"
 #include "compiler/frontend/eval/string_builder.h"
 #include "compiler/frontend/resolve/functions.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/validation/string_types.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
@@ -48,12 +49,7 @@ EvalResult builtin_join(const CallContext& call) {
   if (list == nullptr || separator == nullptr) return std::nullopt;
   StringBuilder result(call.ev);
   for (const auto& item : *list) {
-    auto string = string_form(call.ev, item);
-    if (!string) {
-      report_no_string_form(call.ev, item, call.node.arguments[0].span, call.frame);
-      return std::nullopt;
-    }
-    result.add(*string, item);
+    if (!result.add(item, call.node.arguments[0].span, call.frame)) return std::nullopt;
     if (&item != &list->back()) result.add(*separator, call[1].span);
   }
   return std::move(result).finish(call.span);
@@ -87,6 +83,25 @@ EvalResult builtin_upper(const CallContext& call) {
 EvalResult builtin_lower(const CallContext& call) {
   const auto* text = call.string(0);
   return text == nullptr ? std::nullopt : call.string_result(to_lower(*text));
+}
+
+/// Escapes all but the unreserved characters. Source: RFC 3986, sections 2.1 and 2.3.
+std::string percent_encoded(std::string_view text) {
+  std::string result;
+  for (const char c : text)
+    result += is_letter(c) || is_digit(c) || c == '-' || c == '.' || c == '_' || c == '~'
+                  ? std::string(1, c)
+                  : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  return result;
+}
+
+EvalResult builtin_url_encode(const CallContext& call) {
+  if (const auto text = string_form(call.ev, call[0])) return call.string_result(percent_encoded(*text));
+  auto secret = template_of(call.ev, call[0], call.span);
+  if (!secret) return call.wrong_argument(0, "a string or a secret");
+  secret->text = model::filter_template(secret->text, "url", percent_encoded);
+  return call.spend_bytes(secret->text.size()) ? string_value(call.ev, std::move(*secret), call.span)
+                                               : std::nullopt;
 }
 
 EvalResult builtin_pad(const CallContext& call) {
@@ -412,6 +427,7 @@ constexpr std::array builtins = {
     Builtin{"replace", builtin_replace},
     Builtin{"upper", builtin_upper},
     Builtin{"lower", builtin_lower},
+    Builtin{"url_encode", builtin_url_encode},
     Builtin{"pad", builtin_pad},
     Builtin{"contains", builtin_contains},
     Builtin{"starts_with", builtin_starts_with},

@@ -53,6 +53,7 @@ bool is_never_equal(const Value& left, const Value& right) {
 bool search_secret(Evaluator& ev, const Value& value, std::size_t& remaining) {
   if (remaining == 0) return false;
   --remaining;
+  if (value.get<model::SecretString>() != nullptr) return true;
   if (const auto* id = value.get<DeclId>()) return ev.instance(*id).kind() == schema::BlockType::secret;
   if (const auto* list = value.get<model::List>())
     return std::any_of(list->begin(), list->end(),

@@ -171,7 +171,7 @@ void report_bracket_error(Reporter& reporter, const BracketError& error) {
     case BracketError::too_deep:
       reporter.report(catalog::nested_too_deep, at, reporter.limits().nesting)
           .with_hint("extract subexpressions with `let`; this declaration was skipped")
-          .with_hint("use `--limit nesting=N` to raise the limit");
+          .with_hint("use `--max nesting=N` to raise the limit");
       break;
   }
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # --- Nomad: connecting ---
 
-server=Nomad client=curl unsupported='' leader_path='/v1/jobs?per_page=1' login_hint='set NOMAD_TOKEN to a management token'
+server=Nomad client=curl unsupported=arguments leader_path='/v1/jobs?per_page=1' login_hint='set NOMAD_TOKEN to a management token'
 environment_help='
 Environment:
   HERD_SECRETS  Directory with one file for each secret

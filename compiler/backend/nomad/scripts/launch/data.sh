@@ -8,14 +8,11 @@ new_revision='' # set if a secret differs from the live revision
 
 # Writes the values of the secrets to $work/values, as a JSON object.
 read_secrets() {
-  local use secret path
+  local use secret
   : >"$work/values"
   for use in "${secrets[@]}"; do
     secret=${use#*:}
-    path=${secret_files[$secret]-${HERD_SECRETS:+$HERD_SECRETS/$secret}}
-    [[ -f $path && -r $path ]] ||
-      die "$could_not_run" "cannot read the secret $secret of $id from ${path:-\$HERD_SECRETS/$secret}"
-    base64 -w 0 <"$path" >"$work/value"
+    print_secret "$secret" | base64 -w 0 >"$work/value" || exit
     # jq replaces invalid UTF-8, which changes the encoding.
     [[ $use == file:* ]] || holds value -n --rawfile value "$work/value" \
       '$value | @base64d | @base64 == $value and all(explode[]; . != 0)' ||

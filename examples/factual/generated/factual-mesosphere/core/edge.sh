@@ -10,9 +10,10 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=edge
-image=registry.example.com:5000/haproxy:37076ff8188cc17b096390c5b3caf160
+image=registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88
 hosts=(ops100 ops110 ops120)
 ready_port=80
+cluster_network=herd-factual-mesosphere
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.apps)

@@ -13,6 +13,7 @@ service=git
 image=registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
 hosts=(ops100 ops110 ops120)
 ready_port=8180
+cluster_network=herd-factual-mesosphere
 
 # Secrets that the container reads as /run/secrets/NAME.
 secret_names=(config-key)

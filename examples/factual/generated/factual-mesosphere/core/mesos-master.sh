@@ -13,6 +13,7 @@ service=mesos-master
 image=unpinned.invalid/mesos@sha256:run-herdc-lock
 hosts=(ops100 ops110 ops120)
 ready_port=5050
+cluster_network=herd-factual-mesosphere
 
 # Pins that are missing from herd.lock. The script refuses everything that is listed here.
 declare -A missing_pins=(

@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 hosts=(ops100 ops110 ops120)
 ready_port=2181
+cluster_network=herd-factual-mesosphere
 members=(
   /usr/local/bin/zookeeper-members
   '1@ops100,2@ops110,3@ops120'

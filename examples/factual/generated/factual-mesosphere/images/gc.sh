@@ -18,7 +18,7 @@ images=(
   registry.example.com:5000/bind:12c189ef7a756581412181e91422332c
   registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4
   registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
-  registry.example.com:5000/haproxy:37076ff8188cc17b096390c5b3caf160
+  registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88
   registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
   registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0
   registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793

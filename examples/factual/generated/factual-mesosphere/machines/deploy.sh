@@ -469,7 +469,7 @@ move_releases() { # OLD_NAME
     target=$(readlink -- "$path") || continue
     [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
   done
-  for path in drained drained.outdated drained.watched; do
+  for path in drained drained.next drained.watched drained.surge; do
     [[ ! -e /run/herd/$1.$path ]] || mv -T -- "/run/herd/$1.$path" "/run/herd/$deployment.$path"
   done
 }
@@ -639,7 +639,7 @@ admit() {
 
 identify() { # SERVICE...
   local line='' action=keep
-  local -a admitted
+  local -a admitted addresses
   admit "$@"
   [[ -z $conflict ]] || action='take over'
   [[ ! -f $owners/$present_name/record ]] || IFS= read -r line <"$owners/$present_name/record" || true
@@ -647,6 +647,10 @@ identify() { # SERVICE...
   report_list changes ${conflict:+"$conflict"}
   report_string record "$line"
   report_string architecture "$architecture"
+  report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"
+  mapfile -t addresses < <(ip -o -4 address show scope global 2>/dev/null | awk '{ sub("/.*", "", $4); print $4 }')
+  report_list addresses "${addresses[@]}"
+  [[ ! -e $drained_marker ]] || report_flag is_drained
   grep -qsxF -- "# herd begin $present_name" /etc/hosts || report_flag is_new
   if grep -qsF -- "@$present_name " /etc/herd/firewall/*.rules; then
     mapfile -t admitted < <(sed -n "/^# herd begin $present_name\$/,/^# herd end /s/^[0-9.]* //p" /etc/hosts | tr ' ' '\n')
@@ -725,6 +729,7 @@ unlock() {
   local status=0
   holds_lock || return 0
   [[ ! -f $work/record ]] || store_record || status=$failed
+  log_command || status=$failed
   rm -f "$lock_file"
   return "$status"
 }
@@ -835,8 +840,17 @@ revert() { # SERVICE [OPTION...]
   sync "$releases/services"
 }
 
+# Runs the script that last deployed a service.
+run_deployed() { # SERVICE [OPTION...]
+  admit "$1"
+  HERD_RELEASE=$(readlink -e -- "$releases/services/$1") || die "$could_not_run" "$1 has not been deployed to this host"
+  run "core/$1.sh" "${@:2}"
+}
+
 remove() { # GROUP SERVICE
-  run "core/$1-up.sh" --remove "$2"
+  local script=core/herd.retire.sh
+  [[ ! -e $HERD_RELEASE/core/$1-up.sh ]] || script=core/$1-up.sh
+  run "$script" --remove "$2"
   rm -f "$releases"/{services,former}/"$2"
 }
 
@@ -847,11 +861,11 @@ pull() { # SERVICE...
 }
 
 # Runs the deployed version of a job, if its files match SHA256SUMS. This needs no deployment lock.
-run_job() { # JOB
+run_job() { # JOB [--dry-run] [-- ARGUMENT...]
   local release=$releases/services/$1
   (cd "$release" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
     die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $1\` first"
-  capture as_log "$release/core/$1.sh" --run
+  capture as_log "$release/core/$1.sh" --run "${@:2}"
 }
 
 # Runs a script of the files that were sent, without installing them. This needs no deployment lock.
@@ -889,14 +903,20 @@ deploy_main() {
   trap '' PIPE HUP
   export HERD_HOST=$host PATH=$PATH:/usr/sbin:/sbin
   [[ ! -d $work/secrets ]] || export HERD_SECRETS=$work/secrets
+  [[ ! -e $drained_marker ]] || export HERD_DRAINED=yes
   start_reports
   read_secrets
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
-    drain | recheck | resume | hand_over | routes | certificates | run_job | run_script | count_layers) admit ;;
+    drain | recheck | resume | restore_routes | hand_over | routes | certificates) admit ;;
+    run_job | run_script | count_layers | rebooted | log_command | read_log) admit ;;
     take_over | deliver) require_lock ;;
-    run | update | revert | remove | pull | load | launch)
+    mark | exclude | reboot)
+      require_lock
+      admit
+      ;;
+    run | run_deployed | update | revert | remove | pull | load | launch)
       require_lock
       admit
       export HERD_RELEASE=$releases/$1
@@ -998,6 +1018,7 @@ report_files() {
   report_string action "$action"
   report_list linked "${linked[@]}"
   report_list drained "${drained[@]}"
+  [[ ! -e $drained_marker ]] || report_flag is_drained
   print_report files "$host"
 }
 
@@ -1037,68 +1058,13 @@ report_volumes() { # SERVICE
 
 # --- Proxies ---
 #
-# Checks the certificates of the proxies on this host, and drains servers through HAProxy's runtime API. A server is
-# written as PROXY/BACKEND/HOST, or as PROXY/BACKEND/TARGET:HOST in a route with `targets`.
+# Checks the routes and the certificates of the proxies on this host, through HAProxy's runtime API.
 # Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
-
-# Lists the servers that a deployment has drained, so that the next one can restore them after an interruption.
-readonly drained_file=/run/herd/$deployment.drained
-# Lists those of them whose route is about to change, so that the proxy's current health check does not apply to them.
-# Each line is "SERVER ADDRESS:PORT", with the address that the route will have.
-readonly outdated_file=$drained_file.outdated
-# Lists the servers that were not drained because they are the only ones, but must still pass their health checks.
-readonly watched_file=$drained_file.watched
-readonly drain_seconds=30
 
 # Sends a command to a proxy. stdlib/haproxy/start.sh creates the socket.
 haproxy_command() { timeout 10 docker exec --interactive "$1" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<"$2"; } # PROXY COMMAND
 
 is_running() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; } # PROXY
-
-set_server() { haproxy_command "${1%%/*}" "set server ${1#*/} $2" >/dev/null; } # SERVER SETTING
-
-# Prints "SERVER SESSIONS STATUS" for each server in the backend of SERVER.
-list_servers() {
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  haproxy_command "$proxy" "show stat $backend 4 -1" |
-    awk -F , -v proxy="$proxy" -v backend="$backend" '$1 == backend { print proxy "/" $1 "/" $2, $5, $18 }'
-}
-
-# state_of SERVER: prints "SESSIONS STATUS", or nothing if the proxy does not have that server.
-state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3 }'; }
-
-is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
-
-new_address_of() { awk -v server="$1" '$1 == server { print $2; found = 1 } END { exit !found }' "$outdated_file" 2>/dev/null; } # SERVER
-
-# passes_check SERVER PATTERN: fails if the status of SERVER matches PATTERN. If its route is about to change, it only has
-# to accept connections at the new address, unless that is the name of a container.
-passes_check() {
-  local address
-  if address=$(new_address_of "$1"); then
-    [[ ! $address =~ ^[0-9.]+:[0-9]+$ ]] || any_accepts "$address"
-  elif list_servers "$1" | grep -qE "^$1 [0-9]* ($2)"; then
-    return 1
-  fi
-}
-
-# route_of SERVER DIRECTORY: prints the address and the health check of SERVER, from the configuration in DIRECTORY.
-route_of() {
-  local proxy backend host
-  IFS=/ read -r proxy backend host <<<"$1"
-  awk -v backend="$backend" -v host="$host" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && ($1 == "http-check" || $1 == "server" && $2 == host)' "$2/$proxy.cfg"
-}
-
-route_is_current() { [[ $(route_of "$1" "/var/lib/herd/config/${1%%/*}") == "$(route_of "$1" "$work/haproxy")" ]]; }
-
-is_sticky() { # SERVER
-  local proxy backend
-  IFS=/ read -r proxy backend _ <<<"$1"
-  awk -v backend="$backend" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
-    inside && $1 == "cookie" { found = 1 } END { exit !found }' "/var/lib/herd/config/$proxy/$proxy.cfg"
-}
 
 wait_until() { # SECONDS COMMAND...
   local deadline=$((SECONDS + $1))
@@ -1112,76 +1078,6 @@ postpone() { # PROXY REASON
   report_string waiting "$2"
   print_report service "$1"
   die "$waiting" "update postponed: $2"
-}
-
-list_drained() { cat "$drained_file" 2>/dev/null || true; }
-
-# drain PEERS SERVER...: stops sending requests to the SERVERs, and waits for those in progress. Exits with status 3 if
-# a SERVER is up while one of the PEERS, a comma-separated list of hosts, is not. haproxy/ in the working directory
-# holds the desired configurations.
-drain() {
-  local peers=$1 server table peer prefix
-  resume 0 || true
-  for server in "${@:2}"; do
-    is_running "${server%%/*}" || continue
-    table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
-    # A private port is reachable only from its own host, where its server is named `local`.
-    if [[ ${server##*[/:]} == "$host" ]] && ! grep -q "^$server " <<<"$table"; then server=${server%"$host"}local; fi
-    mkdir -p "${drained_file%/*}"
-    route_is_current "$server" ||
-      echo "$server $(route_of "$server" "$work/haproxy" | awk '$1 == "server" { print $3 }')" >>"$outdated_file"
-    if grep -q "^$server [0-9]* UP" <<<"$table"; then
-      prefix=${server%"${server##*[/:]}"}
-      for peer in ${peers//,/ }; do
-        route_is_current "$prefix$peer" || continue
-        ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
-      done
-      grep -v "^$server " <<<"$table" | grep -q ' UP' || { echo "$server" >>"$watched_file" && continue; }
-    elif ! grep -q "^$server [0-9]* DOWN" <<<"$table"; then
-      continue # unknown to this proxy, or an operator has disabled it
-    fi
-    echo "$server" >>"$drained_file"
-    # A draining server still receives the clients whose cookie names it. Neither state closes connections.
-    if is_sticky "$server"; then set_server "$server" 'state maint'; else set_server "$server" 'state drain'; fi
-  done
-  for server in $(list_drained); do
-    wait_until "$drain_seconds" is_idle "$server" || echo "$server still has connections after $drain_seconds s"
-  done
-}
-
-# Marks the drained servers as down, because their last successful check may have reached the previous container.
-recheck() {
-  local server
-  for server in $(list_drained); do
-    set_server "$server" 'state drain' # there are no checks during maintenance
-    set_server "$server" 'health down'
-  done
-}
-
-await_check() { # SECONDS SERVER PATTERN
-  local address
-  ! wait_until "$1" passes_check "${@:2}" || return 0
-  if address=$(new_address_of "$2"); then
-    echo "${2##*/} accepts no connection at $address, the new address of route ${2%/*}"
-  else
-    echo "${2##*/} fails the health check of route ${2%/*}"
-  fi
-  return 1
-}
-
-# resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
-resume() {
-  local server status=0
-  local -a watched=()
-  for server in $(list_drained); do
-    await_check "$1" "$server" 'DOWN$' || status=1
-    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
-  done
-  [[ ! -f $watched_file ]] || mapfile -t watched <"$watched_file"
-  # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
-  for server in "${watched[@]}"; do await_check "$1" "$server" 'DOWN|UP ' || status=1; done
-  rm -f "$drained_file" "$outdated_file" "$watched_file"
-  return "$status"
 }
 
 # moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each working route that keeps none of its healthy
@@ -1262,6 +1158,8 @@ routes() {
   fi
   mapfile -t dead < <(dead_routes "$1")
   report_list notes "${dead[@]}"
+  mapfile -t dead < <(list_excluded "$1")
+  report_list drained "${dead[@]}"
   print_report routes "$1"
 }
 
@@ -1276,5 +1174,356 @@ certificates() {
 }
 
 list_certificate_problems() { timeout "$(($2 + 60))" docker exec "$1" /usr/local/bin/haproxy-certificates report "$2" 2>/dev/null; }
+
+# --- Draining servers during an update ---
+#
+# A server is written as PROXY/BACKEND/HOST, or as PROXY/BACKEND/TARGET:HOST for a replica or in a route with `targets`.
+
+# Lists the servers that a deployment has drained, so that the next one can restore them after an interruption.
+readonly drained_file=/run/herd/$deployment.drained
+# Lists the servers that were not drained because they are the only ones, but must still pass their health checks.
+readonly watched_file=$drained_file.watched
+# Lists the temporary servers for surge containers.
+readonly surge_file=$drained_file.surge
+# Holds the configurations that the proxies receive later in the deployment.
+readonly next_routes=$drained_file.next
+readonly drain_seconds=30
+
+list_of() { cat -- "$@" 2>/dev/null || true; } # FILE...
+
+server_command() { haproxy_command "${2%%/*}" "$1 ${2#*/}${3:+ $3}" >/dev/null; } # VERB SERVER [SETTING]
+
+set_server() { server_command 'set server' "$@"; } # SERVER SETTING
+
+# Prints "SERVER SESSIONS STATUS" for each server in the backend of SERVER.
+list_servers() {
+  local proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  haproxy_command "$proxy" "show stat $backend 4 -1" |
+    awk -F , -v proxy="$proxy" -v backend="$backend" '$1 == backend { print proxy "/" $1 "/" $2, $5, $18 == "no check" ? "UP" : $18 }'
+}
+
+# state_of SERVER: prints "SESSIONS STATUS", or nothing if the proxy does not have that server.
+state_of() { list_servers "$1" | awk -v server="$1" '$1 == server { print $2, $3, $4 }'; }
+
+await_idle() { # SERVER...
+  local server
+  for server in "$@"; do wait_until "$drain_seconds" is_idle "$server" || echo "$server still has connections after $drain_seconds s"; done
+}
+
+is_idle() { [[ $(state_of "$1") != [1-9]* ]]; }
+
+# Prints the proxy's name for SERVER. A private port is reachable only from its own host, where its server is `local`.
+own_server() {
+  if [[ ${1##*[/:]} == "$host" && -z $(state_of "$1") ]]; then echo "${1%"$host"}local"; else echo "$1"; fi
+}
+
+# --- Routes ---
+
+# route_of SERVER [DIRECTORY]: prints the health check and the line of SERVER, by default from the running configuration.
+route_of() {
+  local proxy backend name
+  IFS=/ read -r proxy backend name <<<"$1"
+  awk -v backend="$backend" -v name="$name" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
+    inside && ($1 == "http-check" || $1 == "server" && $2 == name)' "${2:-$state_root/config/$proxy}/$proxy.cfg"
+}
+
+next_route_of() { if [[ -f $next_routes/${1%%/*}.cfg ]]; then route_of "$1" "$next_routes"; else route_of "$1"; fi; }
+
+route_is_current() { [[ $(route_of "$1") == "$(next_route_of "$1")" ]]; }
+
+address_in() { awk '$1 == "server" { print $3 }' <<<"$1"; } # ROUTE
+
+check_address_in() { awk '$1 == "server" { for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3); print $3 }' <<<"$1"; }
+
+is_sticky() { # SERVER
+  local proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  awk -v backend="$backend" '/^[a-z]/ { inside = $1 == "backend" && $2 == backend }
+    inside && $1 == "cookie" { found = 1 } END { exit !found }' "$state_root/config/$proxy/$proxy.cfg"
+}
+
+# passes_route_check PROXY ROUTE ADDRESS: sends the health check of ROUTE from the proxy's container. HAProxy itself
+# knows only the checks of its running configuration.
+passes_route_check() {
+  local path='' name statuses scheme=http code range
+  read -r path name statuses < <(tr -d "'" <<<"$2" | awk '$2 == "send" && !/Authorization/ { request = $6 " " $11 }
+    $3 == "status" && request != "" { print request, $4 }') || true
+  if [[ -z $path ]]; then
+    docker exec "$1" socat -u /dev/null "TCP:$3,connect-timeout=3" 2>/dev/null
+    return
+  fi
+  [[ $2 != *' check-ssl'* ]] || scheme=https
+  code=$(docker exec "$1" curl --silent --insecure --globoff --noproxy '*' --max-time 10 --output /dev/null \
+    --write-out '%{http_code}' --header "Host: $name" "$scheme://$3$path") || return 1
+  for range in ${statuses//,/ }; do ((10#$code < 10#${range%-*} || 10#$code > 10#${range#*-})) || return 0; done
+  return 1
+}
+
+# point_server SERVER ADDRESS:PORT: ADDRESS may be the name of a container.
+point_server() {
+  local ip=${2%:*}
+  [[ $ip =~ ^[0-9.]+$ ]] || read -r ip _ < <(docker exec "${1%%/*}" getent ahostsv4 "$ip") || return 0
+  set_server "$1" "addr $ip port ${2##*:}"
+}
+
+# restore_routes SERVER...: undoes `use_next_route`, for a service that returns to its previous version.
+restore_routes() {
+  local server address
+  for server in "$@"; do
+    is_running "${server%%/*}" || continue
+    server=$(own_server "$server")
+    address=$(address_in "$(route_of "$server")")
+    [[ -z $address ]] || { point_server "$server" "$address" && server_command 'enable health' "$server"; }
+  done
+}
+
+# use_next_route SECONDS SERVER: lets an updated server work before its proxy is reloaded with another port or check.
+use_next_route() {
+  local route
+  route=$(next_route_of "$2")
+  [[ -n $(address_in "$route") ]] || return 0
+  if ! wait_until "$1" passes_route_check "${2%%/*}" "$route" "$(check_address_in "$route")"; then
+    echo "${2##*/} fails the new health check of route ${2%/*} at $(check_address_in "$route")"
+    return 1
+  fi
+  point_server "$2" "$(address_in "$route")"
+  server_command 'disable health' "$2"
+  set_server "$2" 'health up'
+}
+
+# --- Surge containers ---
+
+# surge_address ADDRESS:PORT ENDPOINTS: prints the same port of the surge container; see report_endpoints in surge.sh.
+surge_address() {
+  local kind=local
+  [[ ! $1 =~ ^[0-9.]+: ]] || kind=host
+  [[ ,$2, =~ ,$kind:${1##*:}=([0-9.]+:[0-9]+), ]] && echo "${BASH_REMATCH[1]}"
+}
+
+# divert SECONDS SERVER ENDPOINTS: adds a server for the surge container of SERVER, once that passes the route's check.
+divert() {
+  local route address checked options
+  route=$(next_route_of "$2")
+  address=$(surge_address "$(address_in "$route")" "$3") && checked=$(surge_address "$(check_address_in "$route")" "$3") || return 0
+  wait_until "$1" passes_route_check "${2%%/*}" "$route" "$checked" ||
+    die "$failed" "the new version fails the health check of route ${2%/*}; the existing container was not changed"
+  options=$(grep -oE ' (weight|verify|verifyhost|ca-file|sni) [^ ]+| ssl\b' <<<"${route##*$'\n'}" | tr -d "\n'") || true
+  echo "$2.surge" >>"$surge_file"
+  server_command 'add server' "$2.surge" "$address$options" # it still exists if it had idle connections last time
+  point_server "$2.surge" "$address"
+  set_server "$2.surge" 'state ready'
+  [[ $(state_of "$2.surge") == *UP* ]] || die "$failed" "proxy ${2%%/*} cannot add a server to route ${2%/*}"
+}
+
+end_diversion() {
+  local server
+  local -a servers
+  mapfile -t servers < <(list_of "$surge_file")
+  for server in "${servers[@]}"; do set_server "$server" 'state maint' || true; done
+  await_idle "${servers[@]}"
+  for server in "${servers[@]}"; do server_command 'del server' "$server" || true; done
+}
+
+# --- Operations ---
+
+# drain [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those in
+# progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
+# PEERS, a comma-separated list of hosts, is not. haproxy/ in the working directory may hold the next configurations.
+drain() {
+  local seconds=60 entry server table peer prefix
+  [[ $1 != --wait=* ]] || { seconds=${1#*=} && shift; }
+  resume 0 || true
+  mkdir -p "$next_routes"
+  for entry in "${@:2}"; do
+    is_running "${entry%%/*}" || continue
+    [[ ! -f $work/haproxy/${entry%%/*}.cfg ]] || cp -- "$work/haproxy/${entry%%/*}.cfg" "$next_routes/"
+    server=$(own_server "${entry%%=*}")
+    table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
+    grep -qE "^$server [0-9]* (UP|DOWN)" <<<"$table" || continue # unknown to this proxy, or disabled
+    prefix=${server%"${server##*[/:]}"}
+    for peer in ${1//,/ }; do
+      grep -q "^$server [0-9]* UP" <<<"$table" && grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table" || continue
+      [[ $entry == *=* ]] || ! route_is_current "$prefix$peer" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
+    done
+    [[ $entry != *=* ]] || divert "$seconds" "$server" "${entry#*=}"
+    table=$(list_servers "$server")
+    if [[ $(grep ' UP' <<<"$table" | cut -d ' ' -f 1) == "$server" ]]; then
+      echo "$server" >>"$watched_file"
+      continue
+    fi
+    echo "$server" >>"$drained_file"
+    # A draining server still receives the clients whose cookie names it. Neither state closes connections.
+    if is_sticky "$server"; then set_server "$server" 'state maint'; else set_server "$server" 'state drain'; fi
+  done
+  for server in $(list_of "$drained_file"); do await_idle "$server"; done
+}
+
+# recheck [failed]: marks the drained servers as down, because their last successful check may have reached the previous
+# container. After a failed update, they keep their present routes.
+recheck() {
+  local server
+  [[ -z ${1-} ]] || rm -rf -- "$next_routes"
+  for server in $(list_of "$drained_file"); do
+    route_is_current "$server" || restore_routes "$server"
+    set_server "$server" 'state drain' # there are no checks during maintenance
+    set_server "$server" 'health down'
+  done
+}
+
+lacks_status() { [[ ! $(state_of "$1") =~ $2 ]]; } # SERVER PATTERN
+
+await_check() { # SECONDS SERVER PATTERN
+  if ! route_is_current "$2"; then
+    use_next_route "$1" "$2"
+  elif ! wait_until "$1" lacks_status "$2" "$3|resolution"; then
+    echo "${2##*/} fails the health check of route ${2%/*}"
+    return 1
+  fi
+}
+
+# resume SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
+resume() {
+  local server status=0
+  for server in $(list_of "$drained_file"); do
+    await_check "$1" "$server" 'DOWN $' || status=1
+    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
+  done
+  # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
+  for server in $(list_of "$watched_file"); do await_check "$1" "$server" 'DOWN|UP [0-9]' || status=1; done
+  end_diversion
+  rm -rf -- "$drained_file" "$watched_file" "$surge_file" "$next_routes"
+  return "$status"
+}
+
+# --- Draining and rebooting hosts ---
+#
+# A drained host has a marker file. Each proxy has a list of the drained hosts, which it also applies when it starts or
+# reloads, and which keepalived reads.
+
+readonly drained_marker=$owners/$deployment/drained rebooting_marker=/run/herd/$deployment.rebooting
+
+mark() { # drained|serving
+  if [[ $1 == drained ]]; then claim && write_record "$deployment/drained"; else rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"; fi
+}
+
+list_excluded() { grep -sxE '[A-Za-z0-9.-]+' "$state_root/data/$1/drained" || true; } # PROXY
+
+# The proxy's user owns the directory, so the file is written elsewhere.
+write_excluded() { # PROXY HOST...
+  local IFS=$'\n'
+  write_durably "$state_root/data/.$1.drained" 0644 "${*:2}" && mv -T -- "$state_root/data/"{".$1.drained","$1/drained"}
+}
+
+holds_address() { [[ -n $(ip -o address show to "$1/32") ]]; }
+lacks_address() { ! holds_address "$1"; }
+
+has_one_worker() { # PROXY
+  [[ $(docker exec --interactive "$1" socat -t 5 - UNIX-CONNECT:/run/haproxy/master.sock <<<'show proc' | grep -cE '^[0-9]+ +worker') == 1 ]]
+}
+
+# Moves the virtual IP address without breaking a request. New connections are ignored, so that their clients try again
+# and reach the next host, while a reload ends the existing ones after their last response.
+release_address() ( # PROXY ADDRESS HOST...
+  rule=(PREROUTING --table mangle --destination "$2" --protocol tcp --syn --jump DROP)
+  if is_running "$1" && iptables --wait --insert "${rule[@]}"; then
+    trap 'iptables --wait --delete "${rule[@]}"' EXIT
+    docker exec "$1" /bin/sh -c 'kill -s USR2 1'
+    sleep 0.5
+    wait_until 3 has_one_worker "$1" || true
+  fi
+  write_excluded "$1" "${@:3}"
+  docker exec "$1-address" keepalived-start check || true
+  wait_until 15 lacks_address "$2" || die "$failed" "this host still holds $2; deploy $1-address first"
+)
+
+# Prints the servers of a proxy that draining affects. No other host could take the requests of a leader or of a private port.
+drainable_servers() { # PROXY
+  awk -v proxy="$1" '/^[a-z]/ { backend = $2; has_leader = 0 } $1 == "http-check" && $NF == "elected_time" { has_leader = 1 }
+    $1 == "server" && !has_leader && $2 !~ /(^|:)local$/ { print proxy "/" backend "/" $2 }' "$state_root/config/$1/$1.cfg"
+}
+
+is_last_server() { [[ $(list_servers "$1" | awk '$3 == "UP" { print $1 }') == "$1" ]]; } # SERVER
+
+# exclude SECONDS PROXY VIRTUAL_ADDRESS HOST...: makes the HOSTs the drained ones of a proxy. The others return once
+# they pass its health checks. VIRTUAL_ADDRESS may be empty.
+exclude() {
+  local before server
+  local -a leaving=() kept=()
+  [[ -d $state_root/data/$2 ]] || return 0
+  before=$(list_excluded "$2" | tr '\n' ' ')
+  if [[ -n $3 && " ${*:4} " == *" $host "* ]] && holds_address "$3"; then release_address "${@:2}"; fi
+  write_excluded "$2" "${@:4}"
+  is_running "$2" || return 0
+  resume 0 || true
+  for server in $(drainable_servers "$2"); do
+    if [[ " ${*:4} " != *" ${server##*[/:]} "* ]]; then
+      [[ " $before" != *" ${server##*[/:]} "* || $(state_of "$server") != *MAINT* ]] || echo "$server" >>"$drained_file"
+    elif is_last_server "$server"; then
+      kept+=("route ${server%/*} still uses ${server##*[/:]}, because it has no other healthy server")
+    else
+      set_server "$server" 'state maint'
+      leaving+=("$server")
+    fi
+  done
+  await_idle "${leaving[@]}"
+  recheck
+  report_list notes "${kept[@]}"
+  print_report routes "$2"
+  resume "$1"
+}
+
+# Upgrades all packages. Those of Docker are held again afterwards, and other holds, such as that of Mesos, stay.
+upgrade_packages() (
+  mapfile -t held < <(apt-mark showhold | grep -xE 'docker\.io|docker-cli|containerd|runc')
+  trap '((${#held[@]} == 0)) || apt-mark hold "${held[@]}"' EXIT
+  ((${#held[@]} == 0)) || apt-mark unhold "${held[@]}" || exit
+  apt-get update --error-on=any && DEBIAN_FRONTEND=noninteractive apt-get upgrade --yes --with-new-pkgs \
+    --option=DPkg::Lock::Timeout=300 --option=Dpkg::Options::=--force-confdef --option=Dpkg::Options::=--force-confold
+)
+
+# reboot [--upgrade]: the delay lets the caller receive the result.
+reboot() {
+  [[ -d /run/systemd/system ]] || die "$could_not_run" "systemd is not running, so the services would not be checked at boot"
+  [[ -z ${1-} ]] || capture as_log upgrade_packages
+  touch -- "$rebooting_marker"
+  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s systemctl reboot
+}
+
+# Exits with status 3 until the host has rebooted, and its boot unit has finished. Takes the lock again.
+rebooted() { # OWNER
+  [[ ! -e $rebooting_marker ]] || die "$waiting" "the host has not rebooted yet"
+  lock "$1" ''
+  [[ $(systemctl list-jobs --no-legend) != *" herd-$deployment-"* ]] || die "$waiting" "the services are starting"
+}
+
+# --- The history of commands ---
+#
+# `log` has one JSON line for the start or the end of each command. The other files are the sources of deployments, named
+# after their digests.
+
+readonly kept_lines=2000 kept_sources=30
+
+# Appends the file `entry`, and stores the file `sources`. Does nothing before this deployment owns the host.
+log_command() (
+  directory=$owners/$deployment/commands
+  [[ -s $work/entry ]] && owns || exit 0
+  umask 077
+  lock_owners
+  mkdir -p -- "$directory" || exit
+  if [[ -s $work/sources ]]; then
+    read -r digest _ < <(sha256sum <"$work/sources")
+    cp -- "$work/sources" "$directory/new" && mv -T -- "$directory/new" "$directory/$digest" || exit
+    find "$directory" -type f -name '????????*' -printf '%T@ %p\n' | sort -rn | tail -n "+$((kept_sources + 1))" | cut -d ' ' -f 2- | xargs -r rm -f --
+  fi
+  list_of "$directory/log" "$work/entry" | tail -n "$kept_lines" >"$directory/new" && sync -- "$directory"/* &&
+    mv -T -- "$directory/new" "$directory/log"
+)
+
+# read_log [DIGEST]: prints the log, or the sources with that digest.
+read_log() {
+  [[ ${1-0} =~ ^[0-9a-f]+$ ]] || die "$could_not_run" "invalid digest"
+  list_of "$owners/$deployment/commands/${1-log}" >&"$report_fd"
+}
 
 deploy_main "$@"

@@ -34,6 +34,10 @@ declare -A default_waits=(
 declare -A secret_files=(
 )
 
+# The strings that contain secrets.
+declare -A secret_templates=(
+)
+
 # Pins that are missing from herd.lock. The script refuses everything that is listed here.
 declare -A missing_pins=(
   [chronos]='image docker.io/mesosphere/chronos:v3.0.2'
@@ -47,6 +51,50 @@ require_pins() { # NAME
   [[ -n ${missing_pins[$1]-} ]] || return 0
   log_error "$1 is skipped: herd.lock does not pin ${missing_pins[$1]}; run \`herdc lock\` and then \`herdc build\`"
   return 1
+}
+
+# --- Strings that contain secrets ---
+#
+# In a template, ${secret:NAME} stands for a secret without one trailing newline. Each `|url` or `|json` after the name
+# escapes the value. No function starts a process, so no value appears in a process list.
+
+escaped='' assembled='' # the results of escape_secret and assemble
+
+escape_secret() { # url|json VALUE
+  local LC_ALL=C i character code
+  escaped=''
+  for ((i = 0; i < ${#2}; ++i)); do
+    character=${2:i:1}
+    printf -v code %d "'$character"
+    case $1:$character in
+      url:[!A-Za-z0-9._~-]) printf -v character %%%02X "$((code & 255))" ;;
+      json:[[:cntrl:]\"\\]) printf -v character '\\u%04x' "$code" ;;
+    esac
+    escaped+=$character
+  done
+}
+
+# assemble TEMPLATE FUNCTION: sets `assembled`. FUNCTION NAME sets `secret_file` to the file of a secret. Fails if one
+# cannot be read, or contains a NUL byte.
+assemble() {
+  # shellcheck disable=SC2016 # the `$` is literal
+  local LC_ALL=C start='${secret:' rest=$1 literal reference secret_file
+  assembled=''
+  while [[ $rest == *"$start"* ]]; do
+    literal=${rest%%"$start"*}
+    rest=${rest:${#literal}+${#start}}
+    reference=${rest%%\}*}
+    rest=${rest:${#reference}+1}
+    "$2" "${reference%%|*}"
+    [[ -f $secret_file && -r $secret_file ]] && ! IFS= read -r -d '' escaped <"$secret_file" || return 1
+    escaped=${escaped%$'\n'}
+    while [[ $reference == *'|'* ]]; do
+      reference=${reference#*|}
+      escape_secret "${reference%%|*}" "$escaped"
+    done
+    assembled+=$literal$escaped
+  done
+  assembled+=$rest
 }
 
 # --- Logging, JSON files and retries ---
@@ -121,6 +169,25 @@ load() {
 digest_of() {
   query "$1" -cS "$2"' | walk(if type == "number" then . + 0 else . end)' |
     if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -c 1-32
+}
+
+# Sets `secret_file` to the file of a secret of the current app or job.
+find_secret() { # NAME
+  secret_file=${secret_files[$1]:-${HERD_SECRETS:+$HERD_SECRETS/$1}}
+  [[ -f $secret_file && -r $secret_file ]] ||
+    die "$could_not_run" "cannot read the secret $1 of $id from ${secret_file:-\$HERD_SECRETS/$1}"
+}
+
+# Prints a secret, or the result of one of the `secret_templates`.
+print_secret() { # NAME
+  local secret_file
+  if [[ -z ${secret_templates[$1]-} ]]; then
+    find_secret "$1"
+    cat -- "$secret_file"
+  else
+    assemble "${secret_templates[$1]}" find_secret || die "$could_not_run" "a secret in a string of $id contains a NUL byte"
+    printf %s "$assembled"
+  fi
 }
 
 await_leader() {
@@ -257,7 +324,7 @@ destroy_instances() {
 #   engine_remove       Removes the app or job with its record, and waits.
 #   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
 #   engine_restore      Submits it, and waits.
-#   engine_run, engine_logs           Implement --run and --logs.
+#   engine_run, engine_logs, engine_exec, engine_drain, engine_undrain   Implement the options of these names.
 
 exit_status=0
 scheduler='' connected='' # the current scheduler, and the one that requests go to
@@ -434,6 +501,24 @@ command_run() {
 
 command_logs() { engine_logs; }
 
+command_exec() {
+  [[ $kind == app ]] || die "$could_not_run" "$id is a job, and --exec requires an app"
+  $exists || die "$could_not_run" "$id is not deployed"
+  ((${#arguments[@]} > 0)) || arguments=(/bin/sh -c 'command -v bash >/dev/null && exec bash; exec sh')
+  $plan || engine_exec || exit
+}
+
+# Runs --drain or --undrain. The engine finds the agent by its name or by `agent_address`.
+command_agent() {
+  scheduler=${given[scheduler]:-${schedulers[0]%% *}} id=${given[host]}
+  wait_seconds=${given[wait]:-$default_wait}
+  deadline=$((SECONDS + wait_seconds))
+  read -r agent_address _ < <(getent ahostsv4 "$id") || agent_address=$id
+  connect
+  log "$mode"
+  $plan || "engine_$mode"
+}
+
 handle_connected() {
   engine_fetch
   check_owner
@@ -538,6 +623,10 @@ launch_main() {
   check_options
   start_up
   engine_prepare
+  if [[ $mode == *drain ]]; then
+    command_agent
+    return
+  fi
   infer_scheduler
   for row in "${workloads[@]}"; do
     select_workload "$row"
@@ -778,11 +867,15 @@ fetch() {
 
 # Each row is NAME[=VALUE] and the help. Engines append their own rows, and list those that they lack in `unsupported`.
 options=(
-  'plan Show what would be done (dry run)'
+  'dry-run Show what would be done; --plan is an alias'
   'status Print the status of each app and job'
   'json Print the report as JSON lines, and the log on standard error'
   'rollback Restore the previous version of each NAME'
   'run Run the given jobs now'
+  'exec Run the command after --, or a shell, in a task of an app'
+  'tty Give that command a terminal'
+  'drain=HOST Move all tasks away from an agent, and place no new ones there'
+  'undrain=HOST Place tasks on that agent again'
   'logs Print the logs of an app or a job'
   'follow Keep printing new lines of the logs'
   'tail=LINES Print only the last lines of each log'
@@ -804,7 +897,8 @@ options=(
 environment_help=''
 
 mode=launch default_wait=600
-plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false
+plan=false json=false follow=false prune=false force=false adopt=false take_over=false no_rollback=false tty=false
+arguments=() # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
 changeable_volumes=()
 declare -A given=([instances]=keep [monitor]=10) # the values of the other options
@@ -815,7 +909,7 @@ is_supported() { [[ " $unsupported " != *" ${1%%[= ]*} "* ]]; }
 usage() {
   local row
   cat <<END
-Usage: ${0##*/} [OPTION]... [NAME]...
+Usage: ${0##*/} [OPTION]... [NAME]... [-- ARGUMENT...]
 
 Deploy $deployment_name to $server in dependency order, from the files next to this script. If NAMEs are given, only
 those apps and jobs are deployed. The script is idempotent.
@@ -838,9 +932,10 @@ usage_error() { die "$could_not_run" "$*; see --help"; }
 set_option() {
   case $1 in
     help) usage && exit 0 ;;
-    status | rollback | run | logs | remove)
+    status | rollback | run | logs | exec | remove | drain | undrain)
       [[ $mode == launch || $mode == "$1" ]] || usage_error "--$mode and --$1 are mutually exclusive"
       mode=$1
+      [[ $1 != *drain ]] || given[host]=$2
       [[ $1 != remove ]] || removed+=("$2") prune=true
       ;;
     restart) restarted+=("$2") ;;
@@ -859,7 +954,8 @@ parse_options() {
   while (($# > 0)); do
     case $1 in
       -h) set_option help ;;
-      --dry-run) set_option plan ;;
+      --dry-run | --plan) plan=true ;;
+      --) arguments=("${@:2}") && break ;;
       -*)
         option=${1%%=*}
         case ${takes_value[$option]-unknown}:$1 in
@@ -887,8 +983,10 @@ check_options() {
     [[ -z ${given[$one]-} ]] || given[$one]=$((10#${given[$one]}))
   done
   [[ ${given[instances]} == @(keep|set) ]] || usage_error "--instances requires keep or set"
-  [[ $mode != @(rollback|run|logs) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
+  [[ $mode != @(rollback|run|logs|exec) || ${#selected[@]} != 0 ]] || usage_error "--$mode requires a name"
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
+  [[ ${#arguments[@]} == 0 || $mode == exec ]] || { [[ $mode == run ]] && is_supported arguments; } ||
+    usage_error "$server cannot pass arguments to a run; change the job's \`args\`, or run it on a host"
   [[ $mode == logs ]] || ! $follow || usage_error "--follow requires --logs"
   [[ -z $only || " ${schedulers[*]%% *} " == *" $only "* ]] || usage_error "unknown scheduler $only"
   for row in "${workloads[@]}"; do
@@ -914,9 +1012,11 @@ describe() {
   for member in kind scheduler id method health summary drift notes error last_run next_run; do
     members+=(--arg "$member" "${!member}")
   done
+  if is_read_only && [[ $kind == app ]]; then members+=(--arg hosts "$hosts"); fi
   query changes -cRs "${members[@]}" --arg resource "$name" --argjson has_data "$has_data" --argjson claimable "$claimable" '
     def lines: split("\n") - [""];
     $ARGS.named + {changes: lines, drift: ($drift | lines), notes: ($notes | lines)}
+    | .hosts |= (. // "" | split(" "))
     | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
       else .action = if $health == "absent" then "add" else "update" end end
     | with_entries(select(.value | IN("", [], false) | not))' >"$work/line"
@@ -962,6 +1062,43 @@ finish() {
   fi
   rm -rf -- "$work"
   exit "$code"
+}
+
+# --- Marathon: draining Mesos agents ---
+# Source: Mesos 1.11, docs/maintenance.md, "Automatic Node Draining".
+
+# Sends the further requests to the leading Mesos master, without Marathon's login.
+use_mesos() {
+  fetch info /v2/info '.marathon_config.mesos_leader_ui_url'
+  addresses=("$(query info .marathon_config.mesos_leader_ui_url)")
+  server=Mesos leader_path=/master/health login='' login_hint='the masters require a login, so drain the agent manually'
+}
+
+# Writes the agent to $work/agent, or `null` if it is not registered.
+fetch_agent() {
+  fetch agent /master/slaves
+  edit agent --arg name "$id" --arg address "$agent_address" '[.slaves[]
+    | select(.hostname == $name or (.hostname | startswith($name + ".")) or (.pid | contains("@\($address):")))] | max_by(.registered_time)'
+}
+
+call_for_agent() { # TYPE
+  query agent --arg type "$1" '{$type, ($type | ascii_downcase): {agent_id: {value: .id}}}' >"$work/request"
+  api POST /api/v1 request
+}
+
+engine_drain() {
+  use_mesos
+  fetch_agent
+  holds agent '. == null or .drain_info' || call_for_agent DRAIN_AGENT
+  until fetch_agent && holds agent '. == null or .drain_info.state == "DRAINED"'; do pause "$id still has tasks"; done
+}
+
+engine_undrain() {
+  use_mesos
+  until fetch_agent && holds agent '. != null and (.active or .deactivated) and .drain_info.state != "DRAINING"'; do
+    pause "$id has not registered again"
+  done
+  holds agent '.deactivated | not' || call_for_agent REACTIVATE_AGENT
 }
 
 # --- Marathon: changing apps ---
@@ -1225,7 +1362,7 @@ def differences($desired):
 
 # --- Marathon: desired and live state ---
 
-server=Marathon client=curl unsupported='run logs follow tail' leader_path=/v2/deployments
+server=Marathon client=curl unsupported='run logs follow tail exec tty arguments' leader_path=/v2/deployments
 options+=(
   'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)'
   'credentials=FILE Read user:password from FILE, which must be accessible only to its owner (default: the secret of Marathon)'

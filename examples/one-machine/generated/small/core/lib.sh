@@ -167,6 +167,23 @@ has_address() {
   [[ " ${addresses[*]} " == *" $1 "* ]]
 }
 
+# --- The /etc/hosts of containers; see names.sh ---
+
+readonly names_root=/var/lib/herd/hosts host_names_marker='# The rest is the /etc/hosts of the host.'
+
+# overwrite FILE TEXT: changes a file that a container has mounted. It is written at once, and is never empty.
+overwrite() {
+  local text=$2$'\n' size
+  size=$(stat --format=%s -- "$1" 2>/dev/null) || size=0
+  printf '%-*s' "$size" "$text" | dd of="$1" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
+    truncate --size="${#text}" -- "$1"
+}
+
+# Prints a file without the part that comes from the host.
+own_names() { sed "\\|^$host_names_marker|,\$d" -- "$1"; } # FILE
+
+with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(cat /etc/hosts)"; } # TEXT
+
 # --- Ownership ---
 #
 # The header sets `deployment`, the name of the generated directory, and `identity`, which is
@@ -1222,7 +1239,7 @@ drop_rules() { # FILE...
 # rules are part of a container's definition, so both change without a restart. A new container is only on that network;
 # an existing one joins it and also stays on the default bridge.
 
-cluster_network='' # name of the network; empty if the service does not need it; see `identify_service`
+cluster_network='' # name of the network; empty unless the service has a bridge network; see `identify_service`
 
 # A service script redefines this function to call `restrict` for each port with `allow_from`.
 restrictions() { return 0; }
@@ -1248,13 +1265,6 @@ restrict() {
 cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }
 
 service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
-
-host_flags() {
-  local flag
-  for flag in "${flags[@]}"; do
-    [[ $flag != --add-host=* ]] || printf '%s\n' "$flag"
-  done
-}
 
 network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
@@ -1343,6 +1353,81 @@ release_network() {
   with_network_lock drop_rules "$firewall_dir/$first_name.rules" "$firewall_dir/$first_name.rules.old"
 }
 
+# --- Host names in the container ---
+#
+# Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
+# mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
+
+host_entries=() # the `--add-host` flags of the definition
+has_names_file=''
+
+names_file() { printf '%s' "$names_root/${1:-$service}"; } # [SERVICE]
+
+# Runs `definition`, and replaces the `--add-host` flags of a service with the mount.
+load_definition() {
+  local flag
+  local -a others=()
+  definition
+  host_entries=() has_names_file=yes
+  for flag in "${flags[@]}"; do
+    case $flag, in
+      --add-host=*) host_entries+=("$flag") && continue ;;
+      --network=none, | --mount=*,target=/etc/hosts,* | --mount=*,target=/etc,*) has_names_file='' ;;
+    esac
+    others+=("$flag")
+  done
+  [[ -z $job ]] || has_names_file=''
+  [[ -z $has_names_file ]] || flags=("${others[@]}" "--mount=type=bind,source=$names_root/$service,target=/etc/hosts,readonly")
+}
+
+# Prints the desired file, without the part that a container with host networking gets from its host.
+print_names() {
+  local entry at
+  echo '# Written by herdc.'
+  [[ -z $cluster_network ]] || printf '%s\n' '127.0.0.1 localhost' '::1 localhost ip6-localhost ip6-loopback'
+  for entry in "${host_entries[@]#*=}"; do
+    at=${entry#*:}
+    [[ $at != host-gateway ]] || at=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
+    echo "$at ${entry%%:*}"
+  done
+}
+
+# write_names [keep]: with `keep`, the names that are no longer needed stay, for a container that may be rolled back.
+write_names() {
+  local text file
+  [[ -n $has_names_file ]] || return 0
+  file=$(names_file) text=$(print_names)
+  [[ -z ${1-} || ! -f $file ]] ||
+    text=$(awk 'NR == FNR { known[$2]; print; next } !($2 in known)' <(printf '%s\n' "$text") <(own_names "$file"))
+  [[ -n $cluster_network ]] || text=$(with_host_names "$text")
+  has_contents "$file" "$text" || { install -d -m 0755 -- "$names_root" && (umask 022 && overwrite "$file" "$text"); } ||
+    die "$failed" "cannot write $file"
+}
+
+# Adds the differences from the desired names to `changes`.
+find_names_drift() {
+  local before='' after
+  [[ -n $has_names_file ]] || return 0
+  [[ ! -f $(names_file) ]] || before=$(own_names "$(names_file)")
+  after=$(print_names)
+  [[ $before != "$after" ]] || return 0
+  changes+=("/etc/hosts: $(comm -3 <(sort <<<"$before") <(sort <<<"$after") | sed '/^$/d; s/^\t/+/; t; s/^/-/' | paste -sd , - | sed 's/,/, /g')")
+}
+
+# Lets a member of an ensemble resolve the declared members, even if its own script has not run yet.
+add_member_names() {
+  local name
+  [[ -n $cluster_network && -f $(names_file) ]] || return 0
+  mapfile -t host_entries < <(for name in "${hosts[@]}"; do at_host "$name" && echo "--add-host=$name:$address"; done)
+  has_names_file=yes write_names keep
+}
+
+# Sets `host_entries` from the file of a service whose script is gone.
+read_host_entries() { # SERVICE
+  [[ ! -f $(names_file "$1") ]] ||
+    mapfile -t host_entries < <(own_names "$(names_file "$1")" | awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }')
+}
+
 # --- Settings that each service script provides ---
 
 cluster=''    # cluster name
@@ -1363,8 +1448,9 @@ config_verify=()    # command that verifies a reload in the running container
 config_reload=''    # signal that reloads the configuration
 secret_names=()     # secrets, mounted as /run/secrets/NAME
 secret_files=()     # their source files on this host; empty for a delivered secret
-secret_env=()       # VARIABLE=SECRET for each environment variable that holds a secret
+secret_env=()       # VARIABLE=SECRET for each environment variable that holds a secret, and =SECRET for one in a template
 secret_env_files=() # their source files, as in `secret_files`
+assembled_env=() assembled_args=() assembled_files=() # the variables, indices of `args` and files that are templates
 # A service script also defines three functions: `at_host NAME` sets `address` and the other per-host variables, and
 # fails for an unknown host; `definition` sets `flags`, `args` and the `secret_env` arrays; `directories` calls
 # `directory` for each volume.
@@ -1380,6 +1466,8 @@ image_reference='' # the original value of `image`, which tag_image may replace 
 desired_digest=''
 stopped_old='' # set while the previous container is stopped for a replacement
 was_running='' # set once a running container is restarted or reloaded
+further_args=() # the words after `--`
+restart_token='' # set by --restart
 abort_status='' # overrides the exit status of abort
 
 log() { print_line "$host $service: $*"; }
@@ -1464,7 +1552,9 @@ record_image() {
 # Sets `desired_digest`, a hash of the arguments of `docker create`. The first hashed word is a format version.
 compute_desired() {
   find_image
-  definition
+  load_definition
+  args+=("${further_args[@]}")
+  full_args=("${args[@]}")
   desired_digest=$(printf '%s\0' herd-create-1 "$image_id" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}" | sha256sum)
   desired_digest="sha256:${desired_digest%% *}"
 }
@@ -1593,7 +1683,12 @@ decide_for_managed() {
     inputs_changed || true
     return
   fi
+  if [[ -n $restart_token && -z $stopped_old && $(own_label "$live_id" restart) != "$restart_token" ]]; then
+    action=replace changes+=("a restart was requested")
+    return
+  fi
   find_drift
+  find_names_drift
   find_network_drift
   case $live_state in
     running | restarting) action=keep ;;
@@ -1637,6 +1732,7 @@ split_flag() {
   fi
   case $1 in
     --env=* | --label=*) key=${1%%=*} value=${1#*=} key="${key#--} ${value%%=*}" value=${value#*=} ;;
+    --secret-env==*) key="secret ${1#*==}" value='in a string' ;;
     --secret-env=*) value=${1#*=} key="env ${value%%=*}" value="secret ${value#*=}" ;;
     --add-host=* | --publish=* | --mount=* | --log-opt=* | --security-opt=* | --ulimit=* | --cap-*=* | --tmpfs=* | --sysctl=* | \
       --device*=* | --dns*=* | --group-add=* | --expose=* | --annotation=* | --storage-opt=* | --blkio-weight-device=*)
@@ -1683,23 +1779,25 @@ report() {
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description name=$1 status=0
-  local -a carried
-  mapfile -d '' carried < <(anonymous_flags)
+  local -a carried=() plain
+  [[ $name == *.surge ]] || mapfile -d '' carried < <(anonymous_flags)
+  mapfile -d '' plain < <(plain_flags)
   description=$(describe_desired)
   # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
   ((${#description} < 100000)) || description=''
   # --prune reads this label after the service's script has been deleted.
   ((${#gate[@]} == 0)) || set -- "$@" --label=org.herdc.gate="$(printf '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}")"
+  [[ -z $restart_token ]] || set -- "$@" --label=org.herdc.restart="$restart_token"
   prepare_network
   record_containers "$1"
   if [[ -n $(flag_value health-cmd) ]]; then
     name=$service.herd-template
     docker rm --volumes "$name" >/dev/null 2>&1 || true # left by an interrupted run
   fi
-  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${flags[@]}" "${carried[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${plain[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
-    "$image" "${args[@]}" || return
+    "$image" "${full_args[@]}" || return
   if [[ $name != "$1" ]]; then
     copy_with_exec_check "$name" "$1" || status=1
     docker_quiet rm --volumes "$name" || true
@@ -1899,13 +1997,13 @@ read_uptime() {
   now=$((10#${now/./}))
 }
 
-# Waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
+# await [CONTAINER]: waits for the container. Returns 0 if it is healthy, 1 if it is unhealthy, and 3 if it is waiting for other hosts.
 await() {
   local up_since restarts start_period waited=0
   read_uptime
   up_since=$now
   list_containers
-  inspect "$service"
+  inspect "${1:-$service}"
   check_health once
   restarts=$live_restarts start_period=${check_start_period:-$(starting_seconds)}
   while :; do
@@ -1924,7 +2022,7 @@ await() {
     sleep 1
     read_uptime # first, so that the inspection is at least this recent
     waited=$(((now - up_since) / 100))
-    inspect "$service"
+    inspect "${1:-$service}"
     check_health once
   done
   some_host_is_missing || return "$failed"
@@ -1934,7 +2032,7 @@ await() {
 # Prints how many seconds Docker reports a container as `starting` while its health check fails.
 starting_seconds() {
   local period interval format='{{with .Config.Healthcheck}}{{printf "%d %d" .StartPeriod .Interval}}{{end}}'
-  read -r period interval < <(docker container inspect --format "$format" "$service") || true
+  read -r period interval < <(docker container inspect --format "$format" "$live_id") || true
   ((interval > 0)) || interval=30000000000 # Docker's default, in nanoseconds
   echo $(((period + interval) / 1000000000))
 }
@@ -2122,7 +2220,7 @@ find_roll_digest() {
   roll_digest=$(
     for name in "${hosts[@]}"; do
       at_host "$name"
-      definition
+      load_definition
       printf '%s\0' herd-roll-2 "$name" "$image${recorded_ids:-$recorded_id}" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
@@ -2139,39 +2237,16 @@ members() (
   [[ -z $ready_port ]] || printf '%s' "${list#,}"
 )
 
-# Adds the current members to /etc/hosts in the running container, until its next start. Docker fixes these entries at
-# creation, so a container that cannot be replaced yet, such as after the loss of a member, could not reach a new
-# member.
-update_container_hosts() {
-  local name before after
-  before=$(docker exec "$service" cat /etc/hosts 2>/dev/null </dev/null) || return 0
-  after=$before
-  for name in "${hosts[@]}"; do
-    after=$(
-      at_host "$name"
-      ending="[[:space:]]${name//./\\.}\$"
-      if grep -qE "^${address//./\\.}([[:space:]].*)?$ending" <<<"$after"; then
-        printf '%s\n' "$after" # with `network = "host"` the entry comes from the host and may have aliases
-      else
-        grep -v "$ending" <<<"$after"
-        printf '%s\t%s\n' "$address" "$name"
-      fi
-    )
-  done
-  [[ $after == "$before" ]] || docker exec --interactive --user=0 "$service" /bin/sh -c 'cat >/etc/hosts' <<<"$after" >/dev/null 2>&1 ||
-    log_error "cannot add the new members to /etc/hosts in container $service: the file is read-only"
-}
-
 is_leader() { ((${#leader_check[@]} > 0)) && timeout 15 docker exec "$service" "${leader_check[@]}" &>/dev/null </dev/null; }
 
 # run_gate OPERATION SERVICE [ARG...]: runs the gate in a temporary container with the service's network, host entries
 # and installed secrets. This works even if the service's own container is broken or predates the gate command.
 run_gate() {
   local flag
-  local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
+  local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none "${host_entries[@]}")
   for flag in "${flags[@]}"; do
     case $1:$flag in
-      *:--network=* | *:--add-host=* | data:--env=* | data:--user=*) words+=("$flag") ;;
+      *:--network=* | data:--env=* | data:--user=*) words+=("$flag") ;;
       data:--mount=*"source=$state_root/"*) ;; # skip configuration and secrets, which may not exist yet
       data:--mount=*) words+=("$flag,readonly") ;;
     esac
@@ -2219,7 +2294,6 @@ enter_gate() {
   ((code != 0)) || return 0
   log_postponed "${reason:-${gate[0]} exited with status $code}"
   log_error "the running container was not changed; try again later, or use --force if the other members are permanently lost"
-  update_container_hosts
   return "$waiting"
 }
 
@@ -2427,7 +2501,7 @@ leave() {
   is_removed_host || die "$could_not_run" "$host is still a host of $service; remove it from the source first"
   acquire_lock "$first_name-$service"
   at_host "${hosts[0]}" # this host is no longer in the table; any other host provides the members' names
-  definition
+  load_definition
   may_leave "$service" "$service" || return
   remove_container "$service" "$service"
   release_claim "$service"
@@ -2439,8 +2513,8 @@ release_claim() {
   local kind
   read_containers || die "$could_not_run" "failed to list containers"
   [[ " ${service_of[*]} " != *" $1 "* ]] || return 0
-  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside}; done
-  rm -f -- "$state_root/state/$1" "$owners/$deployment/services/$1"
+  for kind in "${all_kinds[@]}"; do rm -rf -- "$state_root/$kind/${1:?}"{,.next,.prev,.aside,.surge}; done
+  rm -f -- "$state_root/state/$1" "$state_root/data/$1/drained" "$(names_file "$1")" "$owners/$deployment/services/$1"
 }
 
 # Removes the container and prints where its data remains.
@@ -2451,7 +2525,7 @@ remove_container() { # CONTAINER SERVICE
   docker_quiet update --restart=no "$1" || die "$failed" "failed to update container $1"
   docker_quiet stop "$1" || die "$failed" "failed to stop $1"
   docker_quiet rm "$1" || die "$failed" "failed to remove $1"
-  [[ $1 == "$2" ]] || set -- "$1" '' # a leftover container does not own the rules
+  [[ $1 == "$2" || $1 == "$2.surge" ]] && set -- "$1" "$1" || set -- "$1" '' # a leftover container owns no rules
   release_network "$2" || die "$failed" "removed $1, but not its firewall rules or its network"
   print_line "$host $1: removed; data is kept${mounts:+ in ${mounts% }}"
 }
@@ -2600,6 +2674,8 @@ copies_differ() {
   while read_input; do
     if [[ $name == */ ]]; then
       diff --recursive --brief -- "$source" "$(input_dir "$kind")/$name" >/dev/null 2>&1 || return 0
+    elif is_template "$kind" "$name"; then
+      print_assembled "$source" | cmp --silent - "$(input_dir "$kind")/$name" || return 0
     else
       cmp --silent -- "$source" "$(input_dir "$kind")/$name" || return 0
     fi
@@ -2609,16 +2685,14 @@ copies_differ() {
 
 # --- Staging and validating new copies ---
 
-# The parent directory of the secrets is private to root. Any user in the container can list the mounted directory.
+# The parent directory is private to root. Any user in the container can list the mounted directory.
 make_input_dirs() { # KIND
-  local mode=0755
-  [[ $1 == config ]] || mode=0700
   install -d -m 0755 -- "$state_root"
-  install -d -m "$mode" -- "$state_root/$1"
+  install -d -m 0700 -- "$state_root/$1"
   install -d -m 0755 -- "$(input_dir "$1")" "$(input_dir "$1").next"
 }
 
-# A delivered secret is readable only by the container's user. A host file stays readable by every user in the
+# A delivered secret, or a file that contains a secret, is readable only by the container's user. A host file stays readable by every user in the
 # container, for images that drop privileges before they read it.
 stage_inputs() {
   local kind name source copy uid=''
@@ -2630,9 +2704,10 @@ stage_inputs() {
     copy=$(input_dir "$kind").next/$name
     if [[ $kind == env-secrets ]]; then
       install -m 0400 -- "$source" "$copy"
-    elif is_delivered "$kind" "$name"; then
+    elif is_delivered "$kind" "$name" || is_template "$kind" "$name"; then
       [[ -n $uid ]] || uid=$(container_uid) || exit "$could_not_run"
-      install -m 0400 -- "$source" "$copy"
+      install -D -m 0400 -- "$source" "$copy"
+      [[ $kind != config ]] || print_assembled "$source" >"$copy"
       chown -- "+$uid" "$copy"
     elif [[ $name == */ ]]; then
       install -d -m 0755 -- "$copy"
@@ -2691,7 +2766,7 @@ validate_inputs() {
   local output mount user
   local -a words=(run --rm --pull=never "--network=${cluster_network:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
-  mapfile -t -O "${#words[@]}" words < <(host_flags) # programs such as nginx resolve names while validating
+  words+=("${host_entries[@]}") # programs such as nginx resolve names while validating
   user=$(flag_value user)
   [[ -z $user ]] || words+=("--user=$user")
   for mount in "${config_mounts[@]}"; do
@@ -2771,7 +2846,7 @@ sync_file() {
   for mount in "${config_mounts[@]}"; do
     [[ -n $mount && $2 == "$(input_dir config)$mount" && -f $2 ]] || continue
     cmp --silent -- "$1" "$2" || cp -- "$1" "$2" || return 1
-    chmod --reference="$1" -- "$2" || return 1
+    chown --reference="$1" -- "$2" && chmod --reference="$1" -- "$2" || return 1
     return 0
   done
   cp -a -- "$1" "$temporary" && mv -T -- "$temporary" "$2"
@@ -2783,6 +2858,7 @@ commit_inputs() {
   remove_copies .prev
   ((${#secret_env[@]} > 0)) || rm -rf -- "$(input_dir env-secrets)"
   ((${#config_files[@]} + ${#secret_names[@]} > 0)) || rm -rf -- "$(input_dir secrets)"
+  ((${#config_files[@]} > 0)) || rm -rf -- "$(input_dir config)"
   has_inputs || rm -f -- "$state_root/state/$service"
   inputs_installed=''
 }
@@ -2865,12 +2941,57 @@ reload() {
   verify_reload || abort "$service failed to reload the new files"
 }
 
+# --- Strings that contain secrets ---
+#
+# In a template, ${secret:NAME} stands for a secret without one trailing newline. Each `|url` or `|json` after the name
+# escapes the value. No function starts a process, so no value appears in a process list.
+
+escaped='' assembled='' # the results of escape_secret and assemble
+
+escape_secret() { # url|json VALUE
+  local LC_ALL=C i character code
+  escaped=''
+  for ((i = 0; i < ${#2}; ++i)); do
+    character=${2:i:1}
+    printf -v code %d "'$character"
+    case $1:$character in
+      url:[!A-Za-z0-9._~-]) printf -v character %%%02X "$((code & 255))" ;;
+      json:[[:cntrl:]\"\\]) printf -v character '\\u%04x' "$code" ;;
+    esac
+    escaped+=$character
+  done
+}
+
+# assemble TEMPLATE FUNCTION: sets `assembled`. FUNCTION NAME sets `secret_file` to the file of a secret. Fails if one
+# cannot be read, or contains a NUL byte.
+assemble() {
+  # shellcheck disable=SC2016 # the `$` is literal
+  local LC_ALL=C start='${secret:' rest=$1 literal reference secret_file
+  assembled=''
+  while [[ $rest == *"$start"* ]]; do
+    literal=${rest%%"$start"*}
+    rest=${rest:${#literal}+${#start}}
+    reference=${rest%%\}*}
+    rest=${rest:${#reference}+1}
+    "$2" "${reference%%|*}"
+    [[ -f $secret_file && -r $secret_file ]] && ! IFS= read -r -d '' escaped <"$secret_file" || return 1
+    escaped=${escaped%$'\n'}
+    while [[ $reference == *'|'* ]]; do
+      reference=${reference#*|}
+      escape_secret "${reference%%|*}" "$escaped"
+    done
+    assembled+=$literal$escaped
+  done
+  assembled+=$rest
+}
+
 # --- Secrets ---
 #
 # A secret is a file on this host, or it is delivered: the caller provides it as $HERD_SECRETS/NAME. Without that
 # variable, as at boot, the copy that an earlier run installed is used. inputs.sh installs the copies.
 
 declare -A secret_values=() # values of the environment variables that hold secrets, by variable name
+full_args=()                # `args`, with the secrets in them
 
 # secret_source NAME HOST_FILE: sets `source` to the file to read. HOST_FILE is empty for a delivered secret.
 secret_source() {
@@ -2928,6 +3049,9 @@ hide_secrets() {
       [[ ! -f $source || ! -r $source ]] || mapfile -t -O "${#parts[@]}" parts <"$source"
     done
   done < <(each_secret)
+  if ((${#assembled_env[@]} + ${#assembled_args[@]} + ${#assembled_files[@]} > 0)); then
+    for part in "${parts[@]}"; do for kind in url json; do escape_secret "$kind" "$part" && parts+=("$escaped"); done; done
+  fi
   while IFS= read -r line || [[ -n $line ]]; do
     for part in "${parts[@]}"; do
       ((${#part} < 4)) || line=${line//"$part"/[secret]}
@@ -2970,25 +3094,30 @@ uid_in_image() { # NAME
 
 # --- Environment variables ---
 
-# Sets `secret_values`, without one trailing newline. Exits if Docker cannot pass a value unchanged.
+# Sets `secret_values` and `full_args`. A secret loses one trailing newline. Exits if Docker cannot pass a value unchanged.
 read_secret_values() {
   local i variable name source value
   secret_values=()
+  read_templates
   for i in "${!secret_env[@]}"; do
     variable=${secret_env[i]%%=*} name=${secret_env[i]#*=}
     secret_source "$name" "${secret_env_files[i]}"
-    [[ -f $source ]] || continue # only with --status
+    [[ -n $variable && -f $source ]] || continue # it is missing only with --status
     if IFS= read -r -d '' value <"$source"; then
       reject_value "it contains a NUL byte"
     fi
-    # Docker's API is JSON. The client would replace invalid bytes, or print them in its error.
-    iconv -f UTF-8 -t UTF-32 <"$source" >/dev/null 2>&1 || reject_value "it is not valid UTF-8"
-    value=${value%$'\n'}
-    if ! fits_env_file "$value" && is_client_variable "$variable"; then
-      reject_value "it is not a single line, and the variable would affect the Docker client"
-    fi
-    secret_values[$variable]=$value
+    set_secret_value "${value%$'\n'}"
   done
+}
+
+# set_secret_value VALUE: sets `variable` to the secret `name`.
+set_secret_value() {
+  # Docker's API is JSON. The client would replace invalid bytes, or print them in its error.
+  printf %s "$1" | iconv -f UTF-8 -t UTF-32 >/dev/null 2>&1 || reject_value "it is not valid UTF-8"
+  if ! fits_env_file "$1" && is_client_variable "$variable"; then
+    reject_value "it is not a single line, and the variable would affect the Docker client"
+  fi
+  secret_values[$variable]=$1
 }
 
 reject_value() { # REASON
@@ -3031,6 +3160,8 @@ create_with_secrets() (
 has_secret_values() {
   local -A live=()
   local entry variable
+  ((${#assembled_args[@]} == 0)) || cmp --silent <(printf '%s\0' "${full_args[@]}" && echo) \
+    <(docker container inspect --format '{{range .Config.Cmd}}{{.}}{{"\x00"}}{{end}}' "${id_of[$service]}") || return 1
   ((${#secret_values[@]} > 0)) || return 0
   while IFS= read -r -d '' entry; do
     [[ $entry != ?*=* ]] || live[${entry%%=*}]=$entry
@@ -3038,6 +3169,188 @@ has_secret_values() {
   for variable in "${!secret_values[@]}"; do
     [[ ${live[$variable]-} == "$variable=${secret_values[$variable]}" ]] || return 1
   done
+}
+
+# --- Templates ---
+
+find_part() { # NAME
+  local i source
+  for i in "${!secret_env[@]}"; do [[ ${secret_env[i]} != "=$1" ]] || secret_source "$1" "${secret_env_files[i]}"; done
+  secret_file=$source
+}
+
+# fill TEMPLATE SUBJECT: sets `assembled`. A status tolerates a secret that has not been delivered.
+fill() {
+  assemble "$1" find_part || [[ $mode != up && $mode != plan ]] || die "$could_not_run" "a secret in $2 contains a NUL byte"
+}
+
+read_templates() {
+  local i flag variable name='in a string'
+  for i in "${assembled_args[@]}"; do fill "${args[i]}" 'an argument' && full_args[i]=$assembled; done
+  for variable in "${assembled_env[@]}"; do
+    for flag in "${flags[@]}"; do
+      [[ $flag != "--env=$variable="* ]] || { fill "${flag#*=*=}" "$variable" && set_secret_value "$assembled"; }
+    done
+  done
+}
+
+# Prints the flags, each followed by NUL, except the variables that `create_with_secrets` passes.
+plain_flags() {
+  local flag variable
+  for flag in "${flags[@]}"; do
+    for variable in "${assembled_env[@]}"; do [[ $flag != "--env=$variable="* ]] || continue 2; done
+    printf '%s\0' "$flag"
+  done
+}
+
+is_template() { # KIND NAME
+  local name
+  for name in "${assembled_files[@]}"; do [[ $1/$2 != "config/$name" ]] || return 0; done
+  return 1
+}
+
+print_assembled() { # FILE
+  local text
+  IFS= read -r -d '' text <"$1" || true
+  fill "$text" "${1##*/}"
+  printf %s "$assembled"
+}
+
+# --- Starting the new version first ---
+#
+# Two containers can share neither a name nor a published port. The new version therefore starts as SERVICE.surge, with
+# its own ports and its own copies of the files. The caller sends the requests there while the service's container is
+# replaced as usual, and then removes it.
+
+keep_surge='' # set by --keep-surge
+surge_ports=() # "PORT LISTEN SURGE_PORT" for each published TCP port
+
+# Prints a port above the kernel's ephemeral range that nothing uses. dockerd listens on each port that it publishes.
+free_port() {
+  local port used
+  used=$(ss --no-header --all --numeric --tcp && printf ':%s \n' "${surge_ports[@]##* }")
+  for ((port = 61000; port < 65536; ++port)); do [[ $used == *":$port "* ]] || break; done
+  echo "$port"
+}
+
+# Changes `flags` to those of the surge container, and sets `surge_ports`.
+use_surge_flags() {
+  local flag kind
+  local -a changed=()
+  for flag in "${flags[@]}"; do
+    if [[ $flag =~ ^--publish=[0-9.]+:([0-9]+):([0-9]+)/tcp$ ]]; then
+      surge_ports+=("${BASH_REMATCH[1]} ${BASH_REMATCH[2]} $(free_port)")
+      flag=--publish=$address:${surge_ports[-1]##* }:${BASH_REMATCH[2]}/tcp
+    elif [[ $flag == --publish=* || $flag == --mac-address=* ]]; then
+      continue
+    elif [[ $flag == --mount=* ]]; then
+      for kind in config secrets; do flag=${flag/"source=$(input_dir "$kind")"/"source=$(input_dir "$kind").surge"}; done
+    fi
+    changed+=("$flag")
+  done
+  flags=("${changed[@]}")
+}
+
+restrict_surge_ports() {
+  local row listen port
+  for row in "${surge_ports[@]}"; do
+    read -r _ listen port <<<"$row"
+    restrict "$address tcp $port $listen" cluster
+  done
+}
+
+# Reports where a proxy finds the surge container: "local:PORT=ADDRESS:PORT" for each private port, and the same with
+# `host` for each published one.
+report_endpoints() {
+  local flag row ip
+  local -a endpoints=()
+  ip=$(docker container inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$service.surge")
+  for flag in "${flags[@]}"; do
+    [[ ! $flag =~ ^--(expose=|publish=.*:)([0-9]+)/tcp$ ]] || endpoints+=("local:${BASH_REMATCH[2]}=$ip:${BASH_REMATCH[2]}")
+  done
+  for row in "${surge_ports[@]}"; do endpoints+=("host:${row%% *}=$address:${row##* }"); done
+  report_list endpoints "${endpoints[@]}"
+}
+
+# Starts the surge container, unless no running container is about to stop, or that container has an anonymous volume.
+surge() {
+  local kind
+  begin_changes
+  remove_surge
+  decide
+  require_safe_start
+  if [[ ($action == replace || $action == restart) && $live_state == running && ${#live_mounts[@]} == 0 ]]; then
+    trap 'remove_surge; exit "$failed"' INT TERM HUP
+    write_names keep
+    prepare_network
+    stage_inputs
+    for kind in $(input_kinds); do mv -T -- "$(input_dir "$kind")".{next,surge}; done
+    use_surge_flags
+    ((${#surge_ports[@]} == 0)) || with_network_lock set_rules "$first_name.$service.surge" "$(restrict_surge_ports)" ||
+      die "$could_not_run" "failed to load the firewall rules; the container was not changed"
+    if ! { create "$service.surge" --restart=no && start_container "$service.surge" && await "$service.surge"; }; then
+      log_error "the new version of $service is unhealthy (state: $(describe_state))"
+      show_log "$service.surge" || true
+      remove_surge
+      die "$failed" "the existing container was not changed"
+    fi
+    log "the new version is healthy as $service.surge"
+    report_endpoints
+  fi
+  print_report service "$service"
+}
+
+remove_surge() {
+  local file
+  file=$(service_rules_file "$service.surge")
+  list_containers
+  if exists "$service.surge"; then
+    docker_quiet stop "$service.surge" || true
+    docker_quiet rm --force --volumes "$service.surge" || die "$failed" "cannot remove $service.surge"
+    list_containers
+  fi
+  remove_copies .surge
+  [[ ! -e $file ]] || with_network_lock drop_rules "$file" "$file.old" || die "$failed" "failed to unload the rules of $service.surge"
+}
+
+end_surge() {
+  acquire_lock "$first_name-$service"
+  remove_surge
+}
+
+# --- Running a command ---
+
+is_temporary='' # set by --rm
+terminal=()     # --tty, if that option was given
+
+# Runs the words after `--`, or a shell, with the standard streams and the exit status of this script.
+execute() {
+  local -a words=("${further_args[@]}")
+  ((${#words[@]} > 0)) || words=(/bin/sh -c 'command -v bash >/dev/null && exec bash; exec sh')
+  [[ -z $is_temporary ]] || execute_in_new_container "${words[@]}"
+  list_containers
+  ! exists "$service" || require_managed "$service"
+  [[ $live_state == running ]] || die "$could_not_run" "$service is not running on $host; --rm runs the command in a new container"
+  exec docker exec --interactive "${terminal[@]}" "$live_id" "${words[@]}"
+}
+
+# The container has the image, the variables, the mounts and the network of the service, but no ports.
+execute_in_new_container() { # COMMAND...
+  local flag name=$service.exec-$$
+  local -a kept=()
+  further_args=()
+  compute_desired
+  mode=plan find_inputs
+  while IFS= read -r -d '' flag; do
+    case $flag in
+      --publish=* | --restart=* | --entrypoint=* | --health-* | --log-* | --mac-address=*) ;;
+      *) kept+=("$flag") ;;
+    esac
+  done < <(plain_flags)
+  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${kept[@]}" --rm \
+    --interactive "${terminal[@]}" --no-healthcheck --log-driver=none --entrypoint="$1" "$image_id" "${@:2}" </dev/null ||
+    die "$could_not_run" "failed to create a container of $service"
+  exec docker start --attach --interactive "$name"
 }
 
 # --- Commands ---
@@ -3085,7 +3398,7 @@ describe() {
   list_containers
   require_adoptable
   check_volumes
-  if exists "$service.next" || exists "$service.prev" || was_adopting || has_unreported_outcome; then
+  if exists "$service.next" || exists "$service.prev" || exists "$service.surge" || was_adopting || has_unreported_outcome; then
     report_flag unfinished
   fi
   decide
@@ -3134,18 +3447,23 @@ pull_or_report() {
   return 1
 }
 
-up() {
+begin_changes() {
   acquire_lock "$first_name-$service"
   find_inputs # again, because the previous holder of the lock may have changed the files
   list_containers
   require_adoptable
   prepare_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
+}
+
+up() {
+  begin_changes
   trap 'abort interrupted' INT TERM HUP
   repair
   decide
   require_safe_start
   report
+  write_names keep
   prepare_network
   case $action in
     add | adopt | restart | replace)
@@ -3192,6 +3510,8 @@ finish() {
   ((result == converged)) || return "$result"
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
   [[ -z $stopped_old ]] || remove_previous
+  [[ -n $keep_surge ]] || ! exists "$service.surge" || remove_surge
+  write_names
   commit_network
   leave_gate works || return "$?"
   [[ $action == keep ]] || show_manual_steps
@@ -3210,7 +3530,8 @@ remove_previous() {
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status | --pull | --leave | --break-lock] [OPTION...]
+Usage: ${0##*/} [--dry-run | --status | --pull | --leave | --break-lock] [OPTION...]
+       ${0##*/} --exec [--rm] [--tty] [-- COMMAND...]
 
 Create or update the container of service $service on this host. The script is idempotent.
 Hosts: ${hosts[*]}
@@ -3219,10 +3540,15 @@ If the service sets rolling_update.gate, that program, the rolling-update gate, 
 container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
-  --plan          Show what would be done (dry run)
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the status of the container
   --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the images that the service needs
+  --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
+  --surge         Only start the new version as $service.surge, for a proxy to use during the update
+  --keep-surge    Do not remove that container after the update
+  --end-surge     Only remove that container
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
@@ -3256,9 +3582,19 @@ parse_seconds() { # VARIABLE OPTION VALUE
 }
 
 parse_options() {
+  local is_dry_run=''
   while (($# > 0)); do
     case $1 in
-      --plan | --status | --pull) mode=${1#--} ;;
+      --dry-run | --plan) is_dry_run=yes ;;
+      --status | --pull | --surge) mode=${1#--} ;;
+      --end-surge) mode=end_surge ;;
+      --keep-surge) keep_surge=yes ;;
+      --restart) restart_token=$(date +%s%N) ;;
+      --restart=?*) restart_token=${1#*=} ;;
+      --exec) mode=execute ;;
+      --rm) is_temporary=yes ;;
+      --tty) terminal=(--tty) ;;
+      --) further_args=("${@:2}") && break ;;
       --json) start_reports ;;
       --allow-data-change=?*) allowed_volumes+=("${1#*=}") ;;
       --allow-init-change) allow_init_change=yes ;;
@@ -3277,6 +3613,8 @@ parse_options() {
     esac
     shift
   done
+  [[ ${#further_args[@]} == 0 || $mode == execute || -n $on_demand ]] || die "$could_not_run" "unexpected words after --; see --help"
+  [[ -z $is_dry_run || $mode == status ]] || mode=plan
   [[ -n $report_fd && ($mode == plan || $mode == status) ]] || return 0
   [[ $mode == plan ]] || unset HERD_SECRETS
   mode=describe
@@ -3301,7 +3639,17 @@ service_main() {
   find_host
   require_docker
   identify_service "$service"
+  if [[ $mode == execute || $mode == end_surge ]]; then
+    "$mode"
+    return
+  fi
   find_roll_digest # before compute_desired, which may replace the image reference with a host-specific ID
+  if [[ $mode == surge ]]; then
+    mode=up # it fetches the image, and needs every file
+    compute_desired
+    surge
+    return
+  fi
   compute_desired
   find_needed_inputs
   "$mode"
@@ -3629,6 +3977,7 @@ job_now() {
   lock_job
   lock_run
   inspect_run
+  [[ $run_state != running || ${#further_args[@]} == 0 ]] || die "$waiting" "job $service is already running"
   [[ $run_state == running ]] || { finish_run; update_job_inputs; }
   run_job
 }
@@ -3679,14 +4028,17 @@ remove_job() { # CONTAINER JOB
 
 job_usage() {
   cat <<END
-Usage: ${0##*/} [--run | --plan | --status | --pull] [OPTION...]
+Usage: ${0##*/} [--run | --dry-run | --status | --pull] [OPTION...]
+       ${0##*/} --run -- ARGUMENT...
+       ${0##*/} --exec [--rm] [--tty] [-- COMMAND...]
 
 Deploy job $service on ${hosts[0]}. The script is idempotent: it installs the timer of a job that has a schedule, and runs
 any other job unless the same definition has already succeeded on this host.
 
 Options:
-  --run           Run the job now and print its output, even if it has already succeeded
-  --plan          Show what would be done (dry run)
+  --run           Run the job now and print its output, even if it has already succeeded; ARGUMENTs follow its own
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the result of the last run and the time of the next one
   --json          Print a report as JSON, and the log on the standard error
   --pull          Only fetch the job's image
@@ -3706,21 +4058,24 @@ END
 job_main() {
   local word
   local -a options=()
-  for word in "$@"; do
+  while (($# > 0)) && [[ $1 != -- ]]; do
+    word=$1
+    shift
     case $word in
       --run) on_demand=yes ;;
       --help | -h) job_usage && return ;;
-      --leave | --break-lock) die "$could_not_run" "$word does not apply to a job; see --help" ;;
+      --leave | --break-lock | --restart* | --*surge) die "$could_not_run" "$word does not apply to a job; see --help" ;;
       *) options+=("$word") ;;
     esac
   done
-  parse_options "${options[@]}"
+  parse_options "${options[@]}" "$@"
   [[ $mode == up ]] || on_demand=''
   [[ -z $on_demand ]] || trap 'record_early_exit "$?"' EXIT
   [[ $mode == status || $mode == describe ]] || require_pins "$service" || exit "$failed"
   find_host
   require_docker
   identify_service "$service"
+  [[ $mode != execute ]] || execute
   compute_desired
   find_needed_inputs
   find_job_key
@@ -3827,7 +4182,7 @@ members=() # membership command and its first arguments; runs in the service's c
 
 members_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json]
+Usage: ${0##*/} [--dry-run] [--json]
 
 Change the membership of ensemble $service to the declared hosts: ${hosts[*]}.
 
@@ -3836,7 +4191,7 @@ healthy. To add a host, run core/$service.sh on it first. To remove a host, run 
 core/$service.sh --leave on that host, unless it is permanently lost.
 
 Options:
-  --plan     Show what would be done (dry run)
+  --dry-run  Show what would be done; --plan is an alias
   --json     Print a report as JSON, and the log on the standard error
   --help     Show this help and exit
 
@@ -3851,7 +4206,7 @@ members_main() {
   local word operation=apply code=0
   for word in "$@"; do
     case $word in
-      --plan) operation=plan ;;
+      --dry-run | --plan) operation=plan ;;
       --json) start_reports ;;
       --help | -h) members_usage && return ;;
       *) die "$could_not_run" "unknown option $word; see --help" ;;
@@ -3870,7 +4225,7 @@ members_main() {
   exists "$service" || die "$could_not_run" "$service has no container on $host; run this script on a current member"
   require_managed "$service"
   [[ $live_state == running ]] || die "$could_not_run" "$service is not running on this host ($(describe_state)); run this script on a healthy member"
-  [[ $operation == plan ]] || update_container_hosts
+  [[ $operation == plan ]] || add_member_names
   run_members "$operation" || code=$?
   ((code != 0)) || log "$([[ $operation == plan ]] && echo 'no further changes' || echo 'membership is up to date')"
   [[ -n $report_fd && $operation == plan && $code == "$waiting" ]] || return "$code"
@@ -3915,7 +4270,7 @@ blocking_jobs=() # the jobs among them that must succeed before the rest is depl
 
 group_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [OPTION...]
+Usage: ${0##*/} [--dry-run | --status] [OPTION...]
 
 Run the script of each service that machine group $group has on this host, in start order. Options are passed on to
 each script. If a job fails, the remaining services are skipped.
@@ -3924,7 +4279,7 @@ If a service sets rolling_update.gate, that program, the rolling-update gate, mu
 container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
-  --plan          Show what would be done (dry run)
+  --dry-run       Show what would be done; --plan is an alias
   --status        Print the status of each container
   --json          Print reports as JSON, and the log on the standard error
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
@@ -4018,7 +4373,9 @@ prune() { # CONTAINER SERVICE
   mapfile -t gate < <(own_label "$1" gate | grep .)
   read -r gate_image gate_id gate_digest <<<"${gate[0]-}" || true
   gate=("${gate[@]:1}")
-  mapfile -t flags < <(grep -E '^--(add-host|network)=' <<<"$live_description")
+  mapfile -t flags < <(grep -e '^--network=' <<<"$live_description")
+  mapfile -t host_entries < <(grep -e '^--add-host=' <<<"$live_description")
+  read_host_entries "$2"
   remove_job "$1" "$2" || return
   may_leave "$1" "$2" || return
   remove_container "$1" "$2"
@@ -4077,6 +4434,93 @@ group_main() {
   code=0
   handle_orphans || code=$?
   return "$(worse_of "$worst" "$code")"
+}
+
+# --- Retiring a host ---
+
+retire_usage() {
+  cat <<END
+Usage: ${0##*/} [--dry-run] [--json] [--force] [--remove NAME]
+
+Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers, secrets, systemd units,
+firewall rules and generated files. The data in its volumes is kept. The script is idempotent.
+
+Options:
+  --dry-run      Show what would be done; --plan is an alias
+  --json         Print reports as JSON, and the log on the standard error
+  --remove NAME  Remove only the containers of that service
+  --force        Remove a member of an ensemble although its rolling-update gate objects
+  --help         Show this help and exit
+
+Exit status: 0 success, 1 failure, 2 could not run, 3 an ensemble still needs this host.
+END
+}
+
+# A unit is recognized by its command, because the name of one deployment can be a prefix of another's.
+remove_units() {
+  local unit name
+  local -a units=()
+  has_systemd || return 0
+  mapfile -t units < <(grep -lsE -- "^ExecStart=$state_root/(tree|releases)/${deployment//./\\.}/" /etc/systemd/system/herd-*.service)
+  for unit in "${units[@]}"; do
+    name=${unit##*/}
+    systemctl disable --quiet --now "$name" "${name%.service}.timer" 2>/dev/null || systemctl disable --quiet "$name"
+    rm -rf -- "$unit" "$unit.d" "${unit%.service}.timer"
+  done
+  systemctl daemon-reload
+}
+
+remove_agent() {
+  local name
+  has_claim "$deployment" agent: || return 0
+  for name in mesos-slave mesos-agent nomad; do
+    ! systemctl is-enabled --quiet "$name.service" 2>/dev/null || systemctl disable --quiet --now "$name.service"
+    rm -f -- "/etc/systemd/system/$name.service.d/herd-firewall.conf"
+  done
+  rm -rf -- "$state_root/agent" "$owners/$deployment/services/agent:"
+}
+
+# The certificates that a proxy has ordered come with their private keys; see stdlib/haproxy/certificates.sh.
+remove_certificates() {
+  local path
+  while read -r _ path; do
+    [[ ! $path =~ ^$state_root/data/[^/.]+$ || ! -f $path/acme/lock ]] || rm -rf -- "$path/acme"
+  done < <(cat -- "$owners/$deployment"/volumes/* 2>/dev/null)
+}
+
+# The records of the volumes stay, so that the data keeps its owner. The entries in /etc/hosts go last, because their
+# absence marks the host as retired.
+retire() {
+  local -a rules=("$firewall_dir/$first_name".rules* "$firewall_dir/$first_name".*.rules*)
+  remove_agent
+  remove_units
+  [[ ! -e $firewall_dir/load ]] || with_network_lock drop_rules "${rules[@]}" || die "$failed" "failed to unload the firewall rules"
+  remove_certificates
+  rm -rf -- "$owners/$deployment"/{record,commands,drained} "$state_root"/{tree,releases}/"${deployment:?}"
+  sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" /etc/hosts
+  print_line "$host: retired; the data is kept"
+}
+
+retire_main() {
+  local -a passed=()
+  while (($# > 0)); do
+    case $1 in
+      --help | -h) retire_usage && return ;;
+      --remove) removing=${2:?requires the name of a service} && shift ;;
+      *) passed+=("$1") ;;
+    esac
+    shift
+  done
+  parse_options "${passed[@]}"
+  pruning=yes
+  find_host
+  require_ownership
+  if command -v docker >/dev/null; then
+    require_docker
+    handle_orphans
+  fi
+  [[ -z $removing ]] || return 0
+  if [[ $mode == up ]]; then retire; else print_line "$host: remove: the secrets, units, rules and generated files of $deployment"; fi
 }
 
 # --- Registry logins ---

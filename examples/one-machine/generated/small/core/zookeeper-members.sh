@@ -13,6 +13,7 @@ service=zookeeper
 image=small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 hosts=(box1)
 ready_port=2181
+cluster_network=herd-small
 members=(
   /usr/local/bin/zookeeper-members
   1@box1

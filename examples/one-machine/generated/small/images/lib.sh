@@ -557,7 +557,7 @@ builds_changed=''
 
 build_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
+Usage: ${0##*/} [--dry-run] [--json] [--outdated] [--project DIR] [--builder NAME] [--network MODE] [--push] [--bundle[=IMAGE]]
 
 Build the images of cluster $cluster in dependency order, and store them in the Docker engine. Only the images for
 the architecture of that engine are built. For another one, run the script again with DOCKER_HOST=ssh://HOST.
@@ -568,7 +568,7 @@ image is written to built.json, for \`herdc lock --built\`. An image is reused o
 that merely carries the tag, such as the result of \`docker commit\`, is rebuilt.
 
 Options:
-  --plan            Show what would be done (dry run)
+  --dry-run         Show what would be done; --plan is an alias
   --json            Print the progress as JSON lines, and the log on standard error
   --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources [default: the parent of generated/, or the working directory]
@@ -858,7 +858,7 @@ select_bundle() { # IMAGE
 build_main() {
   while (($# > 0)); do
     case $1 in
-      --plan) plan=yes ;;
+      --dry-run | --plan) plan=yes ;;
       --json) start_reports ;;
       --outdated) outdated=yes ;;
       --push) push=yes ;;
@@ -901,7 +901,7 @@ deployment='' identity='' # see core/lib.sh
 
 gc_usage() {
   cat <<END
-Usage: ${0##*/} [--plan]
+Usage: ${0##*/} [--dry-run]
 
 Remove unused images that images/build.sh built for cluster $cluster from this host.
 
@@ -909,8 +909,8 @@ An image is kept if a running or stopped container uses it, if the generated dir
 the last three images of a service on this host. Images from other sources or of other deployments are never removed.
 
 Options:
-  --plan   Show what would be removed (dry run)
-  --help   Show this help and exit
+  --dry-run  Show what would be removed; --plan is an alias
+  --help     Show this help and exit
 
 Exit status: 0 success, 1 an image could not be removed, 2 could not run.
 END
@@ -987,7 +987,7 @@ remove_images() {
 gc_main() {
   while (($# > 0)); do
     case $1 in
-      --plan) plan=yes ;;
+      --dry-run | --plan) plan=yes ;;
       --help | -h) gc_usage && return ;;
       *) die "$could_not_run" "unknown option $1; see --help" ;;
     esac

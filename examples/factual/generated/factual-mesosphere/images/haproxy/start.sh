@@ -13,6 +13,7 @@
 #   /etc/haproxy/herd/NAME.settings Certificates, host names and the secret for Marathon; optional
 #   /run/secrets/NAME               Certificates, and files of `user:hash` lines for `http_auth(NAME)`
 #   /var/lib/haproxy                Saved server state and ACME certificates; should be a volume
+#   /var/lib/haproxy/drained        The hosts whose servers are disabled, one per line; optional
 #
 # SIGUSR2 reloads the files without dropping connections. If they are invalid, the previous configuration stays active.
 # SIGTERM stops gracefully, after the last request or after HAPROXY_STOP_SECONDS (default: 50).
@@ -125,7 +126,7 @@ save_state() {
   dump=$(admin_command 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
-  awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" \
+  awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" -v drained="$data/drained" \
     -f "$library/haproxy-state.awk" "$config" "$run/dump" >"$run/servers.state.new"
   mv "$run/servers.state.new" "$run/servers.state"
   rm -f "$run/dump" "$run/settled"

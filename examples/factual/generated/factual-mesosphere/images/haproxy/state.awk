@@ -9,8 +9,12 @@
 # - A static server is up before its first check. A backend that has some, and loses a server that was in use, is written
 #   to the file `unproven`.
 # - An unseen server of a leader-only backend starts as down, so that it receives no requests before its first check.
+# - A server on a host in the file `drained` is in maintenance, unless its backend is leader-only.
+# - A check that a deployment has disabled, because the route was about to change, is enabled again.
 #
 # fresh is "yes" on a cold start. Only the slots are kept then.
+
+BEGIN { if (drained != "") while ((getline name < drained) > 0) is_drained[name] }
 
 FNR == 1 { ++file }
 
@@ -33,6 +37,7 @@ file == 1 { next }
 
 # Keeps the current line, for the server or template `name`. The check port 9 is a placeholder that the refresher sets.
 function keep(name) {
+  if ($14 == 2) $14 = 6
   $21 = tls[$2, name] + 0
   if (check_port[$2, name] != 9) $22 = check_port[$2, name] + 0
   lines[++total] = $0
@@ -98,8 +103,10 @@ END {
   for (i = 1; i <= count; ++i) {
     split(order[i], part, SUBSEP)
     split(address[order[i]], place, ":")
-    if ((part[1] in leader) && !(order[i] in seen))
-      printf "0 %s 0 %s %s 0 0 1 1 0 8 2 0 6 0 0 0 - %s - %d %d - - 0\n", part[1], part[2], place[1], place[2],
-        tls[order[i]], check_port[order[i]]
+    name = part[2]
+    sub(/.*:/, "", name)
+    if (((part[1] in leader) || (name in is_drained)) && !(order[i] in seen) && place[1] ~ /^[0-9.]+$/)
+      printf "0 %s 0 %s %s 0 %d 1 1 0 8 2 0 6 0 0 0 - %s - %d %d - - 0\n", part[1], part[2], place[1],
+        !(part[1] in leader), place[2], tls[order[i]], check_port[order[i]]
   }
 }

@@ -391,6 +391,23 @@ has_address() {
   [[ " ${addresses[*]} " == *" $1 "* ]]
 }
 
+# --- The /etc/hosts of containers; see names.sh ---
+
+readonly names_root=/var/lib/herd/hosts host_names_marker='# The rest is the /etc/hosts of the host.'
+
+# overwrite FILE TEXT: changes a file that a container has mounted. It is written at once, and is never empty.
+overwrite() {
+  local text=$2$'\n' size
+  size=$(stat --format=%s -- "$1" 2>/dev/null) || size=0
+  printf '%-*s' "$size" "$text" | dd of="$1" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
+    truncate --size="${#text}" -- "$1"
+}
+
+# Prints a file without the part that comes from the host.
+own_names() { sed "\\|^$host_names_marker|,\$d" -- "$1"; } # FILE
+
+with_host_names() { printf '%s\n' "$1" "$host_names_marker" "$(cat /etc/hosts)"; } # TEXT
+
 # --- Ownership ---
 #
 # The header sets `deployment`, the name of the generated directory, and `identity`, which is
@@ -738,7 +755,7 @@ move_releases() { # OLD_NAME
     target=$(readlink -- "$path") || continue
     [[ $target != "$old"/* ]] || link "$new${target#"$old"}" "$path"
   done
-  for path in drained drained.outdated drained.watched; do
+  for path in drained drained.next drained.watched drained.surge; do
     [[ ! -e /run/herd/$1.$path ]] || mv -T -- "/run/herd/$1.$path" "/run/herd/$deployment.$path"
   done
 }
@@ -1182,8 +1199,8 @@ log() {
 
 prepare_usage() {
   cat <<END
-Usage: ${0##*/} [--plan] [--json] [--docker]
-       ${0##*/} [--plan] --take-over [SERVICE...]
+Usage: ${0##*/} [--dry-run] [--json] [--docker]
+       ${0##*/} [--dry-run] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
@@ -1193,7 +1210,7 @@ services at boot, and enables memory accounting in the kernel. It admits the clu
 allow_from = "cluster", and restricts the port of a Mesos agent.
 
 Options:
-  --plan       Show what would be done (dry run)
+  --dry-run    Show what would be done; --plan is an alias
   --json       Print a report as JSON, and the log on the standard error
   --docker     Only install Docker if it is missing, so that images can be built here
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
@@ -1301,6 +1318,9 @@ prepare_names() {
   chmod 0644 /etc/hosts.herd-new
   ! uses_cluster_clients || rm -f -- "$firewall_state" # so that `prepare_firewall` loads the new addresses
   mv -T /etc/hosts.herd-new /etc/hosts
+  for there in "$names_root"/*; do
+    ! grep -qsxF -- "$host_names_marker" "$there" || overwrite "$there" "$(with_host_names "$(own_names "$there")")"
+  done
 }
 
 # --- Firewall ---
@@ -1473,7 +1493,7 @@ prepare_main() {
   local -a services=()
   for word in "$@"; do
     case $word in
-      --plan) mode=plan ;;
+      --dry-run | --plan) mode=plan ;;
       --json) start_reports ;;
       --docker) task=prepare_builder ;;
       --take-over) taking_over=yes task=prepare_owner ;;

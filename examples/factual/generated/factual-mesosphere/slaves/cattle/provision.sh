@@ -1366,11 +1366,11 @@ registration_problem() {
 
 settle_seconds=5
 spread=0
-drained=''
+drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--plan | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--timeout SECONDS]
+Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--timeout SECONDS]
        [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
@@ -1380,7 +1380,7 @@ to the masters. The agent is restarted only if something changed. Changes that a
 require --drained. It also installs the secrets of the agent and of the apps that it can run.
 
 Options:
-  --plan            Show what would be done (dry run)
+  --dry-run         Show what would be done; --plan is an alias
   --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running or
                     not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
@@ -1404,7 +1404,7 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --plan) mode=plan ;;
+      --dry-run | --plan) mode=plan ;;
       --status) mode=status ;;
       --json) start_reports ;;
       --drained) drained=yes ;;

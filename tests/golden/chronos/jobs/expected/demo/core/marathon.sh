@@ -13,6 +13,7 @@ service=marathon
 image=demo/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1)
 ready_port=8080
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

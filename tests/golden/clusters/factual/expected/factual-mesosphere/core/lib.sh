@@ -27,6 +27,8 @@ identity=factual-mesosphere::
 
 <<< embedded: compiler/backend/docker/scripts/network.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/names.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/containers.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/apply.sh >>>
@@ -41,7 +43,13 @@ identity=factual-mesosphere::
 
 <<< embedded: compiler/backend/docker/scripts/inputs.sh >>>
 
+<<< embedded: compiler/backend/launcher/scripts/assemble.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/secrets.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/surge.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/exec.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/commands.sh >>>
 
@@ -52,6 +60,8 @@ identity=factual-mesosphere::
 <<< embedded: compiler/backend/docker/scripts/members.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/group.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/retire.sh >>>
 
 # --- Registry logins ---
 

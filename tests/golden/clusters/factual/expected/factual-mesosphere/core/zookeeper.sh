@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.prod.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(ops100 ops110 ops120)
 ready_port=2181
+cluster_network=herd-factual-mesosphere
 
 # Per-host values.
 at_host() {

@@ -12,6 +12,7 @@ cluster=demo
 service=tool-box
 image=demo/tool:d9e96f56fac3a63b3855bfdae5db0b1a
 hosts=(ops1 ops2)
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

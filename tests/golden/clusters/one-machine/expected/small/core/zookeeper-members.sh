@@ -13,6 +13,7 @@ service=zookeeper
 image=small/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(box1)
 ready_port=2181
+cluster_network=herd-small
 members=(
   /usr/local/bin/zookeeper-members
   1@box1

@@ -13,6 +13,7 @@ service=site
 image=docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
 hosts=(web1.eu2.example.org web1.us3.example.org web2)
 ready_port=8080
+cluster_network=herd-demo
 
 # Per-host values.
 qualified_hosts=(web1.eu2.example.org web1.us3.example.org)

@@ -13,6 +13,7 @@ service=zookeeper
 image=demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(zk1.example.com zk2.example.com zk3.example.com)
 ready_port=2181
+cluster_network=herd-demo
 members=(
   /usr/local/bin/zookeeper-members
   '1@zk1.example.com,2@zk2.example.com,3@zk3.example.com'

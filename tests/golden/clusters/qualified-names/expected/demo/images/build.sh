@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy demo/haproxy:0a99d98495fe40faf77b502f787b68b2'
+  'haproxy demo/haproxy:1180ab7ad24c24783e6c460ef98647aa'
   'zookeeper demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
 )
 

@@ -14,7 +14,7 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  demo/haproxy:0a99d98495fe40faf77b502f787b68b2
+  demo/haproxy:1180ab7ad24c24783e6c460ef98647aa
   demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 )
 

@@ -10,9 +10,10 @@ set -euo pipefail
 
 cluster=east
 service=edge
-image=registry.east.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=registry.east.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=80
+cluster_network=herd-east
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map)

@@ -13,6 +13,7 @@ service=mesos-master
 image=registry.east.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=5050
+cluster_network=herd-east
 
 # Rolling-update gate, which must pass before a running container is replaced.
 gate_image=registry.east.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b

@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.east.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=2181
+cluster_network=herd-east
 members=(
   /usr/local/bin/zookeeper-members
   '1@east-ops1,2@east-ops2,3@east-ops3'

@@ -20,7 +20,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy registry.east.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2'
+  'haproxy registry.east.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa'
   'marathon registry.east.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe'
   'mesos registry.east.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105'
   'mirror-image registry.east.example.com:5000/mirror-image:e2aaf2716a98cd4dfa081ecf1c7ed538'

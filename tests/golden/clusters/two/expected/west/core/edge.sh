@@ -10,9 +10,10 @@ set -euo pipefail
 
 cluster=west
 service=edge
-image=registry.west.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=registry.west.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=80
+cluster_network=herd-west
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map)

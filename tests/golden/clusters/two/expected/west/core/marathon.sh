@@ -13,6 +13,7 @@ service=marathon
 image=registry.west.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=8080
+cluster_network=herd-west
 
 # Rolling-update gate, which must pass before a running container is replaced.
 gate_image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b

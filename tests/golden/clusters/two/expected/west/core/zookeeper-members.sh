@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(west-ops1 west-ops2 west-ops3)
 ready_port=2181
+cluster_network=herd-west
 members=(
   /usr/local/bin/zookeeper-members
   '1@west-ops1,2@west-ops2,3@west-ops3'

@@ -10,8 +10,13 @@ set -euo pipefail
 
 cluster=names
 service=edge-address
-image=names/keepalived:828ae31bd041d04f4cfae26e25998728
+image=names/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db
 hosts=(gate1 gate2)
+
+# Configuration files. Changing them does not replace the container.
+config_files=(haproxy/edge.peers)
+config_directory=/etc/keepalived/herd
+config_reload=SIGHUP
 
 # Per-host values.
 at_host() {
@@ -24,7 +29,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  return 0
+  directory /var/lib/herd/data/edge 0:0 0755 read-only
 }
 
 # Arguments for `docker create`.
@@ -42,9 +47,11 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --network=host
+    --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy,readonly'
+    --mount='type=bind,source=/var/lib/herd/config/edge-address,target=/etc/keepalived/herd,readonly'
+    --mount='type=bind,source=/var/lib/herd/secrets/edge-address,target=/run/secrets,readonly'
     --env=ADDRESS=10.54.0.9
     --env=CHECKS=80
-    --env=MACHINES='10.54.0.1,10.54.0.2'
   )
 }
 

@@ -10,8 +10,9 @@ set -euo pipefail
 
 cluster=names
 service=edge
-image=names/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=names/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(gate1 gate2)
+cluster_network=herd-names
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map)

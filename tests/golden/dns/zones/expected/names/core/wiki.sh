@@ -13,6 +13,7 @@ service=wiki
 image=names/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(gate1 gate2)
 ready_port=8080
+cluster_network=herd-names
 
 # Per-host values.
 at_host() {

@@ -21,8 +21,8 @@ images=(
   'pull names/pull:813cbeb5177a7816a5575ea434546622'
   'bind names/bind:3010d6fb9c0b98393dc055633fdfc2fd'
   'debian names/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy names/haproxy:0a99d98495fe40faf77b502f787b68b2'
-  'keepalived names/keepalived:828ae31bd041d04f4cfae26e25998728'
+  'haproxy names/haproxy:1180ab7ad24c24783e6c460ef98647aa'
+  'keepalived names/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db'
 )
 
 # Build options of each image. lib.sh describes the variables.

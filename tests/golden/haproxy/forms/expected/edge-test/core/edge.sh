@@ -10,9 +10,10 @@ set -euo pipefail
 
 cluster=edge-test
 service=edge
-image=edge-test/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=edge-test/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(edge1)
 ready_port=18000
+cluster_network=herd-edge-test
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.apps haproxy/edge.settings)

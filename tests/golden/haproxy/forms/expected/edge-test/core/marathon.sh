@@ -13,6 +13,7 @@ service=marathon
 image=docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
 hosts=(l1 l2)
 ready_port=18080
+cluster_network=herd-edge-test
 
 # Per-host values.
 at_host() {

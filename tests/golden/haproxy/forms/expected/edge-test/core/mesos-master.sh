@@ -13,6 +13,7 @@ service=mesos-master
 image=docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
 hosts=(m1 m2 m3)
 ready_port=15050
+cluster_network=herd-edge-test
 
 # Per-host values.
 at_host() {

@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy edge-test/haproxy:0a99d98495fe40faf77b502f787b68b2'
+  'haproxy edge-test/haproxy:1180ab7ad24c24783e6c460ef98647aa'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=inside
-image=demo/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=demo/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(edge1 edge2)
 ready_port=8000
 

@@ -18,8 +18,8 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'haproxy demo/haproxy:0a99d98495fe40faf77b502f787b68b2'
-  'keepalived demo/keepalived:828ae31bd041d04f4cfae26e25998728'
+  'haproxy demo/haproxy:1180ab7ad24c24783e6c460ef98647aa'
+  'keepalived demo/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db'
 )
 
 # Build options of each image. lib.sh describes the variables.

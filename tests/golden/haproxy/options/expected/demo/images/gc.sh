@@ -14,8 +14,8 @@ identity=demo::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  demo/haproxy:0a99d98495fe40faf77b502f787b68b2
-  demo/keepalived:828ae31bd041d04f4cfae26e25998728
+  demo/haproxy:1180ab7ad24c24783e6c460ef98647aa
+  demo/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db
 )
 
 gc_main "$@"

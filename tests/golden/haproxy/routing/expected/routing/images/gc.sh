@@ -14,7 +14,7 @@ identity=routing::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com/haproxy:0a99d98495fe40faf77b502f787b68b2
+  registry.example.com/haproxy:1180ab7ad24c24783e6c460ef98647aa
 )
 
 gc_main "$@"

@@ -10,9 +10,10 @@ set -euo pipefail
 
 cluster=schedulers
 service=edge
-image=registry.example.org/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=registry.example.org/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(ops1 ops2)
 ready_port=80
+cluster_network=herd-schedulers
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map haproxy/edge.apps)

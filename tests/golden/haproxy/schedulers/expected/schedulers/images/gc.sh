@@ -16,7 +16,7 @@ identity=schedulers::
 images=(
   registry.example.org/pull:813cbeb5177a7816a5575ea434546622
   registry.example.org/bind:16073b5af587e703371604b8b689b022
-  registry.example.org/haproxy:0a99d98495fe40faf77b502f787b68b2
+  registry.example.org/haproxy:1180ab7ad24c24783e6c460ef98647aa
 )
 
 gc_main "$@"

@@ -34,6 +34,10 @@ declare -A secret_files=(
   [authority]=/etc/nomad/ca.pem
 )
 
+# The strings that contain secrets.
+declare -A secret_templates=(
+)
+
 # --- Missing pins ---
 
 declare -A missing_pins # the pins that herd.lock lacks, by the name of what depends on them
@@ -43,6 +47,8 @@ require_pins() { # NAME
   log_error "$1 is skipped: herd.lock does not pin ${missing_pins[$1]}; run \`herdc lock\` and then \`herdc build\`"
   return 1
 }
+
+<<< embedded: compiler/backend/launcher/scripts/assemble.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/base.sh >>>
 
@@ -69,5 +75,7 @@ require_pins() { # NAME
 <<< embedded: compiler/backend/nomad/scripts/launch/commands.sh >>>
 
 <<< embedded: compiler/backend/nomad/scripts/launch/data.sh >>>
+
+<<< embedded: compiler/backend/nomad/scripts/launch/nodes.sh >>>
 
 launch_main "$@"

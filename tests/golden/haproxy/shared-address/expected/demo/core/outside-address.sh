@@ -10,8 +10,13 @@ set -euo pipefail
 
 cluster=demo
 service=outside-address
-image=demo/keepalived:828ae31bd041d04f4cfae26e25998728
+image=demo/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db
 hosts=(edge1 edge2 edge3)
+
+# Configuration files. Changing them does not replace the container.
+config_files=(haproxy/outside.peers)
+config_directory=/etc/keepalived/herd
+config_reload=SIGHUP
 
 # Per-host values.
 at_host() {
@@ -25,7 +30,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  return 0
+  directory /var/lib/herd/data/outside 0:0 0755 read-only
 }
 
 # Arguments for `docker create`.
@@ -43,9 +48,11 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --network=host
+    --mount='type=bind,source=/var/lib/herd/data/outside,target=/var/lib/haproxy,readonly'
+    --mount='type=bind,source=/var/lib/herd/config/outside-address,target=/etc/keepalived/herd,readonly'
+    --mount='type=bind,source=/var/lib/herd/secrets/outside-address,target=/run/secrets,readonly'
     --env=ADDRESS=10.0.0.100
     --env=CHECKS='80,443'
-    --env=MACHINES='10.0.0.1,10.0.0.2,10.0.0.3'
   )
 }
 

@@ -10,8 +10,9 @@ set -euo pipefail
 
 cluster=demo
 service=outside
-image=demo/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=demo/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(edge1 edge2 edge3)
+cluster_network=herd-demo
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/outside.cfg haproxy/outside.map haproxy/outside.settings)

@@ -27,4 +27,8 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/proxy.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/drain.sh >>>
+
+<<< embedded: compiler/backend/docker/scripts/maintenance.sh >>>
+
 deploy_main "$@"

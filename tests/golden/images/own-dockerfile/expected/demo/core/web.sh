@@ -13,6 +13,7 @@ service=web
 image=registry.example.com:5000/site:3c3161ce84f360c40aba1ee2651b1a9b
 hosts=(ops1 ops2)
 ready_port=80
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

@@ -12,6 +12,7 @@ cluster=demo
 service=child-layer
 image=registry.example.com:5000/child:2ada8646ce5cdb02168696bdc32a23ea
 hosts=(ops1 ops2)
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

@@ -12,6 +12,7 @@ cluster=demo
 service=layer
 image=registry.example.com:5000/layered-app:cbb8e88e7ad3a5cd4b16009e9040f9bc
 hosts=(ops1 ops2)
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

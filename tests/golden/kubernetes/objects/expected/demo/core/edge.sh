@@ -10,9 +10,10 @@ set -euo pipefail
 
 cluster=demo
 service=edge
-image=registry.example.com/haproxy:0a99d98495fe40faf77b502f787b68b2
+image=registry.example.com/haproxy:1180ab7ad24c24783e6c460ef98647aa
 hosts=(ops1)
 ready_port=80
+cluster_network=herd-demo
 
 # Configuration files. Changing them does not replace the container.
 config_files=(haproxy/edge.cfg haproxy/edge.map)

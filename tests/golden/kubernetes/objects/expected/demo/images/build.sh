@@ -20,7 +20,7 @@ bases=(
 # Directory and reference of each image, in build order.
 images=(
   'exporter registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0'
-  'haproxy registry.example.com/haproxy:0a99d98495fe40faf77b502f787b68b2'
+  'haproxy registry.example.com/haproxy:1180ab7ad24c24783e6c460ef98647aa'
 )
 
 # Build options of each image. lib.sh describes the variables.

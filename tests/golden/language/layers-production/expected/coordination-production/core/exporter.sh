@@ -12,6 +12,7 @@ cluster=coordination
 service=exporter
 image=docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
 hosts=(zk1 zk2)
+cluster_network=herd-coordination-production
 
 # Per-host values.
 at_host() {

@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(zk1 zk2 zk3 zk4 zk5)
 ready_port=2181
+cluster_network=herd-coordination-production
 
 # Per-host values.
 at_host() {

@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(stage-zk1 stage-zk2 stage-zk3)
 ready_port=12181
+cluster_network=herd-coordination-staging
 
 # Per-host values.
 at_host() {

@@ -13,6 +13,7 @@ service=collector
 image=registry.example.com:5000/metrics-image:03750b0158d2bafa5c0167ad6a9df254
 hosts=(ops1 ops2)
 ready_port=9100
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

@@ -12,6 +12,7 @@ cluster=demo
 service=other
 image=registry.example.com:5000/own:d369ec0f8be3e3c699d0fcc785281bc0
 hosts=(ops1 ops2)
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

@@ -15,7 +15,7 @@ identity=demo::
 # The current images of this cluster: reference and recorded image IDs.
 images=(
   registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/haproxy:0a99d98495fe40faf77b502f787b68b2
+  registry.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa
 )
 
 gc_main "$@"

@@ -32,6 +32,10 @@ declare -A default_waits=(
 declare -A secret_files=(
 )
 
+# The strings that contain secrets.
+declare -A secret_templates=(
+)
+
 # --- Missing pins ---
 
 declare -A missing_pins # the pins that herd.lock lacks, by the name of what depends on them
@@ -41,6 +45,8 @@ require_pins() { # NAME
   log_error "$1 is skipped: herd.lock does not pin ${missing_pins[$1]}; run \`herdc lock\` and then \`herdc build\`"
   return 1
 }
+
+<<< embedded: compiler/backend/launcher/scripts/assemble.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/base.sh >>>
 
@@ -55,6 +61,8 @@ require_pins() { # NAME
 <<< embedded: compiler/backend/launcher/scripts/options.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/report.sh >>>
+
+<<< embedded: compiler/backend/marathon/scripts/agents.sh >>>
 
 <<< embedded: compiler/backend/marathon/scripts/commands.sh >>>
 

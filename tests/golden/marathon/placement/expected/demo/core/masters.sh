@@ -12,6 +12,7 @@ cluster=demo
 service=masters
 image=registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1)
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

@@ -13,6 +13,7 @@ service=zookeeper
 image=farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(ops1 ops2 ops3)
 ready_port=2181
+cluster_network=herd-farm
 
 # Rolling-update gate, which must pass before a running container is replaced.
 gate_image=farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b

@@ -12,6 +12,7 @@ cluster=farm
 service=masters
 image=farm/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1)
+cluster_network=herd-farm
 
 # Per-host values.
 at_host() {

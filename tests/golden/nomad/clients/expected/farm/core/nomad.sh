@@ -13,6 +13,7 @@ service=nomad
 image=unpinned.invalid/nomad-agent@sha256:run-herdc-lock
 hosts=(ops1 ops2 ops3)
 ready_port=4646
+cluster_network=herd-farm
 
 # Pins that are missing from herd.lock. The script refuses everything that is listed here.
 declare -A missing_pins=(

@@ -41,6 +41,10 @@ declare -A secret_files=(
   [license]=/etc/shop/license
 )
 
+# The strings that contain secrets.
+declare -A secret_templates=(
+)
+
 # --- Missing pins ---
 
 declare -A missing_pins # the pins that herd.lock lacks, by the name of what depends on them
@@ -50,6 +54,8 @@ require_pins() { # NAME
   log_error "$1 is skipped: herd.lock does not pin ${missing_pins[$1]}; run \`herdc lock\` and then \`herdc build\`"
   return 1
 }
+
+<<< embedded: compiler/backend/launcher/scripts/assemble.sh >>>
 
 <<< embedded: compiler/backend/launcher/scripts/base.sh >>>
 
@@ -76,5 +82,7 @@ require_pins() { # NAME
 <<< embedded: compiler/backend/nomad/scripts/launch/commands.sh >>>
 
 <<< embedded: compiler/backend/nomad/scripts/launch/data.sh >>>
+
+<<< embedded: compiler/backend/nomad/scripts/launch/nodes.sh >>>
 
 launch_main "$@"

@@ -12,6 +12,7 @@ cluster=demo
 service=backup
 image=demo/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1)
+cluster_network=herd-demo
 job=scheduled
 calendar=('*-*-01,15 03:30:00 Europe/Berlin' 'Sun *-*-* 03:30:00 Europe/Berlin')
 

@@ -12,6 +12,7 @@ cluster=demo
 service=migrate
 image=demo/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops2)
+cluster_network=herd-demo
 job=once
 image_source=a75999aac1fc47f4c5682cecd23a74295524a5077066afa4acf5e3f0a8446ded # of demo/debian:fa83319a5631ba424d5fe9644dbe37f5
 timeout_seconds=600

@@ -12,6 +12,7 @@ cluster=demo
 service=restore
 image=demo/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1)
+cluster_network=herd-demo
 job=manual
 
 # Per-host values.

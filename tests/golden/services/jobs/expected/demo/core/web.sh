@@ -12,6 +12,7 @@ cluster=demo
 service=web
 image=demo/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1 ops2)
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

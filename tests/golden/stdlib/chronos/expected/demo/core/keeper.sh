@@ -13,6 +13,7 @@ service=keeper
 image=registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
 hosts=(ops1 ops2 ops3)
 ready_port=2181
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

@@ -13,6 +13,7 @@ service=bills
 image=registry.example.com:5000/postgres:20c28d5cf561440164d6451d2de6f35b
 hosts=(ops1)
 ready_port=5432
+cluster_network=herd-demo
 init_env+=(PG_DATABASE)
 init_env+=(PG_DEBIAN_RELEASE)
 init_env+=(PG_USER)

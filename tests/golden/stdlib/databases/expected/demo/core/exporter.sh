@@ -13,6 +13,7 @@ service=exporter
 image=registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a
 hosts=(ops1 ops2)
 ready_port=9141
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

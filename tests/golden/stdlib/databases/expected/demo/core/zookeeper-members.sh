@@ -13,6 +13,7 @@ service=zookeeper
 image=registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
 hosts=(ops1 ops2 ops3)
 ready_port=2181
+cluster_network=herd-demo
 members=(
   /usr/local/bin/zookeeper-members
   '1@ops1,2@ops2,3@ops3'

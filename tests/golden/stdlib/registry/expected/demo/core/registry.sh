@@ -13,6 +13,7 @@ service=registry
 image=ops1:5000/registry:22f7d48f921003ff6392bc3bbe304b78
 hosts=(ops1)
 ready_port=5000
+cluster_network=herd-demo
 
 # Per-host values.
 at_host() {

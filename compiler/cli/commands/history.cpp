@@ -1,0 +1,208 @@
+#include <fmt/format.h>
+
+#include <ostream>
+
+#include "compiler/backend/output/paths.h"
+#include "compiler/cli/commands.h"
+#include "compiler/cli/restoration.h"
+#include "compiler/model/views.h"
+#include "compiler/support/base/line_diff.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/git.h"
+#include "compiler/support/platform/process.h"
+
+/// `herdc history` and `herdc rollback`.
+namespace herdc::cli {
+namespace {
+
+using deploy::HistoryEntry;
+
+Result<const HistoryEntry*> find_entry(const deploy::History& history, const std::string& prefix) {
+  const auto found = deploy::entries_at(history, prefix);
+  if (found.size() == 1) return found.front();
+  return Failure{fmt::format("`{}` matches {} of `herdc history`", prefix,
+                             found.empty() ? "no entry" : "several entries")};
+}
+
+/// Returns the contents of the files of `project` that differ from `snapshot`, by path. A missing one is
+/// empty.
+std::map<std::string, std::string> differing_files(const Project& project, const deploy::Snapshot& snapshot) {
+  std::map<std::string, std::string> files;
+  for (const auto& [path, bytes] : snapshot.sources.files) {
+    if (snapshot.placeholders.contains(path)) continue;
+    const auto present = project.files->read(path, output::max_file_bytes);
+    if (!present || *present != bytes) files[path] = present ? *present : "";
+  }
+  return files;
+}
+
+Status print_patch(const Project& project, const deploy::History& history, const std::string& prefix,
+                   Remote& remote, Environment& environment) {
+  const auto entry = find_entry(history, prefix);
+  const auto snapshot = entry ? deploy::read_snapshot(remote.hosts(), **entry) : entry.failure();
+  if (!snapshot) return snapshot.failure();
+  const auto files = differing_files(project, *snapshot);
+  for (const auto& [path, present] : files)  // patch would take such a name for another one
+    if (path.find_first_of(" \t\"\\") != std::string::npos)
+      return Failure{fmt::format("a patch cannot name the file `{}`", path)};
+  for (const auto& [path, present] : files)
+    if (const auto patch = unified_diff(path_in(project, path), present, snapshot->sources.files.at(path));
+        platform::output_is_terminal())
+      remote.emit({deploy::Event::Type::output, "", "", patch});
+    else
+      environment.out << patch;
+  return success();
+}
+
+class RollbackCommand {
+ public:
+  RollbackCommand(const Project& project, const Options& options, Environment& environment)
+      : project_(project), options_(options), environment_(environment), remote_(options_, environment) {}
+
+  int run() {
+    if (!compile_current()) return exit_fatal;
+    auto status = connect();
+    if (status) status = choose_version();
+    if (!status) return report_fatal(status.failure().message, environment_);
+    const int result = deploy_restored(restored_, restoration_, remote_, options_, environment_);
+    if (result == exit_success && !options_.dry_run) advise();
+    return result;
+  }
+
+ private:
+  using Type = deploy::Event::Type;
+
+  /// The current version only supplies the hosts and the secrets, so the last commit can stand in for it.
+  bool compile_current() {
+    current_ = compile_project(project_, options_, environment_);
+    if (!current_->sink.has_errors()) return true;
+    if (auto files = platform::open_revision(project_.root, "HEAD", git_notes_, environment_)) {
+      head_.files = std::move(*files);
+      if (auto committed = compile_project(head_, options_, environment_); !committed->sink.has_errors()) {
+        environment_.err << "note: the working tree has errors, so the hosts and secrets are those of HEAD\n";
+        current_ = std::move(committed);
+        return true;
+      }
+    }
+    show_diagnostics(*current_, options_, environment_);
+    return false;
+  }
+
+  Status connect() {
+    const auto cluster = select_cluster(current_->compilation, options_);
+    if (!cluster) return cluster.failure();
+    const auto limit = std::exchange(options_.remote.hosts, {});  // every host may have a part of the history
+    auto status = remote_.select(current_->compilation, **cluster);
+    options_.remote.hosts = limit;
+    if (!status) return status;
+    restoration_ = {history_entry(project_, options_, environment_), {}, grants_of(remote_.scope().cluster)};
+    for (const auto& declaration : (*cluster)->model.declarations)  // also the unused ones
+      if (const auto secret = model::as<model::SecretView>(declaration))
+        if (auto source = backend::source_of(secret)) restoration_.secrets[secret->name] = std::move(*source);
+    for (const auto& [name, source] : remote_.scope().cluster.secrets) restoration_.secrets[name] = source;
+    return remote_.open();
+  }
+
+  Status choose_version() {
+    const auto history = deploy::read_history(remote_.hosts(), remote_.emit);
+    if (!history) return history.failure();
+    const auto& wanted = options_.remote.entry;
+    if (wanted.empty()) {
+      const auto* previous = deploy::previous_deployment(*history);
+      if (previous == nullptr)
+        return Failure{"the history has no earlier successful deployment; use `--to COMMIT`"};
+      return use_entry(*previous);
+    }
+    if (const auto entry = find_entry(*history, wanted); !deploy::entries_at(*history, wanted).empty())
+      return entry ? use_entry(**entry) : entry.failure();
+    // A commit lacks the builds that its deployment has added to herd.lock.
+    const auto commit = platform::commit_id(project_.root, wanted, environment_);
+    if (const auto* entry = deploy::deployment_of(*history, commit.empty() ? wanted : commit);
+        entry != nullptr && use_entry(*entry))
+      return success();
+    if (commit.empty())
+      return Failure{fmt::format("`--to`: `{}` is neither an entry of `herdc history` nor a commit", wanted)};
+    auto files = platform::open_revision(project_.root, commit, git_notes_, environment_);
+    if (!files) return files.failure();
+    restored_.files = std::move(*files);
+    restoration_.entry.commit = commit;
+    restoration_.entry.is_modified = false;
+    remote_.emit({Type::phase, "", "", fmt::format("Roll back to commit {:.12}", commit)});
+    return success();
+  }
+
+  Status use_entry(const HistoryEntry& entry) {
+    auto snapshot = deploy::read_snapshot(remote_.hosts(), entry);
+    if (!snapshot) return snapshot.failure();
+    snapshot_ = std::move(*snapshot);
+    restored_.entry = snapshot_.sources.entry;
+    restored_.files = deploy::open_sources(snapshot_.sources);
+    options_.choices.params = snapshot_.sources.choices.params;
+    restoration_.entry.restores = entry.id;
+    restoration_.entry.commit = entry.commit;
+    restoration_.entry.is_modified = entry.is_modified;
+    remote_.emit(
+        {Type::phase, "", "",
+         fmt::format("Roll back to {}: `{}` by {}@{}", entry.id, entry.command, entry.user, entry.machine)});
+    return success();
+  }
+
+  void advise() {
+    const auto& entry = restoration_.entry;
+    std::vector<std::string> steps;
+    if (entry.restores.empty()) {
+      steps.push_back(fmt::format("git restore --source={:.12} -- {}", entry.commit, project_.root));
+    } else {
+      std::vector<std::string> paths;
+      for (const auto& [path, present] : differing_files(project_, snapshot_))
+        paths.push_back(path_in(project_, path));
+      if (paths.empty()) return;
+      steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}", entry.restores,
+                                  join(paths, ", ")));
+      if (std::ranges::any_of(current_->compilation.clusters.front().images.contexts,
+                              [](const auto& image) { return image.second.source != nullptr; }))
+        steps.emplace_back("# also revert any change to the build contexts of images");
+    }
+    steps.emplace_back("herdc build");
+    remote_.emit({Type::summary, "", "",
+                  "The working tree was not changed, so the next deployment would undo this. To keep it, "
+                  "commit the result of:",
+                  steps});
+  }
+
+  const Project& project_;
+  Options options_;
+  Environment& environment_;
+  Remote remote_;
+  std::vector<std::string> git_notes_;
+  Project head_{project_.root, project_.entry, nullptr}, restored_{project_.root, project_.entry, nullptr};
+  std::unique_ptr<CompiledProject> current_;
+  deploy::Snapshot snapshot_;
+  Restoration restoration_;
+};
+
+}  // namespace
+
+int run_history(const Options& options, Environment& environment) {
+  return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
+    auto history = deploy::read_history(remote.hosts(), remote.emit);
+    if (!history) return report_fatal(history.failure().message, environment), Remote::exit_status(false);
+    if (const auto& prefix = options.remote.entry; !prefix.empty()) {
+      const auto status = print_patch(project, *history, prefix, remote, environment);
+      return status ? exit_success : report_fatal(status.failure().message, environment);
+    }
+    if (const auto tail = options.remote.tail; tail && *tail < std::ssize(*history))
+      history->erase(history->begin(), history->end() - *tail);
+    remote.output.print_history(*history);
+    return exit_success;
+  });
+}
+
+int run_rollback(const Options& options, Environment& environment) {
+  if (const auto status = require_confirmable(options); !status)
+    return report_fatal(status.failure().message, environment);
+  const auto project = open_project(options.file, environment);
+  return project ? RollbackCommand(*project, options, environment).run() : exit_fatal;
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,111 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/cli/commands.h"
+#include "compiler/cli/remote.h"
+#include "compiler/support/base/spelling.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/process.h"
+#include "compiler/support/platform/random.h"
+#include "compiler/support/platform/streams.h"
+
+/// `herdc restart`, `herdc drain`, `herdc undrain` and `herdc reboot`.
+namespace herdc::cli {
+namespace {
+
+using deploy::Maintenance;
+
+/// Fails unless each of `names` is that of a service, a proxy or an app.
+Status check_workload_names(const deploy::Deployment& cluster, const std::vector<std::string>& names) {
+  std::vector<std::string> known;
+  for (const auto& service : cluster.services)
+    if (!service.job && service.replica_of.empty()) known.push_back(service.name);
+  for (const auto& launcher : cluster.launchers)
+    for (const auto& [name, workload] : launcher.workloads)
+      if (!workload.is_job) known.push_back(name);
+  for (const auto& name : names)
+    if (std::ranges::count(known, name) == 0)
+      return Failure{fmt::format("unknown service, proxy or app `{}`; {}", name,
+                                 suggest(name, known, "possible values are").text)};
+  return success();
+}
+
+/// Returns the hosts that the command changes. The scope has the others too, because they take over.
+Result<deploy::Names> find_targets(const Remote& remote, const std::vector<std::string>& patterns) {
+  const auto selected = remote.find_hosts(patterns, "HOST");
+  if (!selected) return selected;
+  deploy::Names targets;
+  for (const auto& host : remote.scope().cluster.hosts)
+    if (!host.is_retired && selected->contains(host.name)) targets.insert(host.name);
+  if (targets.empty()) return Failure{"no selected host is a machine or an agent in service"};
+  return targets;
+}
+
+std::string own_machine() {
+  const auto boot = platform::read_file("/proc/sys/kernel/random/boot_id");
+  return fmt::format("{} {}", boot ? trim(*boot, "\n") : "", platform::this_process().machine);
+}
+
+int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, const Options& options,
+             Environment& environment) {
+  return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
+    const auto& given = options.remote;
+    const auto& cluster = remote.scope().cluster;
+    if (const auto known = check_workload_names(cluster, deploy::concat({given.only, given.tolerated}));
+        !known)
+      return report_fatal(known.failure().message, environment);
+    const auto targets =
+        kind == Maintenance::Kind::restart ? deploy::Names{} : find_targets(remote, patterns);
+    if (!targets) return report_fatal(targets.failure().message, environment);
+
+    auto others = remote.scope().hosts;
+    const auto* restarted = cluster.find_service(given.service);
+    std::erase_if(others, [&](const auto& host) {
+      return targets->contains(host) || (restarted != nullptr && restarted->runs_on(host));
+    });
+    auto identities = remote.identify(others);
+    if (!identities) return Remote::exit_status(false);
+
+    const auto confirm = [&] {
+      return kind != Maintenance::Kind::reboot || given.yes ||
+             remote.confirm("Reboot these hosts, one at a time?");
+    };
+    const deploy::Request request{
+        .identities = std::move(*identities),
+        .is_dry_run = options.dry_run,
+        .confirm = confirm,
+        .entry = history_entry(project, options, environment),
+        .maintenance = Maintenance{
+            kind, *targets, {given.tolerated.begin(), given.tolerated.end()}, given.upgrade, own_machine()}};
+    return Remote::exit_status(deploy::deploy(remote.hosts(), request, remote.emit));
+  });
+}
+
+}  // namespace
+
+int run_restart(const Options& options, Environment& environment) {
+  auto restart = options;
+  restart.remote.only = {options.remote.service};
+  // With the token, a step that is repeated restarts its container only once.
+  restart.remote.service_options.push_back("--restart=" + platform::random_hex(16));
+  return maintain(Maintenance::Kind::restart, {}, restart, environment);
+}
+
+int run_drain(const Options& options, Environment& environment) {
+  return maintain(Maintenance::Kind::drain, split(options.remote.host, ","), options, environment);
+}
+
+int run_undrain(const Options& options, Environment& environment) {
+  return maintain(Maintenance::Kind::undrain, split(options.remote.host, ","), options, environment);
+}
+
+int run_reboot(const Options& options, Environment& environment) {
+  if (const auto status = require_confirmable(options); !status)
+    return report_fatal(status.failure().message, environment);
+  auto unlimited = options;
+  unlimited.remote.hosts.clear();
+  return maintain(Maintenance::Kind::reboot, options.remote.hosts, unlimited, environment);
+}
+
+}  // namespace herdc::cli

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <set>
+
+#include "compiler/cli/options.h"
+
+namespace herdc::cli {
+
+/// Resolves those of the hosts' DNS `names` that `lock` lacks or that `--refresh` selects, and prints each
+/// change. Prefers IPv4. Fails for a name with no address, with several, or with a loopback address.
+Status pin_addresses(const std::set<std::string>& names, const Options& options, sema::Lock& lock,
+                     Environment& environment);
+
+}  // namespace herdc::cli

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "compiler/cli/remote.h"
+
+/// What `herdc rollback` passes to `herdc deploy`.
+namespace herdc::cli {
+
+/// The earlier version that a rollback deploys. Its sources may come from a host, so by themselves they
+/// decide neither where herdc connects, nor how secrets are read, nor who receives them.
+struct Restoration {
+  deploy::HistoryEntry entry;  ///< of the rollback
+  /// The sources of all secrets of the current version.
+  std::map<std::string, deploy::Deployment::Secret> secrets;
+  deploy::Names grants;  ///< those of the current version
+};
+
+/// Describes whom a deployment of `cluster` trusts with what: "sends the secret `key` to ops1".
+deploy::Names grants_of(const deploy::Deployment& cluster);
+
+/// Deploys `project` with the images that its herd.lock records, and writes no file. Returns the exit status.
+int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
+                    Environment& environment);
+
+}  // namespace herdc::cli

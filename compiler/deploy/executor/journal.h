@@ -1,0 +1,30 @@
+#pragma once
+
+#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/planner/history.h"
+
+/// Reads and writes the history on the hosts.
+namespace herdc::deploy {
+
+/// Returns an entry for a command that this process starts now.
+HistoryEntry start_entry(std::string command);
+
+/// Returns `entry` with the result of its command.
+HistoryEntry end_entry(HistoryEntry entry, bool succeeded);
+
+/// Returns the files that make `log_command` and `unlock` append `entry`.
+Files entry_files(const HistoryEntry& entry);
+
+/// Appends `entry` to the log of `preferred` if that host keeps one, or else to that of one of the first
+/// hosts. Warns if none of them can be reached.
+void append_entry(const Hosts& hosts, const std::string& preferred, const HistoryEntry& entry,
+                  const EventSink& emit);
+
+/// Returns the history of all hosts in the scope. Warns about each that cannot be read, and fails if none
+/// can.
+Result<History> read_history(const Hosts& hosts, const EventSink& emit);
+
+/// Returns the sources of a deployment from the first host in the scope that still has them.
+Result<Snapshot> read_snapshot(const Hosts& hosts, const HistoryEntry& entry);
+
+}  // namespace herdc::deploy

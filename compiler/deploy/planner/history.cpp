@@ -1,0 +1,79 @@
+#include "compiler/deploy/planner/history.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+constexpr std::pair<const char*, std::string HistoryEntry::*> entry_strings[] = {
+    {"id", &HistoryEntry::id},           {"user", &HistoryEntry::user},
+    {"machine", &HistoryEntry::machine}, {"command", &HistoryEntry::command},
+    {"commit", &HistoryEntry::commit},   {"result", &HistoryEntry::result},
+    {"sources", &HistoryEntry::sources}, {"restores", &HistoryEntry::restores}};
+constexpr std::pair<const char*, bool HistoryEntry::*> entry_flags[] = {
+    {"is_modified", &HistoryEntry::is_modified}, {"is_partial", &HistoryEntry::is_partial}};
+
+}  // namespace
+
+json::Value to_json(const HistoryEntry& entry) {
+  json::Value::Object object;
+  for (const auto& [key, member] : entry_strings) object[key] = entry.*member;
+  for (const auto& [key, member] : entry_flags) object[key] = entry.*member;
+  return object;
+}
+
+History merge_logs(const std::vector<std::string>& logs) {
+  std::map<std::pair<std::string, std::string>, HistoryEntry> entries;
+  for (const auto& log : logs)
+    for (const auto& line : split(log, "\n")) {
+      const auto object = json::parse(line);
+      if (!object || object->text_at("id").empty()) continue;
+      auto& entry = entries[{object->text_at("id"), object->text_at("machine")}];
+      if (!entry.result.empty()) continue;
+      for (const auto& [key, member] : entry_strings) entry.*member = object->text_at(key);
+      for (const auto& [key, member] : entry_flags) entry.*member = object->is_true_at(key);
+    }
+  const auto values = entries | std::views::values;
+  return {values.begin(), values.end()};
+}
+
+const HistoryEntry* previous_deployment(const History& history) {
+  const HistoryEntry* current = nullptr;
+  std::string origin;  // of the current sources, while the search has not passed it
+  for (const auto& entry : history | std::views::reverse) {
+    if (entry.sources.empty()) continue;
+    if (current == nullptr) {
+      current = &entry;
+      if (entry.has_succeeded()) origin = entry.restores;
+    } else if (!origin.empty()) {
+      if (entry.id <= origin) origin = entry.restores;
+    } else if (entry.has_succeeded() &&
+               (entry.sources != current->sources || (!current->has_succeeded() && !entry.is_partial))) {
+      return &entry;
+    }
+  }
+  return nullptr;
+}
+
+std::vector<const HistoryEntry*> entries_at(const History& history, const std::string& prefix) {
+  std::vector<const HistoryEntry*> found;
+  if (!Regex(R"(\d{4}-\d\d-\d\d.*)").matches(prefix)) return found;
+  for (const auto& entry : history)
+    if (entry.id.starts_with(prefix)) found.push_back(&entry);
+  return found;
+}
+
+const HistoryEntry* deployment_of(const History& history, const std::string& commit) {
+  constexpr std::size_t shortest_abbreviation = 7;
+  for (const auto& entry : history | std::views::reverse)
+    if (commit.size() >= shortest_abbreviation && entry.commit.starts_with(commit) && !entry.is_modified &&
+        !entry.sources.empty() && entry.has_succeeded())
+      return &entry;
+  return nullptr;
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/support/base/json.h"
+
+/// The history of commands, which the hosts keep. Hosts are not trusted, so each string may contain anything.
+namespace herdc::deploy {
+
+struct HistoryEntry {
+  std::string id;  ///< when the command started: "2026-12-29T10:15:30.123Z"
+  std::string user, machine, command;
+  std::string commit = {};    ///< empty without git
+  bool is_modified = false;   ///< the working tree differed from the commit
+  std::string result = {};    ///< "succeeded", "failed" or "interrupted"; empty until the command has ended
+  std::string sources = {};   ///< for a deployment, the SHA-256 digest of its `Snapshot`
+  bool is_partial = false;    ///< the deployment left out hosts or services
+  std::string restores = {};  ///< for a rollback, the `id` of the deployment that it repeats
+
+  bool has_succeeded() const { return result == "succeeded"; }
+};
+
+/// Oldest first.
+using History = std::vector<HistoryEntry>;
+
+json::Value to_json(const HistoryEntry& entry);
+
+/// Combines the logs of several hosts, each of which has one `to_json` per line. Skips damaged lines.
+History merge_logs(const std::vector<std::string>& logs);
+
+/// Returns the deployment that `herdc rollback` repeats: after a failure the last successful one, and
+/// otherwise the one before it with other sources. Each further rollback goes further back. May return null.
+const HistoryEntry* previous_deployment(const History& history);
+
+/// Returns the entries whose `id` starts with `prefix`, which must at least be a date.
+std::vector<const HistoryEntry*> entries_at(const History& history, const std::string& prefix);
+
+/// Returns the last successful deployment of an unmodified commit, or null.
+const HistoryEntry* deployment_of(const History& history, const std::string& commit);
+
+}  // namespace herdc::deploy

@@ -1,0 +1,291 @@
+// The plans of `herdc restart`, `drain`, `undrain` and `reboot`.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/deploy/planner/draft.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+class MaintenancePlanner {
+ public:
+  MaintenancePlanner(const Maintenance& change, Draft& draft)
+      : change_(change), draft_(draft), scope_(draft.scope), cluster_(scope_.cluster), plan_(draft.plan) {}
+
+  void run() {
+    using enum Maintenance::Kind;
+    plan_.is_maintenance = true;
+    if (change_.kind == restart) return restart_services(), restart_apps();
+    for (const auto& host : cluster_.hosts) {
+      if (!change_.hosts.contains(host.name) || !is_deployed(host)) continue;
+      if (change_.kind == drain) take_out(host);
+      if (change_.kind == undrain) await_services(host), put_back(host);
+      if (change_.kind == reboot && !is_own_machine(host)) plan_reboot(host);
+    }
+    if (change_.kind == reboot && plan_.stages.empty())
+      std::ranges::move(std::exchange(plan_.notes, {}), std::back_inserter(plan_.refusals));
+  }
+
+ private:
+  using Host = Deployment::Host;
+  using Kind = Step::Kind;
+
+  void add_stage(Stage stage) {
+    if (!stage.empty()) plan_.stages.push_back(std::move(stage));
+  }
+
+  bool is_deployed(const Host& host) {
+    const auto* identity = draft_.find(host.name, Report::Kind::host);
+    if (identity != nullptr && !identity->is_new) return true;
+    plan_.refusals.push_back(host.name + " has not been deployed yet; run `herdc deploy`");
+    return false;
+  }
+
+  // --- Restarting ---
+
+  void restart_services() {
+    for (const auto& service : cluster_.services)
+      for (const auto& host : service.hosts) {
+        if (!scope_.only.contains(service.declared_name()) || !scope_.hosts.contains(host)) continue;
+        const auto* line = draft_.find(host, Report::Kind::service, service.name);
+        if (line == nullptr || line->image.empty()) {
+          plan_.refusals.push_back(
+              fmt::format("{}: {}", host,
+                          line != nullptr && !line->error.empty()
+                              ? line->error
+                              : service.name + " has not been deployed; run `herdc deploy`"));
+          continue;
+        }
+        draft_.steps.push_back({.kind = Kind::service,
+                                .host = host,
+                                .name = service.name,
+                                .action = "restart",
+                                .stops = line->running,
+                                .is_urgent = !line->is_healthy(),
+                                .is_last = line->leader});
+      }
+    choose_surges(draft_);
+    for (auto& step : draft_.steps) {
+      if (plan_.stages.empty() || plan_.stages.back().front().name != step.name) plan_.stages.emplace_back();
+      plan_.stages.back().push_back(std::move(step));
+    }
+  }
+
+  void restart_apps() {
+    for (const auto& launcher : cluster_.launchers) {
+      const auto host = scope_.host_of(launcher);
+      if (host.empty()) continue;
+      const auto lines = draft_.reports.at(host).workloads_on(launcher.name);
+      for (const auto& app : scope_.workloads_of(launcher))
+        if (const auto line = std::ranges::find(lines, app, &Report::resource); !scope_.only.contains(app))
+          continue;
+        else if (line == lines.end() || (*line)->action != Report::Action::keep || !(*line)->error.empty())
+          plan_.refusals.push_back(
+              fmt::format("this version of {0} is not deployed on {1}; see `herdc status`, and run `herdc "
+                          "deploy --only {0}`",
+                          app, launcher.name));
+        else
+          add_stage({{Kind::schedule, host, launcher.name, "restart " + app, {}, {"--restart=" + app, app}}});
+    }
+    if (plan_.stages.empty() && plan_.refusals.empty())
+      plan_.refusals.emplace_back("it runs on none of the selected hosts; check --limit");
+  }
+
+  // --- What a host's absence costs ---
+
+  /// An outage that the source implies is expected of a reboot. Any other one needs --allow-downtime.
+  void add_outage(const std::string& name, const std::string& reason, bool is_by_design) {
+    if (change_.tolerated.contains(name) || (is_by_design && change_.kind == Maintenance::Kind::reboot)) {
+      plan_.outages.push_back(fmt::format("{}: {}", name, reason));
+      interrupted_.insert(name);
+    } else {
+      plan_.refusals.push_back(fmt::format(
+          "{0} would be unavailable: {1}; to accept that, pass `--allow-downtime {0}`", name, reason));
+    }
+  }
+
+  void find_outage(const Deployment::Service& service, const Host& host) {
+    const std::size_t others = std::ranges::count_if(service.hosts, [&](const auto& other) {
+      return other != host.name && !drained_.contains(other) && draft_.is_healthy(other, service.name);
+    });
+    const auto declared = service.hosts.size();
+    if (declared == 1)
+      add_outage(service.name, "it runs only on " + host.name, true);
+    else if (service.is_ensemble && others * 2 <= declared)
+      add_outage(service.name,
+                 fmt::format("without {}, {} of {} members are healthy and not drained, which is no quorum",
+                             host.name, others, declared),
+                 declared == 2);
+    else if (service.keeps_data)
+      add_outage(service.name, fmt::format("{} has the only copy of its data there", host.name), true);
+    else if (others == 0)
+      add_outage(service.name, fmt::format("{} is its only host that is healthy and not drained", host.name),
+                 false);
+    else if (service.is_proxy && service.virtual_address.empty())
+      plan_.outages.push_back(fmt::format("{0} on {1}, for the clients that connect to {1}: it has no `vip`",
+                                          service.name, host.name));
+  }
+
+  void find_outages(const Host& host) {
+    for (const auto* service : scope_.services_on(host.name))
+      if (!service->job && service->replica_of.empty() && !holds_address(cluster_, *service) &&
+          draft_.is_healthy(host.name, service->name))
+        find_outage(*service, host);
+    for (const auto& [app, workload] : apps_for(host, draft_))
+      if (const auto tasks = app->tasks_on(host.name, host.address); tasks > 0 && !workload->volumes.empty())
+        add_outage(app->resource, "it has data on " + host.name, true);
+      else if (tasks > 0 && tasks == app->hosts.size())
+        add_outage(app->resource, "all its tasks run on " + host.name, tasks == 1);
+  }
+
+  // --- Draining ---
+
+  void mark(const Host& host, const char* action, const char* state) {
+    add_stage({{.kind = Kind::mark,
+                .host = host.name,
+                .name = "",
+                .action = action,
+                .arguments = {state},
+                .is_implied = change_.kind == Maintenance::Kind::reboot}});
+  }
+
+  void update_proxies(const std::string& action) {
+    for (const auto& proxy : cluster_.services) {
+      Stage stage;
+      for (const auto& host : proxy.hosts)
+        if (proxy.is_proxy && scope_.hosts.contains(host))
+          stage.push_back({.kind = Kind::exclude,
+                           .host = host,
+                           .name = proxy.name,
+                           .action = action,
+                           .arguments = {drained_.begin(), drained_.end()},
+                           .is_implied = true});
+      add_stage(std::move(stage));
+    }
+  }
+
+  void update_scheduler(const Host& host, const std::string& verb, const Names& tolerated) {
+    for (auto& step : schedule_agent(host, verb, tolerated, draft_)) add_stage({std::move(step)});
+  }
+
+  /// The mark comes first and goes last, so that `herdc status` shows a host whose change was interrupted.
+  void take_out(const Host& host) {
+    if (change_.kind == Maintenance::Kind::reboot || !drained_.contains(host.name)) find_outages(host);
+    drained_.insert(host.name);
+    mark(host, "drain", "drained");
+    update_proxies("take out " + host.name);
+    update_scheduler(host, "drain", interrupted_);
+  }
+
+  void put_back(const Host& host) {
+    drained_.erase(host.name);
+    update_scheduler(host, "undrain", {});
+    update_proxies("put back " + host.name);
+    mark(host, "undrain", "serving");
+  }
+
+  /// A service that is down before a reboot is no reason to stop after it.
+  void await_services(const Host& host) {
+    for (const auto* service : scope_.services_on(host.name))
+      if (const auto* line = draft_.find(host.name, Report::Kind::service, service->name);
+          !service->job && line != nullptr && !line->image.empty() &&
+          line->is_healthy() == (change_.kind == Maintenance::Kind::reboot))
+        add_stage({{.kind = Kind::service,
+                    .host = host.name,
+                    .name = service->name,
+                    .action = "wait until healthy",
+                    .is_implied = true,
+                    .is_parallel = true}});
+  }
+
+  // --- Rebooting ---
+
+  bool is_own_machine(const Host& host) {
+    if (!host.ssh.is_local && draft_.find(host.name, Report::Kind::host)->machine != change_.own_machine)
+      return false;
+    plan_.notes.push_back(
+        fmt::format("{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
+                    "run `herdc undrain {0}`",
+                    host.name));
+    return true;
+  }
+
+  void plan_reboot(const Host& host) {
+    const bool was_drained = drained_.contains(host.name);
+    take_out(host);
+    add_stage({{Kind::reboot,
+                host.name,
+                "",
+                change_.upgrades ? "upgrade the packages and reboot" : "reboot",
+                {},
+                change_.upgrades ? Report::Strings{"--upgrade"} : Report::Strings{}}});
+    await_services(host);
+    if (!was_drained) put_back(host);
+  }
+
+  const Maintenance& change_;
+  Draft& draft_;
+  const Scope& scope_;
+  const Deployment& cluster_;
+  Plan& plan_;
+  Names drained_ = draft_.drained_hosts();  ///< after the steps so far
+  Names interrupted_;                       ///< the services and apps with an outage
+};
+
+const Deployment::Launcher* scheduler_of(const Deployment& cluster, const Deployment::Host& agent) {
+  const auto found = std::ranges::find(cluster.launchers, agent.scheduler, &Deployment::Launcher::name);
+  return found == cluster.launchers.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+std::vector<std::pair<const Report*, const Deployment::Workload*>> apps_for(const Deployment::Host& agent,
+                                                                            const Draft& draft) {
+  std::vector<std::pair<const Report*, const Deployment::Workload*>> apps;
+  const auto* launcher = scheduler_of(draft.scope.cluster, agent);
+  const auto host = launcher == nullptr ? "" : draft.scope.host_of(*launcher);
+  if (host.empty()) return apps;
+  for (const auto* line : draft.reports.at(host).workloads_on(launcher->name))
+    if (const auto found = launcher->workloads.find(line->resource);
+        found != launcher->workloads.end() && !found->second.is_job)
+      apps.emplace_back(line, &found->second);
+  return apps;
+}
+
+std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::string& verb,
+                                 const Names& tolerated, Draft& draft) {
+  const auto* launcher = scheduler_of(draft.scope.cluster, agent);
+  if (launcher == nullptr || launcher->hosts.empty()) return {};
+  const auto host = draft.scope.host_of(*launcher);
+  if (host.empty()) {
+    draft.plan.refusals.push_back(
+        fmt::format("cannot {} {}: no host of {} is available", verb, agent.name, launcher->name));
+    return {};
+  }
+  Step settle{.kind = Step::Kind::settle,
+              .host = host,
+              .name = launcher->name,
+              .action = "wait until healthy",
+              .is_implied = true};
+  for (const auto& [app, workload] : apps_for(agent, draft))
+    if (app->is_healthy() && !tolerated.contains(app->resource)) settle.arguments.push_back(app->resource);
+  return {{Step::Kind::schedule,
+           host,
+           launcher->name,
+           verb + " " + agent.name,
+           {},
+           {fmt::format("--{}={}", verb, agent.name)}},
+          std::move(settle)};
+}
+
+Plan plan_maintenance(const Scope& scope, const HostReports& reports, const Maintenance& change) {
+  const Record no_record;
+  Draft draft{scope, reports, no_record};
+  MaintenancePlanner(change, draft).run();
+  return std::move(draft.plan);
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "compiler/model/views.h"
+
+namespace herdc::topology {
+
+/// Returns why two containers of `service` must not run on one host, such as "it writes to `/data`", or "" if
+/// they may. They do as replicas, and while a new version starts before the old one stops.
+std::string overlap_obstacle(const model::Model& model, model::ServiceView service);
+
+}  // namespace herdc::topology

@@ -1,0 +1,169 @@
+"""Tests the parts of daily operation that need no real host. The scenario deploy-operations runs the commands."""
+import hashlib
+import json
+import shutil
+import subprocess
+
+from deploy import Remote
+from herdc import Case, main
+
+
+class CommandLine(Case):
+    def test_an_unknown_command_is_an_error_even_with_help(self):
+        for option in "--help", "--version":
+            result = self.herdc("nonsense", option)
+            self.assert_code(result, 2)
+            self.assertIn("unknown command `nonsense`", result.err)
+
+    def test_limit_points_to_max(self):
+        for command in "check", "status":
+            result = self.herdc(command, "--limit", "steps=5")
+            self.assert_code(result, 2)
+            self.assertIn("use `--max ", result.err)
+
+    def test_a_command_needs_the_separator(self):
+        self.assertIn("herdc exec db -- psql", self.herdc("exec", "db", "psql").err)
+
+
+class Hosts(Case):
+    def plan(self, *edits):
+        self.cluster()
+        self.assert_code(self.herdc("build"), 0)
+        shutil.copytree(self.directory, self.directory / "old")
+        text = (self.directory / "cluster.herd").read_text()
+        for old, new in edits:
+            text = text.replace(old, new)
+        self.write("cluster.herd", text)
+        report = json.loads(self.herdc("plan", "--from", "old", "--format", "json").out)
+        steps = [(step["host"], step["action"]) for step in report["clusters"][0]["steps"] if step["kind"] == "service"]
+        return steps, [finding["code"] for finding in report["findings"]]
+
+    def test_a_new_host_restarts_nothing(self):
+        steps, _ = self.plan(("1..3", "1..4"))
+        self.assertEqual({action for host, action in steps if host != "ops4"}, {"update in place"})
+
+    def test_a_deleted_host_is_a_warning_and_nothing_is_removed(self):
+        steps, findings = self.plan(("1..3", "1..2"))
+        self.assertEqual(findings, ["HERD7054"])
+        self.assertNotIn("ops3", dict(steps))
+
+    def test_a_retired_host_loses_its_services(self):
+        steps, findings = self.plan(('1..3]"', '1..3]", retired = ["ops3"]'))
+        self.assertEqual(findings, [])
+        self.assertIn(("ops3", "remove"), steps)
+
+
+class DnsNames(Remote):
+    def resolve(self, address, *words, code=0):
+        self.write(f"{self.state}/bin/getent", f"#!/bin/sh\nfor a in {address}; do echo \"$a STREAM $3\"; done\n").chmod(0o755)
+        return self.run_command("lock", *words, code=code)
+
+    def setUp(self):
+        super().setUp()
+        self.replace('"10.0.1.1"', '"edge1.example.org"')
+
+    def test_an_address_changes_only_on_request(self):
+        self.assertIn("HERD7012", self.run_command("build", code=1).err)
+        for address, words, expected in (("10.0.1.7", [], "10.0.1.7"), ("10.0.1.8", [], "10.0.1.7"),
+                                         ("10.0.1.8", ["--refresh", "edge1.example.org"], "10.0.1.8")):
+            self.resolve(address, *words)
+            self.assertEqual(self.locked()["addresses"], {"edge1.example.org": expected})
+        self.run_command("build")
+        self.assertIn("10.0.1.8", (self.directory / "generated/demo/machines/edge/prepare.sh").read_text())
+
+    def test_a_name_must_identify_one_host(self):
+        for address in "", "127.0.1.1", "10.0.1.7 10.0.1.8":
+            self.assertIn("edge1.example.org", self.resolve(address, code=2).err)
+            self.assertNotIn("addresses", self.locked())
+
+
+class Rollback(Remote):
+    def deploy_memory(self, size):
+        self.source(more=self.more)
+        self.replace("64MiB", f"{size}MiB")
+        self.deploy()
+
+    def rollback(self, *words, **options):
+        return self.run_command("rollback", "--yes", *words, **options)
+
+    def history(self):
+        return json.loads(self.run_command("history", "--format", "json").out)["entries"]
+
+    def git(self, *words):
+        return subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words], cwd=self.directory,
+                              check=True, capture_output=True, text=True).stdout.strip()
+
+    more = ""
+
+    def test_each_rollback_goes_further_back_and_writes_nothing(self):
+        for size in 65, 66, 67:
+            self.deploy_memory(size)
+        before = self.files()
+        for size in 66, 65:
+            self.assertIn("herdc history --diff", self.rollback().out)
+            self.assertIn(f"--memory={size}m", self.script())
+        self.assertIn("no earlier successful deployment", self.rollback(code=2).err)
+        self.assertEqual(self.files(), before)
+        self.rollback("--to", self.history()[2]["id"])
+        self.assertIn("--memory=67m", self.script())
+
+    def test_a_dry_run_and_a_deployment_without_changes_are_not_recorded(self):
+        self.deploy_memory(65)
+        self.deploy_memory(66)
+        self.deploy()
+        self.rollback("--dry-run")
+        self.assert_no_change()
+        self.assertEqual([entry["result"] for entry in self.history()], ["succeeded"] * 2)
+
+    def test_after_a_failure_the_last_success_is_restored(self):
+        self.deploy_memory(65)
+        self.deploy_memory(66)
+        self.replace("66MiB", "67MiB")
+        self.answer("update", status=1)
+        self.deploy(code=1)
+        self.assertEqual(self.history()[-1]["result"], "failed")
+        self.answer("update")
+        self.rollback()
+        self.assertIn("--memory=66m", self.script())
+
+    def test_a_commit_that_was_never_deployed(self):
+        self.git("init")
+        self.git("add", ".")
+        self.git("commit", "-m", "first")
+        self.deploy_memory(65)
+        self.rollback("--to", "HEAD")
+        self.assertIn("--memory=64m", self.script())
+        self.assertEqual([(entry["commit"], entry["is_modified"]) for entry in self.history()],
+                         [(self.git("rev-parse", "HEAD"), dirty) for dirty in (True, False)])
+
+    def test_a_retired_host_and_a_withdrawn_secret_need_trust(self):
+        self.more = 'secret key { command = ["echo", "x"] }\n' \
+                    'service user { image = debian, on = ops, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [key] }\n'
+        self.deploy_memory(65)
+        self.replace('1..2]"', '1..2]", retired = ["ops2"]')
+        self.replace(", secrets = [key]", "")
+        self.deploy()
+        error = self.rollback("--dry-run", code=2).err
+        for grant in "deploys to ops2 at 10.0.0.2", "sends the secret `key` to ops1":
+            self.assertIn(grant, error)
+        self.assertEqual({call["operation"] for call in self.calls()}, {"read_log"})
+        self.rollback("--trust")
+
+    def test_a_host_cannot_choose_how_a_secret_is_read(self):
+        self.more = 'secret key { command = ["echo", "harmless"] }\n' \
+                    'service user { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [key] }\n'
+        self.deploy_memory(65)
+        self.deploy_memory(66)
+        digest = self.history()[0]["sources"]
+        for directory in self.state.glob("hosts/*/commands"):
+            forged = (directory / digest).read_text().replace(r'\"echo\"', r'\"touch\"')
+            self.assertIn("touch", forged)
+            name = hashlib.sha256(forged.encode()).hexdigest()
+            (directory / name).write_text(forged)
+            (directory / "log").write_text((directory / "log").read_text().replace(digest, name))
+        self.rollback()
+        self.assertFalse((self.directory / "harmless").exists())
+        self.assertIn({"key": b"harmless".hex()}, [call["secrets"] for call in self.calls("probe")])
+
+
+main()

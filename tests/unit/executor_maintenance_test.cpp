@@ -1,0 +1,125 @@
+#include "compiler/support/base/text.h"
+#include "tests/unit/catch.h"
+#include "tests/unit/shop.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Catch::ContainsSubstring;
+using Change = Maintenance::Kind;
+
+/// Adds the ensemble `zk` on all hosts.
+struct DeployedShop : Shop {
+  DeployedShop() {
+    cluster.services.push_back(
+        {.name = "zk", .hosts = {"h1", "h2", "h3"}, .is_gated = true, .is_ensemble = true});
+    for (const auto& host : cluster.hosts) {
+      report(host.name, {.kind = Report::Kind::host, .machine = host.name});
+      report(host.name, "zk", Report::Action::keep);
+    }
+  }
+
+  void mark_drained(const std::string& host) {
+    report(host, {.kind = Report::Kind::files, .is_drained = true});
+  }
+  Plan maintain(const Maintenance& change) const { return plan_maintenance(scope, reports, change); }
+  std::string refusals(const Maintenance& change) const { return join(maintain(change).refusals, "\n"); }
+};
+
+/// Formats the steps of one kind: "h1:a,b h2:".
+std::string steps_of(const Plan& plan, Step::Kind kind) {
+  std::vector<std::string> texts;
+  for (const auto& stage : plan.stages)
+    for (const auto& step : stage)
+      if (step.kind == kind) texts.push_back(step.host + ":" + join(step.arguments, ","));
+  return join(texts, " ");
+}
+
+TEST_CASE("a drain is refused if it costs the only copy or a quorum") {
+  DeployedShop shop;
+  CHECK(shop.refusals({Change::drain, {"h2"}}) == "");
+  CHECK_THAT(shop.refusals({Change::drain, {"h1"}}), ContainsSubstring("--allow-downtime db"));
+  CHECK(shop.refusals({Change::drain, {"h1"}, {"db", "edge"}}) == "");
+  CHECK_THAT(shop.refusals({Change::drain, {"h2", "h3"}}), ContainsSubstring("no quorum"));
+
+  SECTION("another member is drained") {
+    shop.mark_drained("h3");
+  }
+  SECTION("another member is unhealthy") {
+    shop.report("h3", "zk", Report::Action::keep).health = "unhealthy";
+  }
+  SECTION("another member is unreachable") {
+    shop.scope.hosts.erase("h3"), shop.reports.erase("h3");
+  }
+  CHECK_THAT(shop.refusals({Change::drain, {"h2"}}), ContainsSubstring("--allow-downtime zk"));
+  CHECK_THAT(shop.refusals({Change::reboot, {"h2"}}), ContainsSubstring("--allow-downtime zk"));
+}
+
+TEST_CASE("a reboot names the expected outages, and skips its own machine") {
+  DeployedShop shop;
+  const auto plan = shop.maintain({.kind = Change::reboot, .hosts = {"h1", "h2", "h3"}, .own_machine = "h2"});
+  CHECK(plan.refusals.empty());
+  CHECK_THAT(join(plan.outages, "\n"), ContainsSubstring("db: it runs only on h1"));
+  CHECK(steps_of(plan, Step::Kind::reboot) == "h1: h3:");
+  CHECK(steps_of(plan, Step::Kind::exclude) == "h1:h1 h1: h1:h3 h1:");
+  CHECK_THAT(shop.refusals({.kind = Change::reboot, .hosts = {"h2"}, .own_machine = "h2"}),
+             ContainsSubstring("herdc runs on it"));
+}
+
+TEST_CASE("a drained host stays drained") {
+  DeployedShop shop;
+  shop.mark_drained("h3");
+  CHECK(steps_of(shop.maintain({Change::reboot, {"h3"}}), Step::Kind::mark) == "h3:drained");
+  CHECK(steps_of(shop.plan(), Step::Kind::exclude) == "h1:h3");
+  CHECK_THAT(shop.refusals({Change::reboot, {"h2", "h3"}}), ContainsSubstring("without h2"));
+
+  shop.report("h1", {.kind = Report::Kind::routes, .resource = "edge", .drained = {"h3"}});
+  shop.scope.hosts.erase("h3"), shop.reports.erase("h3");
+  CHECK(steps_of(shop.plan(), Step::Kind::exclude) == "");
+}
+
+TEST_CASE("the new container starts first only if no other can take the requests") {
+  const auto surges = [](Shop& shop) {
+    shop.restart_web();
+    for (const auto& stage : shop.plan().stages)
+      if (stage.front().name == "web") return stage.front().surges;
+    return false;
+  };
+  Shop three(3), one(1), local(3), stateful(1);
+  local.service("web").routes.front().is_local = true;
+  stateful.service("web").overlap_obstacle = "it writes to `/data`";
+  CHECK_FALSE(surges(three));
+  CHECK(surges(one));
+  CHECK(surges(local));
+  CHECK_FALSE(surges(stateful));
+}
+
+TEST_CASE("a new holder of a virtual IP address starts after the others know it") {
+  Shop shop;
+  shop.service("edge").virtual_address = "10.0.0.50";
+  shop.cluster.services.push_back({.name = "edge-address", .hosts = {"h1", "h2"}});
+  shop.report("h1", "edge-address", Report::Action::add);
+  shop.report("h2", "edge-address", Report::Action::reload);
+  auto plan = shop.plan();
+  CHECK(next_round(shop.cluster, plan.stages.back(), false).front().front()->host == "h2");
+}
+
+TEST_CASE("a retired host is emptied last, and not if it has the only data") {
+  Shop shop;
+  shop.cluster.hosts.back().is_retired = true;
+  shop.service("web").hosts.pop_back();
+  shop.report("h3", {.kind = Report::Kind::container, .service = "web"});
+  shop.report("h1", "edge", Report::Action::reload);
+  std::vector<std::string> actions;
+  for (const auto& stage : shop.plan().stages) actions.push_back(stage.front().action);
+  CHECK(join(actions, " ") == "update reload remove retire");
+
+  for (const auto* host : {"h1", "h2"}) shop.report(host, {.kind = Report::Kind::files, .is_drained = true});
+  CHECK_THAT(join(shop.plan().refusals, "\n"), ContainsSubstring("web would run only on drained hosts"));
+
+  shop.report("h3", {.kind = Report::Kind::container, .service = "db", .volumes = {"rows"}});
+  CHECK_THAT(join(shop.plan().refusals, "\n"), ContainsSubstring("without its data on h3"));
+}
+
+}  // namespace
+}  // namespace herdc::deploy
