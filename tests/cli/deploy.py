@@ -117,7 +117,7 @@ class Remote(Case):
         self.write(f"{self.state}/hosts/10.0.0.1/{operation}.json", json.dumps({"reports": reports, **more}))
 
     def assert_no_change(self):
-        self.assertLessEqual({call["operation"] for call in self.calls()}, {"identify", "lock", "probe", "record", "unlock"})
+        self.assertLessEqual({call["operation"] for call in self.calls()}, {"identify", "lock", "probe", "record", "read_log", "unlock"})
 
     def replace(self, old, new):
         text = (self.directory / "cluster.herd").read_text()

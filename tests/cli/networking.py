@@ -35,14 +35,12 @@ class Changes(Plan):
 
     def test_a_client_on_the_same_host_replaces_nothing(self):
         self.edit(("env { A = 1 }", "after = [db], env { A = 1 }"))
-        self.assertEqual(self.actions(), {f"{name}@ops{n}": "update in place" for name in ("db", "shop") for n in (1, 2)})
+        self.assertEqual(self.actions(), {})
 
     def test_a_name_is_in_the_hosts_file_only_where_the_service_does_not_run(self):
         self.edit(("env { B = 1 }", "links = [db], env { B = 1 }"))
-        self.assertIn("""\
-  [[ $address == 10.0.0.1 ]] || flags+=(--add-host=db:10.0.0.1)
-  [[ $address == 10.0.0.1 ]] || flags+=(--add-host=db:10.0.0.2)
-""", self.script("mixed"))
+        for address in "10.0.0.1", "10.0.0.2":
+            self.assertIn(f"\n  [[ $address == 10.0.0.1 ]] || flags+=(--add-host=db:{address})\n", self.script("mixed"))
 
     def test_after_warns_if_the_name_occurs_but_does_not_resolve_on_every_host(self):
         self.edit(("env { B = 1 }", 'after = [db], env { DB_SERVER = "db" }'))
@@ -59,7 +57,7 @@ class Changes(Plan):
         self.edit(("B = 1", 'B = join(db.ports.sql.endpoints, ","), KIND = "db"'),
                   ('"web1"],', '"web1"], labels { of = db.name },'))
         for name in ("db", "mixed"):
-            self.assertNotRegex(self.script(name), "cluster_network|add-host=db")
+            self.assertNotIn("add-host=db", self.script(name))
 
     def test_after_reaches_across_hosts_only_if_the_name_is_used(self):
         self.edit(("env { B = 1 }", 'after = [db], args = ["-d", "db"]'))
@@ -69,8 +67,8 @@ class Changes(Plan):
 
     def test_the_name_of_an_ensemble_leads_to_all_members(self):
         self.edit(("sql = 5432 }", "sql = 5432 }, ensemble {}"), ("A = 1", "A = db.ports.sql.endpoint"))
-        self.assertIn("\n  flags+=(--add-host=db:10.0.0.1)\n  flags+=(--add-host=db:10.0.0.2)\n", self.script("shop"))
-        self.assertNotIn("cluster_network", self.script("db"))
+        for address in "10.0.0.1", "10.0.0.2":
+            self.assertIn(f"\n  flags+=(--add-host=db:{address})\n", self.script("shop"))
 
     def test_allow_from_changes_in_place(self):
         self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "cluster" }'))

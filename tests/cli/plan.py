@@ -183,7 +183,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
             "**demo**:\n\n- zookeeper will be replaced on 3 of 3 ops hosts, one at a time\n- a-service-"))
 
     def test_fewer_hosts_are_counted_among_those_before(self):
-        self.edit(("ops[1..3]", "ops[1..2]"))
+        self.edit(('"ops[1..3]"', '"ops[1..3]", retired = ["ops3"]'))
         self.assertIn("master and zookeeper will be removed on 1 of 3 ops hosts", self.herdc("plan").out)
 
     def test_only_the_program_for_members(self):

@@ -65,6 +65,7 @@ RECORDS = {
     "route_target": ("proxy", 'route "b.example.com" {{ targets = [{{ {field} }}] }}'),
     "redirect": ("proxy", 'route "b.example.com" {{ redirect {{ {field} }} }}'),
     "route_timeouts": ("route", "timeouts {{ {field} }}"),
+    "maintenance": ("route", "maintenance {{ {field} }}"),
     "hsts": ("route", "hsts {{ {field} }}"),
     "backend_tls": ("route", "backend_tls {{ {field} }}"),
     "rate_limit": ("route", "rate_limit {{ {field} }}"),
@@ -97,12 +98,12 @@ TAKEN_FROM_MARATHON = {("app", "env")}
 
 EXPRESSIONS = [
     'sec == sec', 'sec != sec', 'sec < sec', 'sec in [sec]', '[sec] == [sec]', '{ a = sec } == { a = sec }',
-    'sec + 1', '-sec', 'not sec', 'sec and true', 'if sec then 1 else 2', '"\\(sec)"', 'sec["file"]', 'count(sec)',
-    'join([sec], "")', 'split(sec, "")', 'upper(sec)', 'contains(sec, "a")', 'distinct([sec])', 'sort([sec])',
+    'sec + 1', '-sec', 'not sec', 'sec and true', 'if sec then 1 else 2', 'upper("\\(sec)")', 'sec["file"]', 'count(sec)',
+    'split(join([sec], ""), "")', 'split(sec, "")', 'upper(sec)', 'contains(sec, "a")', 'distinct([sec])', 'sort([sec])',
     'sum([sec])', 'min([sec])', 'max(sec, sec)', 'floor(sec)', 'any([sec])', 'all([sec])', 'keys(sec)', 'values(sec)',
     'get(sec, "a", 1)', 'merge(sec, sec)', 'flatten([sec])', 'quorum(sec)', 'mib(sec)', 'seconds(sec)', 'yaml(sec)', 'csv(sec)',
     'json(sec)', 'cidr_host(sec, 1)', 'replace(sec, "a", "b")', 'pad(sec, 3)', 'starts_with(sec, "a")',
-    'template(sec)', 'to_yaml([sec])', 'to_json({ a = sec })', 'concat(sec, sec)', '[for e in sec: e]', '[for e in [sec] if e == sec: 1]', '{ for e in [sec]: e = 1 }',
+    'template(sec)', 'count(to_yaml([sec]))', 'to_json({ a = sec }) == ""', 'url_encode(sec) < "a"', 'concat(sec, sec)', '[for e in sec: e]', '[for e in [sec] if e == sec: 1]', '{ for e in [sec]: e = 1 }',
 ]
 
 

@@ -51,6 +51,7 @@ class Engine:
         self.only_images = only_images
         self.listen = listen
         self.containers = {}
+        self.networks = {"bridge": {"Name": "bridge", "Id": "b" * 64, "IPAM": {"Config": [{"Gateway": "172.17.0.1"}]}}}
         self.lock = threading.RLock()
 
     # Images
@@ -111,6 +112,7 @@ class Engine:
         log = host.get("LogConfig") or {}
         host["LogConfig"] = {"Type": log.get("Type") or "json-file", "Config": log.get("Config") or {}}
         identity = os.urandom(32).hex()
+        network = self.networks.get(host.get("NetworkMode"), self.networks["bridge"])
         mounts = [{"Type": m["Type"], "Source": m.get("Source", ""), "Destination": m["Target"], "Mode": "",
                    "RW": not m.get("ReadOnly", False), "Propagation": "rprivate"} for m in host.get("Mounts") or []]
         for bind in host.get("Binds") or []:
@@ -125,7 +127,7 @@ class Engine:
                       "OOMKilled": False, "Dead": False, "Pid": 0, "ExitCode": 0, "Error": "", "StartedAt": NEVER,
                       "FinishedAt": NEVER},
             "NetworkSettings": {"Ports": {}, "IPAddress": "", "Networks": {
-                "bridge": {"IPAddress": "", "NetworkID": "b" * 64}}},
+                network["Name"]: {"IPAddress": "", "NetworkID": network["Id"]}}},
             "listeners": [],
         }
         return {"Id": identity, "Warnings": []}
@@ -212,6 +214,8 @@ class Engine:
                 elif key == "label":
                     wanted &= all(labels.get(v.split("=", 1)[0]) == v.split("=", 1)[1] if "=" in v else v in labels
                                   for v in values)
+                elif key == "network":
+                    wanted &= any(v in container["NetworkSettings"]["Networks"] for v in values)
                 elif key == "publish":
                     wanted &= any(port["HostPort"] in values for ports in container["NetworkSettings"]["Ports"].values()
                                   for port in ports)
@@ -330,9 +334,16 @@ class Handler(BaseHTTPRequestHandler):
         match = re.fullmatch(r"/exec/\w+/(start|json)", path)
         if match:  # every exec succeeds
             return (101, None, json_kind) if match[1] == "start" else (200, {"Running": False, "ExitCode": 0}, json_kind)
-        if re.fullmatch(r"/(networks|volumes)/[^/]+", path) and method == "GET":
-            if path == "/networks/bridge":
-                return 200, {"Name": "bridge", "Id": "b" * 64, "Driver": "bridge", "Scope": "local"}, json_kind
+        if path == "/networks/create" and method == "POST":
+            engine.networks[body["Name"]] = {**body, "Id": os.urandom(32).hex()}
+            return 201, {"Id": engine.networks[body["Name"]]["Id"]}, json_kind
+        match = re.fullmatch(r"/(networks|volumes)/([^/]+)", path)
+        if match and match[1] == "networks" and match[2] in engine.networks:
+            if method == "DELETE":
+                del engine.networks[match[2]]
+                return 204, None, json_kind
+            return 200, engine.networks[match[2]], json_kind
+        if match and method == "GET":
             raise Refused(404, f"no such object: {path}")
         raise Refused(404, f"recording engine: unsupported request {method} {path}")
 

@@ -55,10 +55,8 @@ def main(expected_path, work):
             problem(FIRST, f"created with {creations[0]['query']}")
         want = {**expected["every host"], **own}
         found = asked(creations[0]["body"])
-        # The order of these lists is irrelevant to the engine.
         for fields in (want, found):
-            for key in ("Env", "HostConfig.ExtraHosts"):
-                fields[key] = sorted(fields.get(key) or [])
+            fields["Env"] = sorted(fields.get("Env") or [])  # the order is irrelevant to the engine
         for line in differences(want, found):
             problem(FIRST, line)
         for name, value in model.expected(*dump, "zookeeper", host).items():

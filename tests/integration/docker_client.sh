@@ -26,6 +26,10 @@ for number in 100 110 120; do
     "$here/record.sh" "$WORK/$host" \
     "$script --plan" "$script" "$script" "$script --plan" "$script --status" "$core/ops-up.sh" \
     "$core/ops-up.sh --wait 5 --help" "$core/ops-up.sh --nonsense" \
-    "HERD_HOST=ops$((number == 120 ? 100 : number + 10)) $script" "ip addr del 10.0.0.$number/24 dev herd0; $script"
+    "HERD_HOST=ops$((number == 120 ? 100 : number + 10)) $script" "ip addr del 10.0.0.$number/24 dev herd0; $script" \
+    "cat /var/lib/herd/hosts/zookeeper"
+  for entry in '10.0.0.100 ops100' '10.0.0.120 ops120' '10.0.9.1 ntp.example.com' '172.17.0.1 gateway'; do
+    grep -qxF "$entry" "$WORK/$host/11.out" || fail "/etc/hosts lacks $entry: $(cat "$WORK/$host"/{2,11}.out)"
+  done
 done
 "$here/docker_client.py" "$here/docker_client.json" "$WORK"

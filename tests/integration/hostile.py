@@ -213,10 +213,11 @@ def same(table, directory):
     known = [name for name in env if name == "HOSTNAME" or name.startswith("PORT_")]  # variables that the image reads
     if ours or len(env) - len(known) != len(expected):
         problems.append(f"undeclared values: {ours} {sorted(env)}")
-    found = [(m["Source"], m["Target"]) for m in body["HostConfig"]["Mounts"]]
+    declared = [m for m in body["HostConfig"]["Mounts"] if m["Target"] != "/etc/hosts"]
+    found = [(m["Source"], m["Target"]) for m in declared]
     if len(found) != len(mounts) or set(found) != mounts:
         problems.append(f"mounts: {sorted(found)}, expected {sorted(mounts)}")
-    if any(m["Type"] != "bind" or m.get("ReadOnly") for m in body["HostConfig"]["Mounts"]):
+    if any(m["Type"] != "bind" or m.get("ReadOnly") for m in declared):
         problems.append("a mount differs from its declaration")
     if body["HostConfig"]["Privileged"] or body["HostConfig"]["Binds"] or body["HostConfig"]["CapAdd"]:
         problems.append("the container has undeclared privileges")

@@ -150,8 +150,6 @@ def expected(blocks, addresses, service, host):
         "HostConfig.RestartPolicy": {"Name": policy, "MaximumRetryCount": int(count or 0)},
         "HostConfig.PidsLimit": take("pids"),
         "StopTimeout": take("stop_timeout"),
-        "HostConfig.ExtraHosts": sorted([*(f"{name}:{addresses[name]}" for name in take("on")),
-                                         *(f"{name}:{address}" for name, address in take("extra_hosts", {}).items())]),
         "Env": sorted(f"{name}={scalar(value[host] if isinstance(value, PerHost) else value)}"
                       for name, value in env.items()),
         "ExposedPorts": {}, "HostConfig.PortBindings": {}, "HostConfig.Mounts": [],
@@ -166,7 +164,10 @@ def expected(blocks, addresses, service, host):
         path = blocks["volume", mount["volume"]]["host_path"]
         entry = {"Type": "bind", "Source": path[host] if isinstance(path, PerHost) else path, "Target": target}
         want["HostConfig.Mounts"].append({**entry, "ReadOnly": True} if mount["read_only"] else entry)
-    take("ready", None)  # used only by the script
+    want["HostConfig.Mounts"].append(
+        {"Type": "bind", "Source": f"/var/lib/herd/hosts/{service}", "Target": "/etc/hosts", "ReadOnly": True})
+    for name in "ready", "on", "extra_hosts":  # used only by the script
+        take(name, None)
     if fields:
         raise ValueError(f"fields of the model that are not compared: {sorted(fields)}")
     return want

@@ -85,7 +85,8 @@ TEST_CASE("a version that fails its route's check is rolled back") {
   FakeRollout rollout(3);
   rollout.status_of = [](const auto& call) { return call == "resume@h1"; };
   CHECK_FALSE(rollout.succeeds());
-  CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1 revert@h1");
+  CHECK(join(rollout.calls, " ") ==
+        "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1 revert@h1 restore_routes@h1");
 }
 
 TEST_CASE("a service whose route dies with the last host is rolled back on all hosts") {

@@ -264,7 +264,8 @@ TEST_CASE("every default of the schema has the type of its field") {
       "proxy edge {\n  on = ops\n  image = debian\n"
       "  tls { certificates = [cert], acme { email = \"a@example.com\", account_key = cert } }\n"
       "  route \"a.example.com\" { targets = [web.ports.http], hsts = 1h, backend_tls = cert }\n"
-      "  route \"b.example.com\" { redirect = \"/a\" }\n}\n",
+      "  route \"b.example.com\" { redirect = \"/a\" }\n"
+      "  route \"c.example.com\" { to = web.ports.http, maintenance { page = \"x\" } }\n}\n",
       {}, Lock{.bases = {{"docker.io/library/debian:12", "sha256:" + std::string(64, 'a')}}});
   INFO(project.messages());
   CHECK_FALSE(project.sink.has_errors());

@@ -32,21 +32,23 @@ Files entry_files(const HistoryEntry& entry) {
 
 void append_entry(const Hosts& hosts, const std::string& preferred, const HistoryEntry& entry,
                   const EventSink& emit) {
-  constexpr std::size_t max_attempts = 3;
+  constexpr std::size_t max_copies = 3;
   Words candidates;
   if (hosts.keeps_records(preferred)) candidates.push_back(preferred);
   for (const auto& host : hosts.scope.cluster.hosts)
-    if (candidates.size() < max_attempts && host.name != preferred && hosts.keeps_records(host.name))
+    if (candidates.size() < max_copies && host.name != preferred && hosts.keeps_records(host.name))
       candidates.push_back(host.name);
-  Answer answer{0};
-  for (const auto& host : candidates) {
-    answer = hosts.call(host, {.words = {"log_command"},
-                               .files = entry_files(entry),
-                               .tolerated_interrupts = platform::InterruptCounter::count()});
-    if (answer.ok()) break;
-  }
-  if (!answer.ok())
-    emit({Event::Type::finding, "", "", "warning: cannot write to the history: " + answer.reason()});
+  const auto append = [&](const std::string& host) {
+    return hosts.call(host, {.words = {"log_command"},
+                             .files = entry_files(entry),
+                             .tolerated_interrupts = platform::InterruptCounter::count()});
+  };
+  // The start goes to one host, so that a host that is down does not delay the command.
+  if (entry.result.empty() && !candidates.empty() && append(candidates.front()).ok()) return;
+  const auto answers = hosts.on_each({candidates.begin(), candidates.end()}, append);
+  if (!answers.empty() && std::ranges::none_of(answers, [](const auto& one) { return one.second.ok(); }))
+    emit({Event::Type::finding, "", "",
+          "warning: cannot write to the history: " + answers.begin()->second.reason()});
 }
 
 Result<History> read_history(const Hosts& hosts, const EventSink& emit) {

@@ -15,8 +15,8 @@ HistoryEntry end_entry(HistoryEntry entry, bool succeeded);
 /// Returns the files that make `log_command` and `unlock` append `entry`.
 Files entry_files(const HistoryEntry& entry);
 
-/// Appends `entry` to the log of `preferred` if that host keeps one, or else to that of one of the first
-/// hosts. Warns if none of them can be reached.
+/// Appends `entry` to the logs of `preferred`, if that host keeps one, and of the first hosts, so that it
+/// survives the loss of one. Warns if none of them can be reached.
 void append_entry(const Hosts& hosts, const std::string& preferred, const HistoryEntry& entry,
                   const EventSink& emit);
 

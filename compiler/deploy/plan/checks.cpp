@@ -217,9 +217,19 @@ void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& 
         !context.host_renames.contains(host.name))
       deleted.push_back(host.name);
   if (deleted.empty()) return;
-  const std::set<std::string> names(deleted.begin(), deleted.end());
-  std::erase_if(steps,
-                [&](const Step& step) { return names.contains(step.host) && step.manual_steps.empty(); });
+  std::set<std::string> names(deleted.begin(), deleted.end());
+  // A member of an ensemble must still be removed by hand, so its host keeps its place in the plan.
+  auto unattended = names;
+  for (auto& step : steps)
+    if (names.contains(step.host) && !step.manual_steps.empty()) {
+      unattended.erase(step.host);
+      step.description = "`herdc deploy` cannot do this, because the host is no longer declared";
+    }
+  std::erase_if(steps, [&](const Step& step) {
+    return step.kind->represents(schema::BlockType::machines)
+               ? unattended.contains(step.host)
+               : names.contains(step.host) && step.manual_steps.empty();
+  });
   context.sink.report(catalog::host_not_retired, after[after.cluster].span, backend::describe_hosts(deleted))
       .with_hint(fmt::format(
           "keep it in `hosts`, add `retired = [\"{}\"]` to its group, and deploy; delete it afterwards",

@@ -167,7 +167,7 @@ drain() {
     grep -qE "^$server [0-9]* (UP|DOWN)" <<<"$table" || continue # unknown to this proxy, or disabled
     prefix=${server%"${server##*[/:]}"}
     for peer in ${1//,/ }; do
-      grep -q "^$server [0-9]* UP" <<<"$table" && grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table" || continue
+      if ! grep -q "^$server [0-9]* UP" <<<"$table" || ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table"; then continue; fi
       [[ $entry == *=* ]] || ! route_is_current "$prefix$peer" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
     done
     [[ $entry != *=* ]] || divert "$seconds" "$server" "${entry#*=}"

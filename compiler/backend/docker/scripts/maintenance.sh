@@ -70,7 +70,7 @@ exclude() {
     fi
   done
   await_idle "${leaving[@]}"
-  recheck
+  recheck ''
   report_list notes "${kept[@]}"
   print_report routes "$2"
   resume "$1"

@@ -62,9 +62,9 @@ find_names_drift() {
 
 # Lets a member of an ensemble resolve the declared members, even if its own script has not run yet.
 add_member_names() {
-  local name
+  local member
   [[ -n $cluster_network && -f $(names_file) ]] || return 0
-  mapfile -t host_entries < <(for name in "${hosts[@]}"; do at_host "$name" && echo "--add-host=$name:$address"; done)
+  mapfile -t host_entries < <(for member in "${hosts[@]}"; do at_host "$member" && echo "--add-host=$member:$address"; done)
   has_names_file=yes write_names keep
 }
 

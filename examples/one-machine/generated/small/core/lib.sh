@@ -1416,9 +1416,9 @@ find_names_drift() {
 
 # Lets a member of an ensemble resolve the declared members, even if its own script has not run yet.
 add_member_names() {
-  local name
+  local member
   [[ -n $cluster_network && -f $(names_file) ]] || return 0
-  mapfile -t host_entries < <(for name in "${hosts[@]}"; do at_host "$name" && echo "--add-host=$name:$address"; done)
+  mapfile -t host_entries < <(for member in "${hosts[@]}"; do at_host "$member" && echo "--add-host=$member:$address"; done)
   has_names_file=yes write_names keep
 }
 
@@ -2519,14 +2519,14 @@ release_claim() {
 
 # Removes the container and prints where its data remains.
 remove_container() { # CONTAINER SERVICE
-  local mounts
+  local mounts owner=''
   rm -f -- "$roll_state_dir/$2" # the gate has deleted its record of this host
   mounts=$(docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$1" | grep . | LC_ALL=C sort | tr '\n' ' ') || true
   docker_quiet update --restart=no "$1" || die "$failed" "failed to update container $1"
   docker_quiet stop "$1" || die "$failed" "failed to stop $1"
   docker_quiet rm "$1" || die "$failed" "failed to remove $1"
-  [[ $1 == "$2" || $1 == "$2.surge" ]] && set -- "$1" "$1" || set -- "$1" '' # a leftover container owns no rules
-  release_network "$2" || die "$failed" "removed $1, but not its firewall rules or its network"
+  [[ $1 == "$2" || $1 == "$2.surge" ]] && owner=$1 # a leftover container owns no rules
+  release_network "$owner" || die "$failed" "removed $1, but not its firewall rules or its network"
   print_line "$host $1: removed; data is kept${mounts:+ in ${mounts% }}"
 }
 
