@@ -50,7 +50,10 @@ log "pin and build the images"
 registry "$WORK/registry"
 engine building
 base "$registry/library/debian:bookworm-20260824-slim"
-"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
+for tag in bookworm-20260824-slim trixie-20261123-slim; do # the default, and that of `herdc init`
+  "$docker" tag "$registry/library/debian:"{bookworm-20260824-slim,"$tag"}
+  "$docker" push --quiet "$registry/library/debian:$tag" >/dev/null
+done
 mirror_for_skopeo "$HOME"
 # shellcheck disable=SC2016 # the stub expands these
 printf '#!/bin/sh\n[ "$1" = version ] && echo 2 || { echo reached Compose; exit 1; }\n' >stub/docker-compose

@@ -15,7 +15,7 @@ mkdir "$WORK/project"
 cd "$WORK/project"
 cp "$here/deploy_kubernetes.herd" cluster.herd
 cp "$root/examples/factual/herd.lock" .
-import_busybox "docker.io/library/debian@$(jq -r '.bases[]' herd.lock)"
+import_busybox "docker.io/library/debian@$(jq -r 'first(.bases[])' herd.lock)"
 export HOME=$WORK
 
 herdc() { # STATUS WORD...

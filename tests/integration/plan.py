@@ -71,7 +71,8 @@ def make(directory):
             sys.exit(f"edit {number}: {file} has no {old!r}")
         (now / file).write_text(text.replace(old, new, 1))
         herdc("build", str(now / SOURCE))
-        (now / "plan.json").write_text(herdc("plan", "--from", str(before), "--format=json", str(now / SOURCE)))
+        (now / "plan.json").write_text(herdc("plan", "--from", str(before), "--format=json", "--allow-data-change=pages",
+                                             str(now / SOURCE)))
 
 
 def planned(directory, number, host):
@@ -92,7 +93,7 @@ def done(recorded):
     created, gone, modified = set(), set(), set()
     for request in writing(recorded):
         name = (request["query"].get("name") or request["path"].split("/")[2]).split(".")[0]
-        if name == "create" or request["path"].startswith(("/exec/", "/images/")):  # gates, execs and tags
+        if name == "create" or request["path"].startswith(("/exec/", "/images/", "/networks/")):  # gates, execs and tags
             continue
         if request["path"] == "/containers/create":
             created.add(name)

@@ -19,7 +19,7 @@ for number in 1 2 3; do
   commands=("$WORK/0/generated/demo/core/ops-up.sh --force")
   for ((edit = 1; edit < last; ++edit)); do
     up=$WORK/$edit/generated/demo/core/ops-up.sh
-    commands+=("$up --plan" "$up --force --prune")
+    commands+=("$up "{--plan,'--force --prune'}" --allow-data-change=pages")
   done
   "$here/machine.sh" --name "$host" --address "10.80.0.$number/24" --work "$WORK" -- \
     "$here/record.sh" "$WORK/$host" "${commands[@]}" &

@@ -10,7 +10,13 @@ job migrate from brief {
 }
 job analyze from brief { args = ["true"], after = [migrate] }
 job tick from brief { args = ["echo", "ticked"], schedule = "* * * * 1-7" }
-job restore from brief { args = ["sh", "-c", "echo restored $WORD"], schedule = "manual", env { WORD = word } }
+job restore from brief {
+  args     = ["sh", "-c", "echo restored $WORD $0; cat /conf/word", "as \(word)"]
+  schedule = "manual"
+  env { WORD = word }
+  config { to = "/conf", content { word = to_json(["in \(word)"]) } }
+  allow HERD3043 because "a test"
+}
 END
 launch 1
 assert_output 'k8s/migrate: run' 'migrated 1' 'k8s/migrate failed' 'k8s/analyze is skipped' 'k8s/tick: add'
@@ -29,7 +35,7 @@ launch 0 --logs migrate
 
 log "jobs run on demand and on their schedule"
 HERD_SECRETS='' launch 0 --run restore
-assert_output 'restored rotated'
+assert_output 'restored rotated as rotated' '"in rotated"'
 launch 0 --run migrate
 assert_output 'migrated 2'
 launch 0 --status restore migrate

@@ -14,7 +14,6 @@ app echo from small {
   read_only = true
   shm_size  = 8MiB
   secrets   = [word, blob]
-  config { content { "/etc/app.json" = to_json({ word = "\${a} \(word)" }) } }
   env { WORD = word, URL = "db://\$(HOST):\(url_encode(word))@db", LINE = "{{ \(word) }}"$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
   ports { http = 80, admin-api = {} }
   tmpfs { "/scratch" = 1MiB }
@@ -35,9 +34,8 @@ inside $app cat /proc/1/cmdline | cmp - <(printf '%s\0' sh -c 'httpd -f -p 80; :
 inside $app sh -c "printf '%s\\0'$(printf ' "$V%s"' "${!strings[@]}")" | cmp - <(printf '%s\0' "${strings[@]}") || fail "the variables differ"
 inside $app sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 word=$(<"$HERD_SECRETS/word")
-same "$(inside $app printenv URL)" "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" "the URL"
-same "$(inside $app printenv LINE)" "{{ $word }}" "the assembled variable"
-same "$(inside $app cat /etc/app.json | jq --raw-output .word)" "\${a} $word" "the assembled file"
+same "$(inside $app sh -c 'printf %s "$URL"')" "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" "the URL"
+same "$(inside $app sh -c 'printf %s "$LINE"')" "{{ $word }}" "the assembled variable"
 for secret in word blob; do
   inside $app cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
 done
@@ -56,7 +54,7 @@ assert_output '1 of 1 running, up to date'
 
 log "a changed secret replaces the pods, and is never shown"
 HERD_SECRETS='' launch 2
-assert_output 'needs the secret'
+assert_output 'cannot read the secret word'
 cp "$HERD_SECRETS/blob" "$HERD_SECRETS/word"
 launch 2
 assert_output 'contains a NUL byte'

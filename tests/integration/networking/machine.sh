@@ -75,11 +75,12 @@ check_isolation() {
   reaches web db 5432 db
   blocked stranger 10.80.0.1 5432
   blocked box2 "$(address_of db herd-net)" 5432
-  blocked api "$(address_of db herd-net)" 5432
+  ! "$docker" run --rm --entrypoint timeout "$(sed -n 's/^image=//p' "$core/web.sh")" 1 bash -c ": </dev/tcp/$(address_of db herd-net)/5432" ||
+    fail "a container outside the cluster can connect to a private port"
   reaches stranger 10.80.0.1 3000 web
   reaches box2 10.80.0.1 80 api
   blocked stranger 10.80.0.1 80
-  blocked stranger "$(address_of api bridge)" 8080
+  blocked stranger "$(address_of api herd-net)" 8080
   reaches box2 10.80.0.1 9100 agent
   blocked stranger 10.80.0.1 9100
   blocked stranger fd80::1 9100
@@ -104,7 +105,7 @@ iptables -F DOCKER-USER
 ip6tables -F
 reaches stranger 10.80.0.1 80 api
 reaches stranger "$(address_of db herd-net)" 5432 db
-reaches stranger "$(address_of api bridge)" 8080 api
+reaches stranger "$(address_of api herd-net)" 8080 api
 reaches stranger fd80::1 9100 agent
 run 1 "out of date (update in place)" db --status
 run 0 '"changes":["firewall: rules missing or changed' api --plan --json
@@ -167,7 +168,7 @@ run 0 "up to date" box-up --status
 log "a new client restarts neither itself nor the server"
 before=$(instances api web)
 edit 'after = [db]' 'after = [db, api]'
-run 0 "network herd-net: none -> connected" box-up
+run 0 "web: keep" box-up
 reaches web api 8080 api
 reaches box2 10.80.0.1 80 api
 blocked stranger 10.80.0.1 80

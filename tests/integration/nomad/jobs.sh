@@ -10,10 +10,11 @@ job prepare from step { args = ["echo prepare >>/results/once"] }
 job report from step { schedule = "* * * * *", time_zone = "Europe/Berlin", args = ["echo \$WORD >/results/report"], env { WORD = word } }
 job restore from step {
   schedule = "manual"
-  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file); sleep 5"]
+  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file /conf/word) \$0; sleep 5", "as \(word)"]
   workdir  = "/bin"
   hostname = "worker"
-  config { to = "/conf", content { file = "{{{ x }}} \${HOST}", empty = "" } }
+  config { to = "/conf", content { file = "{{{ x }}} \${HOST}", empty = "", word = " {{ in \(word) }}" } }
+  allow HERD3043 because "a test"
 }
 END
 }
@@ -40,7 +41,7 @@ log "a manual job runs on request, and a scheduled job by itself"
 HERD_SECRETS='' launch 0 --status restore
 assert_output 'nomad/restore: manual, up to date'
 HERD_SECRETS='' launch 0 --run restore
-assert_output "restored in /bin on worker with {{{ x }}} \${HOST}"
+assert_output "restored in /bin on worker with {{{ x }}} \${HOST} {{ in red }} as red"
 launch 0 --status --json restore
 same "$(jq -c 'select(.kind == "job") | [.health, has("last_run")]' "$WORK/out")" '["succeeded",true]' "the report"
 wait_for 180 "the scheduled run" grep -x red /srv/results/report

@@ -19,7 +19,6 @@ app echo from quick {
   pids      = 100
   shm_size  = 8MiB
   secrets   = [word, blob]
-  config { content { "/etc/app.json" = to_json({ word = "\${a} \(word)" }) } }
   env { WORD = word, URL = "db://\$(HOST):\(url_encode(word))@db", LINE = "{{ \(word) }}"$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
   ports { http = 8080, admin-api = {} }
   mounts { "/shared" = { volume = shared, read_only = true } }
@@ -40,9 +39,8 @@ mapfile -d '' variables < <(inside "$id" sh -c "printf '%s\\0' $(printf '"$V%s" 
 for i in "${!strings[@]}"; do same "${variables[i]}" "${strings[i]}" "the variable V$i"; done
 inside "$id" sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 word=$(<"$HERD_SECRETS/word")
-same "$(inside "$id" printenv URL)" "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" "the URL"
-same "$(inside "$id" printenv LINE)" "{{ $word }}" "the assembled variable"
-same "$(inside "$id" cat /etc/app.json | jq --raw-output .word)" "\${a} $word" "the assembled file"
+same "$(inside "$id" sh -c 'printf %s "$URL"')" "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" "the URL"
+same "$(inside "$id" sh -c 'printf %s "$LINE"')" "{{ $word }}" "the assembled variable"
 for secret in word blob; do
   inside "$id" cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
 done

@@ -41,6 +41,12 @@ stop "$started"
 has_no_streams() { ! pgrep -x curl; }
 wait_for 60 "the end of the log streams" has_no_streams
 
+log "a restart needs no secrets"
+before=$(tasks web)
+HERD_SECRETS='' launch 0 --restart=web web
+wait_for 60 "the restarted tasks" serves 'v2 red,v2 red'
+[[ $(tasks web) != "$before" ]] || fail "the tasks were not replaced"
+
 log "a changed secret replaces the tasks, and a rollback restores the old value"
 web v2 'upgrade { minimum_health_capacity = 0.5 }'
 echo bad >"$HERD_SECRETS/word"

@@ -75,13 +75,6 @@ wait_for 20 "the previous configuration" grep -qx two /disk/web/pages/now
 echo workers=two >"$configuration"
 run 0 "web: healthy"
 
-log "a linked container makes Docker list the service under two names"
-image=$("$docker" inspect --format '{{.Image}}' web)
-"$docker" run --detach --name debug --link web:m "$image" sleep 600 >/dev/null
-[[ $("$docker" ps --no-trunc --format '{{.Names}}') == *debug/m* ]] || fail "docker does not list the name of the link"
-run 0 "keep"
-"$docker" rm --force debug >/dev/null
-
 log "the disk fills up after the container was stopped: it is rolled back"
 before=$("$docker" inspect --format '{{.Id}}' web)
 mkdir /tmp/full

@@ -16,6 +16,7 @@ variant() {
 
 log "a secret that was never delivered is reported"
 script=$tree/core/reader.sh
+image=$("$docker" inspect --format '{{.Image}}' web)
 "$docker" build --quiet --tag "$(sed -n 's/^image=//p' "$script")" - <<<"FROM $image
 USER daemon" >/dev/null
 echo from-the-host >/etc/on-host

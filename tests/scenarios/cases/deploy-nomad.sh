@@ -50,7 +50,7 @@ running=$(tasks)
 expect 0 workstation herdc restart web
 wait_for 60 "the old tasks to stop" two_tasks
 ! grep -Fxf <(echo "$running") <(tasks) || fail "a task was not restarted"
-busy=$(for host in "${nomad_clients[@]}"; do on "$host" docker ps --quiet --filter name=web | sed "s/.*/$host/"; done | head -n 1)
+for busy in "${nomad_clients[@]}"; do [[ -z $(on "$busy" docker ps --quiet --filter name=web) ]] || break; done
 expect 0 workstation herdc drain "$busy"
 assert_equal "the tasks of a drained client" "" "$(on "$busy" docker ps --quiet --filter name=web)"
 two_tasks
@@ -131,7 +131,16 @@ on worker130 sh -c "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 
 expect 1 worker130 /tmp/workers/provision.sh
 assert_output "does not match its checksum"
 
-kill "$load"
 assert_equal "the tasks" "$running" "$(tasks)"
+
+log "the client with the tasks is retired"
+for busy in "${nomad_clients[@]}"; do [[ -z $(on "$busy" docker ps --quiet --filter name=web) ]] || break; done
+change cluster.herd '  masters = nomad' "  masters = nomad, retired = [\"$busy\"]"
+deploy
+assert_equal "the containers of a retired client" "" "$(on "$busy" docker ps --quiet)"
+! on "$busy" sh -c 'systemctl is-active nomad || ls /var/lib/herd/agent' || fail "the client or its secrets are left"
+two_tasks
+
+kill "$load"
 assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
 report "$(wc -l <"$requests") requests during updates of the app, the servers and the clients, and the loss of the leader; none failed"

@@ -70,14 +70,14 @@ change cluster.herd 'check = "/healthz"' 'check = "/health"'
 log "a wrong port is rolled back on the first host"
 change cluster.herd 'listen = 8000' 'listen = 8001'
 refused herdc deploy --yes --wait 20
-assert_output "accepts no connection at"
+assert_output "fails the new health check"
 assert_output "web: rolled back"
 assert_site_works
 
-log "a new port that accepts connections, but fails the route's check, is rolled back on all hosts"
+log "a new port that accepts connections, but fails the route's check, is rolled back too"
 change cluster.herd '  image  = app' '  image  = app, args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]'
 refused herdc deploy --yes --wait 20
-assert_output "no server passes the health check of route"
+assert_output "fails the new health check"
 assert_site_works
 change cluster.herd ', args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]' ''
 change cluster.herd 'listen = 8001' 'listen = 8000'

@@ -214,7 +214,7 @@ engine_logs() {
     --tail "${given[tail]--1}" --follow="$follow" || die "$failed" "cannot read the logs of $id"
 }
 
-engine_exec() { kube_once exec --stdin --tty="$tty" "$(workload_object)" -- "${arguments[@]}"; }
+engine_exec() { kube_once exec --stdin --tty="$tty" "$(query live 'workload | reference')" -- "${arguments[@]}"; }
 
 engine_list() {
   query owned 'group_by(declared_name)[] | "\(.[0] | declared_name | values) \(if any(.kind | endswith("Job")) then "job" else "app" end)"'

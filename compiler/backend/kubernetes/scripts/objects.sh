@@ -146,7 +146,7 @@ compare_secrets() {
   local data
   secret='' revision=''
   [[ -n $keys ]] || return 0
-  if [[ $mode != launch ]]; then
+  if ! delivers_secrets; then
     revision=$(query live 'workload.spec.template.metadata.annotations["herdc/secrets"] // ""')
     return 0
   fi
@@ -163,7 +163,7 @@ compare_secrets() {
 compare_pull_secret() {
   local data live
   pull_secret=''
-  [[ ${#registries[@]} != 0 && $mode == launch ]] || return 0
+  if ((${#registries[@]} == 0)) || ! delivers_secrets; then return 0; fi
   data=$(print_docker_config "${HERD_SECRETS-}" "${registries[@]}" | base64 | tr -d '\n') ||
     die "$could_not_run" "$id needs the login of ${registries[*]}, but \$HERD_SECRETS does not have its password"
   live=$(kube get secret "$instance.registry" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"

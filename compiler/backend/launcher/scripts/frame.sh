@@ -105,6 +105,11 @@ check_owner() {
 
 has_source_changed() { [[ ${recorded_digest:-$digest} != "$digest" ]]; }
 
+# Tests whether this run reads the values of the secrets. Without them, a mere restart keeps the scheduler's copies.
+delivers_secrets() {
+  [[ $mode == launch ]] && { [[ -n ${HERD_SECRETS-} ]] || ! $exists || has_source_changed || ! is_listed "${restarted[@]}"; }
+}
+
 # Sets `count` and `record`. A deployment must not undo scaling, unless the declared count has changed since.
 choose_count() {
   local instances=$declared_count

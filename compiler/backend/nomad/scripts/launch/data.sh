@@ -25,7 +25,7 @@ read_secrets() {
 # Gives the desired job a new revision if a secret has changed. --status does not read the values.
 compare_secrets() {
   new_revision=''
-  ((${#secrets[@]})) && [[ $mode == launch ]] || return 0
+  if ((${#secrets[@]} == 0)) || ! delivers_secrets; then return 0; fi
   read_secrets
   fetch variable "/v1/var/nomad/jobs/$job"
   query values --slurpfile variable "$work/variable" --arg live "$(query live '.Meta["org.herdc.secrets"]')" \

@@ -53,7 +53,356 @@ require_pins() { # NAME
 
 <<< embedded: compiler/backend/launcher/scripts/data.sh >>>
 
-<<< embedded: compiler/backend/launcher/scripts/frame.sh >>>
+# --- The steps of every launcher ---
+#
+# The scheduler keeps a record of each app and job: its owner, and the digest and the instance count of the definition
+# that was last submitted. An engine sets `server`, `client` and `unsupported`, and supplies these functions:
+#
+#   engine_prepare      Processes its options.
+#   engine_connect ROW  Prepares the requests to a scheduler. ROW is its row in `schedulers` without the name.
+#   ping_server         Succeeds if the scheduler has a leader, and otherwise sets `reason`.
+#   engine_select       Sets `id`.
+#   engine_fetch        Reads the live state. Sets `exists`, `marker`, `live_count` and the `record_variables`.
+#   engine_read         Reads the generated definition. Sets `declared_count`, and `digest` for the other fields.
+#   engine_compare      Prepares the definition with `count` instances. Sets `method`, and writes $work/changes.
+#   engine_health       Sets `health`, and `failures` to the errors of tasks. For a job, sets `last_run` and `next_run`.
+#                       For an app, sets `summary` and the other variables that health.sh lists.
+#   engine_instances    Prints the instances that cannot move to another host, as data.sh describes.
+#   engine_destroy ID   Deletes one of them with its volumes.
+#   engine_apply        Submits the definition and `record` as `method` requires.
+#   engine_wait         Waits for the result, for an app with `await_healthy`.
+#   engine_explain      Sets `causes` to the reasons why tasks are pending.
+#   engine_abandon      Notes that the live version of an app has failed, so that the next one may override it.
+#   engine_was_healthy  Succeeds if the live configuration has ever been healthy.
+#   engine_list         Prints NAME KIND for each app and job whose marker is `cluster`, in the order of removal.
+#   engine_has_data     Succeeds if removal would delete persistent volumes.
+#   engine_remove       Removes the app or job with its record, and waits.
+#   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
+#   engine_restore      Submits it, and waits.
+#   engine_run, engine_logs, engine_exec, engine_drain, engine_undrain   Implement the options of these names.
+
+exit_status=0
+scheduler='' connected='' # the current scheduler, and the one that requests go to
+streams=()                # the process groups to end on exit, as arguments of `kill`
+declare -A is_declared=() # by SCHEDULER/NAME
+declare -A results=()     # the exit status of each launch, by name
+readonly postponed=4      # the result for an app that is waited for last, and for everything that depends on it
+may_postpone=true has_failed=false
+
+# raise STATUS: records a result that does not stop the script. A failure takes precedence over a timeout.
+raise() { ((exit_status != 0 && exit_status < $1)) || exit_status=$1; }
+
+# select_workload ROW: makes a row of `workloads` the current app or job.
+select_workload() {
+  read -r name scheduler kind details <<<"$1"
+  exists=false marker='' marked='' # the cluster that the live definition names, and in which object if it has several
+  owner='' recorded_digest='' recorded_count='' digest='' declared_count='' live_count=''
+  method='' # keep, add, update in place, replace, restart, run, roll back or remove
+  health='' summary='' last_run='' next_run='' failures='' causes='' drift='' notes='' error='' has_data=false claimable=false
+  wait_seconds=${given[wait]:-${default_waits[$name]:-$default_wait}}
+  deadline=$((SECONDS + wait_seconds))
+  engine_select
+}
+
+# is_listed WORD...: succeeds if a word is the name or the ID of the current app or job.
+is_listed() {
+  local word
+  for word; do [[ $word != "$name" && $word != "$id" ]] || return 0; done
+  return 1
+}
+
+is_selected() { ((${#selected[@]} == 0)) || is_listed "${selected[@]}"; }
+
+connect() {
+  local row
+  [[ $connected != "$scheduler" ]] || return 0
+  for row in "${schedulers[@]}"; do
+    [[ ${row%% *} != "$scheduler" ]] || engine_connect "${row:${#scheduler}+1}"
+  done
+  connected=$scheduler
+}
+
+# --- Deciding ---
+
+# describe_owner IDENTITY
+describe_owner() {
+  local cluster environment project
+  IFS=/ read -r cluster environment project <<<"$1"
+  printf '%s' "cluster $cluster${environment:+, environment $environment}${project:+, project $project}"
+}
+
+# Succeeds if the live app or job belongs to this deployment, whose project may have received its ID later. Without a
+# record, only a marker that includes the environment is sufficient.
+is_ours() {
+  [[ $marker == "$cluster" ]] || return 1
+  if [[ -n $owner ]]; then
+    [[ $owner == "$identity" || $owner == "${identity%/*}/" ]]
+  else
+    [[ $exists == false || $marker == "$deployment_name" ]]
+  fi
+}
+
+# Exits unless this deployment may change the app or job. A read-only run sets `error` instead.
+check_owner() {
+  if is_ours; then
+    return 0
+  elif [[ -z $marker ]]; then
+    $adopt || error="${marked:+$marked is }not managed by this script; use --adopt to take it over"
+  elif ! $take_over; then
+    [[ $marker == "$cluster" ]] || owner='' # the record may describe another object or an earlier app
+    error="${marked:+$marked }belongs to $(describe_owner "${owner:-$marker}")"
+    [[ -n $owner || $marker != "$cluster" ]] || error+=', but its environment is not recorded'
+    error+='; use --take-over to claim it' claimable=true
+  fi
+  [[ -z $error ]] || is_read_only || die "$could_not_run" "$id: $error"
+}
+
+has_source_changed() { [[ ${recorded_digest:-$digest} != "$digest" ]]; }
+
+# Sets `count` and `record`. A deployment must not undo scaling, unless the declared count has changed since.
+choose_count() {
+  local instances=$declared_count
+  count=$declared_count drift=''
+  if [[ ${given[instances]} == keep && ($mode == rollback || ${recorded_count:-$count} == "$count") ]]; then
+    count=${live_count:-$count}
+  fi
+  [[ $count == "$declared_count" ]] ||
+    drift="instances: $count live, $declared_count declared; keeping the live count (use --instances=set to change it)"
+  [[ $mode != rollback ]] || instances=$recorded_count
+  record=$(jq -cn --arg owner "$identity" --arg digest "$digest" --arg instances "$instances" '$ARGS.named')
+}
+
+# Sets `method` and writes $work/changes. An outdated record needs a launch even if the scheduler's copy is up to date.
+decide() {
+  : >"$work/changes"
+  choose_count
+  engine_compare
+  if ! $exists; then
+    [[ $method == run ]] || method=add
+    : >"$work/changes"
+    return 0
+  fi
+  if [[ ! -s $work/changes ]] && has_source_changed; then add_change 'the definition differs from the last submitted one'; fi
+  if [[ $mode == launch ]]; then
+    [[ $owner == "$identity" ]] || add_change "owner: ${owner:+$(describe_owner "$owner") -> }$(describe_owner "$identity")"
+    [[ -s $work/changes || $recorded_count == "$declared_count" ]] ||
+      add_change "recorded instances: ${recorded_count:-none} -> $declared_count"
+    if [[ $kind == app && $method != replace ]] && is_listed "${restarted[@]}"; then method=restart; fi
+  fi
+  [[ $method != keep || ! -s $work/changes ]] || method='update in place'
+}
+
+# --- Commands ---
+
+# Exits if a dependency has failed and this launch would change something, or if it must wait until the others are done.
+check_dependencies() {
+  local other
+  for other in ${dependencies[$name]-}; do
+    case ${results[$other]-0} in
+      0) ;;
+      "$postponed") exit "$postponed" ;;
+      *) [[ $method == keep ]] || die "${results[$other]}" "$id is skipped, because it depends on $other, which has failed" ;;
+    esac
+  done
+  if $may_postpone && [[ $kind == app && $method == keep && $health != healthy ]]; then exit "$postponed"; fi
+}
+
+command_launch() {
+  local count_before=$live_count
+  decide
+  [[ $kind == job ]] || find_health
+  $plan || check_dependencies
+  # An app that is neither changed nor being deployed has no image to pull.
+  if [[ $method == keep && $health == unhealthy && -z ${given[wait]-} ]]; then wait_seconds=120 deadline=$((SECONDS + 120)); fi
+  guard_data
+  announce
+  if ! $plan; then
+    destroy_instances
+    engine_apply
+    engine_wait
+    exists=true
+  fi
+  if $json && [[ $kind == job ]]; then find_health; fi
+}
+
+command_status() {
+  decide
+  find_health
+  explain_status
+  announce
+  [[ $method == keep && $health != failed ]] || raise "$failed"
+  [[ $kind == job || $health == healthy ]] || raise "$waiting"
+}
+
+command_rollback() {
+  $exists || die "$could_not_run" "cannot roll back $id: it is not deployed"
+  [[ $kind == job ]] || find_health
+  prepare_rollback
+  [[ -z $obstacle ]] || die "$could_not_run" "cannot roll back $id: $obstacle"
+  method='roll back'
+  guard_data
+  announce
+  $plan || engine_restore
+}
+
+command_run() {
+  [[ $kind == job ]] || die "$could_not_run" "$id is an app, and --run requires a job"
+  decide
+  [[ $method == keep ]] || die "$could_not_run" "this version of $id is not deployed"
+  method=run
+  announce
+  $plan || engine_run
+}
+
+command_logs() { engine_logs; }
+
+command_exec() {
+  [[ $kind == app ]] || die "$could_not_run" "$id is a job, and --exec requires an app"
+  $exists || die "$could_not_run" "$id is not deployed"
+  ((${#arguments[@]} > 0)) || arguments=(/bin/sh -c 'command -v bash >/dev/null && exec bash; exec sh')
+  $plan || engine_exec || exit
+}
+
+# Runs --drain or --undrain. The engine finds the agent by its name or by `agent_address`.
+command_agent() {
+  scheduler=${given[scheduler]:-${schedulers[0]%% *}} id=${given[host]}
+  wait_seconds=${given[wait]:-$default_wait}
+  deadline=$((SECONDS + wait_seconds))
+  read -r agent_address _ < <(getent ahostsv4 "$id") || agent_address=$id
+  connect
+  log "$mode"
+  $plan || "engine_$mode"
+}
+
+handle_connected() {
+  engine_fetch
+  check_owner
+  if [[ -n $error ]]; then
+    announce
+    raise "$could_not_run"
+  else
+    engine_read
+    "command_$mode"
+  fi
+  report
+}
+
+# Launches the current app or job in a subshell, so that its failure does not stop the others.
+launch_isolated() {
+  local code=0
+  handle_connected &
+  streams=("$!")
+  wait "$!" || code=$?
+  streams=() results[$name]=$code
+  case $code in
+    0) ;;
+    "$postponed") remaining+=("$row") ;;
+    "$failed" | "$waiting") raise "$code" && has_failed=true ;;
+    *) exit "$code" ;;
+  esac
+}
+
+handle_declared() {
+  : >"$work/changes"
+  if [[ $mode == launch ]] && ! require_pins "$name"; then
+    method=keep notes="skipped: herd.lock does not pin ${missing_pins[$name]}"
+    raise "$failed"
+    report
+  elif [[ $mode == launch ]] && ! $plan; then
+    connect
+    ping_server || true # the subshell could not remember which address works
+    launch_isolated
+  else
+    connect
+    handle_connected
+  fi
+}
+
+# Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
+handle_undeclared() {
+  local row
+  local -a rows
+  connect
+  engine_list >"$work/listed"
+  mapfile -t rows <"$work/listed"
+  : >"$work/changes"
+  for row in "${rows[@]}"; do
+    [[ $row =~ ^[[:alnum:]_][[:alnum:]_.-]*\ (app|job)$ && -z ${is_declared[$scheduler/${row% *}]-} ]] || continue
+    select_workload "${row% *} $scheduler ${row#* }"
+    [[ $mode != remove ]] || is_listed "${removed[@]}" || continue
+    engine_fetch
+    is_ours || continue
+    method=remove
+    if engine_has_data && ! is_listed "${destroyed[@]}"; then has_data=true; fi
+    announce
+    if $prune && ! $plan && ! $has_data; then
+      engine_remove
+      health=absent
+    fi
+    report
+  done
+}
+
+# An address belongs to one scheduler. Applying the declarations of another one to it would prune declared apps.
+infer_scheduler() {
+  local row
+  local -A used=()
+  [[ -n $given_address && -z ${given[scheduler]-} && ${#schedulers[@]} -gt 1 ]] || return 0
+  for row in "${workloads[@]}"; do
+    select_workload "$row"
+    if is_selected; then used[$scheduler]=yes; fi
+  done
+  ((${#used[@]} == 1)) || usage_error "the given address applies to one $server; select it with --scheduler"
+  given[scheduler]=${!used[*]}
+}
+
+start_up() {
+  local program
+  for program in "$client" jq; do
+    command -v "$program" >/dev/null || die "$could_not_run" "$program is not installed; this script requires $client and jq"
+  done
+  umask 077
+  # The directory can hold secrets, so it is in memory if possible.
+  work=$(mktemp -d -p /dev/shm 2>/dev/null || mktemp -d) || die "$could_not_run" "cannot create a temporary directory"
+  : >"$work/error"
+  if $json; then exec 3>&1 >&2; fi
+  trap finish EXIT
+  trap 'exit 130' INT
+  trap 'exit 143' TERM HUP
+}
+
+launch_main() {
+  local row
+  local -a remaining=()
+  parse_options "$@"
+  check_options
+  start_up
+  engine_prepare
+  if [[ $mode == *drain ]]; then
+    command_agent
+    return
+  fi
+  infer_scheduler
+  for row in "${workloads[@]}"; do
+    select_workload "$row"
+    is_declared[$scheduler/$name]=yes
+    if [[ $mode != remove && ${given[scheduler]:-$scheduler} == "$scheduler" ]] && is_selected; then handle_declared; fi
+  done
+  may_postpone=false
+  for row in "${remaining[@]}"; do
+    select_workload "$row"
+    handle_declared
+  done
+  # An undeclared app may be the predecessor of one that has failed.
+  if $has_failed; then return "$exit_status"; fi
+  for row in "${schedulers[@]%% *}"; do
+    [[ ${given[scheduler]:-$row} == "$row" ]] || continue
+    scheduler=$row
+    if [[ $mode == @(launch|remove) && ${#selected[@]} == 0 ]]; then handle_undeclared; fi
+  done
+  if $json && is_read_only; then return 0; fi
+  return "$exit_status"
+}
 
 <<< embedded: compiler/backend/launcher/scripts/health.sh >>>
 
@@ -61,8 +410,481 @@ require_pins() { # NAME
 
 <<< embedded: compiler/backend/launcher/scripts/report.sh >>>
 
-<<< embedded: compiler/backend/kubernetes/scripts/commands.sh >>>
+# --- Kubernetes: health ---
 
-<<< embedded: compiler/backend/kubernetes/scripts/objects.sh >>>
+# $work/pods holds the pods of an app and its revisions, which are ReplicaSets or ControllerRevisions.
+definitions+='
+def pods: map(select(.kind == "Pod"));
+def revisions($workload): map(select(.kind != "Pod" and .metadata.ownerReferences[0].uid == $workload.metadata.uid))
+  | sort_by(.revision // (.metadata.annotations["deployment.kubernetes.io/revision"] | tonumber));
+def is_of($revision): any(.metadata | .ownerReferences[0].name, .labels["controller-revision-hash"]; . != null and . == $revision.metadata.name);
+def was_healthy: .metadata.annotations["herdc/healthy"] != null;
+'
+
+fetch_pods() {
+  fetch pods get pods,replicasets,controllerrevisions --selector "$(pod_selector)" || die "$could_not_run" "cannot list the pods of $id"
+  query pods --slurpfile live "$work/live" 'revisions($live[0] | workload)' >"$work/revisions"
+}
+
+# A run that fits no node, or whose container cannot be created, counts as failed.
+job_health() {
+  fetch runs get jobs --selector "$(pod_selector)" || die "$could_not_run" "cannot list the runs of $id"
+  load runs --slurpfile declared "$work/declared" 'max_by(.metadata.creationTimestamp) | {last_run: .metadata.creationTimestamp,
+    health: (if . then job_state elif $declared[0] | workload.spec.suspend then "manual" else "scheduled" end)}'
+  [[ $health == running ]] || return 0
+  fetch_pods
+  failures=$(query pods 'pods[] | select(.status.phase == "Pending") | "pod \(.metadata.name): " + (.status
+    | (.conditions[]? | select(.reason == "Unschedulable").message), (.containerStatuses[]?.state.waiting.message | values))')
+  [[ -z $failures ]] || health=failed
+}
+
+app_health() {
+  fetch_pods
+  load live 'workload | .spec.replicas as $count | {summary: "\(.status.readyReplicas // 0) of \($count) running",
+    health: (if (.status.observedGeneration // 0) < .metadata.generation then "starting"
+      elif all(.status | .replicas, .updatedReplicas, .availableReplicas; (. // 0) == $count) then "healthy"
+      elif any(.status.conditions[]?; .reason | IN("NewReplicaSetAvailable", "ProgressDeadlineExceeded")) then "unhealthy"
+      else "starting" end)}'
+  holds live 'workload | .status.observedGeneration == .metadata.generation' || return 0
+  load pods --slurpfile revisions "$work/revisions" 'pods | map(select(.metadata.deletionTimestamp == null))
+    | map(select(is_of($revisions[0][-1]))) as $current | {
+      hosts: (map(select(has_condition("Ready")).spec.nodeName) | join(" ")), updated: ($current | map(select(has_condition("Ready"))) | length),
+      crashes: ([$current[] | .metadata as $pod | .status.containerStatuses[]?
+        | (select(.state.running == null or (.state.running.startedAt | is_recent))
+            | .state.terminated // .lastState.terminated | values | "\($pod.name)@\(.finishedAt)"),
+          (select(.state.waiting.reason | IN("ErrImagePull", "ImagePullBackOff"))
+            | if $pod.creationTimestamp | is_recent then "pull" else "repeated-pull" end)] | join(" "))}'
+  [[ $health == healthy && -z $crashes ]] || failures=$(describe_failures)
+  [[ -z $failures ]] || health=unhealthy
+}
+
+engine_health() { "${kind}_health"; }
+
+# A StatefulSet keeps each pod on its own claims, and does not replace one whose node is unreachable.
+engine_instances() {
+  local pod node volumes
+  [[ $health != healthy ]] || return 0
+  query pods 'pods[] | select(.metadata.ownerReferences[0].kind == "StatefulSet" and .spec.nodeName and (has_condition("Ready") | not))
+    | "\(.metadata.name) \(.spec.nodeName) \([.spec.volumes[]? | select(.persistentVolumeClaim).name] | join(","))"' |
+    while read -r pod node volumes; do
+      if [[ $(kube_once get node "$node" --output 'jsonpath={.status.conditions[?(@.type=="Ready")].status}' 2>/dev/null) == Unknown ]]; then
+        echo "$pod $node lost $volumes"
+      fi
+    done
+}
+
+engine_destroy() {
+  local claim
+  for claim in $(query live --arg pod "$1" 'workload.spec.volumeClaimTemplates[]? | "\(.metadata.name)-\($pod)"'); do
+    kube delete persistentvolumeclaim "$claim" --ignore-not-found --wait=false >/dev/null
+  done
+  kube delete pod "$1" --ignore-not-found --force >/dev/null
+}
+
+# Prints why pods are not running, without those that are merely starting.
+describe_failures() {
+  query live 'workload.status.conditions[]? | select(.type == "ReplicaFailure").message'
+  query pods 'pods[] | select(.metadata.deletionTimestamp == null) | "pod \(.metadata.name): " + (.status
+    | (select(.phase == "Failed") | .message // empty),
+      (.initContainerStatuses[]?, .containerStatuses[]? | select((.ready | not) or (.state.running.startedAt | is_recent))
+        | (.state.waiting // empty | select(.message) | "\(.reason): \(.message)"),
+          (.state.terminated // .lastState.terminated // empty | "exited with status \(.exitCode) (\(.reason))")))'
+}
+
+engine_explain() {
+  if [[ $kind == job ]]; then fetch_pods && failures=$(describe_failures); fi
+  causes=$(query pods 'pods[] | .metadata.name as $pod | .status.conditions[]? | select(.status == "False" and .message
+    and (.type | IN("PodScheduled", "Ready"))) | "pod \($pod): \(.message)"')
+  kube_once get events --field-selector reason=Unhealthy --output json >"$work/events" 2>/dev/null || return 0
+  causes+=$'\n'$(query events --slurpfile pods "$work/pods" '
+    [$pods[0] | pods[] | select(.metadata.deletionTimestamp == null and (has_condition("Ready") | not)).metadata.uid] as $unready
+    | .items | map(select(.involvedObject.uid | IN($unready[]))) | max_by(.lastTimestamp) | values | "pod \(.involvedObject.name): \(.message)"')
+}
+
+workload_object() { query desired 'workload | reference'; }
+
+poll() { fetch live get "$1" || die "$failed" "cannot read the state of $id"; }
+
+# await_job REFERENCE: waits for a Job. Prints its output with --run, or if it has failed.
+await_job() {
+  until poll "$1" && [[ $(query live 'workload | job_state') != running ]]; do
+    # A run that the user starts is limited only by the job's `timeout`.
+    ((SECONDS < deadline)) || [[ $mode == run && $(query live 'workload.status.ready') == 1 ]] || give_up "has not finished after $wait_seconds seconds"
+    sleep 1
+  done
+  local failure
+  failure=$(query live 'workload.status.conditions[] | select(.type == "Failed").reason')
+  if [[ $mode == run || -n $failure ]]; then kube_once logs "$1" --pod-running-timeout 1s || true; fi
+  [[ -z $failure ]] || die "$failed" "$id failed$([[ $failure != DeadlineExceeded ]] || echo ': its timeout has expired')"
+  log succeeded
+}
+
+# --- Kubernetes: changing objects ---
+
+mark_healthy() {
+  local revision
+  revision=$(query revisions '.[-1] | values | select(was_healthy | not) | reference')
+  [[ -z $revision ]] || kube annotate "$revision" --overwrite herdc/healthy=true >/dev/null
+}
+
+engine_was_healthy() { holds revisions '.[-1] | was_healthy'; }
+
+engine_abandon() { :; }
+
+# has_other_run REFERENCE [CONDITION]: succeeds if another run of the current job has not ended.
+has_other_run() {
+  fetch runs get jobs --selector "$(pod_selector)" || die "$could_not_run" "cannot list the runs of $id"
+  holds runs --arg own "$1" "any(reference != \$own and job_state == \"running\" and ${2:-true})"
+}
+
+await_idle() { while has_other_run "$@"; do pause "an earlier run of $id has not ended"; done; }
+
+engine_apply() {
+  local object
+  local -a replaced
+  create_namespace
+  [[ $health != healthy ]] || mark_healthy
+  # An earlier definition that cannot even start must not hold up its fix.
+  [[ $method != run ]] || await_idle "$(workload_object)" '.status.ready > 0'
+  mapfile -t replaced <"$work/replaced"
+  delete "${replaced[@]}"
+  for object in "$secret" "$pull_secret"; do
+    [[ -z $object ]] || printf '%s' "$object" | kube "${apply[@]}" - >/dev/null || die "$failed" "Kubernetes rejected the Secret of $id"
+  done
+  if [[ $method == run ]] && holds live 'workload | job_state == "failed"'; then delete "$(workload_object)"; fi
+  apply_desired
+  # This is the patch of `kubectl rollout restart`, which would choose another time if it were repeated.
+  [[ $method != restart ]] || kube patch "$(workload_object)" --field-manager kubectl-rollout \
+    --patch "$(jq -n '.spec.template.metadata.annotations["kubectl.kubernetes.io/restartedAt"] = (now | todate)')" >/dev/null
+}
+
+engine_wait() {
+  local -a stale
+  if [[ $kind == app ]]; then
+    await_healthy poll "$(workload_object)"
+    mark_healthy
+  fi
+  if [[ $method == run ]]; then await_job "$(workload_object)"; fi
+  mapfile -t stale <"$work/stale"
+  delete "${stale[@]}"
+}
+
+# Selects the pod template of the last healthy revision. After `kubectl rollout undo`, another field manager would own it,
+# and the next launch could not remove a field.
+engine_previous() {
+  local changed_secret=$secret
+  [[ $kind == app ]] || { obstacle='it is a job' && return 0; }
+  query revisions '.[:-1] | map(select(was_healthy))[-1] | values
+    | (.data // .).spec.template | del(.["$patch"], .metadata.labels["pod-template-hash"])' >"$work/template"
+  [[ -s $work/template ]] || { obstacle='no other revision is marked as healthy' && return 0; }
+  compute_desired
+  [[ -z $changed_secret ]] || secret=$(printf '%s' "$live_secret" | jq '{apiVersion, kind, data, metadata: (.metadata | {name, labels, annotations})}')
+  edit desired --slurpfile template "$work/template" '[workload | .spec.template = $template[0]]'
+  find_changes
+}
+
+# Only the launch that has changed a Secret still knows its previous values.
+engine_restore() {
+  [[ -z $secret ]] || printf '%s' "$secret" | kube "${apply[@]}" - >/dev/null
+  apply_desired
+  await_healthy poll "$(workload_object)"
+}
+
+has_started() { kube_once get "job/$run" >/dev/null 2>&1; }
+
+engine_run() {
+  local object run
+  object=$(workload_object)
+  [[ ${#arguments[@]} == 0 || $object == cronjob/* ]] ||
+    die "$could_not_run" "$id takes no arguments, because a deployment runs it; give it \`schedule = \"manual\"\`"
+  await_idle ''
+  if [[ $object == cronjob/* ]]; then
+    run=$instance-$(date +%s)
+    retry has_started attempt "$(kube create job "$run" --from "$object" --dry-run=client --output json |
+      jq '.spec.template.spec.containers[0].args += $ARGS.positional' --args -- "${arguments[@]}")" create --filename - >/dev/null ||
+      die "$failed" "cannot start $id: $reason"
+    # A CronJob skips its schedule only for the runs in its status.
+    poll "job/$run"
+    kube_once patch "$object" --subresource status --type merge --patch "$(query live 'workload
+      | {status: {active: [{apiVersion, kind} + (.metadata | {name, namespace, uid})]}}')" >/dev/null ||
+      log_error "a scheduled run of $id may overlap this one"
+    object=job/$run
+    if has_other_run "$object"; then
+      delete "$object"
+      die "$waiting" "a scheduled run of $id has just started"
+    fi
+  else
+    delete "$object"
+    apply_desired
+  fi
+  await_job "$object"
+}
+
+engine_logs() {
+  kube_once logs --selector "$(pod_selector)" --all-containers --prefix --ignore-errors --max-log-requests 1000 \
+    --tail "${given[tail]--1}" --follow="$follow" || die "$failed" "cannot read the logs of $id"
+}
+
+engine_exec() { kube_once exec --stdin --tty="$tty" "$(workload_object)" -- "${arguments[@]}"; }
+
+engine_list() {
+  query owned 'group_by(declared_name)[] | "\(.[0] | declared_name | values) \(if any(.kind | endswith("Job")) then "job" else "app" end)"'
+}
+
+# Sets `claims`.
+engine_has_data() {
+  claims=$(kube get persistentvolumeclaims --selector "$(pod_selector)" --output name) ||
+    die "$could_not_run" "cannot list the volumes of $id"
+  [[ -n $claims ]]
+}
+
+engine_remove() {
+  local objects
+  objects=$(query owned --arg name "$name" '.[] | select(declared_name == $name) | reference')
+  # shellcheck disable=SC2086 # one word for each object
+  delete $objects $claims
+}
+
+# --- Kubernetes: desired and live objects ---
+
+server=Kubernetes client=kubectl unsupported='force drain undrain'
+environment_help='
+Environment:
+  KUBECONFIG    Configuration of kubectl, which must have the declared contexts
+  HERD_SECRETS  Directory with one file for each secret
+'
+
+context='' namespace='' # of the current scheduler
+instance=''             # the name of the objects of the current app or job
+manifest='' keys=''     # its file, and the keys of its Secret
+live_secret=''          # its Secret as JSON; no value is written to a file
+secret=''               # the new Secret, if that must be applied
+registries=()           # those that it pulls from with a login
+pull_secret=''          # the new Secret with these logins, if that must be applied
+
+readonly kinds=deployments,statefulsets,cronjobs,jobs,services,ingresses,poddisruptionbudgets,configmaps,secrets
+
+# Each file in $work holds an array of objects.
+definitions+='
+def reference: "\(.kind | ascii_downcase)/\(.metadata.name)";
+def has_pods: .kind | IN("Deployment", "StatefulSet", "Job", "CronJob");
+def workload: first(.[] | select(has_pods)) // {};
+def is_app: .kind | IN("Deployment", "StatefulSet");
+def marker: (.metadata.labels | select(.["app.kubernetes.io/managed-by"] == "herdc") | .["app.kubernetes.io/part-of"]) // "";
+def declared_name: .metadata.labels["app.kubernetes.io/name"];
+# Earlier launchers recorded only the count.
+def record: .metadata.annotations | {instances: .["herdc/instances"]} + (.["herdc/record"] | parse_record);
+def has_condition($type): any(.status.conditions[]?; .type == $type and .status == "True");
+def job_state: if has_condition("Complete") then "succeeded" elif has_condition("Failed") then "failed" else "running" end;
+def leaves: del(.status, .metadata.generation, .metadata.resourceVersion)
+  | .metadata.annotations += {"herdc/record": "", "herdc/instances": ""}
+  | walk(if type == "array" and all(type == "object" and has("name")) and (map(.name) | unique | length) == length
+    then INDEX(.name) | map_values(del(.name)) else . end)
+  | [tostream | select(length == 2) | {key: (.[0] | map(tostring) | join(".")), value: (.[1] | tojson)}] | from_entries;
+def shown: if . == null then "(none)" elif length > 100 then .[:97] + "..." else . end;
+'
+
+kube_once() { kubectl --context "$context" --namespace "$namespace" "$@"; }
+
+# attempt INPUT ARGUMENT...: runs kubectl with the string INPUT as its input. Prints its output, or sets `reason`.
+attempt() {
+  local output
+  if ! output=$(kube_once "${@:2}" 2>"$work/stderr" < <(printf '%s' "$1")); then
+    reason=$(<"$work/stderr")
+    return 1
+  fi
+  printf '%s' "$output"
+  cat "$work/stderr" >&2
+}
+
+ping_server() { attempt '' get --raw /readyz --request-timeout 10s >/dev/null; }
+
+# kube ARGUMENT...: runs an idempotent command of kubectl, or exits. If the last argument is `-`, it reads standard input.
+kube() {
+  local input=''
+  [[ ${*: -1} != - ]] || input=$(cat)
+  retry false attempt "$input" "$@" || die "$failed" "$reason"
+}
+
+# fetch FILE ARGUMENT...: runs kubectl, and writes the objects that it prints to $work/FILE. Secrets lose their values.
+fetch() {
+  kube "$2" --output json "${@:3}" | jq -s '[.[] | (.items // [.])[] | select(.kind == "Secret").data = {}]' >"$work/$1"
+}
+
+pod_selector() { printf 'app.kubernetes.io/managed-by=herdc,app.kubernetes.io/instance=%s' "$instance"; }
+
+# The source decides, so the fields that others have changed are taken back.
+readonly apply=(apply --server-side --field-manager herdc --force-conflicts --validate=strict --filename)
+
+engine_prepare() { :; }
+
+# Lists the objects of this cluster in $work/owned. Those with an owner reference are the runs of CronJobs.
+engine_connect() {
+  namespace=${1%% *} context=${1#* } addresses=("the context ${1#* }")
+  if ! kubectl config get-contexts -- "$context" >/dev/null ||
+    ! fetch owned get "$kinds" --selector "app.kubernetes.io/managed-by=herdc,app.kubernetes.io/part-of=$cluster"; then
+    die "$could_not_run" "cannot list the objects of $scheduler with the context $context"
+  fi
+  edit owned 'map(select(.metadata.ownerReferences == null) | {kind, metadata})'
+}
+
+engine_select() {
+  local word
+  id=$scheduler/$name instance=${name//[._]/-} manifest=$directory/$scheduler/${kind}s/$name.yaml keys='' registries=()
+  for word in $details; do
+    if [[ $word == @* ]]; then registries+=("${word#@}"); else keys+=${keys:+ }$word; fi
+  done
+}
+
+# An existing namespace may be shared, so it is never changed. A user who may not read it cannot create it either.
+create_namespace() {
+  local found
+  [[ ! -e $work/namespace.$scheduler ]] || return 0
+  if found=$(kube_once get namespace "$namespace" --ignore-not-found --output name 2>/dev/null) && [[ -z $found ]]; then
+    kube "${apply[@]}" "$directory/$scheduler/namespace.yaml" >/dev/null
+  fi
+  : >"$work/namespace.$scheduler"
+}
+
+# Writes those objects of the manifest that exist to $work/live. Each object that a launch would change or delete counts for
+# the marker. The record is an annotation of the object with the pods, whose name changes with the definition of a Job.
+engine_fetch() {
+  live_secret=''
+  echo '[]' >"$work/live"
+  if [[ -n ${is_declared[$id]-} ]]; then
+    fetch live get --ignore-not-found --filename "$manifest" || die "$could_not_run" "cannot read the objects of $id"
+  fi
+  if [[ -n $keys && $mode == launch ]]; then
+    live_secret=$(kube get secret "$instance" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"
+  fi
+  load live --arg cluster "$cluster" --arg name "$name" --slurpfile owned "$work/owned" --slurpfile secret <(printf '%s' "$live_secret") '
+    {exists: (workload != {}), live_count: workload.spec.replicas, marker: $cluster}
+    + (. + $secret | map({marker: marker, marked: reference} | select(.marker != $cluster)) | max_by(.marker))
+    + (. + ($owned[0] | map(select(declared_name == $name))) | workload | record | record_variables)'
+}
+
+engine_read() {
+  fetch declared patch --local --type merge --patch '{}' --filename "$manifest" || die "$could_not_run" "cannot read $manifest"
+  declared_count=$(query declared 'workload.spec.replicas // ""')
+  digest=$(digest_of declared 'map(del(.spec.replicas))')
+}
+
+# Prints `KEY BASE64` for each key of the Secret. A key that ends in .env is the value of a variable.
+encode_secrets() {
+  local key secret_file value
+  for key in $keys; do
+    [[ $key != *.env ]] || find_secret "${key%.env}"
+    printf '%s ' "$key"
+    if [[ $key != *.env ]]; then
+      print_secret "$key" | base64
+    elif IFS= read -rd '' value <"$secret_file"; then
+      die "$could_not_run" "the secret ${key%.env} contains a NUL byte, which a variable cannot hold"
+    else
+      printf '%s' "${value%$'\n'}" | base64
+    fi | tr -d '\n' || exit
+    echo
+  done
+}
+
+# Sets `revision`, which identifies the values of the secrets in the pod template, and `secret` if they have changed. The
+# revision is a time instead of a digest, because everyone who can read a pod could use a digest to guess the values.
+compare_secrets() {
+  local data
+  secret='' revision=''
+  [[ -n $keys ]] || return 0
+  if [[ $mode != launch ]]; then
+    revision=$(query live 'workload.spec.template.metadata.annotations["herdc/secrets"] // ""')
+    return 0
+  fi
+  data=$(encode_secrets | jq -cSRn '[inputs | split(" ") | {key: .[0], value: .[1]}] | from_entries') || exit "$could_not_run"
+  revision=$(printf '%s\n' "$data" "$live_secret" | jq -rs '.[0] as $data | .[1] | select(.data == $data).metadata.annotations["herdc/secrets"] // ""')
+  [[ -z $revision ]] || return 0
+  revision=$(date -u +%FT%T.%NZ)
+  secret=$(printf '%s' "$data" | jq --slurpfile declared "$work/declared" --arg revision "$revision" --arg name "$instance" \
+    '{apiVersion: "v1", kind: "Secret", data: .,
+      metadata: {$name, labels: $declared[0][-1].metadata.labels, annotations: {"herdc/secrets": $revision}}}')
+}
+
+# Sets `pull_secret` if the logins have changed. That replaces no pod.
+compare_pull_secret() {
+  local data live
+  pull_secret=''
+  [[ ${#registries[@]} != 0 && $mode == launch ]] || return 0
+  data=$(print_docker_config "${HERD_SECRETS-}" "${registries[@]}" | base64 | tr -d '\n') ||
+    die "$could_not_run" "$id needs the login of ${registries[*]}, but \$HERD_SECRETS does not have its password"
+  live=$(kube get secret "$instance.registry" --ignore-not-found --output json) || die "$could_not_run" "cannot read the Secret of $id"
+  [[ $live != *"\"$data\""* ]] || return 0
+  pull_secret=$(printf '%s' "$data" | jq -R --slurpfile declared "$work/declared" --arg name "$instance.registry" \
+    '{apiVersion: "v1", kind: "Secret", type: "kubernetes.io/dockerconfigjson", data: {".dockerconfigjson": .},
+      metadata: {$name, labels: $declared[0][-1].metadata.labels}}')
+}
+
+compute_desired() {
+  compare_secrets
+  compare_pull_secret
+  query declared --arg revision "$revision" --arg record "$record" --arg count "$count" '
+    map(if has_pods then .metadata.annotations["herdc/record"] = $record else . end
+      | if is_app then .spec.replicas = ($count | tonumber) else . end
+      | if is_app and $revision != "" then .spec.template.metadata.annotations["herdc/secrets"] = $revision else . end)' >"$work/desired"
+}
+
+# Writes the result of a dry run to $work/result, and its differences from the live objects to $work/changes.
+find_changes() {
+  echo '[]' >"$work/result"
+  if holds live 'length > 0'; then
+    query desired '.[]' | fetch result apply --dry-run=server "${apply[@]:1}" - || die "$failed" "Kubernetes rejected $id"
+  fi
+  query result --slurpfile live "$work/live" '($live[0] | INDEX(reference)) as $old | .[] | reference as $object
+    | if $old[$object] == null then "\($object): add" else ($old[$object] | leaves) as $before | leaves as $after
+      | ($before + $after | keys[]) | select($before[.] != $after[.])
+      | "\($object) \(.): \($before[.] | shown) -> \($after[.] | shown)" end' >"$work/changes"
+}
+
+# Writes the objects that must be gone before a StatefulSet is applied to $work/replaced: a Deployment, whose pods would run
+# beside its own, and a StatefulSet that gains its first claim or loses its last one, which the API cannot change.
+find_replaced() {
+  query owned --slurpfile desired "$work/desired" --slurpfile live "$work/live" --arg name "$name" '
+    def has_claims: workload.spec.volumeClaimTemplates | length > 0;
+    select($desired[0] | workload.kind == "StatefulSet") | .[] | select(declared_name == $name
+      and (.kind == "Deployment" or .kind == "StatefulSet" and ($live[0] | has_claims) != ($desired[0] | has_claims))) | reference' >"$work/replaced"
+}
+
+# Also writes the objects that the manifest no longer has to $work/stale.
+engine_compare() {
+  compute_desired
+  find_replaced
+  if grep -q ^statefulset/ "$work/replaced"; then
+    method=replace
+    add_change "$(<"$work/replaced"): recreate with other volumes"
+    : >"$work/stale"
+    return 0
+  fi
+  find_changes
+  query owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
+    --arg logins "${registries[0]+secret/$instance.registry}" \
+    'map(select(declared_name == $name) | reference) - ($desired[0] | map(reference)) - [$secret, $logins] | .[]' >"$work/stale"
+  sed 's/$/: remove/' "$work/stale" >>"$work/changes"
+  [[ -z $secret ]] || add_change "secret/$instance: changed"
+  [[ -z $pull_secret ]] || add_change "secret/$instance.registry: changed"
+  method=$(query live --slurpfile desired "$work/desired" --slurpfile result "$work/result" --arg mode "$mode" 'workload
+    | if $mode == "launch" and ($desired[0] | workload.kind) == "Job" and job_state != "succeeded" then "run"
+      elif .spec.template != ($result[0] | workload.spec.template) then "replace" else "keep" end')
+}
+
+apply_desired() {
+  query desired '.[]' | kube "${apply[@]}" - >/dev/null || die "$failed" "Kubernetes rejected $id"
+}
+
+# delete REFERENCE...: deletes objects, and waits until their pods are gone.
+delete() {
+  local remaining deadline=$((SECONDS + wait_seconds))
+  (($#)) || return 0
+  kube delete --ignore-not-found --cascade=foreground --wait=false "$@" >/dev/null
+  while :; do
+    remaining=$(kube get --ignore-not-found --output name "$@")
+    [[ -n $remaining ]] || return 0
+    pause "the objects of $id are still being removed"
+  done
+}
 
 launch_main "$@"
