@@ -40,10 +40,10 @@ has_unreported_outcome() {
 find_roll_digest() {
   ((${#gate[@]} > 0)) || return 0
   roll_digest=$(
-    for name in "${hosts[@]}"; do
-      at_host "$name"
+    for member in "${hosts[@]}"; do
+      at_host "$member"
       load_definition
-      printf '%s\0' herd-roll-2 "$name" "$image${recorded_ids:-$recorded_id}" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
+      printf '%s\0' herd-roll-2 "$member" "$image${recorded_ids:-$recorded_id}" "${flags[@]}" "${secret_env[@]}" -- "${args[@]}"
     done | sha256sum
   )
   roll_digest=${roll_digest%% *}
@@ -52,9 +52,9 @@ find_roll_digest() {
 # Prints HOST@ADDRESS:PORT for each member, separated by commas.
 members() (
   list=''
-  for name in "${hosts[@]}"; do
-    at_host "$name"
-    list+=,$name@$address:$ready_port
+  for member in "${hosts[@]}"; do
+    at_host "$member"
+    list+=,$member@$address:$ready_port
   done
   [[ -z $ready_port ]] || printf '%s' "${list#,}"
 )
