@@ -152,7 +152,7 @@ report "$(wc -l <"$requests") requests during an update and a failed update; non
 log "new secrets, with each command line on the workstation and on one server recorded"
 for name in from-env from-vault from-command; do set_secret "$name"; done
 trace=(strace --follow-forks --quiet=all --trace=execve --signal=none --string-limit=1000000)
-start server-commands "${trace[@]}" --attach="$(pgrep -d , --ns "${machine_pid[ops120]}" --nslist pid -x 'systemd|sshd')"
+start server-commands "${trace[@]}" --attach="$(pgrep -d , --ns "${machine_pid[ops120]}" --nslist pid -x 'systemd|sshd|sshd-session')"
 tracer=$started
 on workstation "${trace[@]}" --seccomp-bpf --daemonize --output=/root/commands "${own_playbook[@]}" -vvvvvv --diff >"$WORK/verbose.log" 2>&1 ||
   fail "the playbook failed: $(tail -n 30 "$WORK/verbose.log")"
