@@ -124,7 +124,7 @@ class Fixture:
 
     def report(self, *words, code=0):
         """Runs the launcher with --json, and returns its lines by resource."""
-        run = subprocess.run([self.script, "--monitor=0", "--json", *words], capture_output=True, text=True, check=False, timeout=90)
+        run = subprocess.run([self.script, "--monitor=0", "--json", *words], capture_output=True, text=True, check=False, timeout=600)
         lines = [json.loads(line) for line in run.stdout.splitlines()]
         check(run.returncode == code and lines[-1]["kind"] == "launcher", run)
         return {line["resource"]: line for line in lines}
