@@ -72,7 +72,7 @@ class RollbackCommand {
  private:
   using Type = deploy::Event::Type;
 
-  /// The current version only supplies the hosts and the secrets, so the last commit can stand in for it.
+  /// The current version only supplies the hosts and the secrets, so the last commit is a fallback.
   bool compile_current() {
     current_ = compile_project(project_, options_, environment_);
     if (!current_->sink.has_errors()) return true;

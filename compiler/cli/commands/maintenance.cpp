@@ -32,8 +32,9 @@ Status check_workload_names(const deploy::Deployment& cluster, const std::vector
 }
 
 /// Returns the hosts that the command changes. The scope has the others too, because they take over.
-Result<deploy::Names> find_targets(const Remote& remote, const std::vector<std::string>& patterns) {
-  const auto selected = remote.find_hosts(patterns, "HOST");
+Result<deploy::Names> find_targets(const Remote& remote, const std::vector<std::string>& patterns,
+                                   std::string_view option) {
+  const auto selected = remote.find_hosts(patterns, option);
   if (!selected) return selected;
   deploy::Names targets;
   for (const auto& host : remote.scope().cluster.hosts)
@@ -56,7 +57,9 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
         !known)
       return report_fatal(known.failure().message, environment);
     const auto targets =
-        kind == Maintenance::Kind::restart ? deploy::Names{} : find_targets(remote, patterns);
+        kind == Maintenance::Kind::restart
+            ? deploy::Names{}
+            : find_targets(remote, patterns, kind == Maintenance::Kind::reboot ? "--limit" : "HOST");
     if (!targets) return report_fatal(targets.failure().message, environment);
 
     auto others = remote.scope().hosts;

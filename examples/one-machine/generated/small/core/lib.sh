@@ -2943,7 +2943,7 @@ reload() {
 
 # --- Strings that contain secrets ---
 #
-# In a template, ${secret:NAME} stands for a secret without one trailing newline. Each `|url` or `|json` after the name
+# In a template, ${secret:NAME} is replaced with a secret, without one trailing newline. Each `|url` or `|json` after the name
 # escapes the value. No function starts a process, so no value appears in a process list.
 
 escaped='' assembled='' # the results of escape_secret and assemble
