@@ -63,8 +63,7 @@ class Executor {
   bool recheck_all() {
     recheck(updated_);
     if (must_stop() || has_failed_launch_) return false;
-    platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel,
-                                    [&](std::size_t i) { verify_routes(proxies_[i], proxies_[i].expected); });
+    verify_all_routes();
     return !must_stop();
   }
 
@@ -131,6 +130,9 @@ class Executor {
     for (auto* step : batch)
       if (!is_accepted && step->is_done && step->stops && step->kind == Kind::service) revert(*step);
     for (auto* step : batch) verify_proxy(*step);
+    // A leader's route may still wait for an election, and the next host must not leave before it ends.
+    if (batch.front()->kind == Kind::mark && batch.front()->arguments == Words{"serving"} && !must_stop())
+      verify_all_routes();
   }
 
   void for_each_step(const Batch& batch, const std::function<void(Step&)>& body) const {
@@ -213,6 +215,11 @@ class Executor {
              "`check` with its target, and see `herdc status`",
              fmt::join(dead, ", "), routes.proxy)});
     return false;
+  }
+
+  void verify_all_routes() {
+    platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel,
+                                    [&](std::size_t i) { verify_routes(proxies_[i], proxies_[i].expected); });
   }
 
   /// Rolls back the update of a healthy proxy that breaks a route.

@@ -19,7 +19,7 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
   const auto affects_routes = [](const Step& step) {
     using enum Step::Kind;
     return (step.kind == service && !step.is_implied) || step.kind == agent || step.kind == launch ||
-           step.kind == stop;
+           step.kind == stop || step.kind == reboot;
   };
   if (std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
       std::ranges::count(hosts.service_options(), "--force") > 0)
@@ -29,7 +29,7 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
   std::map<std::string, ProxyRoutes> by_proxy;
   for (const auto& [proxy, backend] : scope.cluster.backends | std::views::keys) {
     if (scope.cluster.needs_server(proxy, backend)) by_proxy[proxy].working.insert(backend);
-    if (scope.deploys_route(proxy, backend)) by_proxy[proxy].expected.insert(backend);
+    if (!plan.is_maintenance && scope.deploys_route(proxy, backend)) by_proxy[proxy].expected.insert(backend);
   }
   std::vector<ProxyRoutes> proxies;
   for (const auto& [proxy, routes] : by_proxy)

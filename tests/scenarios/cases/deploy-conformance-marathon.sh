@@ -5,7 +5,7 @@ source "$scenarios/deploy/mesos.sh"
 source "$scenarios/conformance/suite.sh"
 require_programs HERDC_CLUSTERD HERDC_MARATHON HERDC_CHRONOS
 
-machines=(ops100) agents=(cow201 cow202)
+machines=(ops100) agents=(cow201 cow202) batch_app=batch
 private=registry.example.com:5000
 start_mesos_network "${private%:*}=$network.1"
 for host in ops100 "${agents[@]}"; do new_mesos_server "$host"; done
@@ -30,7 +30,7 @@ slaves cattle {
   ssh { user = "admin" }
   flags { work_dir = "/disk/ssd/mesos", executor_registration_timeout = 5min }
 }
-app batch from std.chronos.app { instances = 2, cpus = 0.25, memory = 512MiB, network = "host", zookeeper = zookeeper, masters = mesos-master }
+app batch from std.chronos.app { instances = 1, cpus = 0.25, memory = 512MiB, network = "host", zookeeper = zookeeper, masters = mesos-master }
 END
   sed -n '/^volume zookeeper-data /,/^slaves /p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"

@@ -58,6 +58,8 @@ assert_equal "the logins without a trusted key" "$before" "$(logins)"
 cmp "$WORK/known_hosts" "$home/.ssh/known_hosts" || fail "a rejected key was stored"
 
 deploy --only web --accept-new-host "ops120=$fingerprint" "${sudo[@]}"
+assert_equal "the input of a command, after the password" input \
+  "$(echo input | on workstation herdc exec web --host ops120 "${sudo[@]}" -- cat)"
 assert_equal "the versions" "v1 v1 v1" "$(versions)"
 expect 124 workstation timeout 15 herdc logs web --host ops120 --follow "${sudo[@]}"
 assert_output "serving v1"

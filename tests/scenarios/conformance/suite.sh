@@ -149,6 +149,31 @@ END
   assert_settled
 }
 
+test_maintenance() {
+  local before agent pid
+  before=$(processes web)
+  expect 0 workstation herdc restart web
+  wait_for 60 "the end of the old tasks" runs 2 web
+  ! grep -Fxf <(echo "$before") <(processes web) || fail "a task was not restarted"
+  assert_no_failed_request
+
+  log "the agent without the volume is drained, retired, and brought back"
+  agent=$(printf '%s\n' "${agents[@]}" | grep -vx "$(agent_of "$(processes store)")")
+  expect 0 workstation herdc drain "$agent" --allow-downtime web,client,lone,worker${batch_app:+,$batch_app}
+  for pid in $(processes ''); do [[ $(agent_of "$pid") != "$agent" ]] || fail "a drained agent runs a task"; done
+  wait_for 120 "the tasks to move" runs 2 web
+  expect 0 workstation herdc undrain "$agent"
+  assert_settled
+  cp "$source/cluster.herd" "$WORK/healthy.herd"
+  change cluster.herd '  masters = ' "  retired = [\"$agent\"]"$'\n''  masters = '
+  update
+  assert_equal "the containers of a retired agent" "" "$(on "$agent" docker ps --quiet)"
+  cp "$WORK/healthy.herd" "$source/cluster.herd"
+  update
+  assert_settled
+  assert_no_failed_request
+}
+
 names_agent() { [[ $(on workstation herdc status --limit ops100 --format json || true) == *"$1 is unreachable"* ]]; }
 
 # The agent of `lone` keeps running its tasks, but cannot reach anything.
@@ -181,8 +206,8 @@ test_partition() {
 test_guarantees() {
   local name
   deploy_options=("$@") requests=$WORK/monitor/requests
-  for name in first_deployment update rollback scaling status_and_runs partition; do
-    [[ $name != partition ]] || ((${#agents[@]} > 1)) || continue
+  for name in first_deployment ${HERDC_GUARANTEES:-update rollback scaling status_and_runs maintenance partition}; do
+    [[ $name != @(maintenance|partition) ]] || ((${#agents[@]} > 1)) || continue
     log "=== ${name//_/ }"
     "test_$name"
   done

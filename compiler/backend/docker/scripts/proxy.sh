@@ -65,11 +65,12 @@ hand_over() {
   done
 }
 
-# dead_routes PROXY [settled]: prints each backend whose enabled servers all failed their last check, which is field 37,
-# or whose slots for tasks are all empty.
+# dead_routes PROXY [settled]: prints each backend whose servers are all drained, or are empty slots for tasks, or failed
+# their last check, which is field 37.
 # While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
 dead_routes() {
-  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ { checked[$1] }
+  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ || $18 ~ /^MAINT/ { checked[$1] }
+    $18 == "no check" { alive[$1] }
     !/^#/ && $37 != "" && $18 !~ /^MAINT/ {
       checked[$1]
       if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
