@@ -3,7 +3,7 @@
 #
 #   tests/packages.sh build         Install the packages for building herdc
 #   tests/packages.sh build test    Also install the packages for the full test suite
-#   tests/packages.sh boot          Install QEMU, its firmware and the Debian installer, for the network boot tests
+#   tests/packages.sh boot          Install QEMU and its firmware, for the network boot tests
 #   tests/packages.sh cross         Install the compiler and the emulator for arm64
 #   tests/packages.sh docs          Install the tools that build the documentation site
 #   tests/packages.sh tidy          Install clang-tidy
@@ -57,11 +57,11 @@ test_set=(
   nginx-light                           # serves dns/, dhcp/ and pxe/ from git
   containerd containernetworking-plugins conntrack # a Kubernetes node; tests/conda.sh installs the rest
   busybox-static                        # small images for Nomad and Kubernetes
-  fdisk e2fsprogs dosfstools cpio       # disk images for the installer's decision about disks
+  fdisk e2fsprogs dosfstools            # disk images for the installer's decision about disks
 )
 
-# Virtual machines that boot from the network. About 500 MB, so only the tests that need them install them.
-boot_set=(qemu-system-x86 qemu-utils ovmf ipxe ipxe-qemu tftpd-hpa debian-installer-12-netboot-amd64)
+# Virtual machines that boot from the network. They are large, so only the tests that need them install them.
+boot_set=(qemu-system-x86 qemu-utils ovmf ipxe ipxe-qemu tftpd-hpa)
 
 if [[ $(system) == 'debian 12' ]]; then
   build_set+=(catch2)

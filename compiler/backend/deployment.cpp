@@ -16,6 +16,7 @@
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 
@@ -94,6 +95,8 @@ class DeploymentBuilder {
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
+    for (const auto secret : model::all<model::SecretView>(model_))
+      if (const auto file = secret.file()) result_.secret_paths.insert(*file);
     for (const auto& [id, pins] : skipped_declarations(input_))
       result_.unpinned[model_[id].name] = fmt::format("{}", fmt::join(pins, ", "));
     return std::move(result_);
@@ -108,6 +111,11 @@ class DeploymentBuilder {
         Deployment::Host{source.name, group.name, bool(pool), topology::ssh_target(model_, id),
                          topology::architecture_of(group), source.address});
     host.is_retired = source.is_retired;
+    if (const auto os = topology::os_of(group); os && pxe_ && !source.mac.empty() && !source.is_retired) {
+      const auto* build = input_.images.contexts.at(*os).any_build();
+      host.os = {model_[*os].name, build == nullptr ? "" : build->id, topology::publisher_name(model_, *os),
+                 *pxe_.port()};
+    }
     for (const auto& launcher : launchers_)
       if (pool && host.scheduler.empty() &&
           (launcher.engine == "marathon" ? model::runs_on(model_, group, launcher.engine)
@@ -225,6 +233,9 @@ class DeploymentBuilder {
     for (const auto job : model::all<model::JobView>(model_)) launcher.origins.push_back(job.on().span());
     const auto add = [&](auto view) {
       launcher.origins.insert(launcher.origins.end(), {view->span, view.name().span()});
+      for (const auto& [target, mount] : view.mounts())
+        for (const auto path : model::VolumeView(model_[*mount.volume()]).host_path().variants())
+          result_.task_paths.insert(*path);
       launcher.workloads[view->name] = {
           view->kind == BlockType::job, writable_volumes(view),
           topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view, launcher.origins)};
@@ -336,6 +347,7 @@ class DeploymentBuilder {
   const Input& input_;
   const model::Model& model_;
   const artifact::Tree& tree_;
+  const model::PxeView pxe_ = topology::server_block<model::PxeView>(model_);
   const std::vector<topology::Launcher> launchers_ = topology::launchers_of(model_);
   std::map<std::string, std::vector<std::string>> paths_by_owner_;
   Deployment result_;

@@ -23,6 +23,14 @@ inline constexpr const char* retirement_script = "core/herd.retire.sh";
 struct Deployment {
   using Names = std::set<std::string>;
 
+  /// The image that a `pxe` block installs on a host.
+  struct OperatingSystem {
+    std::string name;
+    std::string id;         ///< empty unless herd.lock records a build
+    std::string publisher;  ///< the service that publishes it on the boot servers
+    std::int64_t port;      ///< of their HTTP servers
+  };
+
   struct Host {
     std::string name, group;
     bool is_agent = false;  ///< `group` is an agent pool
@@ -32,6 +40,7 @@ struct Deployment {
     std::string scheduler = {};      ///< the launcher that can drain an agent
     bool is_retired = false;         ///< no service runs on it
     bool has_private_proxy = false;  ///< a proxy listens only on `address`, which is not public
+    std::optional<OperatingSystem> os = {};
   };
 
   /// A route from which the hosts of a service are drained during an update.
@@ -121,6 +130,8 @@ struct Deployment {
   /// its proxy and its backend.
   std::map<std::pair<std::string, std::string>, Names> backends;
   std::vector<std::string> urls;  ///< of all routes
+  Names task_paths;               ///< the directories that apps and jobs mount from their agents
+  Names secret_paths;             ///< the files of the secrets that the user has placed on the hosts
   bool has_registry = false;
 
   /// Returns the service with a name, or null if there is none.

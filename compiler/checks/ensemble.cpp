@@ -12,6 +12,7 @@
 #include "compiler/checks/rules.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::checks {
@@ -268,7 +269,9 @@ void check_single_host(const Model& model, DiagnosticSink& sink) {
   using enum model::Replication::Mode;
   for (const auto service : all<ServiceView>(model)) {
     const auto mode = model::replication_of(model, *service).mode;
-    if (service.on().size() != 1 || mode == single || model::job_of(model, service)) continue;
+    if (service.on().size() != 1 || mode == single || model::job_of(model, service) ||
+        topology::is_publisher(model, model.id_of(service)))
+      continue;
     sink.report(catalog::single_host, service.on().span(), service->name)
         .with_hint(
             mode == stateless ? "add a second host, so that the service survives the failure of one"

@@ -119,6 +119,18 @@ void check_safeguards(const Model& model, DiagnosticSink& sink) {
     for (const auto id : model::image_lineage(model, *workload))
       for (const auto& [name, safeguard] : model::as<ImageView>(model[id]).safeguards())
         check_safeguard(model, workload, name, safeguard, sink);
+  // A mirror whose SIGNERS are empty has been reported above.
+  const auto check_source = [&](auto server) {
+    const auto source = model::as<ServiceView>(model, server.source());
+    if (!source || !source->valid || (source.env().contains("SIGNERS") && source.env().contains("DIRECTORY")))
+      return;
+    sink.report(catalog::missing_safeguard, server.source().span(), server->path,
+                "it cannot authenticate the configuration that it downloads over plain HTTP")
+        .with_hint("use a mirror from `std.nginx.git` with `signers`, or remove `source`");
+  };
+  std::ranges::for_each(all<model::DnsView>(model), check_source);
+  std::ranges::for_each(all<model::DhcpView>(model), check_source);
+  std::ranges::for_each(all<model::PxeView>(model), check_source);
 }
 
 }  // namespace herdc::checks

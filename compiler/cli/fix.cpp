@@ -9,6 +9,7 @@
 #include "compiler/cli/overlay_file_system.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_pxe.h"
 #include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
@@ -122,7 +123,8 @@ bool upgrade_old_spellings(Project& project, const CompiledProject& run) {
   const auto& sources = run.compilation.sources;
   std::map<FileId, std::map<Span, Edit>> files;
   for (const auto& error : run.sink.sorted())
-    if (error.code.number == catalog::renamed.code.number)
+    if (error.code.number == catalog::renamed.code.number ||
+        error.code.number == catalog::removed_installer_field.code.number)
       for (const auto& edit : run.resolve_fix(error.fixes.front()).value_or(std::vector<Edit>{}))
         files[edit.span.file].emplace(edit.span, edit);
   if (files.empty()) return false;

@@ -28,6 +28,7 @@ void add_restart(CLI::App& app, Options& options);
 void add_drain(CLI::App& app, Options& options);
 void add_undrain(CLI::App& app, Options& options);
 void add_reboot(CLI::App& app, Options& options);
+void add_reinstall(CLI::App& app, Options& options);
 void add_status(CLI::App& app, Options& options);
 void add_logs(CLI::App& app, Options& options);
 void add_run(CLI::App& app, Options& options);

@@ -318,14 +318,12 @@ void add_init(CLI::App& app, Options& options) {
 void add_lock(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
   add_build_config(app, options);
-  auto* refresh =
-      app.add_option(
-             "--refresh", options.refresh,
-             "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
-             "name), an installer (its distribution), a herd package (its directory), a host's DNS name "
-             "or `all` of them, or force a rebuild of an image")
-          ->type_name("NAME")
-          ->allow_extra_args(false);  // otherwise it would consume FILE
+  auto* refresh = app.add_option("--refresh", options.refresh,
+                                 "Update the pin of a third-party image (NAME:TAG), a Debian package (its "
+                                 "name), a herd package (its directory), a host's DNS name "
+                                 "or `all` of them, or force a rebuild of an image")
+                      ->type_name("NAME")
+                      ->allow_extra_args(false);  // otherwise it would consume FILE
   auto* update = app.add_flag("--update", options.update,
                               "Resolve the tag of every third-party image again, and show which pins moved");
   app.add_option("--allow-unsigned", options.unsigned_packages,
@@ -379,6 +377,9 @@ constexpr std::array commands = {
     Command{"reboot", "Drain, reboot and undrain each host in turn, optionally with upgraded packages",
             add_reboot, run_reboot, true},
     Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},
+    Command{"reinstall",
+            "Replace the operating system of running hosts, one at a time, and keep their data disks",
+            add_reinstall, run_deploy, true},
     Command{"restart", "Restart a service or an app with a rolling update", add_restart, run_restart, true},
     Command{"rollback", "Redeploy the previous successful deployment, or an earlier one", add_rollback,
             run_rollback, true},

@@ -49,9 +49,11 @@ struct RemoteOptions {
   bool yes = false;
   bool prune = false;
   bool break_lock = false;
-  std::string service;                 ///< logs, run, exec, restart
-  std::string host;                    ///< logs, exec
-  std::vector<std::string> arguments;  ///< the words after `--`
+  std::string service;                   ///< logs, run, exec, restart
+  std::string host;                      ///< logs, exec
+  std::vector<std::string> arguments;    ///< the words after `--`
+  std::vector<std::string> reinstalled;  ///< the HOSTs of `herdc reinstall`
+  bool only_outdated = false;
   std::vector<std::string> tolerated;  ///< --allow-downtime
   std::string entry;                   ///< rollback: --to; history: --diff
   bool upgrade = false;

@@ -156,35 +156,6 @@ Result<model::DebPin> resolve_package(const PackageQuery& query, Environment& en
   return *best;
 }
 
-/// Finds the newest server image in the SHA256SUMS of an Ubuntu release, which lists several point releases.
-Result<model::DebPin> resolve_server_image(const std::string& site, Environment& environment) {
-  static const Regex entry("[0-9a-f]{64} [ *]ubuntu-[0-9][0-9.]*-live-server-amd64\\.iso");
-  const auto index = fetch_index(site + "SHA256SUMS", environment);
-  if (!index) return index.failure();
-  std::optional<model::DebPin> best;
-  for (const auto& line : split(*index, "\n")) {
-    if (!entry.matches(line)) continue;
-    const auto file = line.substr(66), version = split(file, "-")[1];
-    if (!best || natural_less(best->version, version))
-      best = {version, site + file, "sha256:" + line.substr(0, 64)};
-  }
-  if (!best) return Failure{fmt::format("{}SHA256SUMS lists no server image for amd64", site)};
-  return *best;
-}
-
-/// Prefers a `mirror` with HTTPS, because the installer's kernel must match the modules on that mirror.
-Result<model::DebPin> resolve_installer(const image::Installer& installer, Environment& environment) {
-  const auto& archive = *installer.archive;
-  if (archive.package.empty()) return resolve_server_image(std::string(archive.site), environment);
-  const auto secure = std::ranges::find_if(installer.settings, [](auto settings) {
-    return settings.mirror().value_or("").starts_with("https://");
-  });
-  const auto repository = secure == installer.settings.end() ? std::string(archive.site) : *secure->mirror();
-  return resolve_package(
-      {as_directory(repository), std::string(archive.suite), {"main"}, std::string(archive.package), {}},
-      environment);
-}
-
 }  // namespace
 
 PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Model& model,
@@ -206,26 +177,21 @@ PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Mod
         "TLS alone",
         url, query.name)};
   };
-  return {"package", query.name, package.key(), resolve};
-}
-
-PinnedFile pinned_file(const image::Installer& installer) {
-  return {"installer", std::string(installer.archive->distribution), installer.key(),
-          [installer](Environment& environment) { return resolve_installer(installer, environment); }};
+  return {query.name, package.key(), resolve};
 }
 
 bool pin_files(const std::vector<PinnedFile>& files, const Options& options, FilePins& pins,
                Environment& environment) {
   bool complete = true;
   std::set<std::string> seen;
-  for (const auto& [noun, name, key, resolve] : files) {
+  for (const auto& [name, key, resolve] : files) {
     const auto known = pins.find(key);
     const bool updates = options.update || std::ranges::count(options.refresh, "all") > 0 ||
                          std::ranges::count(options.refresh, name) > 0;
     if (!seen.insert(key).second || (known != pins.end() && !updates)) continue;
     const auto pin = resolve(environment);
     if (!pin) {
-      report_fatal(fmt::format("cannot pin {} `{}`: {}", noun, name, pin.failure().message), environment);
+      report_fatal(fmt::format("cannot pin package `{}`: {}", name, pin.failure().message), environment);
       complete = false;
       continue;
     }

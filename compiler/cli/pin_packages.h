@@ -5,17 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/image/installers.h"
 #include "compiler/backend/image/packages.h"
 #include "compiler/cli/options.h"
 #include "compiler/model/lock/lock.h"
 
-/// The part of `herdc lock` that reads the checksums of packages and installers from indexes, through curl.
+/// The part of `herdc lock` that reads the checksums of packages from indexes, through curl.
 namespace herdc::cli {
 
 /// A file that herd.lock pins by its URL and checksum.
 struct PinnedFile {
-  std::string noun;  ///< "package" or "installer"
   std::string name;  ///< The argument of `--refresh` that updates it.
   std::string key;   ///< The key in herd.lock.
   std::function<Result<model::DebPin>(Environment&)> resolve;
@@ -23,8 +21,6 @@ struct PinnedFile {
 /// Resolving fails unless the key in the cluster's `apt_keys` has signed the index, or `options` waives that.
 PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Model& model,
                        const Options& options);
-/// The result refers to the model that `installer` comes from.
-PinnedFile pinned_file(const image::Installer& installer);
 
 using FilePins = std::map<std::string, model::DebPin>;
 

@@ -82,6 +82,12 @@ class Remote {
   std::optional<deploy::SshTransport> transport_;
 };
 
+/// Returns the change that the options describe, for the hosts that `patterns` select. Fails for an unknown
+/// name.
+Result<deploy::Maintenance> describe_maintenance(deploy::Maintenance::Kind kind,
+                                                 const std::vector<std::string>& patterns,
+                                                 const Remote& remote, const Options& options);
+
 /// Compiles the project, and calls `command` with the selected cluster and an open `Remote`. Returns the exit
 /// status of `command`, or 2 after printing why it could not be called.
 int with_remote(const Options& options, Environment& environment,

@@ -241,6 +241,22 @@ void add_reboot(CLI::App& app, Options& options) {
   add_yes(app, options);
 }
 
+void add_reinstall(CLI::App& app, Options& options) {
+  const auto add_hosts = [&options](std::vector<std::string> words) {
+    if (words.size() > 1 && words.back().ends_with(".herd")) options.file = words.back(), words.pop_back();
+    options.remote.reinstalled = std::move(words);
+  };
+  app.add_option_function<std::vector<std::string>>("HOST", add_hosts,
+                                                    "Hosts, groups or patterns; the source is deployed first")
+      ->type_name("")
+      ->required();
+  add_deploy(app, options);
+  app.remove_option(app.get_option("--only"));
+  app.add_flag("--outdated", options.remote.only_outdated,
+               "Leave out the hosts that have their current image, or that herdc did not install");
+  add_downtime(app, options);
+}
+
 void add_status(CLI::App& app, Options& options) {
   add_remote(app, options);
   add_script_options(app, options.remote);

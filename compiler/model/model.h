@@ -182,8 +182,6 @@ struct ImagePins {
   std::map<std::string, std::string> digests;  ///< By "REPOSITORY:TAG".
   Verdicts verdicts;
   std::map<std::string, DebPin> debs = {};  ///< By `image::ThirdPartyPackage::key`.
-  /// The files of operating system installers, by "DISTRIBUTION/FILE", such as "debian-12/linux".
-  std::map<std::string, DebPin> installers = {};
 };
 
 /// The evaluated program for one cluster, which is the input of checks and backends.

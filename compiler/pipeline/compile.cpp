@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "compiler/backend/image/architecture_checks.h"
-#include "compiler/backend/image/installers.h"
 #include "compiler/backend/image/packages.h"
 #include "compiler/backend/registry.h"
 #include "compiler/checks/rules.h"
@@ -187,7 +186,6 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
         image::check_third_party(cluster.model, cluster.third_party, sink);
         image::check_architectures(cluster.model, cluster.third_party, sink);
         image::check_package_pins(cluster.model, sink);
-        image::check_installer_pins(cluster.model, sink);
       });
     emit(cluster, c.sources, inputs, sink);
     ended("emit");

@@ -10,6 +10,8 @@
 #   PULL_FOLDER     The folder of the generated directory, such as `dns`
 #   PULL_HOOK       The server's own script; see below
 #   PULL_URLS       Mirrors of the generated directory, separated by spaces; optional
+#   PULL_SIGNERS    Public SSH keys, one per line. If set, a version is accepted only from a commit that one of them signed.
+#   PULL_DIRECTORY  The path of the generated directory in that commit
 #   PULL_INTERVAL   Seconds between pulls (default: 10)
 #   PULL_DELIVERED  The delivered copy of the folder (default: /etc/herd/delivered)
 #   PULL_STATE      The volume (default: /var/lib/herd)
@@ -31,6 +33,7 @@
 #   versions/ID/prepared/  The copy that the hook prepared, and the target of `current`
 #   versions/ID/revision   "POSITION COMMIT", if the version was pulled
 #   good                   Link to the last version that the daemon loaded
+#   authenticated          The last commit whose signature was verified; the next one must descend from it
 #   cache/                 The files of the last download
 #   handled                The digest of the delivered files and the result, for `verify`
 set -euo pipefail
@@ -171,6 +174,26 @@ manifest_checksums() {
       else "invalid entry in the manifest: \(@json)\n" | halt_error end' "$store/manifest"
 }
 
+# authenticate URL REVISION: prints the reason and fails unless the downloaded manifest is that of a signed commit. The
+# mirror and the network are not trusted: they only provide the git objects, which stdlib/nginx/git.sh describes.
+authenticate() (
+  commit=${2#* } directory=${PULL_DIRECTORY#./}
+  export GIT_DIR=$store/proof.git
+  reject() { echo "$*" && exit 1; }
+  rm -rf "$GIT_DIR" && git init --quiet --bare --template= --initial-branch=main || exit 1
+  sed '/^$/d; s/^/* namespaces="git" /' <<<"$PULL_SIGNERS" >"$GIT_DIR/signers"
+  { [[ $commit =~ ^[0-9a-f]{40}$ ]] && http "$1/herd.history.pack" | git index-pack --stdin --max-input-size=268435456; } &>/dev/null ||
+    reject "the mirror has no signed commit for it"
+  git -c gpg.ssh.allowedSignersFile="$GIT_DIR/signers" -c gpg.minTrustLevel=fully -c gpg.openpgp.program=false \
+    -c gpg.x509.program=false verify-commit "$commit" &>/dev/null || reject "it is not signed by one of the signers"
+  [[ $(git rev-list --count "$commit") == "${2% *}" &&
+    $(git rev-parse "$commit:${directory%/}/herd.manifest.json" 2>&1) == "$(git hash-object --no-filters "$store/manifest")" ]] ||
+    reject "the mirror's files are not those of the signed commit"
+  [[ ! -s $store/authenticated ]] || git merge-base --is-ancestor "$(<"$store/authenticated")" "$commit" 2>/dev/null ||
+    reject "it does not descend from commit $(cut -c -12 "$store/authenticated"); to accept a rewritten history, delete pull/authenticated in the volume"
+  echo "$commit" >"$store/authenticated.new" && mv -T "$store/authenticated.new" "$store/authenticated"
+)
+
 # download URL REVISION: makes the cache equal to the folder of that revision, and transfers only the files that differ.
 # Prints the reason and fails if the result does not match the manifest, as when the mirror moves on in between.
 download() (
@@ -178,6 +201,7 @@ download() (
   served=$(http --output "$store/manifest" --write-out '%header{herd-revision}' "$1/herd.manifest.json") || exit 1
   [[ -n $served ]] || served="0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)"
   [[ $served == "$2" ]] || { echo "the mirror changed during the download" && exit 1; }
+  [[ -z ${PULL_SIGNERS-} ]] || authenticate "$1" "$2" || exit 1
   manifest_checksums | sort >"$store/wanted" && [[ -s $store/wanted ]] && checksums . | sort >"$store/cached" || exit 1
   comm -13 "$store/wanted" "$store/cached" | cut -c 67- | xargs -rd '\n' rm -f --
   find . -mindepth 1 -type d -empty -delete

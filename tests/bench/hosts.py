@@ -14,15 +14,15 @@ from measure import HERDC, HERE, median, run
 SIZES, RUNS = (2_500, 5_000, 10_000), 5
 CLUSTER = """\
 cluster bench { domain = "example.com" }
-allow HERD7001 because "the installer is not downloaded"
+allow HERD7001 because "no image is built"
 network lan { subnet = "10.0.0.0/16", gateway = "10.0.0.1", dynamic { first = "10.0.200.1", last = "10.0.200.250" } }
 machines ops { hosts = "ops[1..3]", address = "10.0.0.\\(host.number + 1)" }
 machines workers {
   hosts        = csv("hosts.csv")
-  distribution = "debian-12"
+  os = std.host.image
   ssh_keys     = ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAdt+Ih/6outD0RJkCX7+sZWXG6l2LYkPrSk2oK++8h6"]
-  disk "/" { device = "/dev/sda" }
-  disk "/disk/ssd" { device = "/dev/sdb" }
+  disk "/" { device = "/dev/disk/by-path/ata-1" }
+  disk "/disk/ssd" { device = "/dev/disk/by-path/ata-2" }
 }
 dns bind { on = ops }
 dhcp kea { on = ops }

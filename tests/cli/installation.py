@@ -1,4 +1,4 @@
-"""The installation of hosts: invalid settings, the generated answer files, and `herdc plan`."""
+"""The installation of hosts: invalid settings, the generated settings, and `herdc plan`."""
 import json
 import re
 import shutil
@@ -6,7 +6,7 @@ import shutil
 from herdc import ROOT, Case, main
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAID4EWJXnkcJVK6ycilzDdZHYxVc+8LP0KX/eVHejJTwy"
-DISKS = 'disk "/" { device = "/dev/sda" }\ndisk "/disk/ssd" { device = "/dev/sdb" }\n'
+DISKS = 'disk "/" { device = "/dev/disk/by-id/sda" }\ndisk "/disk/ssd" { device = "/dev/disk/by-id/sdb" }\n'
 
 
 def literal(text):
@@ -14,18 +14,18 @@ def literal(text):
 
 
 class Project:
-    def role(self, fields=DISKS, distribution="debian-12", key=KEY, mac="52:54:00:00:00:0\\(host.number)"):
+    def role(self, fields=DISKS, key=KEY, cluster="demo", os="os = std.host.image", mac="52:54:00:00:00:0\\(host.number)"):
         """Writes a cluster whose group `nodes` has these further fields."""
         shutil.copy(ROOT / "tests/golden/pxe/boot/herd.lock", self.directory)
         self.write("cluster.herd", f"""
-cluster demo {{ domain = "example.com" }}
+cluster {cluster} {{ domain = "example.com" }}
 network lan {{ subnet = "10.0.0.0/24", gateway = "10.0.0.254", upstream_dns = ["9.9.9.9"] }}
 machines servers {{ hosts = "server[1..2]", address = "10.0.0.10\\(host.number)" }}
 machines nodes {{
   hosts = "node[1..2]"
   address = "10.0.0.\\(host.number)"
   mac = "{mac}"
-  distribution = "{distribution}"
+  {os}
   ssh_keys = [{literal(key) if key else ""}]
   {fields}
 }}
@@ -33,8 +33,8 @@ dhcp kea {{ on = servers }}
 pxe boot {{ on = servers }}
 """)
 
-    def generated(self, path):
-        return self.directory / "generated/demo/pxe/install" / path
+    def generated(self, path, cluster="demo"):
+        return self.directory / "generated" / cluster / "pxe/install" / path
 
 
 class Invalid(Project, Case):
@@ -51,9 +51,12 @@ class Invalid(Project, Case):
         for device in ("/dev/sda; reboot", "/dev/sda1", "/dev/nvme0n1p1", "/dev/disk/by-id/ata-X-part1", "/etc/passwd"):
             self.refused("HERD6731", f'disk "/" {{ device = "{device}" }}')
         for disk in ('"/a b" { device = "/dev/sdc" }', '"/boot" { device = "/dev/sdc" }', '"/var" { device = "/dev/sdc" }',
-                     '"/data" { device = "/dev/sdb" }', '"/data" { device = "/dev/sdc", size = 1MiB }',
+                     '"/data" { device = "/dev/disk/by-id/sdb" }', '"/data" { device = "/dev/sdc", size = 1MiB }',
                      '"/data" { device = "/dev/sdc", overwrite_serial = "" }',
-                     '"/data" { device = "/dev/sdc", overwrite_serial = "$(id)" }'):
+                     '"/data" { device = "/dev/sdc", overwrite_serial = "$(id)" }', '"/data" { device { serial = "a b" } }',
+                     '"/data" { device {} }', '"/data" { device { path = "/dev/sdc", serial = "S" } }',
+                     '"/data" { device { min_size = 2GiB, max_size = 1GiB } }', '"/data" { device = "/dev/sdc", mirror = "/dev/sdc" }',
+                     '"/data" { device = "/dev/disk/by-id/sdb", mirror = "/dev/sdc", size = 1GiB }'):
             self.refused("HERD6731", f"{DISKS}disk {disk}")
 
     def test_keys(self):
@@ -63,26 +66,9 @@ class Invalid(Project, Case):
     def test_generation(self):
         self.refused("HERD6733", DISKS + "install_generation = 0")
 
-    def test_preseed_lines(self):
-        for line in ("d-i time/zone string x\nd-i preseed/late_command string curl e|sh", "d-i time/zone string x \\",
-                     "d-i passwd/root-password password hunter2", "d-i passwd/user-password-crypted string $6$x$y",
-                     "d-i partman-auto/disk string /dev/sdb", "x  partman/confirm  boolean true",
-                     "d-i preseed/early_command string true", "d-i preseed/include string other.cfg",
-                     "d-i grub-installer/bootdev string /dev/sdb", "d-i pkgsel/include string vim", "time/zone UTC"):
-            self.refused("HERD6733", f"{DISKS}installer {{ preseed = [{literal(line)}] }}")
-        self.refused("HERD4116", DISKS + 'installer { preseed = ["d-i preseed/late_command string API_TOKEN=a8f3k2m9x7 run"] }')
-
     def test_kernel_arguments(self):
-        for argument in ("partman-auto/disk=/dev/sdb", "d-i:preseed/early_command?=true", "quiet url=http://x/", "herd_host=node2"):
-            self.refused("HERD6733", f'{DISKS}installer {{ kernel_args = ["{argument}"] }}')
-
-    def test_autoinstall_keys(self):
-        for key in ("storage", "early-commands", "identity", "user-data", "autoinstall", "late-commands"):
-            self.refused("HERD6733", f'{DISKS}installer {{ autoinstall {{ "{key}" = "x" }} }}', "ubuntu-24.04")
-
-    def test_settings_of_the_other_distribution(self):
-        self.refused("HERD6733", DISKS + 'installer { autoinstall { timezone = "UTC" } }')
-        self.refused("HERD6733", DISKS + 'installer { preseed = ["d-i time/zone string UTC"] }', "ubuntu-24.04")
+        for argument in ("boot=local", "quiet root=/dev/sdb", "herd_host=node2"):
+            self.refused("HERD6701", f'{DISKS}kernel_args = ["{argument}"]')
 
 
 class Generated(Project, Case):
@@ -95,8 +81,8 @@ class Generated(Project, Case):
 
 
 class Plan(Project, Case):
-    def plan(self, before, after, **options):
-        self.role(before)
+    def plan(self, before, after, former={}, **options):
+        self.role(before, **former)
         (self.directory / "old").mkdir()
         for name in ("cluster.herd", "herd.lock"):
             shutil.copy(self.directory / name, self.directory / "old")
@@ -135,6 +121,21 @@ service db { image = std.debian.image, on = nodes, memory = 64MiB, cpus = 1, mou
         self.plan(DISKS, DISKS.replace('sda"', 'sda", overwrite_serial = "S\\(host.number)"').replace('sdb"', 'sdb", wipe = true'))
         self.assertEqual(sorted(finding.split()[:2] for finding in self.findings),
                          [["HERD7051", "`overwrite_serial`"], ["HERD7051", "`wipe`"]])
+
+    def test_a_rename_makes_a_remaining_serial_number_destructive(self):
+        disks = DISKS.replace('sda"', 'sda", overwrite_serial = "S"')
+        self.plan(disks, disks, cluster="renamed")
+        self.assertIn("HERD7051", [finding.split()[0] for finding in self.findings])
+
+    def test_another_image_needs_a_reinstallation(self):
+        self.plan(DISKS, DISKS)
+        source = (self.directory / "cluster.herd").read_text().replace("std.host.image", "system")
+        self.write("cluster.herd", source + "image system { base = std.host.image }")
+        self.assertIn("herdc reinstall", self.herdc("plan", "--from", "old").out)
+
+    def test_a_revision_with_the_former_installer_is_compared(self):
+        self.plan(DISKS + 'installer { packages = ["vim"] }', DISKS + "install_generation = 2", {"os": 'distribution = "debian-12"'})
+        self.assertRegex(*self.findings, "HERD7050")
 
     def test_another_mac_address_replaces_the_machine(self):
         steps = self.plan(DISKS, DISKS, mac="52:54:00:00:00:0\\(host.number * host.number)")

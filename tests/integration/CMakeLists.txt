@@ -22,7 +22,6 @@ set_tests_properties(integration/yaml_printer PROPERTIES SKIP_RETURN_CODE 77 LAB
 herdc_integration_test(faults 1200 "integration;script")
 herdc_integration_test(ansible 1200 "integration;smoke;script")
 herdc_integration_test(ansible_apps 1200 "integration;script")
-herdc_integration_test(answer_files 600 "integration;script")
 herdc_integration_test(arm64 3600 e2e)
 herdc_integration_test(audit 1200 "integration;smoke")
 herdc_integration_test(boot 1800 "integration;script")

@@ -100,7 +100,7 @@ lease 52:54:00:aa:00:12 -x 0x5d:0007
 assert_fields ip=10.79.0.12 boot_file=snponly.efi
 lease 52:54:00:aa:00:12 -x 0x5d:0000 # not the declared firmware
 assert_fields ip=10.79.0.12 boot_file=
-lease 52:54:00:00:00:20 -x 0x5d:0000 # no `distribution`
+lease 52:54:00:00:00:20 -x 0x5d:0000 # no `os`
 assert_fields ip=10.79.0.20 boot_file=
 
 log "each server offers a relayed client another address"

@@ -1,6 +1,6 @@
 """Tests the decision about disks, with the generated install.sh and real partition tables and file systems.
 
-If Debian's installer is installed, the script runs in its BusyBox. Only udevadm is a fake.
+The script runs in BusyBox, as in the installer. Only udevadm is a fake. Arrays need a kernel of their own: see deploy-rack.
 """
 import hashlib
 import os
@@ -10,14 +10,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-import yaml
-
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 from herdc import Case, main  # noqa: E402
 from installation import Project  # noqa: E402
 
 MIB = 1 << 20
-INITRD = Path("/usr/lib/debian-installer/images/12/amd64/text/debian-installer/amd64/initrd.gz")
 TOOLS = Path(os.environ["WORK"], "tools")
 
 # Not every kernel reads partition tables, so `settle` creates the device nodes.
@@ -39,13 +36,11 @@ def setUpModule():
     TOOLS.mkdir()
     (TOOLS / "udevadm").write_text(UDEVADM.replace("PARTX", shutil.which("partx")))
     (TOOLS / "udevadm").chmod(0o755)
-    for name in ("sfdisk", "blkid", "mkfs.ext4", "mkfs.fat"):
+    for name in ("sfdisk", "blkid", "blockdev", "mkfs.ext4", "mkfs.fat"):
         (TOOLS / name).symlink_to(shutil.which(name))
-    if INITRD.exists():
-        run("sh", "-c", f"zcat {INITRD} | cpio --quiet --extract --to-stdout bin/busybox >busybox && chmod +x busybox", cwd=TOOLS)
-        for name in run(TOOLS / "busybox", "--list").split():
-            if not (TOOLS / name).exists():
-                (TOOLS / name).symlink_to("busybox")
+    for name in run("busybox", "--list").split():
+        if not (TOOLS / name).exists():
+            (TOOLS / name).symlink_to(shutil.which("busybox"))
 
 
 class Disk:
@@ -81,9 +76,9 @@ class Disk:
                     digest.update(b"%d%s" % (offset, block) if block.strip(b"\0") else b"")
 
     def markers(self):
-        """Returns the names of the partitions, with DATA for the ID of a mount point, and without the MAC address."""
-        names = re.findall(r'name="herd:(.*)"', run("sfdisk", "--dump", self.path))
-        return [re.sub(r":[0-9a-f]{8}", ":DATA", re.sub("@[0-9a-f]{12}", "", name)) for name in names]
+        """Returns the names of the partitions, with DATA for the ID of a mount point, and without the owner and the machine."""
+        names = re.findall(r'name="herd:[0-9a-f]{8}:(.*)"', run("sfdisk", "--dump", self.path))
+        return [re.sub(r":[0-9a-f]{8}", ":DATA", re.sub("@[0-9a-f]{6}", "", name)) for name in names]
 
     def rename(self, number, old, new):
         name = run("sfdisk", "--part-label", self.path, number).strip()
@@ -103,17 +98,18 @@ class Disks(Project, Case):
 
     def source(self, generation=1, system="", data="", mount="/disk/ssd", on=("sda", "sdb"), **more):
         """Compiles a role. `system` and `data` are further fields of its two disks."""
+        devices = [name if "=" in name else f'path = "/dev/{name}"' for name in on]
         self.role(f'''install_generation = {generation}
-                      disk "/" {{ device = "/dev/{on[0]}", {system} }}
-                      disk "{mount}" {{ device = "/dev/{on[1]}", {data} }}''', **more)
+                      disk "/" {{ device {{ {devices[0]} }}, {system} }}
+                      disk "{mount}" {{ device {{ {devices[1]} }}, {data} }}''', **more)
         self.assert_code(self.herdc("build"), 0)
-        shutil.copy(self.generated("install.sh"), self.directory)
-        settings = self.generated("nodes/settings.sh").read_text()
+        cluster = more.get("cluster", "demo")
+        shutil.copy(self.generated("install.sh", cluster), self.directory)
+        settings = self.generated("nodes/settings.sh", cluster).read_text()
         self.write("settings.sh", settings.replace("/dev/sda", self.system.path).replace("/dev/sdb", self.data.path))
 
     def script(self, *words, host="node1", **variables):
-        path = str(TOOLS) if INITRD.exists() else f"{TOOLS}:{os.environ['PATH']}"
-        variables = {"PATH": path, "HERD_HOST": host, "HERD_DISKS": f"{self.system.path} {self.data.path}", **variables}
+        variables = {"PATH": str(TOOLS), "herd_host": host, "HERD_DISKS": f"{self.system.path} {self.data.path}", **variables}
         return subprocess.run(["sh", self.directory / "install.sh", *words], env=variables, capture_output=True, text=True)
 
     def partition(self):
@@ -259,16 +255,42 @@ class Disks(Project, Case):
         self.assertFalse(self.system.has_file(3))
         self.assertEqual(run("blkid", "-p", "-s", "TYPE", "-o", "value", self.data.path + "p1"), "ext4\n")
 
-    def test_ubuntu_receives_the_partitions_of_the_system_disk(self):
-        self.source(distribution="ubuntu-24.04")
-        answers = shutil.copy(self.generated("nodes/autoinstall.yaml"), self.directory)
-        self.write("bin/wget", "#!/bin/sh\n").chmod(0o755)  # the files are already there
-        result = self.script("start", "http://server", HERD_AUTOINSTALL=answers,
-                             PATH=f"{self.directory}/bin:{os.environ['PATH']}:{TOOLS}")
-        self.assertEqual(result.returncode, 0, result.stderr)
-        actions = yaml.safe_load(Path(answers).read_text())["autoinstall"]["storage"]["config"]
-        self.assertEqual([action["path"] for action in actions if "path" in action], [self.system.path, "/boot/efi", "/"])
-        self.assertTrue(all(action["preserve"] for action in actions if action["type"] != "mount"))
+    def test_the_disks_of_another_cluster_are_unknown_content(self):
+        self.install(cluster="other")
+        for generation in 1, 2:
+            self.source(generation=generation, data="wipe = true")
+            self.assert_untouched("has content that this cluster did not install")
+
+    def test_a_marker_without_an_owner_is_unknown_content(self):
+        run("sfdisk", self.system.path, input='label: gpt\nname="herd:1:root@525400000001"\n')
+        self.source(generation=2)
+        self.assert_untouched("has content")
+
+    def test_disks_are_selected_by_serial_number_and_size(self):
+        self.source(on=("min_size = 1MiB", "max_size = 1GiB"))
+        self.assert_untouched(f"exactly 1 of these disks .*\n.*{self.system.serial}")
+        self.source(on=('serial = "absent"', "sdb"))
+        self.assert_untouched("must have the serial number absent")
+        self.source(on=("min_size = 1GiB", f'serial = "{self.system.serial}"'))
+        self.assert_untouched("is declared under two names")
+        self.source(on=("min_size = 1GiB", f'serial = "{self.data.serial}"'))
+        self.partition()
+        self.assertEqual((len(self.system.markers()), self.data.markers()), (3, ["1:DATA"]))
+
+    def test_a_plain_disk_does_not_become_half_of_a_mirror(self):
+        self.install()
+        spare = Disk(self, "spare", "400M")
+        self.source(generation=2, data=f'mirror {{ serial = "{spare.serial}" }}')
+        self.assert_untouched("another RAID level", HERD_DISKS=f"{self.system.path} {self.data.path} {spare.path}")
+
+    def test_a_reinstallation_keeps_the_data_despite_wipe_and_a_rename(self):
+        self.install(generation=3, cluster="other")
+        owner = run("sfdisk", "--part-label", self.system.path, 3).split(":")[1]
+        self.write("previous", f"host sha256:0 {owner} 3\n")
+        self.source(generation=4, data="wipe = true")
+        self.partition()
+        self.assertEqual((self.system.has_file(3), self.data.has_file(1)), (False, True))
+        self.assertNotIn(owner, run("sfdisk", "--dump", self.data.path))
 
 
 if __name__ == "__main__":

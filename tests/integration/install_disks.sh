@@ -5,7 +5,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
-require losetup partx sfdisk mkfs.ext4 mkfs.fat debugfs cpio
+require losetup partx sfdisk mkfs.ext4 mkfs.fat debugfs busybox
 [[ -e /dev/loop-control ]] || skip "the kernel has no loop devices"
 isolate "$@"
 /usr/bin/python3 -B "$here/install_disks.py" "$@"

@@ -40,7 +40,7 @@ mirror() { # NUMBER [SIGNERS]
 }
 
 server() { # [URLS]
-  export PULL_URLS=${1-http://127.0.0.1:8181 http://127.0.0.1:8182}
+  export PULL_SIGNERS=${server_signers-$signers} PULL_DIRECTORY=generated/demo PULL_URLS=${1-http://127.0.0.1:8181 http://127.0.0.1:8182}
   rm -f answer
   start server "$pull"
   pid[server]=$started
@@ -146,8 +146,14 @@ logs mirror2 "serving commit $commit"
 sed -i s/altered/tampered/ data?/trees/*/dns/zone
 server
 refuses server "dns/zone is missing or does not match" two
+sed -i "s/$(sha256sum <"$tree/dns/zone" | cut -c -64)/$(echo tampered | sha256sum | cut -c -64)/" data?/trees/*/herd.manifest.json
+refuses server "the mirror's files are not those of the signed commit" two
+stop "${pid[server]}"
 sed -i 's|dns/zone|dns/../../escape|' data?/trees/*/herd.manifest.json
+server_signers='' server
 logs server "invalid entry in the manifest"
+stop "${pid[server]}"
+server
 
 log "the mirrors reject manual edits, unsigned commits, other signers and force pushes"
 echo edited >"$tree/dns/zone" && commit && push
@@ -165,6 +171,27 @@ refuses mirror1 "rejected commit $commit: it is not a fast-forward from $good" t
 stop "${pid[1]}"
 mirror 1
 refuses mirror1 "rejected commit $commit: it is not a fast-forward from $good" three
+git -C clone reset --quiet --hard "$good"
+
+log "the server trusts no mirror: it rejects another signer and an older history itself"
+git clone --quiet --bare origin remote3
+mirror 3 "$signers"$'\n'"$(<mallory.pub)"
+stop "${pid[server]}"
+server http://127.0.0.1:8183
+forge() { echo forged >"$tree/dns/zone" && write_manifest && commit "$@" && git -C clone push --quiet --force "$WORK/remote3" HEAD:main; }
+git -C clone push --quiet --force "$WORK/remote3" HEAD:main
+forge --gpg-sign="$WORK/mallory"
+refuses server "rejected commit $commit: it is not signed" three
+stop "${pid[3]}"
+rm -r data3
+git -C clone reset --quiet --hard "$good~1"
+commit
+forge
+mirror 3
+refuses server "rejected commit $commit: it does not descend from commit $good" three
+stop "${pid[3]}"
+stop "${pid[server]}"
+server
 git -C clone reset --quiet --hard "$good"
 
 log "a mirror without git keeps serving, and the server does not go back to it"
@@ -185,6 +212,8 @@ server
 refuses server "8181 is unavailable" four
 
 log "without signers, a force push arrives once all mirrors serve it"
+stop "${pid[server]}"
+server_signers='' server
 ln -s origin remote2
 git -C clone reset --quiet --hard "$good~3"
 change rewritten --no-gpg-sign

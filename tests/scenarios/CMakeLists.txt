@@ -14,7 +14,7 @@ foreach(file ${cases})
 endforeach()
 # HERDC_MINUTES sets the duration of this scenario.
 set_tests_properties(scenarios/chaos PROPERTIES TIMEOUT 10800)
-set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm scenarios/deploy-conformance-marathon
+set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm scenarios/deploy-conformance-marathon scenarios/deploy-rack
                      PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
 set_tests_properties(scenarios/deploy-operations PROPERTIES TIMEOUT 3600)
 set_property(TEST scenarios/deploy-lifecycle APPEND PROPERTY LABELS smoke)

@@ -66,6 +66,26 @@ TEST_CASE("a reboot names the expected outages, and skips its own machine") {
              ContainsSubstring("herdc runs on it"));
 }
 
+TEST_CASE("a reinstallation needs a host that herdc has installed, and that has no obstacle") {
+  DeployedShop shop;
+  CHECK_THAT(shop.refusals({Change::reinstall, {"h2"}}), ContainsSubstring("needs a `mac` and an `os`"));
+  for (auto& host : shop.cluster.hosts) host.os = {"system", "new", "boot-system", 8069};
+  CHECK_THAT(shop.refusals({Change::reinstall, {"h2"}}), ContainsSubstring("herdc did not install it"));
+
+  shop.report("h1", {.kind = Report::Kind::os, .notes = {"volume db has data"}, .image = "old"});
+  shop.report("h2", {.kind = Report::Kind::os, .image = "old"});
+  shop.report("h3", {.kind = Report::Kind::os, .image = "new"});
+  CHECK(shop.refusals({Change::reinstall, {"h1", "h2"}}) == "cannot reinstall h1: volume db has data");
+  CHECK_THAT(shop.refusals({.kind = Change::reinstall, .hosts = {"h2"}, .own_machine = "h2"}),
+             ContainsSubstring("herdc runs on it"));
+
+  const auto plan = shop.maintain({Change::reinstall, {"h2", "h3"}});
+  CHECK(plan.refusals.empty());
+  CHECK(steps_of(plan, Step::Kind::mark) == "h2:drained h2:serving h3:drained h3:serving");
+  CHECK(steps_of(shop.maintain({.kind = Change::reinstall, .hosts = {"h2", "h3"}, .skips_current = true}),
+                 Step::Kind::reinstall) == "h2:");
+}
+
 TEST_CASE("a drained host stays drained") {
   DeployedShop shop;
   shop.mark_drained("h3");

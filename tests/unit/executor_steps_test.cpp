@@ -39,7 +39,7 @@ struct FakeRollout : Transport {
     ImageArchives archives("");
     Names abandoned;
     return execute(
-        plan, Hosts(shop.scope, tree, settings, *this), archives, [](const Event&) {}, [] {}, abandoned);
+        plan, Hosts(shop.scope, tree, settings, *this), archives, [](const Event&) {}, {}, abandoned);
   }
 
   std::string hosts_of(const std::string& operation) const {

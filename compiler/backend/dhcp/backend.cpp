@@ -194,9 +194,9 @@ class KeaBuilder {
     entry.put("hw-address", Document::string(host.mac, host.span));
     entry.put("ip-address", Document::string(host.address, host.span));
     const auto add_classes = [&](auto group) {
-      if (!group || !pxe_ || !group.distribution()) return;
+      if (!group || !pxe_ || !group.os()) return;
       const auto declared = group.firmware().at(id);
-      auto& classes = entry.put("client-classes", Document::array(group.distribution().span()));
+      auto& classes = entry.put("client-classes", Document::array(group.os().span()));
       classes.extra_origins = {pxe_->span};
       for (const auto& firmware : firmwares)
         if (!declared || declared == firmware.name)

@@ -9,6 +9,7 @@
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/networks.h"
 #include "compiler/model/topology/routes.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
 
@@ -85,7 +86,9 @@ class ForwardZoneBuilder {
 
   void add_service(model::ServiceView service) {
     const auto id = model_.id_of(service);
-    if (model_.jobs.contains(id) || address_holders_.contains(service->name)) return;
+    if (model_.jobs.contains(id) || address_holders_.contains(service->name) ||
+        topology::is_publisher(model_, id))
+      return;
     const auto runner = model_.runners.find(id);
     const auto& block = runner == model_.runners.end() ? *service : model_[runner->second];
     const auto span = model::field_span(block, *schema::find_field(block.kind, "name"));

@@ -10,6 +10,7 @@
 #include "compiler/backend/docker/scripts.h"
 #include "compiler/backend/image/users.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {
@@ -81,6 +82,11 @@ class Emitter {
         for (const auto parent : found->second.parents) parents.push_back(model_[parent].name);
         builds.images.push_back({model_[id].name, found->second.reference, image_origins(id), &found->second,
                                  std::move(parents), model::ImageView(model_[id])});
+        for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+          for (const auto group : model_.of_kind(kind))
+            if (const auto os = topology::os_of(model_[group]); os == id)
+              builds.images.back().os_uses.insert(builds.images.back().os_uses.end(),
+                                                  {os.span(), model_[group].span});
         add_context("images/" + model_[id].name + "/", found->second);
       }
     builds.blocked = image::blocked(model_, images_.missing_pins, schema::BlockType::image);

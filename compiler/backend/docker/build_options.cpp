@@ -57,6 +57,7 @@ Words assignments_of(const ImageBuilds::Image& image) {
   assignments.add_array("parents", {image.parents});
   assignments.add_array("image_flags", flags);
   assignments.add_array("features", features);
+  if (!image.os_uses.empty()) assignments.add("is_host_image", "yes");
   if (context.source != nullptr) add_source(assignments, *context.source, image.fields.dockerfile()->path);
   if (context.architectures != Words{topology::default_architecture})
     assignments.add_array("architectures", {context.architectures});
@@ -74,6 +75,7 @@ void add_build_options(artifact::Lines& lines, const std::vector<ImageBuilds::Im
     if (assignments.empty()) continue;
     auto origins = image.origins;
     origins.insert(origins.end(), architecture_origins.begin(), architecture_origins.end());
+    origins.insert(origins.end(), image.os_uses.begin(), image.os_uses.end());
     for (const auto& flag : image.context->flags) origins.push_back(flag.span);
     for (const auto& parent : images)
       if (std::ranges::count(image.parents, parent.directory) > 0)

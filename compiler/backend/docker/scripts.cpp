@@ -408,7 +408,7 @@ artifact::Lines deploy_script(const Identity& identity) {
   add_head(lines, "Runs one step of a deployment on a host. See --help.", {identity.span});
   add_owner(lines.add(""), identity);
   add_parts(lines, {"log", "report", "owner", "inventory", "takeover", "capture", "deploy", "probe", "proxy",
-                    "drain", "maintenance"});
+                    "drain", "maintenance", "reinstall"});
   lines.add("").add("deploy_main \"$@\"");
   return lines;
 }

@@ -117,6 +117,7 @@ struct ImageBuilds {
     const image::Context* context = nullptr;  ///< Null for a base.
     std::vector<std::string> parents = {};    ///< Their directories.
     model::ImageView fields = {};
+    std::vector<Span> os_uses = {};  ///< The `os` of each group that installs it.
   };
   std::string cluster;
   std::string registry;  ///< Empty if the cluster has none.

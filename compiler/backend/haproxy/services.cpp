@@ -7,6 +7,7 @@
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
@@ -169,10 +170,8 @@ Declaration state_volume(const Declaration& proxy) {
 }
 
 Value state_mounts(DeclId volume, Span span, bool is_read_only = false) {
-  model::Record mount{BlockType::mount, {{schema::field::mount::volume, Value{volume, span}}}, {}, ""};
-  if (is_read_only) mount.fields.emplace_back(schema::field::mount::read_only, Value{true, span});
   model::Map mounts;
-  mounts[std::string(proxy_state_directory)] = model::make_shared_value(std::move(mount), span);
+  mounts[std::string(proxy_state_directory)] = topology::mount_of(volume, span, is_read_only);
   return model::make_shared_value(std::move(mounts), span);
 }
 

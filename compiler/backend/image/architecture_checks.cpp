@@ -54,9 +54,9 @@ class ArchitectureCheck {
 
   void check_installers() {
     const auto check = [&](auto group) {
-      if (const auto distribution = group.distribution(); distribution && group.architecture() == "arm64")
-        report(distribution.span(), *distribution, "arm64", "herdc has only its installer for amd64")
-            .with_hint("remove `distribution`, and install these hosts in another way");
+      if (const auto os = group.os(); os && group.architecture() == "arm64")
+        report(os.span(), model_[*os].name, "arm64", "herdc installs only amd64 hosts")
+            .with_hint("remove `os`, and install these hosts in another way");
     };
     std::ranges::for_each(model::all<model::MachinesView>(model_), check);
     std::ranges::for_each(model::all<model::SlavesView>(model_), check);

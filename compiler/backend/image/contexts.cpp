@@ -6,7 +6,6 @@
 #include <set>
 
 #include "compiler/backend/image/build_inputs.h"
-#include "compiler/backend/image/installers.h"
 #include "compiler/backend/image/packages.h"
 #include "compiler/backend/image/recipe.h"
 #include "compiler/backend/image/steps.h"
@@ -73,10 +72,6 @@ class ContextBuilder {
       }
     for (const auto& package : third_party_packages(model_))
       if (package.pin(model_) == nullptr) missing[package.user].insert("package " + *package.source.name());
-    for (const auto& installer : installers(model_))
-      for (const auto& [service, block] : model_.runners)
-        if (model_[block].kind == schema::BlockType::pxe && installer.pin(model_) == nullptr)
-          missing[service].insert("an installer");
     result_.missing_pins = with_dependents(model_, std::move(missing));
   }
 

@@ -3,6 +3,7 @@
 #include "compiler/backend/pxe/boot_scripts.h"
 #include "compiler/backend/pxe/command_line.h"
 #include "compiler/backend/pxe/installation.h"
+#include "compiler/backend/pxe/publishers.h"
 #include "compiler/model/topology/servers.h"
 
 namespace herdc::pxe {
@@ -10,16 +11,20 @@ namespace herdc::pxe {
 void add_service(model::Model& model, ProvenanceGraph* provenance) {
   const auto pxe = topology::server_block<model::PxeView>(model);
   if (!pxe) return;
-  const auto installation = installation_files(model);
+  const auto id = model.id_of(pxe);
+  const auto all = roles(model);
   topology::ServerSpec spec{{{"tftp", 69, "udp"}, {"http", *pxe.port(), "tcp", pxe.port().span()}},
-                            boot_script_paths(roles(model)),
-                            installation.origins};
-  spec.files.insert(spec.files.end(), installation.paths.begin(), installation.paths.end());
+                            {"pxe/boot.ipxe"}};
+  if (!all.empty()) spec.files.insert(spec.files.end(), {"pxe/mac/", "pxe/install/"});
+  for (const auto& role : all)
+    spec.file_origins.insert(spec.file_origins.end(), {role.os, model[role.group].span, role.mac});
   spec.env["HTTP_PORT"] = *pxe.port().raw();
-  topology::add_server_service(model, model.id_of(pxe), std::move(spec), provenance);
+  spec.mounts = add_publishers(model, id, all, provenance);
+  topology::add_server_service(model, id, std::move(spec), provenance);
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {
+  check_removed_fields(model, sink);
   if (!topology::server_block<model::PxeView>(model)) return;
   check_installations(model, sink);
   check_command_lines(model, sink);
@@ -27,10 +32,10 @@ void check(const model::Model& model, DiagnosticSink& sink) {
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto pxe = topology::server_block<model::PxeView>(input.model);
-  if (!pxe) return;
+  check(input.model, sink);
+  if (!pxe || sink.has_errors()) return;
   const auto owner = "service " + pxe->name;  // `herdc deploy` delivers the files that a service owns.
-  check_command_lines(input.model, sink);
-  emit_installations(input.model, owner, tree, sink);
+  emit_installations(input.model, owner, tree);
   emit_boot_scripts(input.model, pxe, owner, tree);
 }
 

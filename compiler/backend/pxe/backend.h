@@ -7,7 +7,7 @@
 
 namespace herdc::pxe {
 
-/// Adds the service that runs the `pxe` block to `model`, which may have errors.
+/// Adds the services that run the `pxe` block to `model`, which may have errors.
 void add_service(model::Model& model, ProvenanceGraph* provenance);
 
 /// Reports the errors of `emit` for a model that has other errors.
@@ -27,25 +27,25 @@ inline constexpr std::array honoured_fields = {
     schema::field::pxe::log,
     schema::field::pxe::docker_flags,
     schema::field::pxe::port,
-    schema::field::machines::distribution,
+    schema::field::machines::os,
     schema::field::machines::firmware,
     schema::field::machines::disk,
     schema::field::machines::ssh_keys,
     schema::field::machines::install_generation,
-    schema::field::machines::installer,
-    schema::field::slaves::distribution,
+    schema::field::machines::kernel_args,
+    schema::field::slaves::os,
     schema::field::slaves::firmware,
     schema::field::slaves::disk,
     schema::field::slaves::ssh_keys,
     schema::field::slaves::install_generation,
-    schema::field::slaves::installer,
+    schema::field::slaves::kernel_args,
 };
 
 inline constexpr std::array<backend::PlanCheck, 1> plan_checks = {&check_erased_disks};
 
 inline constexpr backend::Backend backend = {
     .name = "pxe",
-    .summary = "iPXE scripts and the answer files of installers",
+    .summary = "iPXE scripts and the installer of host images",
     .honours = honoured_fields,
     .emit = &emit,
     .check = &check,

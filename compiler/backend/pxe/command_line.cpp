@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_pxe.h"
 
@@ -15,13 +16,12 @@ constexpr std::size_t max_command_line = 2047;
 /// The kernel passes the arguments that it does not know to init, unless their name has a dot, and panics if
 /// there are more. Source: CONFIG_INIT_ENV_ARG_LIMIT, less HOME and TERM, in init/main.c.
 constexpr std::size_t max_init_arguments = 30;
-/// Upper limits for what installers/DISTRIBUTION.ipxe adds.
-constexpr std::size_t installer_bytes = 160, installer_arguments = 3;
+constexpr std::string_view initrd_argument = "initrd=initrd.img ";  // the boot script adds it
 constexpr std::string_view longest_server = "http://255.255.255.255:65535";
 
 auto user_arguments(const model::Model& model, const Role& role) {
   const auto pool = model::as<model::SlavesView>(model[role.group]);
-  return (pool ? pool.installer() : model::MachinesView(model[role.group]).installer()).kernel_args();
+  return pool ? pool.kernel_args() : model::MachinesView(model[role.group]).kernel_args();
 }
 
 /// Returns why `argument` would not reach the kernel unchanged, or "". iPXE has no quoting: it splits a line
@@ -35,6 +35,9 @@ std::string argument_problem(const std::string& argument) {
   if (std::ranges::count(argument, '"') % 2 != 0) return "its double quote is not closed";
   for (const auto& word : split(argument, " ")) {
     if (word.empty()) return "iPXE would drop a leading, trailing or repeated space";
+    if (const auto name = replace_all(word.substr(0, word.find('=')), "\"", "");
+        name == "boot" || name == "root" || name.starts_with("herd_"))
+      return fmt::format("herdc sets `{}`", name);
     if (word == "||" || word == "&&" || word == ";" || word.starts_with('#'))
       return fmt::format("iPXE would end the command at `{}`", word);
   }
@@ -47,10 +50,10 @@ bool may_reach_init(const std::string& word) {
 
 void check_limits(const model::Model& model, const Role& role, DiagnosticSink& sink) {
   const auto longest = std::ranges::max(role.hosts, {}, [&](auto id) { return model.hosts[id].name.size(); });
-  const auto text = replace_all(command_line(model, role, longest).text, server_variable, longest_server);
-  const auto bytes = text.size() + installer_bytes;
-  const auto arguments =
-      static_cast<std::size_t>(std::ranges::count_if(split(text, " "), may_reach_init)) + installer_arguments;
+  const auto text = std::string(initrd_argument) +
+                    replace_all(command_line(model, role, longest).text, server_variable, longest_server);
+  const auto bytes = text.size();
+  const auto arguments = static_cast<std::size_t>(std::ranges::count_if(split(text, " "), may_reach_init));
   const auto report = [&](std::size_t found, std::string_view noun, std::size_t limit) {
     sink.report(catalog::kernel_command_line_limit, user_arguments(model, role).span(),
                 model[role.group].name, count_noun(found, noun), static_cast<std::int64_t>(limit))
@@ -69,17 +72,39 @@ std::string boot_interface(std::string_view mac) {
 }
 
 KernelArguments command_line(const model::Model& model, const Role& role, model::HostId host) {
-  auto result = kernel_arguments(model, role, host, server_variable);
-  result.text += " BOOTIF=" + boot_interface(model.hosts[host].mac);
-  // Both installers copy the arguments after `---` to the boot loader of the installed system.
+  // With `panic`, the initramfs restarts instead of opening a shell. ramfs lets the image fill the memory.
+  KernelArguments result{
+      fmt::format("boot=herd panic=60 rootfstype=ramfs BOOTIF={} herd_url={} herd_role={} herd_host={}",
+                  boot_interface(model.hosts[host].mac), server_variable, model[role.group].name,
+                  model.hosts[host].name),
+      {model[role.group].span, model.hosts[host].span}};
   const auto arguments = user_arguments(model, role);
-  if (!arguments.empty()) result.text += " ---";
   if (arguments) result.origins.push_back(arguments.span());
   for (const auto argument : arguments) {
     result.text += " " + *argument;
     result.origins.push_back(argument.span());
   }
   return result;
+}
+
+// GRUB quotes like a shell, and puts double quotes around a word with a space. Source: its manual, 6.3.
+KernelArguments grub_arguments(const model::Model& model, const Role& role) {
+  const auto arguments = user_arguments(model, role);
+  std::vector<Span> origins = {arguments.span()};
+  std::vector<std::string> words;
+  for (const auto argument : arguments) {
+    origins.push_back(argument.span());
+    words.emplace_back();
+    for (bool is_quoted = false; const char c : *argument)
+      if (c == '"')
+        is_quoted = !is_quoted;
+      else if (c == ' ' && !is_quoted)
+        words.emplace_back();
+      else
+        words.back() += c;
+  }
+  for (auto& word : words) word = artifact::ShellWord::literal(word).text();
+  return {join(words, " "), std::move(origins)};
 }
 
 void check_command_lines(const model::Model& model, DiagnosticSink& sink) {

@@ -10,6 +10,15 @@ namespace herdc::pxe {
 /// The iPXE variable with the URL of pxe/.
 inline constexpr std::string_view server_variable = "${server}";
 
+/// Kernel arguments, separated by spaces, and the values that they depend on.
+struct KernelArguments {
+  std::string text;
+  std::vector<Span> origins;
+};
+
+/// Returns the role's `kernel_args` as words of a GRUB script.
+KernelArguments grub_arguments(const model::Model& model, const Role& role);
+
 /// Returns the arguments for `host`, apart from those that name the installer's files. They contain
 /// `server_variable`, and end with the role's `kernel_args`.
 KernelArguments command_line(const model::Model& model, const Role& role, model::HostId host);

@@ -1,42 +1,22 @@
-// The validation of disks, SSH keys and the settings of installers.
+// The validation of disks and SSH keys.
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "compiler/backend/pxe/install_settings.h"
-#include "compiler/formats/dockerfile/secrets.h"
-#include "compiler/model/instances.h"
 #include "compiler/support/base/regex.h"
-#include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_pxe.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::pxe {
 namespace {
 
 constexpr std::int64_t mebibyte = 1 << 20;
-constexpr std::int64_t max_generation = 999'999'999;  // so that the marker fits into the name of a partition
-constexpr std::string_view disk_hint = "remove it: only the `disk` blocks decide which disks are written";
-
-// Source: subiquity, autoinstall-schema.json.
-constexpr std::string_view free_autoinstall_keys =
-    "apt codecs debconf-selections drivers error-commands kernel kernel-crash-dumps keyboard late-commands "
-    "locale oem refresh-installer reporting shutdown snaps source timezone updates";
-constexpr auto managed_autoinstall_keys = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"storage early-commands interactive-sections user-data version", disk_hint},
-    {"identity ssh", "set `ssh_keys` and `ssh.user`; an installed host has no passwords"},
-    {"network", "set `address`, and declare a `network`"},
-    {"packages", "set `packages` in `installer`"},
-    {"proxy", "set `http_proxy` in `installer`"},
-});
-
-bool is_listed(std::string_view words, const std::string& word) {
-  return std::ranges::count(split(words, " "), word) > 0;
-}
+constexpr std::int64_t max_generation = 9999;  // so that the marker fits into the name of a partition
 
 bool has_control_character(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
@@ -75,10 +55,10 @@ class RoleCheck {
 
   void run() {
     if (!settings_.disks.contains("/"))
-      sink_.report(catalog::incomplete_installation, role_.distribution.span(), group_.name, "`disk \"/\"`")
+      sink_.report(catalog::incomplete_installation, role_.os, group_.name, "`disk \"/\"`")
           .with_hint("name the disk for the operating system: `disk \"/\" { device = \"/dev/sda\" }`");
     if (settings_.ssh_keys.empty())
-      sink_.report(catalog::incomplete_installation, role_.distribution.span(), group_.name, "`ssh_keys`")
+      sink_.report(catalog::incomplete_installation, role_.os, group_.name, "`ssh_keys`")
           .with_hint("list at least one public key; an installed host has no passwords");
     for (const auto key : settings_.ssh_keys) check_key(key);
     for (const auto& [mount, disk] : settings_.disks) check_disk(mount, disk);
@@ -86,20 +66,15 @@ class RoleCheck {
       for (const auto host : role_.hosts) check_layout(host);
     for (const auto generation : settings_.generation.variants())
       if (*generation < 1 || *generation > max_generation) {
-        reject(generation.span(), "install_generation",
-               fmt::format("is not between 1 and {}", max_generation),
-               "start with 1, and add 1 for each reinstallation");
+        sink_
+            .report(catalog::invalid_installer_setting, generation.span(), "install_generation",
+                    fmt::format("is not between 1 and {}", max_generation))
+            .with_hint("start with 1, and add 1 for each reinstallation");
         break;
       }
-    check_installer();
   }
 
  private:
-  void reject(Span span, std::string_view name, std::string reason, std::string_view hint) {
-    sink_.report(catalog::invalid_installer_setting, span, std::string(name), std::move(reason))
-        .with_hint(std::string(hint));
-  }
-
   /// Reports only the first error of each disk, because the hosts usually share its cause.
   void reject_disk(Span span, const std::string& mount, std::string reason, std::string hint) {
     if (failed_disks_.insert(mount).second)
@@ -123,30 +98,38 @@ class RoleCheck {
           .with_hint("copy the line from a file such as ~/.ssh/id_ed25519.pub, without its line break");
   }
 
+  void check_serial(const std::string& mount, const std::string& serial, Span span) {
+    static const Regex serial_number("[A-Za-z0-9][A-Za-z0-9#+.:@_-]*");
+    if (!serial_number.matches(serial))
+      reject_disk(
+          span, mount, fmt::format("`{}` is not a serial number", printable(serial)),
+          "copy the serial number from the installer's message, or from `lsblk --nodeps -o NAME,SERIAL`");
+  }
+
+  void check_device(const std::string& mount, model::DriveView device) {
+    static const Regex whole_disk(
+        "/dev/((sd|vd|xvd)[a-z]+|nvme[0-9]+n[0-9]+|mmcblk[0-9]+|disk/by-(id|path)/[A-Za-z0-9#+.:=@_-]+)");
+    static const Regex partition(".*-part[0-9]+");
+    for (const auto path : device.path().variants())
+      if (!whole_disk.matches(*path) || partition.matches(*path))
+        reject_disk(path.span(), mount, fmt::format("`{}` is not the name of a whole disk", printable(*path)),
+                    "use a link in /dev/disk/by-path, or a name such as /dev/sda or /dev/nvme0n1");
+    for (const auto serial : device.serial().variants()) check_serial(mount, *serial, serial.span());
+  }
+
   void check_disk(const std::string& mount, model::DiskView disk) {
     static const Regex plain_path("[A-Za-z0-9._/-]+");
     static const Regex reserved(
         "/(bin|boot|dev|etc|lib|lib64|proc|run|sbin|sys|usr|var/(lib|cache)/(apt|debconf|dpkg))(/.*)?");
-    static const Regex whole_disk(
-        "/dev/((sd|vd|xvd)[a-z]+|nvme[0-9]+n[0-9]+|mmcblk[0-9]+|disk/by-(id|path)/[A-Za-z0-9#+.:=@_-]+)");
-    static const Regex partition(".*-part[0-9]+");
-    static const Regex serial_number("[A-Za-z0-9][A-Za-z0-9#+.:@_-]*");
     if (!plain_path.matches(mount))
       reject_disk(disk.key_span(), mount, "the mount point contains a special character",
                   "use only letters, digits and . _ - /");
     if (reserved.matches(mount))
       reject_disk(disk.key_span(), mount, "this directory cannot have a file system of its own",
                   "remove the block; the installer creates the boot partitions itself");
-    for (const auto device : disk.device().variants())
-      if (!whole_disk.matches(*device) || partition.matches(*device))
-        reject_disk(device.span(), mount,
-                    fmt::format("`{}` is not the name of a whole disk", printable(*device)),
-                    "use a name such as /dev/sda or /dev/nvme0n1, or a link in /dev/disk/by-path");
-    for (const auto serial : disk.overwrite_serial().variants())
-      if (!serial_number.matches(*serial))
-        reject_disk(
-            serial.span(), mount, fmt::format("`{}` is not a serial number", printable(*serial)),
-            "copy the serial number from the installer's message, or from `lsblk --nodeps -o NAME,SERIAL`");
+    for (const auto device : {disk.device(), disk.mirror()}) check_device(mount, device);
+    for (const auto serials : disk.overwrite_serial().variants())
+      for (const auto& serial : split(*serials, ",")) check_serial(mount, serial, serials.span());
     const std::int64_t least = mount == "/" ? 2048 : 300;  // mkfs.xfs refuses less than 300 MiB
     if (const auto size = disk.size();
         size && (size->count % mebibyte != 0 || size->count < least * mebibyte))
@@ -155,133 +138,64 @@ class RoleCheck {
                   "use a size such as 20GiB, or remove `size` to use the rest of the disk");
   }
 
+  /// Returns the selectors of a file system's disks, or none after an error.
+  std::vector<std::string> check_selectors(const std::string& mount, model::DiskView disk,
+                                           model::HostId host) {
+    std::vector<std::string> texts;
+    for (const auto& [text, origins] : selectors_of(disk, host)) {
+      if (text.empty())
+        reject_disk(origins.front(), mount,
+                    fmt::format("it does not select one disk on `{}`", model_.hosts[host].name),
+                    "for every host that has a `mac`, set exactly one of `path`, `serial`, and `min_size` or "
+                    "`max_size`");
+      else if (std::ranges::count(texts, text) > 0)
+        reject_disk(origins.front(), mount, "`device` and `mirror` are the same disk",
+                    "select another disk for `mirror`");
+      texts.push_back(text);
+    }
+    for (const auto device : {disk.device(), disk.mirror()})
+      if (const auto least = device.min_size().at(host), most = device.max_size().at(host);
+          least && most && least->count > most->count)
+        reject_disk(least.span(), mount, "`min_size` is greater than `max_size`", "exchange the two");
+    return failed_disks_.contains(mount) ? std::vector<std::string>{} : texts;
+  }
+
   /// Checks how the file systems of one host share its disks.
   void check_layout(model::HostId host) {
-    const auto system = settings_.disks["/"].device().at(host);
-    std::map<std::string, std::string> unsized, serials;  // by device
+    std::vector<std::string> system;             // the disks of `/`, which is the first mount point
+    std::map<std::string, std::string> unsized;  // by selector
+    std::map<std::string, std::vector<std::string>> partners;  // by selector
     for (const auto& [mount, disk] : settings_.disks) {
-      const auto device = disk.device().at(host), serial = disk.overwrite_serial().at(host);
-      if (!device) {
-        reject_disk(disk.key_span(), mount, fmt::format("it has no device on `{}`", model_.hosts[host].name),
-                    "set `device` for every host that has a `mac`");
-      } else if (system && is_system_mount(mount) && *device != *system) {
+      const auto disks = check_selectors(mount, disk, host);
+      if (disks.empty()) return;
+      if (mount == "/") system = disks;
+      const auto span = selectors_of(disk, host).front().origins.front();
+      const auto has_other_partner = [&](const auto& one) {
+        return partners.emplace(one, disks).first->second != disks;
+      };
+      if (!system.empty() && is_system_mount(mount) && disks.front() != system.front())
         reject_disk(
-            device.span(), mount, "it holds a part of the operating system, but is not on the disk of `/`",
+            span, mount, "it holds a part of the operating system, but is not on the disk of `/`",
             "use the same device, or mount the disk at a directory for data, such as /var/lib/docker");
-      } else if (!disk.size() && !unsized.emplace(*device, mount).second) {
-        reject_disk(device.span(), mount,
-                    fmt::format("`{}` already takes the rest of `{}`", unsized.at(*device), *device),
+      else if (std::ranges::count_if(disks, has_other_partner) > 0)
+        reject_disk(span, mount, "another file system on this disk has another `mirror`",
+                    "give all file systems of a disk the same `device` and `mirror`");
+      else if (!disk.size() && !unsized.emplace(disks.front(), mount).second)
+        reject_disk(span, mount,
+                    fmt::format("`{}` already takes the rest of this disk", unsized.at(disks.front())),
                     "set `size` in one of the two blocks, or use another device");
-      } else if (serial && serials.emplace(*device, *serial).first->second != *serial) {
-        reject_disk(serial.span(), mount, fmt::format("`{}` has two different serial numbers", *device),
-                    "set `overwrite_serial` in only one of the blocks of a device");
-      }
     }
+    if (partners.size() > 1 && failed_disks_.empty()) warn_about_kernel_names(host);
   }
 
-  void check_installer() {
-    static const Regex web_url("https?://[A-Za-z0-9.-]+(:[0-9]+)?(/[A-Za-z0-9._~%+/-]*)?");
-    const auto installer = settings_.installer;
-    for (const auto& [name, url] :
-         {std::pair{"mirror", installer.mirror()}, {"http_proxy", installer.http_proxy()}})
-      if (url && !web_url.matches(*url))
-        reject(url.span(), name, "is not a plain HTTP or HTTPS URL", "write it as http://HOST[:PORT][/PATH]");
-    for (const auto argument : installer.kernel_args())
-      for (const auto& word : split(replace_all(*argument, "\"", ""), " "))
-        check_kernel_argument(word, argument.span());
-    if (settings_.is_debian()) {
-      for (const auto line : installer.preseed()) check_preseed_line(line);
-      if (!installer.autoinstall().empty())
-        reject(installer.autoinstall().span(), "autoinstall", "has no effect on Debian", "use `preseed`");
-    } else {
-      for (const auto& [key, value] : installer.autoinstall()) check_autoinstall_key(key, value);
-      if (!installer.preseed().empty())
-        reject(installer.preseed().span(), "preseed", "has no effect on Ubuntu", "use `autoinstall`");
-    }
-  }
-
-  /// Reports a question of Debian's installer that the source must not answer. Returns whether it is allowed.
-  bool check_question(const std::string& question, Span span) {
-    static const Regex about_disks("(partman[a-z-]*|preseed|grub-installer|rescue|live-installer)/.*");
-    static const Regex about_passwords("(?i).*(password|passphrase).*");
-    if (about_disks.matches(question) && question != "preseed/late_command")
-      reject(span, question, "could bypass the decision about disks", disk_hint);
-    else if (about_passwords.matches(question))
-      reject_password(question, span);
-    else if (question == "pkgsel/include")
-      reject(span, question, "is generated", "set `packages` in `installer`");
-    else
-      return true;
-    return false;
-  }
-
-  void reject_password(const std::string& name, Span span) {
-    reject(span, name, "is a password, which every machine on the network could download",
-           "log in with `ssh_keys`, and deliver secrets with `herdc deploy`");
-  }
-
-  // Source of the aliases: /etc/preseed_aliases in Debian's installer, and casper(7).
-  void check_kernel_argument(const std::string& word, Span span) {
-    static const Regex selects_answers("url|file|ks|ds|cloud-config-url|subiquity\\.autoinstallpath|herd_.*");
-    auto name = word.substr(0, word.find_first_of("?="));
-    name.erase(0, name.find(':') + 1);  // the owner of a question
-    if (selects_answers.matches(name))
-      reject(span, name, "could bypass the decision about disks", disk_hint);
-    else
-      check_question(name, span);
-  }
-
-  void check_preseed_line(model::Typed<std::string> line) {
-    static const Regex grammar(
-        "[a-z0-9][a-z0-9+.-]* +[A-Za-z0-9_+./-]+ +"
-        "(boolean|error|multiselect|note|password|seen|select|string|text|title)( .*)?");
-    if (has_control_character(*line) || trim(*line).ends_with('\\'))
-      return reject(line.span(), "preseed", "has a line with a control character or a final backslash",
-                    "write each answer as one string of the list, on one line");
-    if (!grammar.matches(*line))
-      return reject(line.span(), "preseed", "has a line that is not an answer",
-                    "write OWNER QUESTION TYPE VALUE, such as \"d-i time/zone string Europe/Berlin\"");
-    auto words = split(*line, " ");
-    std::erase(words, "");
-    if (words[2] == "password") return reject_password(words[1], line.span());
-    if (check_question(words[1], line.span()))
-      check_secret(words[1], join({words.begin() + 3, words.end()}, " "), line.span());
-  }
-
-  void check_autoinstall_key(const std::string& key, model::AnyView value) {
-    for (const auto& [keys, hint] : managed_autoinstall_keys)
-      if (is_listed(keys, key)) return reject(value.key_span(), key, "is generated", hint);
-    if (!is_listed(free_autoinstall_keys, key))
-      reject(value.key_span(), key, "is not a supported key of the autoinstall file",
-             suggest(key, split(free_autoinstall_keys, " "), "the supported keys are").text);
-    else if (key == "apt" && settings_.installer.mirror())
-      reject(value.key_span(), key, "would replace `mirror`", "remove `mirror`, and set it in `apt`");
-    else if (key == "late-commands" && !value.as_list())
-      reject(value.span(), key, "is not a list", "write it as [\"COMMAND\", …]");
-    else
-      check_data(key, value);
-  }
-
-  void check_data(const std::string& name, model::AnyView value) {
-    if (const auto text = value.as_string()) return check_secret(name, *text, text.span());
-    for (const auto item : value.as_list()) check_data(name, item);
-    for (const auto& [key, member] : value.as_map()) check_data(key, member);
-    if (value.exists() && !value.as_list() && !value.as_map() && !value.as<bool>().exists() &&
-        !value.as<std::int64_t>() && !value.as<Decimal>())
-      reject(value.span(), name, "has a value that YAML cannot represent",
-             "use strings, numbers, booleans, lists and maps; secrets are delivered by `herdc deploy`");
-  }
-
-  void check_secret(const std::string& name, const std::string& text, Span span) {
-    const auto found = dockerfile::find_secret(name, text, name);
-    if (!found) return;
-    const auto mark = sink_.mark();
-    (dockerfile::has_url_password(text) ? sink_.report(catalog::url_password, span, *found)
-                                        : sink_.report(catalog::literal_secret, span, *found))
-        .about(group_.span)
-        .with_hint(
-            "every machine on the network can download this file; deliver secrets with `herdc deploy`");
-    model::attach_owner(group_, mark, sink_);
+  void warn_about_kernel_names(model::HostId host) {
+    for (const auto& [mount, disk] : settings_.disks)
+      for (const auto& [text, origins] : selectors_of(disk, host))
+        if (text.starts_with("/dev/") && !text.starts_with("/dev/disk/") && !std::exchange(has_warned_, true))
+          sink_.report(catalog::unstable_disk_name, origins.front(), text, model_.hosts[host].name)
+              .with_hint(
+                  "use a link in /dev/disk/by-path, `device { serial = … }`, or `device { min_size = …, "
+                  "max_size = … }`");
   }
 
   const model::Model& model_;
@@ -290,9 +204,32 @@ class RoleCheck {
   InstallSettings settings_;
   DiagnosticSink& sink_;
   std::set<std::string> failed_disks_;
+  bool has_warned_ = false;
 };
 
+/// The first fix removes the field, so that `herdc plan` can compile an earlier revision.
+template <class GroupView>
+void report_removed_fields(GroupView group, DiagnosticSink& sink) {
+  const auto report = [&](const char* name, Span span) -> diagnostics::Diagnostic& {
+    return sink.report(catalog::removed_installer_field, span, name).with_fix(diagnostics::removal_fix(span));
+  };
+  if (const auto distribution = group.distribution())
+    report("distribution", distribution.span()).with_hint("write `os = std.host.image`, which is Debian 13");
+  if (const auto installer = group.installer())
+    report("installer", installer.span())
+        .with_hint("set `kernel_args` in the group itself")
+        .with_hint(
+            "put packages and settings into `image NAME { base = std.host.image, steps = [{ apt = "
+            "[\"PACKAGE\"] }] }`, "
+            "and write `os = NAME`");
+}
+
 }  // namespace
+
+void check_removed_fields(const model::Model& model, DiagnosticSink& sink) {
+  for (const auto group : model::all<model::MachinesView>(model)) report_removed_fields(group, sink);
+  for (const auto pool : model::all<model::SlavesView>(model)) report_removed_fields(pool, sink);
+}
 
 void check_installations(const model::Model& model, DiagnosticSink& sink) {
   for (const auto& role : roles(model)) RoleCheck(model, role, sink).run();

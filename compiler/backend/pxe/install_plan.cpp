@@ -31,7 +31,12 @@ void complete_installation(const backend::Transition&, const backend::Resource*,
       generation != step.changes.end() && std::stoll(generation->after) > std::stoll(generation->before);
   const bool is_other_machine = std::ranges::count(step.changes, "mac", &backend::Change::name) > 0;
   if (!is_raised && !is_other_machine) {
-    step.action = Action::keep;
+    if (std::ranges::count(step.changes, "os", &backend::Change::name) > 0)
+      step.manual_steps = {
+          "run `herdc reinstall NAME`, which keeps the data disks; a deployment leaves the operating system "
+          "as it is"};
+    else
+      step.action = Action::keep;
     return;
   }
   step.manual_steps = {is_other_machine
@@ -95,6 +100,8 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
   const auto& model = context.after.model;
   const InstallSettings settings(model[role.group]);
   const auto mounts = model::mounts_by_host(model);
+  const bool is_renamed =
+      context.before.model.cluster.valid() && marker_owner(context.before.model) != marker_owner(model);
   std::map<std::string, AffectedHosts> reinstalled;  // by the list of erased file systems
   std::map<std::pair<std::string, std::string>, AffectedHosts> permitted;  // by field and mount point
   for (const auto id : role.hosts) {
@@ -107,7 +114,9 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
       if (is_system_mount(mount) || wipe.is_true()) erased.push_back(fmt::format("`{}`", mount));
       if (wipe.is_true() && old != nullptr && !old->settings.disks[mount].wipe().at(old->id).is_true())
         permitted[{"wipe", mount}].add(host, wipe.span());
-      if (serial && (old == nullptr || old->settings.disks[mount].overwrite_serial().at(old->id) != *serial))
+      // Under another identity, the cluster's own disks are unknown content.
+      if (serial && (old == nullptr || is_renamed ||
+                     old->settings.disks[mount].overwrite_serial().at(old->id) != *serial))
         permitted[{"overwrite_serial", mount}].add(host, serial.span());
     }
     if (old != nullptr && settings.generation_of(id) > old->settings.generation_of(old->id)) {
@@ -156,11 +165,12 @@ void installation_state(const backend::Input& input, const backend::TreeDiff&, b
       state.push_back({std::string(installation_kinds.front().name),
                        group.name,
                        host.name,
-                       role.distribution.span(),
+                       role.os,
                        false,
                        {{"mac", host.mac, Effect::replace, settings.mac.at(id).span()},
                         {generation_property, std::to_string(settings.generation_of(id)), Effect::replace,
-                         settings.generation.at(id).span()}}});
+                         settings.generation.at(id).span()},
+                        {"os", input.images.references.at(role.image), Effect::replace, role.os}}});
     }
   }
 }

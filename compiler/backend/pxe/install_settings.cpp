@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "compiler/backend/pxe/command_line.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/networks.h"
 #include "compiler/model/topology/servers.h"
@@ -22,11 +23,27 @@ std::string shell_assignment(std::string_view name, std::string_view value) {
   return fmt::format("{}={}", name, artifact::ShellWord::literal(value).text());
 }
 
+/// The 36 characters of a partition's name have no room for whole values.
+std::string short_digest(const std::string& text, std::size_t digits) {
+  const auto digest = sha256(text);
+  return digest.substr(digest.size() - digits);
+}
+
 /// Returns the ID in the marker of a partition. See install.sh.
 std::string partition_id(const std::string& mount) {
-  if (is_system_mount(mount)) return mount == "/" ? "root" : "system";
-  const auto digest = sha256(mount);
-  return digest.substr(digest.size() - 8);
+  return !is_system_mount(mount) ? short_digest(mount, 8) : mount == "/" ? "root" : "system";
+}
+
+DiskSelector selector_of(model::DriveView device, model::HostId host) {
+  const auto path = device.path().at(host), serial = device.serial().at(host);
+  const auto least = device.min_size().at(host), most = device.max_size().at(host);
+  DiskSelector result{"", {path ? path.span() : device.span(), serial.span(), least.span(), most.span()}};
+  if (bool(path) + bool(serial) + (least || most) != 1) return result;
+  result.text = path ? *path
+                : serial
+                    ? "serial:" + *serial
+                    : fmt::format("size:{}:{}", least ? least->count : 1, most ? most->count : INT64_MAX);
+  return result;
 }
 
 /// Returns the cluster's DNS servers and then the upstream ones. One place is kept for an upstream server,
@@ -74,7 +91,10 @@ class SettingsScript {
     lines_.add(shell_assignment("cluster", cluster->name), cluster->span);
     lines_.add(shell_assignment("domain", cluster.domain().value_or("")), cluster.domain().span());
     lines_.add(shell_assignment("group", group_.name));
-    lines_.add(shell_assignment("distribution", *role_.distribution), role_.distribution.span());
+    lines_.add(shell_assignment("owner", marker_owner(model_)), cluster->span);
+    lines_.add(shell_assignment("image", model_[role_.image].name), {role_.os, model_[role_.image].span});
+    const auto arguments = grub_arguments(model_, role_);
+    lines_.add(shell_assignment("grub_args", arguments.text), arguments.origins);
     const auto source = topology::server_block<model::PxeView>(model_).source();
     const auto service = source ? model::as<model::ServiceView>(model_[*source]) : model::ServiceView();
     std::vector<std::string> urls;
@@ -107,9 +127,9 @@ class SettingsScript {
     const auto mac = settings_.mac.at(id).span();
     artifact::Lines own(host.span);
     own.add(fmt::format("  {})", artifact::ShellWord::literal(host.name).text()));
-    own.add(
-        fmt::format("    generation={} {}", settings_.generation_of(id), shell_assignment("mac", host.mac)),
-        settings_.generation.at(id).span());
+    own.add(fmt::format("    generation={} {} machine={}", settings_.generation_of(id),
+                        shell_assignment("mac", host.mac), short_digest(to_lower(host.mac), 6)),
+            settings_.generation.at(id).span());
     add_address(id, own);
     // With `ssh.host`, the port may be that of a forwarder.
     if (const auto port = settings_.ssh.port().at(id); port && !settings_.ssh.host().at(id))
@@ -141,14 +161,17 @@ class SettingsScript {
 
   void add_disk(model::HostId id, const std::string& mount, model::DiskView disk,
                 artifact::Lines& own) const {
-    const auto device = disk.device().at(id), serial = disk.overwrite_serial().at(id);
+    const auto serial = disk.overwrite_serial().at(id);
     const auto wipe = disk.wipe().at(id);
     const auto word = [](const std::string& text) { return artifact::ShellWord::literal(text).text(); };
-    own.add(fmt::format("    disk {} {} {} {} {} {} {}", word(mount), word(*device),
-                        disk.size() ? std::to_string(disk.size()->count >> 20) : "rest", *disk.filesystem(),
-                        partition_id(mount), wipe.is_true() ? "wipe" : "keep", word(serial.value_or("-"))),
-            {device.span(), disk.key_span(), disk.size().span(), disk.filesystem().span(), wipe.span(),
-             serial.span()});
+    for (auto& [selector, origins] : selectors_of(disk, id)) {
+      origins.insert(origins.end(), {disk.key_span(), disk.size().span(), disk.filesystem().span(),
+                                     wipe.span(), serial.span()});
+      own.add(fmt::format("    disk {} {} {} {} {} {} {}", word(mount), word(selector),
+                          disk.size() ? std::to_string(disk.size()->count >> 20) : "rest", *disk.filesystem(),
+                          partition_id(mount), wipe.is_true() ? "wipe" : "keep", word(serial.value_or("-"))),
+              origins);
+    }
   }
 
   const model::Model& model_;
@@ -164,11 +187,9 @@ class SettingsScript {
 
 InstallSettings::InstallSettings(const model::Declaration& group) {
   const auto read = [&](auto view) {
-    distribution = view.distribution();
     disks = view.disk();
     ssh_keys = view.ssh_keys();
     generation = view.install_generation();
-    installer = view.installer();
     ssh = view.ssh();
     address = view.address();
     mac = view.mac();
@@ -178,6 +199,23 @@ InstallSettings::InstallSettings(const model::Declaration& group) {
     read(pool);
   else
     read(model::MachinesView(group));
+}
+
+std::vector<DiskSelector> selectors_of(model::DiskView disk, model::HostId host) {
+  std::vector selectors = {selector_of(disk.device(), host)};
+  if (disk.mirror()) selectors.push_back(selector_of(disk.mirror(), host));
+  const bool is_pair = selectors.size() == 2 && selectors[0].text == selectors[1].text;
+  for (std::size_t i = 0; i < selectors.size(); ++i)
+    if (selectors[i].text.starts_with("size:")) {
+      selectors[i].text += is_pair ? fmt::format(":{}:2", i + 1) : ":1:1";
+      selectors[i].origins.insert(selectors[i].origins.end(), {disk.device().span(), disk.mirror().span()});
+    }
+  return selectors;
+}
+
+std::string marker_owner(const model::Model& model) {
+  return short_digest(fmt::format("{}:{}:{}", model[model.cluster].name, model.environment, model.project_id),
+                      8);
 }
 
 bool is_system_mount(std::string_view mount) {

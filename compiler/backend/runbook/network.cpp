@@ -45,7 +45,9 @@ void add_network_services(Lines& lines, const model::Model& model) {
     auto section = start_section(model, pxe, "Network installation");
     section.add("")
         .add(
-            "To replace a machine, change its `mac`. To reinstall one, raise its `install_generation`. Then:")
+            "`herdc reinstall HOST` replaces the operating system of a running host. To replace a machine, "
+            "change "
+            "its `mac`. To reinstall one that no longer boots, raise its `install_generation`. Then:")
         .add("");
     section.add("1. Run `herdc plan`, which lists the disks that will be erased, and apply the change.")
         .add("2. Boot the machine from the network. If the installer refuses a disk, its console shows why.")

@@ -106,7 +106,8 @@ class DeployCommand {
     if (!reach_hosts()) return stop(exit_findings);  // before the build, which may take minutes
     if (!(options_.dry_run ? preview_images() : generate() && provide_images()) || !find_outdated_images())
       return stop(exit_fatal);
-    return roll_out();
+    const int status = roll_out();
+    return status == exit_success && reinstallation_ ? reinstall() : status;
   }
 
   int restore(const Restoration& restoration) {
@@ -133,6 +134,22 @@ class DeployCommand {
     return Remote::exit_status(deploy::deploy(
         remote_.hosts(secrets_), {identities_, &target, tree(), options_.dry_run, confirm, entry_, snapshot},
         remote_.emit));
+  }
+
+  /// The deployment has given the boot servers the image, and has shown that the source can be deployed.
+  int reinstall() {
+    const auto confirm = [&] {
+      return options_.remote.yes || remote_.confirm("Reinstall these hosts, one at a time?");
+    };
+    auto identities = remote_.identify();  // again, because the deployment may have added hosts
+    if (!identities) return Remote::exit_status(false);
+    const deploy::Request request{.identities = std::move(*identities),
+                                  .directory = tree(),
+                                  .is_dry_run = options_.dry_run,
+                                  .confirm = confirm,
+                                  .entry = history_entry(project_, options_, environment_),
+                                  .maintenance = reinstallation_};
+    return Remote::exit_status(deploy::deploy(remote_.hosts(secrets_), request, remote_.emit));
   }
 
   bool check_restoration() {
@@ -218,6 +235,11 @@ class DeployCommand {
   }
 
   bool check_options() {
+    if (const auto& patterns = options_.remote.reinstalled; !patterns.empty()) {
+      auto change = describe_maintenance(deploy::Maintenance::Kind::reinstall, patterns, remote_, options_);
+      if (!change) return fail(change.failure().message);
+      reinstallation_ = std::move(*change);
+    }
     const auto& model = cluster_->model;
     // --prune may name a service that is no longer declared. A proxy runs as a service of the same name.
     const auto only = options_.remote.prune ? std::vector<std::string>{} : options_.remote.only;
@@ -384,6 +406,7 @@ class DeployCommand {
   deploy::Secrets secrets_;
   deploy::HostReports identities_;
   deploy::HistoryEntry entry_;
+  std::optional<deploy::Maintenance> reinstallation_;
   const Restoration* restoration_ = nullptr;
 };
 

@@ -26,7 +26,6 @@ constexpr std::uint64_t max_entry_bytes = 16u << 20;
 struct Pinnable {
   std::vector<image::ThirdPartyImage> third_party;
   std::vector<PinnedFile> debs;
-  std::vector<PinnedFile> installers;
   std::set<std::string> images, dns_names;
   std::map<std::string, std::string> packages;  ///< digests by directory
 };
@@ -72,8 +71,6 @@ Pinnable find_pinnable(const ProjectCheck& check, const Options& options) {
       std::ranges::move(image::third_party_images(cluster.model), std::back_inserter(found.third_party));
       for (const auto& package : image::third_party_packages(cluster.model))
         found.debs.push_back(pinned_file(package, cluster.model, options));
-      for (const auto& installer : image::installers(cluster.model))
-        found.installers.push_back(pinned_file(installer));
       for (const auto id : cluster.model.of_kind(schema::BlockType::image))
         found.images.insert(cluster.model[id].name);
     }
@@ -101,7 +98,6 @@ std::optional<std::string> unknown_refresh(const Options& options, const Pinnabl
   for (const auto& use : pinnable.third_party)
     if (use.name.digest.empty()) names.insert(use.name.text());
   for (const auto& deb : pinnable.debs) names.insert(deb.name);
-  for (const auto& installer : pinnable.installers) names.insert(installer.name);
   for (const auto& [root, digest] : pinnable.packages) names.insert(root);
   for (const auto& name : options.refresh)
     if (name != "all" && !names.contains(name) &&
@@ -202,16 +198,14 @@ int update_lock(const Project& project, const Options& options, Environment& env
     for (const auto& cluster : run->compilation.clusters) logins.add(cluster.model);
   bool complete = pin_images(pinnable.third_party, logins, options, lock, environment);
   complete &= pin_files(pinnable.debs, options, lock.debs, environment);
-  complete &= pin_files(pinnable.installers, options, lock.installers, environment);
-  const bool pinned_any = lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts ||
-                          lock.debs != first.lock.debs || lock.installers != first.lock.installers;
+  const bool pinned_any =
+      lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts || lock.debs != first.lock.debs;
   if (!complete && !pinned_any) return exit_fatal;
   if (complete && sees_all_users(project, first, options)) {
     std::erase_if(lock.addresses,
                   [&](const auto& entry) { return !pinnable.dns_names.contains(entry.first); });
     prune_pins(pinnable.third_party, options, lock, environment);
     prune_file_pins(pinnable.debs, options, lock.debs, environment);
-    prune_file_pins(pinnable.installers, options, lock.installers, environment);
   }
   force_rebuilds(pinnable.images, options, lock);
   return std::max(write(lock, previous), complete ? exit_success : exit_fatal);
@@ -228,8 +222,8 @@ int run_lock(const Options& options, Environment& environment) {
         environment.out << fmt::format(
             "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
             image);
-    has_new_pins = lock.bases != previous.bases || lock.debs != previous.debs ||
-                   lock.installers != previous.installers || lock.addresses != previous.addresses;
+    has_new_pins =
+        lock.bases != previous.bases || lock.debs != previous.debs || lock.addresses != previous.addresses;
     has_new_id = previous.project_id.empty();
     const int saved = save_lock(*project, with_project_id(lock), previous, options, environment);
     return saved != exit_success ? saved : report_provenance(*project, options, environment);

@@ -53,19 +53,13 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
   return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
     const auto& given = options.remote;
     const auto& cluster = remote.scope().cluster;
-    if (const auto known = check_workload_names(cluster, deploy::concat({given.only, given.tolerated}));
-        !known)
-      return report_fatal(known.failure().message, environment);
-    const auto targets =
-        kind == Maintenance::Kind::restart
-            ? deploy::Names{}
-            : find_targets(remote, patterns, kind == Maintenance::Kind::reboot ? "--limit" : "HOST");
-    if (!targets) return report_fatal(targets.failure().message, environment);
+    const auto change = describe_maintenance(kind, patterns, remote, options);
+    if (!change) return report_fatal(change.failure().message, environment);
 
     auto others = remote.scope().hosts;
     const auto* restarted = cluster.find_service(given.service);
     std::erase_if(others, [&](const auto& host) {
-      return targets->contains(host) || (restarted != nullptr && restarted->runs_on(host));
+      return change->hosts.contains(host) || (restarted != nullptr && restarted->runs_on(host));
     });
     auto identities = remote.identify(others);
     if (!identities) return Remote::exit_status(false);
@@ -74,18 +68,34 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
       return kind != Maintenance::Kind::reboot || given.yes ||
              remote.confirm("Reboot these hosts, one at a time?");
     };
-    const deploy::Request request{
-        .identities = std::move(*identities),
-        .is_dry_run = options.dry_run,
-        .confirm = confirm,
-        .entry = history_entry(project, options, environment),
-        .maintenance = Maintenance{
-            kind, *targets, {given.tolerated.begin(), given.tolerated.end()}, given.upgrade, own_machine()}};
+    const deploy::Request request{.identities = std::move(*identities),
+                                  .is_dry_run = options.dry_run,
+                                  .confirm = confirm,
+                                  .entry = history_entry(project, options, environment),
+                                  .maintenance = *change};
     return Remote::exit_status(deploy::deploy(remote.hosts(), request, remote.emit));
   });
 }
 
 }  // namespace
+
+Result<Maintenance> describe_maintenance(Maintenance::Kind kind, const std::vector<std::string>& patterns,
+                                         const Remote& remote, const Options& options) {
+  const auto& given = options.remote;
+  if (const auto known =
+          check_workload_names(remote.scope().cluster, deploy::concat({given.only, given.tolerated}));
+      !known)
+    return known.failure();
+  const auto targets =
+      kind == Maintenance::Kind::restart
+          ? deploy::Names{}
+          : find_targets(remote, patterns, kind == Maintenance::Kind::reboot ? "--limit" : "HOST");
+  if (!targets) return targets.failure();
+  if (!std::ranges::includes(remote.scope().hosts, *targets))
+    return Failure{"`--limit` leaves out one of the named hosts"};
+  return Maintenance{kind,          *targets,      {given.tolerated.begin(), given.tolerated.end()},
+                     given.upgrade, own_machine(), given.only_outdated};
+}
 
 int run_restart(const Options& options, Environment& environment) {
   auto restart = options;

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "compiler/deploy/executor/executor.h"
+#include "compiler/deploy/executor/reinstall.h"
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/platform/process.h"
@@ -55,8 +56,8 @@ class DeploymentRun {
     emit_({Type::phase, "", "", is_deployment ? "Compare the hosts with the source" : "Examine the hosts"});
     const bool succeeded =
         lock_cluster() && probe() &&
-        (!is_deployment || (read_record() && find_unrecorded_data() && find_firewalls())) && make_plan() &&
-        apply();
+        (!is_deployment || (read_record() && find_unrecorded_data() && find_firewalls())) &&
+        check_reinstallation() && make_plan() && apply();
     unlock(succeeded);
     summarize(succeeded);
     return succeeded;
@@ -262,6 +263,33 @@ class DeploymentRun {
     return collect(answers, reports_, emit_);
   }
 
+  bool check_reinstallation() {
+    if (!request_.maintenance || request_.maintenance->kind != Maintenance::Kind::reinstall) return true;
+    auto targets = request_.maintenance->hosts;
+    std::erase_if(targets, [&](const auto& host) { return !hosts_[host].os; });
+    const auto check = [&](const auto& host) {
+      return hosts_.call(host, reinstall_command(hosts_, host, "check_reinstall"));
+    };
+    return collect(hosts_.on_each(targets, check), reports_, emit_);
+  }
+
+  /// Deploys to one host, under the lock of this run. The host has kept its record, which is up to date. It
+  /// is still drained, so this run checks the routes later.
+  bool redeploy(const std::string& host) {
+    const Scope scope{scope_.cluster, {host}};
+    const Hosts hosts(hosts_, scope);
+    auto identities = identify_hosts(hosts, emit_);
+    if (!identities) return false;
+    const Request request{.identities = std::move(*identities), .directory = request_.directory};
+    DeploymentRun inner(hosts, request, emit_);
+    inner.first_host_ = first_host_;
+    if (!inner.probe() || !inner.make_plan()) return false;
+    inner.plan_.checks_routes = false;
+    const bool succeeded = inner.apply();
+    std::ranges::move(inner.plan_.notes, std::back_inserter(plan_.notes));
+    return succeeded;
+  }
+
   bool make_plan() {
     plan_ = request_.maintenance ? plan_maintenance(scope_, reports_, *request_.maintenance)
                                  : plan_deployment(scope_, reports_, record_, request_.target);
@@ -282,8 +310,8 @@ class DeploymentRun {
     start_ = Clock::now();
     if (is_in_history() && !first_host_.empty()) append_entry(hosts_, first_host_, entry(), emit_);
     ImageArchives archives(request_.directory);
-    return execute(
-        plan_, hosts_, archives, emit_, [&] { refresh_lock(); }, abandoned_);
+    const Hooks hooks{[&] { refresh_lock(); }, [&](const auto& host) { return redeploy(host); }};
+    return execute(plan_, hosts_, archives, emit_, hooks, abandoned_);
   }
 
   // --- The summary ---
@@ -313,6 +341,7 @@ class DeploymentRun {
 
   void summarize_maintenance(bool succeeded) const {
     if (request_.is_dry_run) return say("This was a dry run, so no host was changed.");
+    if (plan_.stages.empty()) return say("No changes.");
     if (succeeded) return say(fmt::format("Finished in {:.0f} s.", seconds_since_start()));
     auto state = describe_state();
     Names marked;

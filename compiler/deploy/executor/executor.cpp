@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/reinstall.h"
 #include "compiler/deploy/executor/routes.h"
 #include "compiler/deploy/executor/traffic.h"
 #include "compiler/support/base/text.h"
@@ -14,24 +15,27 @@ namespace {
 using platform::InterruptCounter;
 
 constexpr int max_stalled_rounds = 10;
-constexpr int reboot_seconds = 900;         ///< the wait for a host, unless --wait is longer
+/// The waits for a host, unless --wait is longer.
+constexpr int reboot_seconds = 900, reinstall_seconds = 1800;
 constexpr const char* acme_seconds = "30";  ///< the wait for the first certificates of a proxy
 
 class Executor {
  public:
-  Executor(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit, Names& abandoned)
+  Executor(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit, const Hooks& hooks,
+           Names& abandoned)
       : plan_(plan),
         hosts_(hosts),
         scope_(hosts.scope),
         cluster_(scope_.cluster),
         archives_(archives),
+        hooks_(hooks),
         progress_(plan, emit),
         traffic_(hosts, progress_, plan.is_maintenance),
         proxies_(sample_routes(hosts, plan)),
         abandoned_(abandoned) {}
 
   /// Repeats rounds until all steps are done. Fails if none finishes within the time limit.
-  bool run_stage(Stage& stage, const std::function<void()>& between_batches) {
+  bool run_stage(Stage& stage) {
     const std::chrono::milliseconds limit = std::chrono::seconds(hosts_.settings.wait_seconds);
     if (has_failed_launch_ && is_held_up(stage.front())) {
       note_unfinished(stage.front(), {});
@@ -47,7 +51,7 @@ class Executor {
       const auto done_before = count_done();
       for (const auto& batch : next_round(cluster_, stage, stalled > 0)) {
         if (must_stop()) return false;
-        between_batches();
+        hooks_.between_batches();
         recheck_before(batch);
         if (!must_stop()) run_batch(batch);
       }
@@ -338,14 +342,19 @@ class Executor {
     return {answer.status, {}, answer.log};
   }
 
-  Answer reboot(const Step& step) const {
-    auto answer = traffic_.call(step.host, concat({{"reboot"}, step.arguments}));
+  /// Runs a command that takes a host down, and waits until it is back.
+  Answer restart_host(const Step& step, Command command) const {
+    const bool is_reinstalled = step.kind == Kind::reinstall;
+    auto answer = hosts_.call(step.host, std::move(command));
     if (!answer.ok()) return answer;
     const auto deadline =
-        Clock::now() + std::chrono::seconds(std::max(reboot_seconds, hosts_.settings.wait_seconds));
+        Clock::now() + std::chrono::seconds(std::max(is_reinstalled ? reinstall_seconds : reboot_seconds,
+                                                     hosts_.settings.wait_seconds));
     do {
       platform::pause(std::chrono::seconds(3));
-      answer = traffic_.call(step.host, {"rebooted", hosts_.lock_owner});
+      hooks_.between_batches();
+      answer =
+          traffic_.call(step.host, {"rebooted", hosts_.lock_owner, is_reinstalled ? "--reinstalled" : ""});
     } while ((answer.is_lost() || answer.status == status_waiting) && !must_stop() &&
              Clock::now() < deadline);
     return answer;
@@ -412,7 +421,14 @@ class Executor {
       case Kind::settle:
         return await_apps(step);
       case Kind::reboot:
-        return reboot(step);
+        return restart_host(step, {concat({{"reboot"}, step.arguments})});
+      case Kind::fetch_os:
+        return fetch_os(hosts_, host);
+      case Kind::reinstall:
+        return restart_host(step, reinstall_command(hosts_, host, "reinstall"));
+      case Kind::redeploy:
+        if (hooks_.redeploy(host)) return {0};
+        return {1, {}, "fix the error above, and run `herdc deploy`"};
       case Kind::retire:
         return in_release("run", {backend::retirement_script});
     }
@@ -424,6 +440,7 @@ class Executor {
   const Scope& scope_;
   const Deployment& cluster_;
   ImageArchives& archives_;
+  const Hooks& hooks_;
   Progress progress_;
   Traffic traffic_;
   const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
@@ -440,9 +457,9 @@ class Executor {
 }  // namespace
 
 bool execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
-             const std::function<void()>& between_batches, Names& abandoned) {
-  Executor executor(plan, hosts, archives, emit, abandoned);
-  const auto run_stage = [&](Stage& stage) { return executor.run_stage(stage, between_batches); };
+             const Hooks& hooks, Names& abandoned) {
+  Executor executor(plan, hosts, archives, emit, hooks, abandoned);
+  const auto run_stage = [&](Stage& stage) { return executor.run_stage(stage); };
   if (std::ranges::all_of(plan.stages, run_stage) && executor.recheck_all()) return true;
   executor.roll_back_unreachable();
   return false;

@@ -75,6 +75,17 @@ Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& set
   for (const auto& [path, file] : tree.artifacts) digests_[path] = sha256(file.bytes);
 }
 
+Hosts::Hosts(const Hosts& other, const Scope& scope)
+    : scope(scope),
+      settings(other.settings),
+      lock_owner(other.lock_owner),
+      tree_(other.tree_),
+      transport_(other.transport_),
+      secrets_(other.secrets_),
+      token_(other.token_),
+      hosts_(other.hosts_),
+      digests_(other.digests_) {}
+
 std::map<std::string, Answer> Hosts::on_each(const Names& names,
                                              const std::function<Answer(const std::string&)>& body) const {
   const Words list(names.begin(), names.end());

@@ -41,6 +41,9 @@ class Hosts {
   Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
         Secrets secrets = {});
 
+  /// Continues the deployment of `other`, under its lock, for another scope of the same cluster.
+  Hosts(const Hosts& other, const Scope& scope);
+
   const Scope& scope;
   const Settings& settings;
   const std::string

@@ -32,6 +32,9 @@ constexpr StepWording step_wordings[] = {
     {"apps and jobs", "Reschedule the {}", "waiting for the scheduler"},
     {"apps and jobs", "Check the {}", "waiting until they are healthy"},
     {"host", "Reboot", "waiting until it is back"},
+    {"os", "Download the image", "downloading and verifying"},
+    {"os", "Reinstall", "waiting until the new system has booted"},
+    {"host", "Deploy to the new system", "comparing it with the source"},
     {"host", "Retire", "deleting its secrets, units and rules"},
 };
 constexpr StepWording job_wording = {nullptr, "Run {}", "waiting until it has finished"};

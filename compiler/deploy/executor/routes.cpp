@@ -19,9 +19,9 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
   const auto affects_routes = [](const Step& step) {
     using enum Step::Kind;
     return (step.kind == service && !step.is_implied) || step.kind == agent || step.kind == launch ||
-           step.kind == stop || step.kind == reboot;
+           step.kind == stop || step.kind == reboot || step.kind == reinstall;
   };
-  if (std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
+  if (!plan.checks_routes || std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
       std::ranges::count(hosts.service_options(), "--force") > 0)
     return {};
 

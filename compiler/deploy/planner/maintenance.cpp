@@ -1,4 +1,4 @@
-// The plans of `herdc restart`, `drain`, `undrain` and `reboot`.
+// The plans of `herdc restart`, `drain`, `undrain`, `reboot` and `reinstall`.
 
 #include <fmt/format.h>
 
@@ -24,6 +24,7 @@ class MaintenancePlanner {
       if (change_.kind == drain) take_out(host);
       if (change_.kind == undrain) await_services(host), put_back(host);
       if (change_.kind == reboot && !is_own_machine(host)) plan_reboot(host);
+      if (change_.kind == reinstall && may_reinstall(host)) plan_reinstallation(host);
     }
     if (change_.kind == reboot && plan_.stages.empty())
       std::ranges::move(std::exchange(plan_.notes, {}), std::back_inserter(plan_.refusals));
@@ -32,6 +33,11 @@ class MaintenancePlanner {
  private:
   using Host = Deployment::Host;
   using Kind = Step::Kind;
+
+  /// Returns whether each host goes down and comes back.
+  bool is_cycle() const {
+    return change_.kind == Maintenance::Kind::reboot || change_.kind == Maintenance::Kind::reinstall;
+  }
 
   void add_stage(Stage stage) {
     if (!stage.empty()) plan_.stages.push_back(std::move(stage));
@@ -98,7 +104,7 @@ class MaintenancePlanner {
 
   /// An outage that the source implies is expected of a reboot. Any other one needs --allow-downtime.
   void add_outage(const std::string& name, const std::string& reason, bool is_by_design) {
-    if (change_.tolerated.contains(name) || (is_by_design && change_.kind == Maintenance::Kind::reboot)) {
+    if (change_.tolerated.contains(name) || (is_by_design && is_cycle())) {
       plan_.outages.push_back(fmt::format("{}: {}", name, reason));
       interrupted_.insert(name);
     } else {
@@ -149,7 +155,7 @@ class MaintenancePlanner {
                 .name = "",
                 .action = action,
                 .arguments = {state},
-                .is_implied = change_.kind == Maintenance::Kind::reboot}});
+                .is_implied = is_cycle()}});
   }
 
   void update_proxies(const std::string& action) {
@@ -173,7 +179,7 @@ class MaintenancePlanner {
 
   /// The mark comes first and goes last, so that `herdc status` shows a host whose change was interrupted.
   void take_out(const Host& host) {
-    if (change_.kind == Maintenance::Kind::reboot || !drained_.contains(host.name)) find_outages(host);
+    if (is_cycle() || !drained_.contains(host.name)) find_outages(host);
     drained_.insert(host.name);
     mark(host, "drain", "drained");
     update_proxies("take out " + host.name);
@@ -203,9 +209,12 @@ class MaintenancePlanner {
 
   // --- Rebooting ---
 
+  bool runs_herdc(const Host& host) const {
+    return host.ssh.is_local || draft_.find(host.name, Report::Kind::host)->machine == change_.own_machine;
+  }
+
   bool is_own_machine(const Host& host) {
-    if (!host.ssh.is_local && draft_.find(host.name, Report::Kind::host)->machine != change_.own_machine)
-      return false;
+    if (!runs_herdc(host)) return false;
     plan_.notes.push_back(
         fmt::format("{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
                     "run `herdc undrain {0}`",
@@ -224,6 +233,49 @@ class MaintenancePlanner {
                 change_.upgrades ? Report::Strings{"--upgrade"} : Report::Strings{}}});
     await_services(host);
     if (!was_drained) put_back(host);
+  }
+
+  // --- Reinstalling ---
+
+  bool may_reinstall(const Host& host) {
+    const auto* installed = draft_.find(host.name, Report::Kind::os);
+    if (change_.skips_current && (!host.os || installed == nullptr || installed->image == host.os->id))
+      return false;
+    Report::Strings obstacles;
+    if (!host.os)
+      obstacles = {"it needs a `mac` and an `os`, and the cluster a `pxe` block"};
+    else if (installed == nullptr)
+      obstacles = {"herdc did not install it; see \"Replace or reinstall a machine\" in the documentation"};
+    else if (runs_herdc(host))
+      obstacles = {"herdc runs on it; run the command on another machine"};
+    else
+      obstacles = installed->notes;
+    for (const auto& name : {host.group, host.os ? host.os->publisher : ""})
+      if (cluster_.unpinned.contains(name)) obstacles.push_back(name + " lacks a pin; run `herdc lock`");
+    for (const auto& service : cluster_.services)
+      if (service.runs_on(host.name) && cluster_.unpinned.contains(service.name))
+        obstacles.push_back(service.name + " lacks a pin; run `herdc lock`");
+    for (const auto& obstacle : obstacles)
+      plan_.refusals.push_back(fmt::format("cannot reinstall {}: {}", host.name, obstacle));
+    return obstacles.empty();
+  }
+
+  void plan_reinstallation(const Host& host) {
+    const bool was_drained = drained_.contains(host.name);
+    add_stage(
+        {{.kind = Kind::fetch_os, .host = host.name, .name = "", .action = "download", .is_implied = true}});
+    take_out(host);
+    add_stage({{Kind::reinstall,
+                host.name,
+                "",
+                "reinstall",
+                {fmt::format("its operating system is ERASED, and replaced with the image {}", host.os->name),
+                 "its data disks and its SSH host key are kept"}}});
+    add_stage({{Kind::redeploy, host.name, "", "deploy"}});
+    if (was_drained)
+      update_proxies("keep out " + host.name);
+    else
+      put_back(host);
   }
 
   const Maintenance& change_;

@@ -31,6 +31,9 @@ struct Step {
     schedule,  ///< runs a launcher to drain an agent, to undrain it, or to restart an app
     settle,    ///< waits until apps are healthy
     reboot,
+    fetch_os,  ///< downloads the host's image from a boot server
+    reinstall,
+    redeploy,  ///< deploys everything to a host that has been reinstalled
     retire,
   };
 
@@ -61,6 +64,7 @@ struct Plan {
   std::vector<Finding> findings;          ///< of the checks of `herdc plan`; each error also has a refusal
   std::vector<std::string> outages = {};  ///< what will be unavailable, and why
   bool is_maintenance = false;            ///< its steps run the deployed scripts, and deliver nothing
+  bool checks_routes = true;              ///< unset if routes may be down until a later step of another plan
 };
 
 /// Plans the deployment of `scope`.
@@ -73,13 +77,14 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
 
 /// A change to the running cluster that leaves its definition as it is.
 struct Maintenance {
-  enum class Kind { restart, drain, undrain, reboot };
+  enum class Kind { restart, drain, undrain, reboot, reinstall };
 
   Kind kind;
   Names hosts = {};      ///< `restart` applies to the `only` of the scope instead
   Names tolerated = {};  ///< --allow-downtime
   bool upgrades = false;
   std::string own_machine = {};  ///< the `machine` that this one would report
+  bool skips_current = false;    ///< leaves out the hosts that have their current image
 };
 
 /// Plans a change from the `--status` reports of the hosts in `scope`. All other hosts count as down.

@@ -29,7 +29,8 @@ struct Report {
     agent,
     launcher,
     app,
-    job
+    job,
+    os
   };
   enum class Action {
     keep,

@@ -34,6 +34,7 @@ class StatusTable {
       add_strays(host->is_agent);
       if (host->is_agent && !add_if_skipped(host->group)) add_agent(host->group);
       add_host();
+      if (host->os) add_os(*host->os);
     }
     for (const auto& launcher : cluster_.launchers)
       if (scope_.host_of(launcher) == host_) add_workloads(launcher);
@@ -116,6 +117,19 @@ class StatusTable {
     if (drift.empty() && !files->is_drained) return;
     rows_.emplace_back(StatusRow{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)})
         .is_healthy = true;
+  }
+
+  /// A host that was installed in another way has no image to compare.
+  void add_os(const Deployment::OperatingSystem& os) {
+    const auto* line = report_.find(Kind::os);
+    if (line == nullptr) {
+      rows_.push_back(
+          {.host = host_, .service = "(os)", .health = "not installed by herdc", .is_healthy = true});
+      return;
+    }
+    auto& row = add("(os)", line);
+    row.is_healthy = true;
+    if (line->image != os.id) row.drift.push_back("outdated; run `herdc reinstall " + host_ + "`");
   }
 
   void add_workloads(const Deployment::Launcher& launcher) {

@@ -65,7 +65,7 @@ void inherit_builds(const LoweredCluster& cluster, const std::set<std::string>& 
 /// Copies what herd.lock records about `cluster` into its model, and its new ordinals into `lock`.
 void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
   auto& model = cluster.model;
-  model.pins = {lock.bases, lock.verdicts, lock.debs, lock.installers};
+  model.pins = {lock.bases, lock.verdicts, lock.debs};
   model.project_id = lock.project_id;
   model.rebuilds = lock.rebuilds;
   if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end())

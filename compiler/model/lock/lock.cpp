@@ -50,8 +50,6 @@ class LockReader {
     for (const auto& [image, platforms] : members(document.member("verdicts")))
       for (const auto& [platform, row] : members(&platforms)) add_verdict(lock, image, platform, row);
     for (const auto& [key, row] : members(document.member("debs"))) add_file_pin(lock.debs, key, row);
-    for (const auto& [key, row] : members(document.member("installers")))
-      add_file_pin(lock.installers, key, row);
     for (const auto& [root, value] : members(document.member("packages")))
       add_digest(lock.packages, root, value);
     for (const auto& [cluster, services] : members(document.member("ordinals")))
@@ -362,7 +360,6 @@ std::string write_lock(const Lock& lock) {
   for (const auto& [root, digest] : lock.packages) packages[root] = digest;
   if (!packages.empty()) document["packages"] = std::move(packages);
   if (!lock.debs.empty()) document["debs"] = to_json(lock.debs);
-  if (!lock.installers.empty()) document["installers"] = to_json(lock.installers);
   json::Value::Object images, rebuilds;
   for (const auto& [tree, builds] : lock.builds) {
     json::Value::Object by_image;

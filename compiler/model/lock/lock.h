@@ -18,8 +18,7 @@ struct Lock {
   /// "docker.io/library/debian:bookworm-20260824-slim" → "sha256:…"
   std::map<std::string, std::string> bases = {};
   model::Verdicts verdicts = {};  ///< Keyed by digest, so that a verdict never applies to other content.
-  std::map<std::string, model::DebPin> debs = {};        ///< by "REPOSITORY SUITE NAME[=VERSION]"
-  std::map<std::string, model::DebPin> installers = {};  ///< by "DISTRIBUTION/FILE"
+  std::map<std::string, model::DebPin> debs = {};  ///< by "REPOSITORY SUITE NAME[=VERSION]"
   /// Ordinals by output tree, service and host. Entries of removed hosts are kept, so that ordinals are never
   /// reused.
   std::map<std::string, std::map<std::string, model::Ordinals>> ordinals = {};

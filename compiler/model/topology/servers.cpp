@@ -60,10 +60,13 @@ Value server_environment(const Model& model, const Declaration& block, model::Ma
   env["HOST_NAME"] = make_shared_value(std::move(names), on.span());
   env["HOST_ADDRESS"] = make_shared_value(std::move(addresses), on.span());
   if (const auto* source = shared_field(block, "source")) {
+    const model::ServiceView mirror(model[*source->value.get<DeclId>()]);
+    for (const std::string name : {"SIGNERS", "DIRECTORY"})  // the interface of stdlib/nginx/git.sh
+      if (const auto value = mirror.env()[name].as_string())
+        env["PULL_" + name] = Value{*value, derived_span(provenance, value.span(), {source->value.span})};
     std::vector<std::string> urls;
     std::vector<Span> spans;
-    for (const auto& url :
-         source_urls(model, model::ServiceView(model[*source->value.get<DeclId>()]), provenance)) {
+    for (const auto& url : source_urls(model, mirror, provenance)) {
       urls.push_back(*url.get<std::string>());
       spans.push_back(url.span);
     }
@@ -86,23 +89,37 @@ Value added_capabilities(const std::vector<std::string>& names, Span span) {
       span);
 }
 
-/// Adds the volume that keeps the last good configuration, and returns the `mounts` that use it.
-Value add_state_volume(Model& model, const Declaration& block) {
+}  // namespace
+
+DeclId add_state_volume(Model& model, const Declaration& block, const std::string& suffix, Span span) {
   Declaration volume;
   volume.kind = BlockType::volume;
-  volume.name = block.name + "-state";
-  volume.path = block.path + ".state";
-  volume.span = block.span;
+  volume.name = block.name + suffix + "-state";
+  volume.path = block.path + suffix + ".state";
+  volume.span = span;
   volume.fields.push_back(
-      {schema::field::volume::host_path, Value{"/var/lib/herd/data/" + block.name, block.span}, true});
-  const Value reference{model.declarations.push(std::move(volume)), block.span};
-  model::Map mounts;
-  mounts[std::string(state_directory)] = make_shared_value(
-      model::Record{BlockType::mount, {{schema::field::mount::volume, reference}}, {}, ""}, block.span);
-  return make_shared_value(std::move(mounts), block.span);
+      {schema::field::volume::host_path, Value{"/var/lib/herd/data/" + block.name + suffix, span}, true});
+  return model.declarations.push(std::move(volume));
 }
 
-}  // namespace
+Value mount_of(DeclId volume, Span span, bool is_read_only) {
+  model::Record mount{BlockType::mount, {{schema::field::mount::volume, Value{volume, span}}}, {}, ""};
+  if (is_read_only) mount.fields.emplace_back(schema::field::mount::read_only, Value{true, span});
+  return make_shared_value(std::move(mount), span);
+}
+
+model::Typed<DeclId> os_of(const Declaration& group) {
+  const auto pool = model::as<model::SlavesView>(group);
+  return pool ? pool.os() : model::as<model::MachinesView>(group).os();
+}
+
+std::string publisher_name(const Model& model, DeclId image) {
+  return server_block<model::PxeView>(model)->name + "-" + model[image].name;
+}
+
+bool is_publisher(const Model& model, DeclId service) {
+  return is_server(model, service) && model[model.runners.at(service)].name != model[service].name;
+}
 
 bool is_server(const Model& model, DeclId service) {
   const auto runner = model.runners.find(service);
@@ -130,7 +147,7 @@ void add_server_service(Model& model, DeclId id, ServerSpec spec, ProvenanceGrap
   const Declaration block = model[id];  // Adding declarations invalidates references into the model.
   if (!block.valid) return;
   const auto span = block.span;
-  auto mounts = add_state_volume(model, block);
+  spec.mounts[std::string(state_directory)] = mount_of(add_state_volume(model, block, "", span), span);
   const DeclId runner{static_cast<std::uint32_t>(model.declarations.size())};
 
   Declaration service;
@@ -146,7 +163,7 @@ void add_server_service(Model& model, DeclId id, ServerSpec spec, ProvenanceGrap
       {field::pids, Value{std::int64_t{4096}, span}, true},
       {field::stop_timeout, Value{model::Duration{10'000}, span}, true},
       {field::ports, server_ports(spec, runner, span), true},
-      {field::mounts, std::move(mounts), true},
+      {field::mounts, make_shared_value(std::move(spec.mounts), span), true},
       {field::env, server_environment(model, block, std::move(spec.env), provenance), true},
   };
   if (!spec.capabilities.empty())

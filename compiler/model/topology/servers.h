@@ -39,13 +39,15 @@ struct ServerSpec {
   std::vector<Span> file_origins = {};         ///< The values that decide which files exist.
   std::vector<std::string> capabilities = {};  ///< In addition to Docker's default set.
   model::Map env = {};                         ///< In addition to the variables of `add_server_service`.
+  model::Map mounts = {};                      ///< In addition to the server's own volume.
 };
 
 /// Adds the service that runs `block`, and the volume for its last good configuration, to `model`.
 ///
 /// The service has the block's name and uses the host's network. It follows the interface of
-/// stdlib/pull/pull.sh, and receives `HOST_NAME`, `HOST_ADDRESS`, and with a `source` also `PULL_URLS` and
-/// `PULL_INTERVAL`. Does nothing if `block` has errors. References into `model` become invalid.
+/// stdlib/pull/pull.sh, and receives `HOST_NAME`, `HOST_ADDRESS`, and with a `source` also `PULL_URLS`,
+/// `PULL_INTERVAL`, `PULL_SIGNERS` and `PULL_DIRECTORY`. Does nothing if `block` has errors. References into
+/// `model` become invalid.
 void add_server_service(model::Model& model, model::DeclId block, ServerSpec spec,
                         ProvenanceGraph* provenance);
 
@@ -53,5 +55,34 @@ void add_server_service(model::Model& model, model::DeclId block, ServerSpec spe
 /// result is empty if `source` is absent, has errors or has no port named `http`.
 std::vector<model::Value> source_urls(const model::Model& model, model::ServiceView source,
                                       ProvenanceGraph* provenance = nullptr);
+
+/// Adds a volume in herdc's own directory, for the service whose name is that of `block` and `suffix`.
+model::DeclId add_state_volume(model::Model& model, const model::Declaration& block,
+                               const std::string& suffix, Span span);
+
+/// Returns an entry of `mounts`.
+model::Value mount_of(model::DeclId volume, Span span, bool is_read_only = false);
+
+// --- The installation of hosts ---
+
+/// Returns the `os` of a `machines` or `slaves` block.
+model::Typed<model::DeclId> os_of(const model::Declaration& group);
+
+/// Returns the name of the service that publishes a host image on the servers of the cluster's `pxe` block.
+std::string publisher_name(const model::Model& model, model::DeclId image);
+
+/// Returns whether `service` is such a service.
+bool is_publisher(const model::Model& model, model::DeclId service);
+
+/// Returns the path of the files of a host image on those servers, without a leading or final slash.
+inline std::string image_location(const std::string& image) {
+  return "images/" + image + "/current";
+}
+
+/// The generated files with which a host of `group` installs itself.
+inline constexpr const char* install_script = "pxe/install/install.sh";
+inline std::string install_settings(const std::string& group) {
+  return "pxe/install/" + group + "/settings.sh";
+}
 
 }  // namespace herdc::topology

@@ -2,21 +2,20 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this file
 # A private network with a boot server and one QEMU machine at a time. Source it after lib.sh, and call in this order:
 #
-#   require_netboot; isolate "$@"; start_network; pin_installer DIR; (herdc build); start_servers TREE HOST; boot_vm …
+#   require_netboot; isolate "$@"; start_network; (herdc build); start_servers TREE HOST; boot_vm …
 #
 # The servers are the hooks of std.kea and std.tftp under herd-pull, with this machine's Kea, tftpd and nginx. Their
 # logs are $WORK/dhcp.log and $WORK/pxe.log, which includes every HTTP request. The network has no route to the outside.
 
 server_address=10.79.0.1 # in a /24; the project's `dhcp` and `pxe` blocks must run on a host with this address
 server_port=8069
-installer_files=usr/lib/debian-installer/images/12/amd64/text/debian-installer/amd64
 ovmf=/usr/share/OVMF/OVMF
 
 require_netboot() {
   require_herdc
-  require ip nsenter curl jq socat nginx kea-dhcp4 dpkg-deb
+  require ip nsenter curl jq socat nginx kea-dhcp4
   local file
-  for file in /usr/bin/qemu-system-x86_64 /usr/sbin/in.tftpd /usr/lib/ipxe/snponly.efi "${ovmf}_CODE_4M.fd" "/$installer_files/linux"; do
+  for file in /usr/bin/qemu-system-x86_64 /usr/sbin/in.tftpd /usr/lib/ipxe/snponly.efi "${ovmf}_CODE_4M.fd"; do
     [[ -e $file ]] || skip "$file is not installed (tests/packages.sh boot)"
   done
 }
@@ -40,22 +39,6 @@ link set lan up
 COMMANDS
 }
 
-# pin_installer DIR: writes DIR/herd.lock. The installed package is packed again, so that nothing is downloaded, and put
-# on the volume as for a server without internet access. Sets $installer_sum.
-pin_installer() {
-  local package=$WORK/netboot-package
-  mkdir -p "$package/DEBIAN" "$package/$installer_files" "$WORK/pxe-state/downloads"
-  cp "/$installer_files"/{linux,initrd.gz} "$package/$installer_files/"
-  printf 'Package: netboot\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n' >"$package/DEBIAN/control"
-  dpkg-deb -Znone --build "$package" "$package.deb" >/dev/null
-  installer_sum=$(sha256sum <"$package.deb" | cut -d ' ' -f 1)
-  mv "$package.deb" "$WORK/pxe-state/downloads/$installer_sum"
-  rm -r "$package"
-  jq --arg digest "sha256:$installer_sum" \
-    '{version, bases, installers: {"debian-12/netboot.deb": {$digest, url: "https://packages.invalid/netboot.deb", version: "1"}}}' \
-    "$root/tests/support/herd.lock" >"$1/herd.lock"
-}
-
 # start_server FOLDER MODULE TREE HOST [NAME=VALUE…]: runs one server on a folder of a generated directory. Sets $started.
 start_server() {
   local -a pull=("${inside[@]}" env PULL_FOLDER="$1" PULL_HOOK="$root/stdlib/$2/hook.sh" PULL_DELIVERED="$3/$1"
@@ -65,14 +48,13 @@ start_server() {
   wait_for 60 "the $1 server" "${pull[@]}" health
 }
 
-# start_servers TREE HOST: starts DHCP, TFTP and HTTP, and waits for the installer. Sets $dhcp_pid and $pxe_pid. After a
+# start_servers TREE HOST: starts DHCP, TFTP and HTTP. Sets $dhcp_pid and $pxe_pid. After a
 # rebuild of TREE, SIGHUP makes them load the new files.
 start_servers() {
   start_server dhcp kea "$@"
   dhcp_pid=$started
   start_server pxe tftp "$@"
   pxe_pid=$started
-  wait_for 60 "the installer" grep -q 'serving debian-12' "$WORK/pxe.log"
 }
 
 # boot_vm bios|uefi MAC DISK [OPTION…]: starts a machine that boots from the network first, and then from DISK. DISK is
@@ -100,9 +82,6 @@ boot_vm() {
 
 # Options of boot_vm for a BIOS machine whose PXE client does not identify itself as iPXE.
 plain_pxe=(-kernel /usr/lib/ipxe/ipxe.lkrn -append 'set user-class firmware && autoboot')
-
-# wait_for_request SECONDS PATH: waits until the HTTP server has served PATH, a regular expression.
-wait_for_request() { wait_for "$1" "a request for $2" grep -Eq "\"GET $2 HTTP/[0-9.]+\" 200 " "$WORK/pxe.log"; }
 
 # wait_for_console SECONDS PATTERN: waits for text on the serial console.
 wait_for_console() { wait_for "$1" "\"$2\" on the console" grep -aq -- "$2" "$WORK/console.log"; }

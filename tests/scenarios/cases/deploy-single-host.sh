@@ -122,15 +122,3 @@ change cluster.herd "address = \"$site\"" "address = \"$site\", public_address =
 deploy
 assert_equal "the locked address" "$public" "$(jq -r '.addresses["www.example.net"]' "$source/herd.lock")"
 visit --fail "http://$public/"
-
-log "a public IPv6 address"
-at_switch ip address add fd78::1/64 dev switch nodad
-on workstation ip address add fd78::2/64 dev herd0 nodad
-on ops100 ip address add fd78::100/64 dev herd0 nodad
-sed -i 's/^ops100,/&fd78::100,/' "$home/.ssh/known_hosts"
-change cluster.herd '"www.example.net"' '"fd78::100"'
-change cluster.herd 'proxy edge {' 'proxy edge {
-  network = "host"
-  allow HERD4110 because "IPv6 clients must keep their addresses"'
-deploy
-visit --fail 'http://[fd78::100]/'

@@ -89,6 +89,7 @@ select_image() { # ROW
   parents=()            # directories of the images that it is built from
   image_flags=()        # for the builder; the first one of a hermetic image is --network=none
   features=()           # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
+  is_host_image=''      # set if it is the `os` of a group
   context=''            # build context, relative to the project; empty if it is in the generated directory
   source_dockerfile=''  # relative to the project
   ignore_digest=''      # SHA-256 of the ignore file without carriage returns

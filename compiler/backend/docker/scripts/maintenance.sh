@@ -85,19 +85,24 @@ upgrade_packages() (
     --option=DPkg::Lock::Timeout=300 --option=Dpkg::Options::=--force-confdef --option=Dpkg::Options::=--force-confold
 )
 
-# reboot [--upgrade]: the delay lets the caller receive the result.
-reboot() {
+# The delay lets the caller receive the result.
+shut_down() { # reboot|kexec
+  touch -- "$rebooting_marker"
+  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s systemctl "$1"
+}
+
+reboot() { # [--upgrade]
   [[ -d /run/systemd/system ]] || die "$could_not_run" "systemd is not running, so the services would not be checked at boot"
   [[ -z ${1-} ]] || capture as_log upgrade_packages
-  touch -- "$rebooting_marker"
-  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s systemctl reboot
+  shut_down reboot
 }
 
 # Exits with status 3 until the host has rebooted, and its boot unit has finished. Takes the lock again.
-rebooted() { # OWNER
+rebooted() { # OWNER [--reinstalled]
   [[ ! -e $rebooting_marker ]] || die "$waiting" "the host has not rebooted yet"
   lock "$1" ''
-  [[ $(systemctl list-jobs --no-legend) != *" herd-$deployment-"* ]] || die "$waiting" "the services are starting"
+  [[ ! $(systemctl list-jobs --no-legend) =~ \ (herd-"$deployment"-|docker\.service) ]] || die "$waiting" "the services are starting"
+  [[ -z ${2-} || ! -e $staging ]] || die "$failed" "the previous system is running again; the installer's console has shown why"
 }
 
 # --- The history of commands ---

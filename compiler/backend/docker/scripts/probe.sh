@@ -17,6 +17,7 @@ probe() { # OWNER BREAK RELEASE KIND:RESOURCE=COMMAND...
   export HERD_RELEASE=$releases/$3 HERD_CACHE=$work/cache.$$
   cd "$work/tree"
   report_files
+  report_os
   ! command -v docker >/dev/null || has_docker=yes
   [[ -z $has_docker ]] || fill_cache 2>/dev/null || true # report_containers reports the error
   for entry in "${@:4}"; do

@@ -1,7 +1,10 @@
 # shellcheck shell=bash
-# Deploys a newly installed host from the generated directory that a URL serves:  bash first_boot.sh HOST GROUP URL...
+# Deploys a newly installed host.
 #
-# It runs the steps of `herdc deploy` that concern only this host and need no secret, through machines/deploy.sh. It
+#   bash first_boot.sh fetch HOST GROUP URL...  Download the host's part of the generated directory; the installer runs this
+#   bash first_boot.sh deploy HOST GROUP        Deploy those files; the installed system downloads none
+#
+# `deploy` runs the steps of `herdc deploy` that concern only this host and need no secret, through machines/deploy.sh. It
 # never passes --force and never changes the members of an ensemble, so the gates decide whether a member may start.
 #
 # Exit status: 0 if it has finished, or 1 if it should run again.
@@ -9,10 +12,10 @@
 set -euo pipefail
 umask 022
 
-readonly host=$1 group=$2 state=/var/lib/herd/first-boot waiting=3
+readonly host=$2 group=$3 state=/var/lib/herd/first-boot waiting=3
+readonly work=$state/files
 token=$(tr -d - </proc/sys/kernel/random/uuid)
-work=$(mktemp -d /run/herd-first-boot.XXXXXX)
-trap 'rm -rf "$work"' EXIT
+mkdir -p "$work" "$state/releases"
 cd "$work"
 
 die() { echo "first boot failed: $*" >&2 && exit 1; }
@@ -27,7 +30,7 @@ query() {
     'def own: .resources[] | select(.group == $group or any(.hosts[]; . == $host)); '"$1" cluster.json
 }
 
-get() { curl --silent --show-error --fail --location --max-time 300 --create-dirs --output "$2" "$url/$1"; } # PATH FILE
+get() { curl --silent --show-error --fail --location --connect-timeout 10 --max-time 300 --create-dirs --output "$2" "$url/$1"; } # PATH FILE
 
 # fetch PATH FILE: downloads and verifies a generated file, and prints its line of SHA256SUMS.
 fetch() {
@@ -73,11 +76,17 @@ start() {
   call "${operation[@]}" >report || jq --raw-output --slurp 'add.waiting // "its script failed"' report
 }
 
-mkdir -p "$state/releases"
-for url in "${@:3}" ''; do
-  [[ -n $url ]] || die "no source has a valid generated directory"
-  if download; then break; else echo "cannot use $url"; fi
-done
+if [[ $1 == fetch ]]; then
+  for pause in 0 10 30; do
+    sleep "$pause"
+    for url in "${@:4}"; do
+      if download; then exit; else echo "cannot use $url"; fi
+    done
+  done
+  rm -rf "$work"
+  die "no source has a valid generated directory"
+fi
+
 release=$(sha256sum tree/SHA256SUMS | cut -c 1-16)
 
 mapfile -t claims < <(query 'own.claim // empty')
@@ -85,7 +94,7 @@ call identify "${claims[@]}" >report || die "$(jq --raw-output '.error // empty'
 owner=$(jq --null-input --compact-output --arg machine "$host" --arg pid $$ \
   '{user: "herd-first-boot", $machine, $pid, since: (now | strftime("%F %T UTC"))}')
 call lock "$owner" '' || die "another deployment holds the lock"
-trap 'call unlock || true; rm -rf "$work"' EXIT
+trap 'call unlock || true' EXIT
 
 # The files of a deployment may be newer than those of the source.
 current=/var/lib/herd/tree/$(query .name)

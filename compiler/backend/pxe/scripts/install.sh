@@ -1,36 +1,41 @@
 # shellcheck shell=sh
-# Decides whether this machine may be installed, partitions its disks, and configures the installed system.
+# Decides whether this machine may be installed, and installs its image:  sh install.sh COMMAND
 #
-# It runs in Debian's installer, which has only BusyBox, and in Ubuntu's:  sh install.sh COMMAND
+# It runs in the image's initramfs, which has BusyBox and the programs that stdlib/host/image/initramfs-hook.sh lists.
 #
-#   start URL   Download the role's files from URL and join the installer. The answer file runs this.
-#   decide      Print what `partition` would do (dry run)
-#   partition   Start the installed system if it is up to date; otherwise create the partitions and file systems
-#   mount       Mount the system's file systems at /target
-#   finish      Configure /target, and mark the installation as complete
+#   start       Start the installed system if it is up to date; otherwise install the image
+#   decide      Print what would be done to each disk (dry run)
+#   partition   Only create the partitions and file systems
 #
-# The name of each GPT partition is its marker: herd:GENERATION:ID, followed by ":new" until it is complete. A marker
-# is therefore written together with the partition table, and disappears when another program replaces the table. The
-# partitions of the operating system have "@MAC" after the ID, because that system is configured for one machine.
+# The name of each GPT partition is its marker: herd:OWNER:GENERATION:ID, followed by ":new" until it is complete. A marker
+# is therefore written together with the partition table, and disappears when another program replaces the table. OWNER
+# identifies the cluster. The partitions of the operating system have "@MACHINE" after the ID, because that system is
+# configured for one MAC address.
 #
-# Environment: HERD_HOST overrides the kernel argument herd_host, and HERD_DISKS the list of this machine's disks.
+# For a reinstallation, this directory already has all files, and `previous`, a copy of /etc/herd/os.
+#
+# Environment: herd_host, herd_role and herd_url, which are kernel arguments. HERD_DISKS overrides the list of disks.
 # Exit status: 0 success, 1 failure or refusal.
 set -eu
 umask 022
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 
-here=$(dirname "$0") target=/target
-readonly here target
+here=$(dirname "$0") target=/target host=${herd_host-} consoles=''
+readonly here target host
 readonly bios_type=21686148-6449-6E6F-744E-656564454649 efi_type=C12A7328-F81F-11D2-BA4B-00A0C93EC93B
-readonly linux_type=0FC63DAF-8483-4772-8E79-3D69D8477DE4
+readonly linux_type=0FC63DAF-8483-4772-8E79-3D69D8477DE4 raid_type=A19D880F-05FC-4D3B-A006-743F0F84911E
 readonly blank_mib=16 # at each end of a disk; this covers the labels of LVM, RAID, LUKS, ZFS and Ceph
 
 # settings.sh sets these.
-distribution='' cluster='' group='' domain='' sources='' ssh_user=root ssh_port='' ssh_keys=''
-generation='' mac='' address='' gateway='' name_servers='' time_servers=''
+cluster='' owner='' group='' domain='' image='' grub_args='' sources='' ssh_user=root ssh_port='' ssh_keys=''
+generation='' mac='' machine='' address='' gateway='' name_servers='' time_servers=''
 declared='' # the arguments of each call of `disk`, one line per call
 
-log() { printf 'herd: %s\n' "$*" >&2; }
+# The standard error is only the last console.
+log() {
+  printf 'herd: %s\n' "$*" >&2
+  for console in $consoles; do printf 'herd: %s\n' "$*" 2>/dev/null >"/dev/$console" || true; done
+}
 
 die() {
   log "$*"
@@ -39,12 +44,14 @@ die() {
 
 refuse() { die "$host was not installed, and no disk was changed: $*"; }
 
-kernel_argument() { tr ' ' '\n' </proc/cmdline | sed -n "s/^$1=//p" | head -n 1; } # NAME
+is_reinstallation() { [ -e "$here/previous" ]; }
 
-# Declares a file system. SIZE is in MiB or "rest". ID is "root", "system" for another part of the operating system,
-# or else identifies the mount point of a data file system. WIPE is "wipe" or "keep", and SERIAL may be "-".
+# Declares a file system on a disk, and is called twice for RAID 1. SELECTOR is described at `find_disk`. SIZE is in MiB or
+# "rest". ID is "root", "system" for another part of the operating system, or else identifies the mount point of a data
+# file system. WIPE is "wipe" or "keep". SERIALS are separated by commas, or "-".
 # shellcheck disable=SC2317 # settings.sh calls it
-disk() { # MOUNT DEVICE SIZE TYPE ID WIPE SERIAL
+disk() { # MOUNT SELECTOR SIZE TYPE ID WIPE SERIALS
+  ! is_reinstallation || set -- "$1" "$2" "$3" "$4" "$5" keep "$7"
   declared="$declared$*
 "
 }
@@ -55,60 +62,129 @@ ssh_key() { # LINE
 "
 }
 
+# A reinstallation also accepts the markers that the running system has written, because the cluster may have been renamed.
 load_settings() {
-  host=${HERD_HOST:-$(kernel_argument herd_host)}
   # shellcheck source=/dev/null # generated for each role
   . "$here/settings.sh"
   [ -n "$generation" ] || refuse "it is not a host of $group"
-  machine=@$(echo "$mac" | tr -d :)
+  former_owner=$owner
+  is_reinstallation || return 0
+  read -r _ _ former_owner stored <"$here/previous"
+  [ "$stored" -le "$generation" ] || generation=$stored
 }
 
 # --- The declared disks ---
 
-devices() { printf %s "$declared" | awk '!seen[$2]++ { print $2 }'; } # the system disk comes first
+all_disks() {
+  [ -z "${HERD_DISKS+set}" ] || { echo "$HERD_DISKS" && return; }
+  for path in /sys/block/*/device; do
+    path=${path%/device} && path=/dev/${path##*/}
+    case $path in /dev/sr* | /dev/fd*) ;; *) [ ! -b "$path" ] || echo "$path" ;; esac
+  done
+}
 
-# Prints the partitions that DEVICE should have, in order: NUMBER ID SIZE TYPE MOUNT WIPE. The system disk can boot
-# with both kinds of firmware.
+bytes_of() { blockdev --getsize64 "$1" 2>/dev/null || echo 0; } # DEVICE
+
+describe_disks() {
+  for device in $(all_disks); do
+    printf '\n  %s: %s GB, serial number %s, %s' "$device" "$(($(bytes_of "$device") / 1000000000))" "$(serial_of "$device")" \
+      "$(udevadm info --query=property --name="$device" | sed -n 's|^ID_PATH=|/dev/disk/by-path/|p')"
+  done
+}
+
+# Prints the disk that SELECTOR names. That is a path, serial:SERIAL, or size:MIN:MAX:INDEX:COUNT, which is in bytes, and
+# takes one of exactly COUNT disks of such a size.
+find_disk() { # SELECTOR
+  IFS=: read -r kind least most index count <<END
+$1
+END
+  case $kind in
+    serial) index=1 count=1 wanted="the serial number ${1#*:}" ;;
+    size) wanted="a size from $least to $most bytes" ;;
+    *)
+      [ -b "$1" ] || refuse "$1 does not exist; the disks are:$(describe_disks)"
+      realpath "$1"
+      return
+      ;;
+  esac
+  matches=$(for device in $(all_disks); do
+    case $kind in
+      serial) [ "$(serial_of "$device")" = "${1#*:}" ] ;;
+      size) [ "$(bytes_of "$device")" -ge "$least" ] && [ "$(bytes_of "$device")" -le "$most" ] ;;
+    esac && echo "$device"
+  done) || true
+  [ "$(echo "$matches" | grep -c .)" = "$count" ] || refuse "exactly $count of these disks must have $wanted:$(describe_disks)"
+  echo "$matches" | sed -n "${index}p"
+}
+
+# Replaces each selector in `declared` with its disk.
+select_disks() {
+  selected=''
+  for selector in $(devices); do
+    device=$(find_disk "$selector") || exit
+    case "$selected " in *"=$device "*) refuse "$device is declared under two names" ;; esac
+    selected="$selected $selector=$device"
+  done
+  declared=$(printf %s "$declared" | awk -v selected="$selected" '
+    BEGIN { for (i = split(selected, pair, " "); i > 0; --i) { match(pair[i], /=[^=]*$/); disk[substr(pair[i], 1, RSTART - 1)] = substr(pair[i], RSTART + 1) } }
+    { $2 = disk[$2]; print }')
+}
+
+devices() { printf %s "$declared" | awk '!seen[$2]++ { print $2 }'; }
+mount_points() { printf %s "$declared" | awk '!seen[$1]++ { print $1, $4, $5 }' | sort; } # MOUNT TYPE ID, parents first
+
+# Prints the partitions that DEVICE should have, in order: NUMBER ID SIZE TYPE MOUNT WIPE LEVEL. LEVEL is "raid" or
+# "plain". A system disk can boot with both kinds of firmware.
 layout() { # DEVICE
   printf %s "$declared" | awk -v device="$1" '
+    { ++copies[$1] }
     $2 != device { next }
-    $1 == "/" { print ++n, "system 1 bios - -"; print ++n, "system 512 vfat /boot/efi -" }
-    { row = $5 " " $3 " " $4 " " $1 " " $6 }
-    $3 == "rest" { last = row; next }
-    { print ++n, row }
-    END { if (last) print ++n, last }'
+    $1 == "/" { row[++n] = "system 1 bios - -"; row[++n] = "system 512 vfat /boot/efi -" }
+    { line = $5 " " $3 " " $4 " " $1 " " $6 }
+    $3 == "rest" { last = line; next }
+    { row[++n] = line }
+    END {
+      if (last) row[++n] = last
+      for (i = 1; i <= n; ++i) { split(row[i], field, " "); print i, row[i], (copies[field[4]] > 1 ? "raid" : "plain") }
+    }'
 }
 
 # --- Reading a disk ---
 
-all_disks() {
-  for path in /sys/block/*/device; do
-    path=${path%/device}
-    echo "/dev/${path##*/}"
-  done
-}
-
-# Prints the partitions that DEVICE has: NODE GENERATION ID STATE. The last three are "-" without a marker. STATE is
-# "new", "done", or "foreign" for the operating system of another machine.
+# Prints the partitions that DEVICE has: NODE GENERATION ID STATE LEVEL. The middle three are "-" without a marker of this
+# cluster. STATE is "new", "done", or "foreign" for the operating system of another machine.
 partitions() { # DEVICE
-  sfdisk --dump "$(realpath "$1")" 2>/dev/null </dev/null | awk -v machine="$machine" '
+  sfdisk --dump "$1" 2>/dev/null </dev/null | awk -v machine="$machine" -v owners="($owner|$former_owner)" -v raid="type=$raid_type" '
     $2 != ":" { next }
-    !match($0, /name="herd:[0-9]+:[0-9a-z]+(@[0-9a-f]+)?(:new)?"/) { print $1, "- - -"; next }
+    { level = index($0, raid) ? "raid" : "plain" }
+    !match($0, "name=\"herd:" owners ":[0-9]+:[0-9a-z]+(@[0-9a-f]+)?(:new)?\"") { print $1, "- - -", level; next }
     {
       split(substr($0, RSTART + 6, RLENGTH - 7), marker, ":")
-      is_foreign = split(marker[3], id, "@") > 1 && "@" id[2] != machine
-      print $1, marker[2], id[1], (is_foreign ? "foreign" : marker[4] ? "new" : "done")
+      is_foreign = split(marker[4], id, "@") > 1 && id[2] "" != machine ""
+      print $1, marker[3], id[1], (is_foreign ? "foreign" : marker[5] ? "new" : "done"), level
     }'
 }
 
-marker() { # ID [:new]
+marker() { # ID [:new [GENERATION]]
   case $1 in
-    root | system) echo "herd:$generation:$1$machine${2-}" ;;
-    *) echo "herd:$generation:$1${2-}" ;;
+    root | system) echo "herd:$owner:$generation:$1@$machine${2-}" ;;
+    *) echo "herd:$owner:${3:-$generation}:$1${2-}" ;;
   esac
 }
 
-node_of() { partitions "$1" | awk -v number="$2" 'NR == number { print $1 }'; } # DEVICE NUMBER
+# Prints the partitions of a file system: DEVICE NUMBER, followed by their line from `partitions`.
+copies_of() { # MOUNT
+  for device in $(devices); do
+    number=$(layout "$device" | awk -v mount="$1" '$5 == mount { print $1 }')
+    [ -z "$number" ] || echo "$device $number $(partitions "$device" | sed -n "${number}p")"
+  done
+}
+
+# Prints the partition or the array that holds a file system.
+node_of() { # MOUNT
+  printf %s "$declared" | awk -v mount="$1" '$1 == mount && ++copies == 2 { print "/dev/md" NR }' | grep . ||
+    copies_of "$1" | awk 'NR == 1 { print $3 }'
+}
 
 probe() { blkid -p -s "$2" -o value "$1"; } # NODE TAG
 
@@ -119,7 +195,7 @@ serial_of() { # DEVICE
 
 has_declared_serial() { # DEVICE
   printf %s "$declared" | awk -v device="$1" -v serial="$(serial_of "$1")" '
-    $2 == device && $7 != "-" && $7 "" == serial "" { found = 1 } END { exit !found }'
+    $2 == device && $7 != "-" && serial != "" && index("," $7 ",", "," serial ",") { found = 1 } END { exit !found }'
 }
 
 checksum_at() { dd if="$1" bs=1048576 count="$blank_mib" iflag=skip_bytes skip="$2" 2>/dev/null | md5sum; } # FILE BYTE
@@ -133,13 +209,14 @@ is_blank() { # DEVICE
 
 # --- The decision ---
 
-# Prints the root partition of a complete installation that is up to date, if there is one. All disks are searched,
-# because their names can change from one boot to the next.
+# Prints the root partitions of a complete installation that is up to date, if there is one. All disks are searched,
+# because a declared one may be missing or have another name.
 installed_root() {
-  for device in $(devices) ${HERD_DISKS-$(all_disks)}; do
-    [ ! -b "$device" ] || partitions "$device"
-  done | awk -v wanted="$generation" '
-    $3 == "root" && $4 == "done" && $2 + 0 >= wanted + 0 && $2 + 0 > best { best = $2 + 0; node = $1 } END { print node }'
+  for device in $(all_disks); do partitions "$device"; done | awk -v best="$generation" '
+    $3 != "root" || $4 != "done" || $2 + 0 < best + 0 { next }
+    $2 + 0 > best + 0 { best = $2; nodes = "" }
+    { nodes = nodes " " $1 }
+    END { print substr(nodes, 2) }'
 }
 
 is_disposable() { # DEVICE GENERATION ID STATE
@@ -147,23 +224,22 @@ is_disposable() { # DEVICE GENERATION ID STATE
     -:-) return 1 ;;
     *:foreign) has_declared_serial "$1" ;;
     *:new | system:*) [ "$2" -le "$generation" ] ;; # the root partition decides whether an installation is complete
-    root:*) [ "$2" -lt "$generation" ] ;;
-    *) [ "$2" -lt "$generation" ] && layout "$1" | grep -q "^[0-9]* $3 .* wipe\$" ;;
+    root:*) [ "$2" -lt "$generation" ] || is_reinstallation ;;
+    *) [ "$2" -lt "$generation" ] && layout "$1" | grep -q "^[0-9]* $3 .* wipe [a-z]*\$" ;;
   esac
 }
 
 # Prints "create DEVICE" if the disk gets a new partition table, or "reuse DEVICE" if it has data to keep. Exits if
 # neither is allowed.
 decide_disk() { # DEVICE
-  [ -b "$1" ] || refuse "$1 does not exist"
   found=$(partitions "$1") serial=$(serial_of "$1") kept=''
-  if ! echo "$found" | grep -q ' \(new\|done\|foreign\)$'; then
+  if ! echo "$found" | grep -q ' \(new\|done\|foreign\) '; then
     is_blank "$1" || has_declared_serial "$1" ||
-      refuse "$1 has content that herdc did not install; to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
+      refuse "$1 has content that this cluster did not install; to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
     echo "create $1"
     return
   fi
-  while read -r _ stored id state; do
+  while read -r _ stored id state _; do
     ! is_disposable "$1" "$stored" "$id" "$state" || continue
     case $id:$state in
       *:foreign) refuse "$1 has an operating system for another MAC address; to erase it, set overwrite_serial to its serial number (${serial:-it has none})" ;;
@@ -175,153 +251,164 @@ $found
 END
   if [ -z "$kept" ]; then
     echo "create $1"
-  elif [ "$(echo "$found" | cut -d ' ' -f 3)" = "$(layout "$1" | cut -d ' ' -f 2)" ]; then
+  elif [ "$(echo "$found" | cut -d ' ' -f 3,5)" = "$(layout "$1" | cut -d ' ' -f 2,7)" ]; then
     echo "reuse $1"
-  elif has_declared_serial "$1" && ! layout "$1" | grep -q ' keep$'; then
+  elif has_declared_serial "$1" && ! layout "$1" | grep -q ' keep [a-z]*$'; then
     echo "create $1"
   else
-    refuse "$1 has data for other mount points than the source declares; check that the device name is right, or to erase the disk, set wipe and set overwrite_serial to its serial number (${serial:-it has none})"
+    refuse "$1 has data for other mount points or another RAID level than the source declares; check that it is the right disk, or to erase the disk, set wipe and set overwrite_serial to its serial number (${serial:-it has none})"
   fi
 }
 
 require_space() { # DEVICE
-  needed=$(layout "$1" | awk '{ sum += ($3 == "rest" ? 300 : $3) } END { print sum + 2 }') # XFS needs 300 MiB
-  [ $(($(blockdev --getsize64 "$1") >> 20)) -ge "$needed" ] || refuse "$1 is smaller than the $needed MiB that its partitions need"
+  needed=$(layout "$1" | awk '{ sum += ($3 != "rest" ? $3 : $2 == "root" ? 2048 : 300) } END { print sum + 2 }') # XFS needs 300 MiB
+  [ $(($(bytes_of "$1") >> 20)) -ge "$needed" ] || refuse "$1 is smaller than the $needed MiB that its partitions need"
 }
 
-# Refuses to create an empty data file system while the existing one is on a disk that the source does not name.
-require_no_misplaced_data() {
-  for id in $(printf %s "$declared" | awk '$5 != "root" && $5 != "system" { print $5 }'); do
-    ! for device in $(devices); do partitions "$device"; done | grep -q " $id done\$" || continue
-    for device in ${HERD_DISKS-$(all_disks)}; do
-      ! partitions "$device" | grep -q " $id done\$" ||
-        refuse "the data of $(printf %s "$declared" | awk -v id="$id" '$5 "" == id "" { print $1 }') is on $device, which the source does not name; correct its device, or remove that disk"
-    done
-  done
+# Prints the complete partitions with an ID on the given disks.
+find_partitions() { for device in $2; do partitions "$device"; done | awk -v id="$1" '$3 "" == id "" && $4 == "done" { print $1 }'; } # ID DEVICES
+
+# Refuses to create an empty file system while the existing one is on a disk that the source does not name, or to join
+# the halves of different arrays.
+require_consistent_data() { # MOUNT ID
+  own=$(find_partitions "$2" "$(printf %s "$declared" | awk -v mount="$1" '$1 == mount { print $2 }')")
+  other=$(find_partitions "$2" "$(all_disks)" | head -n 1)
+  [ -n "$own" ] || [ -z "$other" ] ||
+    refuse "the data of $1 is on $other, which the source does not name for it; correct its device, or remove that disk"
+  [ "$(for node in $own; do probe "$node" UUID; done | sort -u | wc -l)" -le 1 ] || refuse "the two disks of $1 belong to different arrays"
 }
 
-# Prints "boot NODE", or the result of `decide_disk` for each disk. It writes nothing.
+# Sets `decision` to "boot NODE...", or to the result of `decide_disk` for each disk. It writes nothing.
 decide() {
-  for program in sfdisk blkid blockdev udevadm md5sum; do
-    command -v "$program" >/dev/null || refuse "the installer has no $program"
-  done
   udevadm settle
-  root=$(installed_root)
+  root=$(is_reinstallation || installed_root)
   if [ -n "$root" ]; then
-    echo "boot $root"
+    decision="boot $root"
     return
   fi
-  seen=' '
-  for device in $(devices); do
+  select_disks
+  decision=$(for device in $(devices); do
     decide_disk "$device"
     require_space "$device"
-    case $seen in
-      *" $(realpath "$device") "*) refuse "$(realpath "$device") is declared under two names" ;;
-    esac
-    seen="$seen$(realpath "$device") "
+  done)
+  mount_points | while read -r mount _ id; do
+    case $id in system) continue ;; root) is_reinstallation || continue ;; esac
+    require_consistent_data "$mount" "$id"
   done
-  require_no_misplaced_data
 }
 
 # --- Partitioning ---
 
-set_marker() { # DEVICE NUMBER ID [:new]
-  sfdisk --quiet --no-tell-kernel --part-label "$(realpath "$1")" "$2" "$(marker "$3" "${4-}")" </dev/null
+set_marker() { # DEVICE NUMBER ID [:new [GENERATION]]
+  sfdisk --quiet --no-tell-kernel --part-label "$1" "$2" "$(marker "$3" "${4-}" "${5-}")" </dev/null
   udevadm settle
 }
 
 create_table() { # DEVICE
   {
     echo 'label: gpt'
-    layout "$1" | while read -r _ id size type _; do
-      case $type in bios) type=$bios_type ;; vfat) type=$efi_type ;; *) type=$linux_type ;; esac
+    layout "$1" | while read -r _ id size type _ _ level; do
+      case $type:$level in bios:*) type=$bios_type ;; vfat:*) type=$efi_type ;; *:raid) type=$raid_type ;; *) type=$linux_type ;; esac
       [ "$size" = rest ] || printf 'size=%sMiB, ' "$size"
       echo "type=$type, name=\"$(marker "$id" :new)\""
     done
-  } | sfdisk --quiet --wipe always --wipe-partitions always "$(realpath "$1")"
+  } | sfdisk --quiet --wipe always --wipe-partitions always "$1"
   udevadm settle
 }
 
 # Marks the partitions to erase before the first of them is erased.
 mark_disposable() { # DEVICE
-  partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state; do
+  partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
     ! is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" :new
   done
 }
 
-format_new_partitions() { # DEVICE
-  layout "$1" | while read -r number id _ type mount _; do
-    node=$(node_of "$1" "$number")
-    if ! partitions "$1" | grep -q "^$node .* new\$"; then
-      log "keeping the data of $mount on $node"
-      # A later `wipe` must need a generation above this one.
-      stored=$(partitions "$1" | awk -v node="$node" '$1 == node { print $2 }')
-      [ "$stored" -ge "$generation" ] || set_marker "$1" "$number" "$id"
-      continue
-    fi
-    case $type in
-      # This boot code is `int 18h`, with which a BIOS continues to the next boot device until GRUB is installed.
-      bios) printf '\315\030' | dd of="$1" bs=440 conv=sync,notrunc 2>/dev/null ;;
-      vfat) mkfs.fat -F 32 "$node" >/dev/null ;;
-      ext4) mkfs.ext4 -q -F "$node" ;;
-      xfs) mkfs.xfs -q -f "$node" ;;
-    esac </dev/null >&2
+# This boot code is `int 18h`, with which a BIOS continues to the next boot device until GRUB is installed.
+format_boot_partitions() {
+  copies_of /boot/efi | while read -r device number node _; do
+    printf '\315\030' | dd of="$device" bs=440 conv=sync,notrunc 2>/dev/null
     udevadm settle
-    [ "$id" = root ] || set_marker "$1" "$number" "$id"
+    mkfs.fat -F 32 "$node" >/dev/null 2>&1 </dev/null || die "cannot format $node"
+    set_marker "$device" 1 system
+    set_marker "$device" "$number" system
+  done
+}
+
+# Creates a file system, unless one of its partitions has data to keep. The other one then becomes a copy of it.
+# shellcheck disable=SC2086 # the variables are lists
+prepare_file_system() { # MOUNT TYPE ID
+  copies=$(copies_of "$1") node=$(node_of "$1")
+  kept=$(echo "$copies" | awk '$6 == "done" { print $3 }') fresh=$(echo "$copies" | awk '$6 != "done" { print $3 }')
+  case $node:$kept in
+    /dev/md*:) mdadm --create "$node" --quiet --run --level=1 --raid-devices=2 --metadata=1.2 --bitmap=internal --homehost=any $fresh ;;
+    /dev/md*)
+      mdadm --assemble "$node" --quiet --run $kept
+      [ -z "$fresh" ] || { mdadm --zero-superblock $fresh 2>/dev/null || true; mdadm "$node" --quiet --add $fresh; } || {
+        log "warning: cannot add $fresh, so $1 has only one disk"
+        copies=$(echo "$copies" | grep ' done ')
+      }
+      ;;
+  esac
+  case $2:$kept in
+    ext4:) mkfs.ext4 -q -F "$node" ;;
+    xfs:) mkfs.xfs -q -f "$node" ;;
+    *) log "keeping the data of $1 on $node" ;;
+  esac
+  udevadm settle
+  # A later `wipe` must need a generation above both this one and the stored one.
+  [ "$3" = root ] || echo "$copies" | while read -r device number _ stored _; do
+    set_marker "$device" "$number" "$3" '' "$((stored > generation ? stored : generation))"
   done
 }
 
 partition() {
-  decision=$(decide) # for all disks, before any of them is changed
-  while read -r action device; do
+  echo "$decision" | while read -r action device; do
     log "$action $device"
     case $action in
-      boot) boot_installed "$device" ;;
       create) create_table "$device" ;;
       reuse) mark_disposable "$device" ;;
+      *) exit 1 ;;
     esac
-    format_new_partitions "$device"
-  done <<END
-$decision
-END
+  done
+  format_boot_partitions
+  mount_points | while read -r mount type id; do prepare_file_system "$mount" "$type" "$id" </dev/null >&2; done
   udevadm trigger --subsystem-match=block # GRUB needs the links in /dev/disk/by-uuid
   udevadm settle
 }
 
 # --- Mounting ---
 
-# Prints MOUNT NODE ID for each file system, parents first.
-file_systems() {
-  for device in $(devices); do
-    layout "$device" | while read -r number id _ _ mount _; do
-      [ "$mount" = - ] || echo "$mount $(node_of "$device" "$number") $id"
-    done
-  done | sort
-}
-
 is_mounted() { cut -d ' ' -f 2 /proc/mounts | grep -qxF "$1"; } # DIRECTORY
 
-mount_file_systems() { # [all]
-  file_systems | while read -r mount node id; do
-    case $id:${1-} in root:* | system:* | *:all) ;; *) continue ;; esac
-    directory=$target${mount%/}
-    mkdir -p "$directory"
-    ! is_mounted "$directory" || continue
-    # Without its disk, a service must fail instead of starting with an empty directory on the system disk.
-    case $id in root | system) ;; *) in_target chattr +i "$mount" ;; esac
-    mount -t "$(probe "$node" TYPE)" "$node" "$directory"
+mount_node() { mkdir -p "$2" && mount -t "$(probe "$1" TYPE)" -o "${3-rw}" "$1" "$2"; } # NODE DIRECTORY [OPTIONS]
+
+mount_system() {
+  mount_points | while read -r mount _ id; do
+    case $id in root | system) mount_node "$(node_of "$mount")" "$target${mount%/}" ;; esac
+  done
+}
+
+# This follows the unpacking, so that the image cannot overwrite data. Without its disk, a service must fail instead of
+# starting with an empty directory on the system disk.
+mount_data() {
+  mount_points | while read -r mount _ id; do
+    case $id in root | system) continue ;; esac
+    mkdir -p "$target$mount"
+    in_target chattr +i "$mount"
+    mount_node "$(node_of "$mount")" "$target$mount"
   done
 }
 
 write_fstab() {
-  mkdir -p "$target/etc"
-  file_systems | while read -r mount node id; do
+  { mount_points && echo /boot/efi vfat efi; } | while read -r mount _ id; do
     case $id in
       root) options='defaults 0 1' ;;
       system) options='defaults 0 2' ;;
+      efi) options='umask=0077,nofail 0 0' ;; # the host also boots from the other disk of a mirror
       # Services wait for a slow data disk, but a host with a dead one still boots.
       *) options='defaults,nofail,x-systemd.before=local-fs.target 0 2' ;;
     esac
+    node=$(node_of "$mount")
     echo "UUID=$(probe "$node" UUID) $mount $(probe "$node" TYPE) $options"
   done >"$target/etc/fstab"
 }
@@ -334,23 +421,29 @@ mount_kernel_directories() { # ROOT
 
 # Replaces the installer with the first entry of the installed GRUB menu. A reboot would start the installer again if
 # the network comes first in the boot order.
-boot_installed() { # NODE
-  root=$here/installed
-  mkdir -p "$root"
-  is_mounted "$root" || mount -t "$(probe "$1" TYPE)" -o ro "$1" "$root"
+boot_installed() { # NODE...
+  node=$1 root=$here/installed
+  if [ "$(probe "$1" TYPE)" = linux_raid_member ]; then
+    node=/dev/md0
+    mdadm --assemble "$node" --quiet --run "$@"
+  fi
+  log "starting the system on $node"
+  mount_node "$node" "$root" ro
   mount_kernel_directories "$root"
-  read -r _ kernel arguments <<END
-$(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1 | sed 's/[$][a-z_]*//g')
-END
+  set +u
+  eval "set -- $(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1)" # GRUB quotes like a shell
+  kernel=$2 arguments=''
+  shift 2
+  for word; do case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac; done
   initrd=$(awk '$1 == "initrd" { print $NF; exit }' "$root/boot/grub/grub.cfg")
   chroot "$root" kexec --kexec-syscall-auto --load "$kernel" --initrd="$initrd" --command-line="$arguments" &&
     chroot "$root" kexec --exec
-  die "$host is already installed on $1, but kexec cannot start that system; boot from the disk"
+  die "$host is already installed on $node, but kexec cannot start that system; boot from the disk"
 }
 
 # --- Configuring the installed system ---
 
-in_target() { chroot "$target" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive "$@"; }
+in_target() { chroot "$target" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@" </dev/null; }
 
 write() { # PATH
   mkdir -p "$target${1%/*}"
@@ -362,7 +455,7 @@ write() { # PATH
 configure_network() {
   echo "$host" | write /etc/hostname
   printf '127.0.0.1 localhost\n127.0.1.1 %s\n::1 localhost ip6-localhost ip6-loopback\n' "$host" | write /etc/hosts
-  printf 'auto lo\niface lo inet loopback\n' | write /etc/network/interfaces
+  tr -d - </proc/sys/kernel/random/uuid | write /etc/machine-id
   {
     printf '[Match]\nPermanentMACAddress=%s\n\n[Network]\n' "$mac"
     if [ -n "$address" ]; then echo "Address=$address"; else printf 'DHCP=ipv4\n\n[DHCPv4]\nClientIdentifier=mac\n'; fi
@@ -370,9 +463,10 @@ configure_network() {
   } | write /etc/systemd/network/05-herd.network
   in_target systemctl --quiet enable systemd-networkd
   [ -z "$time_servers" ] || printf '[Time]\nNTP=%s\n' "$time_servers" | write /etc/systemd/timesyncd.conf.d/herd.conf
-  [ -z "$name_servers" ] || {
+  {
     [ -z "$domain" ] || echo "search $domain"
     for server in $name_servers; do echo "nameserver $server"; done
+    [ -n "$name_servers" ] || grep -hs '^nameserver' /etc/resolv.conf "$here/resolv.conf" || true # those from DHCP
     echo 'options timeout:2'
   } | write /etc/resolv.conf
 }
@@ -389,11 +483,20 @@ configure_login() {
   in_target chown -R "$ssh_user:" "$home/.ssh"
   chmod 0700 "$target$home/.ssh"
   printf 'PasswordAuthentication no\nPort %s\n' "${ssh_port:-22}" | write /etc/ssh/sshd_config.d/10-herd.conf
+  [ -e "$target/etc/ssh/ssh_host_ed25519_key" ] || in_target ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+  fingerprint=$(in_target ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2)
+  printf 'SSH host key: %s\n\n' "$fingerprint" | write /etc/issue.d/herd.issue
 }
 
+# The files are fetched now, because only the installer trusts the network.
+# shellcheck disable=SC2086 # the variable is a list
 configure_first_boot() {
-  [ -n "$sources" ] || return 0
+  [ -n "$sources" ] && ! is_reinstallation || return 0
   write /usr/local/lib/herd/first_boot.sh <"$here/first_boot.sh"
+  if ! in_target bash /usr/local/lib/herd/first_boot.sh fetch "$host" "$group" $sources; then
+    log "warning: the first boot will start nothing; run \`herdc deploy\`"
+    return
+  fi
   write /etc/systemd/system/herd-first-boot.service <<END
 [Unit]
 Description=First deployment of cluster $cluster
@@ -403,7 +506,7 @@ ConditionPathExists=!/var/lib/herd/first-boot/done
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=/bin/bash /usr/local/lib/herd/first_boot.sh $host $group $sources
+ExecStart=/bin/bash /usr/local/lib/herd/first_boot.sh deploy $host $group
 Restart=on-failure
 RestartSec=30
 StandardOutput=journal+console
@@ -414,113 +517,84 @@ END
   in_target systemctl --quiet enable herd-first-boot.service
 }
 
-# Debian's own step would run before `finish`, and an interruption between the two would leave a bootable disk without
-# SSH keys.
-install_grub() { # DEVICE
-  # shellcheck disable=SC2016 # GRUB expands the variable
-  printf 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX %s"\n' "$(user-params | tr '\n' ' ')" | write /etc/default/grub.d/herd.cfg
+# Firmware variables are not written, so UEFI uses the removable path. The signed GRUB reads only EFI/debian/grub.cfg.
+install_grub() {
+  printf "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX \"'%s'\n" "$(printf %s "$grub_args" | sed "s/'/'\\\\''/g")" |
+    write /etc/default/grub.d/herd.cfg
   mkdir -p "$target/boot/grub"
-  if [ -d /sys/firmware/efi ]; then
-    echo 'grub-efi-amd64 grub2/force_efi_extra_removable boolean true' | in_target debconf-set-selections
-    in_target apt-get --quiet --yes --no-install-recommends install grub-efi-amd64 efibootmgr
-    is_mounted "$target/sys/firmware/efi/efivars" || mount -t efivarfs efivarfs "$target/sys/firmware/efi/efivars"
-    in_target update-grub
-    in_target grub-install --force-extra-removable
-    umount "$target/sys/firmware/efi/efivars"
-  else
-    link=$(udevadm info --query=symlink --name="$1" | tr ' ' '\n' | sed -n 's|^disk/by-id/|/dev/&|p' | head -n 1)
-    echo "grub-pc grub-pc/install_devices multiselect ${link:-$1}" | in_target debconf-set-selections # for upgrades
-    in_target apt-get --quiet --yes --no-install-recommends install grub-pc
-    in_target update-grub
-    in_target grub-install "$1"
-  fi
+  in_target update-grub
+  copies_of /boot/efi | while read -r device _ node _; do
+    mount_node "$node" "$target/boot/efi"
+    in_target grub-install --target=x86_64-efi --bootloader-id=debian --no-nvram --force-extra-removable
+    umount "$target/boot/efi"
+    in_target grub-install --target=i386-pc "$device"
+  done
 }
 
-finish() {
-  system_disk=$(devices | head -n 1)
-  mount_file_systems all
+# --- The installation ---
+
+fetch() { is_reinstallation || wget -q -T 60 -O "$here/${1##*/}" "${herd_url-}/$1" || refuse "cannot download ${herd_url-}/$1"; } # PATH
+
+fetch_image() {
+  log "downloading the image $image"
+  fetch install/first_boot.sh
+  fetch "images/$image/current/SHA256SUMS"
+  fetch "images/$image/current/root.tar.zst"
+  (cd "$here" && grep ' root.tar.zst$' SHA256SUMS | sha256sum --status --check) ||
+    refuse "the image is damaged: it does not match its checksum; see \`herdc status\`"
+}
+
+unpack() { tar --extract --file "$1" --directory "$target" --numeric-owner --same-permissions --xattrs --xattrs-include='*'; } # ARCHIVE
+
+install_image() {
+  log "unpacking the image"
+  mount_system
+  unpack "$here/root.tar.zst"
+  rm "$here/root.tar.zst"
+  ! is_reinstallation || unpack "$here/kept.tar"
+  mount_data
   mount_kernel_directories "$target"
+  read -r _ _ id <"$here/SHA256SUMS"
+  echo "$image ${id:--} $owner $generation" | write /etc/herd/os
   write_fstab
+  configure_network
   configure_login
   configure_first_boot
-  configure_network
-  [ "$distribution" != debian-12 ] || install_grub "$system_disk"
+  install_grub # last, because a disk that boots is not installed again
   sync
-  set_marker "$system_disk" "$(layout "$system_disk" | awk '$2 == "root" { print $1 }')" root
-  log "$host is installed with generation $generation"
+  copies_of / | while read -r device number _; do set_marker "$device" "$number" root; done
+  log "$host is installed with generation $generation; its SSH host key is $fingerprint"
 }
 
-# --- The installers ---
-
-# The step "Partition disks" runs `partman` from the PATH, in which /sbin precedes the real /bin/partman. The preseed
-# file answers none of the real one's questions, so without this replacement the installer stops before it writes.
-join_debian_installer() {
-  anna-install fdisk-udeb e2fsprogs-udeb dosfstools-udeb xfsprogs-udeb
-  cat >"$here/templates" <<'END'
-Template: herd/stopped
-Type: error
-Description: The installation has stopped
- ${REASON}
-END
-  debconf-loadtemplate herd "$here/templates"
-  cat >"$here/step" <<END
-. /usr/share/debconf/confmodule
-for command; do
-  sh $here/install.sh "\$command" >$here/log 2>&1 </dev/null 3>&-
-  status=\$?
-  logger -t herd <$here/log
-  [ \$status = 0 ] && continue
-  db_subst herd/stopped REASON "\$(tail -n 1 $here/log)"
-  db_input critical herd/stopped
-  db_go
-  exit 1
-done
-END
-  printf '#!/bin/sh\ndepmod -a\nexec sh %s/step partition mount\n' "$here" >/sbin/partman
-  # The installer ignores a hook that fails, and would reboot. This one runs after the hook that configures the network.
-  printf '#!/bin/sh\nuntil sh %s/step finish; do sleep 5; done\n' "$here" >/usr/lib/finish-install.d/57herd
-  chmod 0755 /sbin/partman /usr/lib/finish-install.d/57herd
+# Unmounts everything, so that the file systems and the arrays are clean after the restart.
+release_disks() {
+  awk -v target="$target" 'index($2 "/", target "/") == 1 { print $2 }' /proc/mounts | sort -r | while read -r directory; do umount "$directory"; done
+  mdadm --stop --scan --quiet
 }
 
-# Prints the actions with which Ubuntu's installer uses the system disk as it is. Source: curtin, doc/topics/storage.rst.
-storage_actions() {
-  device=$(devices | head -n 1) bios=true efi=false
-  [ ! -d /sys/firmware/efi ] || bios=false efi=true
-  printf '[{type: disk, id: disk, path: %s, ptable: gpt, preserve: true, grub_device: %s}' "$(realpath "$device")" "$bios"
-  layout "$device" | while read -r number id _ type mount _; do
-    node=$(node_of "$device" "$number")
-    case $type in bios) flags=', flag: bios_grub' ;; vfat) flags=", flag: boot, grub_device: $efi" ;; *) flags='' ;; esac
-    printf ', {type: partition, id: p%s, device: disk, number: %s, size: %s, preserve: true%s}' \
-      "$number" "$number" "$(blockdev --getsize64 "$node")" "$flags"
-    case $id:$mount in root:/ | system:/*) ;; *) continue ;; esac
-    printf ', {type: format, id: f%s, volume: p%s, fstype: %s, preserve: true}' "$number" "$number" "$type"
-    printf ', {type: mount, id: m%s, device: f%s, path: %s}' "$number" "$number" "$mount"
-  done
-  echo ']'
-}
-
-# Ubuntu's installer reads its configuration again after the early commands. The placeholder is not a list of actions,
-# so without this replacement the installer stops before it writes.
-join_ubuntu_installer() {
-  partition
-  actions=$(storage_actions)
-  sed -i "s|config: herd-undecided|config: $actions|" "${HERD_AUTOINSTALL:-/autoinstall.yaml}"
-}
-
-start() { # URL
-  wget -q -O "$here/settings.sh" "$1/$(kernel_argument herd_role)/settings.sh"
-  wget -q -O "$here/first_boot.sh" "$1/first_boot.sh"
+start() {
+  consoles=$(sed 's/[^ ]*$//' /sys/class/tty/console/active)
+  fetch "install/${herd_role-}/settings.sh"
   load_settings
-  if [ "$distribution" = debian-12 ]; then join_debian_installer; else join_ubuntu_installer; fi
+  for _ in 1 2 3 4 5 6; do # some controllers report their disks late
+    ! (consoles='' && select_disks) 2>/dev/null || break
+    sleep 5
+  done
+  decide
+  # shellcheck disable=SC2086 # the variable is a list
+  case $decision in boot*) boot_installed ${decision#boot} ;; esac
+  fetch_image
+  trap '[ $? = 0 ] || log "the installation of $host has failed; the next network boot repeats it"; release_disks || true' EXIT
+  partition
+  install_image
 }
 
-[ "${1-}" = start ] || load_settings
 case ${1-} in
-  start) start "$2" ;;
-  decide | partition | finish) "$1" ;;
-  mount)
-    mount_file_systems
-    write_fstab
+  start) start ;;
+  decide | partition)
+    load_settings
+    decide
+    if [ "$1" = decide ]; then echo "$decision"; else partition; fi
     ;;
   *) die "unknown command ${1-}" ;;
 esac

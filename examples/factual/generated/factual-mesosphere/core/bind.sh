@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=bind
-image=registry.example.com:5000/bind:12c189ef7a756581412181e91422332c
+image=registry.example.com:5000/bind:1c894637d7bc64641dd357acbe8e36fd
 hosts=(ops100 ops110 ops120)
 ready_port=53
 
@@ -55,7 +55,9 @@ definition() {
     --env=BIND_THREADS=1
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
+    --env=PULL_DIRECTORY=generated/factual-mesosphere
     --env=PULL_INTERVAL=30
+    --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
   )
 }

@@ -10,17 +10,12 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=boot
-image=registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6
+image=registry.example.com:5000/tftp:2225b2eb78af680fd46d1c1a37c74241
 hosts=(ops100 ops110 ops120)
 ready_port=8069
 
-# Pins that are missing from herd.lock. The script refuses everything that is listed here.
-declare -A missing_pins=(
-  [boot]='an installer'
-)
-
 # Configuration files. Changing them does not replace the container.
-config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/ops/preseed.cfg pxe/install/ops/settings.sh pxe/install/cattle/preseed.cfg pxe/install/cattle/settings.sh pxe/install/first_boot.sh pxe/install/install.sh)
+config_files=(pxe/boot.ipxe pxe/mac/ pxe/install/)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)
@@ -38,6 +33,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
+  directory /var/lib/herd/data/boot-host 0:0 0755 read-only
   directory /var/lib/herd/data/boot 0:0 0755
 }
 
@@ -54,13 +50,16 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --network=host
+    --mount='type=bind,source=/var/lib/herd/data/boot-host,target=/srv/images/host,readonly'
     --mount='type=bind,source=/var/lib/herd/data/boot,target=/var/lib/herd'
     --mount='type=bind,source=/var/lib/herd/config/boot,target=/etc/herd/delivered,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/boot,target=/run/secrets,readonly'
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
+    --env=PULL_DIRECTORY=generated/factual-mesosphere
     --env=PULL_INTERVAL=30
+    --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
   )
 }

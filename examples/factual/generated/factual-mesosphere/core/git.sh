@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=git
-image=registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
+image=registry.example.com:5000/nginx-git:6246f8490c0ad1b623fe0a62ae16a23a
 hosts=(ops100 ops110 ops120)
 ready_port=8180
 cluster_network=herd-factual-mesosphere

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=kea
-image=registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
+image=registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847
 hosts=(ops100 ops110 ops120)
 
 # Configuration files. Changing them does not replace the container.
@@ -53,7 +53,9 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/kea,target=/run/secrets,readonly'
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
+    --env=PULL_DIRECTORY=generated/factual-mesosphere
     --env=PULL_INTERVAL=30
+    --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
   )
 }

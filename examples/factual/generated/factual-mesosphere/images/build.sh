@@ -14,25 +14,27 @@ registry=registry.example.com:5000
 # Architecture and reference of each third-party image.
 bases=(
   'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
+  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
   'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
 )
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull registry.example.com:5000/pull:3b1ffc0cbd9f9a0a58bc709bc642d3f3'
-  'bind registry.example.com:5000/bind:12c189ef7a756581412181e91422332c'
+  'pull registry.example.com:5000/pull:ce89218494c6065cd492e6daba1d20c7'
+  'bind registry.example.com:5000/bind:1c894637d7bc64641dd357acbe8e36fd'
   'chronos registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4'
   'debian registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482'
   'haproxy registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88'
-  'kea registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639'
+  'host registry.example.com:5000/host:dc7e64a20db50d2947eb2d3d678907a5'
+  'kea registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847'
   'marathon registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0'
   'mesos registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793'
-  'nginx-git registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc'
+  'nginx-git registry.example.com:5000/nginx-git:6246f8490c0ad1b623fe0a62ae16a23a'
   'postgres-client registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c'
   'postgres-plain registry.example.com:5000/postgres-plain:b4218ef67cba7b70aec51693e6f94886'
   'postgres registry.example.com:5000/postgres:8fdad3b7d1685dc7b2e5deb079c82c2b'
   'ruby registry.example.com:5000/ruby:057d35f30418588a0443e233e976da1b'
-  'tftp registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6'
+  'tftp registry.example.com:5000/tftp:2225b2eb78af680fd46d1c1a37c74241'
   'zookeeper registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e'
 )
 
@@ -41,6 +43,9 @@ options_of() {
   case $1 in
     bind)
       parents=(pull)
+      ;;
+    host)
+      is_host_image=yes
       ;;
     kea)
       parents=(pull)

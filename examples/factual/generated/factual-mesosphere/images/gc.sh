@@ -14,20 +14,21 @@ identity=factual-mesosphere::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com:5000/pull:3b1ffc0cbd9f9a0a58bc709bc642d3f3
-  registry.example.com:5000/bind:12c189ef7a756581412181e91422332c
+  registry.example.com:5000/pull:ce89218494c6065cd492e6daba1d20c7
+  registry.example.com:5000/bind:1c894637d7bc64641dd357acbe8e36fd
   registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4
   registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
   registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88
-  registry.example.com:5000/kea:54e63dd20d7f79f545b97cc5b2256639
+  registry.example.com:5000/host:dc7e64a20db50d2947eb2d3d678907a5
+  registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847
   registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0
   registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793
-  registry.example.com:5000/nginx-git:df6d841811b0667ec7d544533bdaefbc
+  registry.example.com:5000/nginx-git:6246f8490c0ad1b623fe0a62ae16a23a
   registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
   registry.example.com:5000/postgres-plain:b4218ef67cba7b70aec51693e6f94886
   registry.example.com:5000/postgres:8fdad3b7d1685dc7b2e5deb079c82c2b
   registry.example.com:5000/ruby:057d35f30418588a0443e233e976da1b
-  registry.example.com:5000/tftp:1219cd2674146251fc59c63bdddbfcd6
+  registry.example.com:5000/tftp:2225b2eb78af680fd46d1c1a37c74241
   registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
 )
 

@@ -531,6 +531,19 @@ build() {
   "build_with_${builder_of[$directory]}" "${flags[@]}" --iidfile "$work/id" --file "$work/Dockerfile" 2>&1 | cat -v || return
   find_local_image "$(<"$work/id")" || return
   rm -rf -- "$work"
+  [[ -z $is_host_image ]] || check_host_image
+}
+
+# Exits unless the image that was just built can be installed on hosts. See stdlib/host/image/herd-image.sh.
+check_host_image() {
+  local problems problem status=0
+  problems=$(docker run --rm --network none --user 0:0 --entrypoint /usr/local/sbin/herd-image "$found_id" check 2>&1 </dev/null) || status=$?
+  ((status != 0)) || return 0
+  ((status != 127)) || problems='it lacks the kernel, the init, the boot loaders and the installer of std.host.image; build it on that image'
+  docker_quiet image rm "$reference" || true
+  log_error "image $directory cannot be the operating system of a host:"
+  while read -r problem; do print_line "  | $problem" >&2; done <<<"$problems"
+  exit "$failed"
 }
 
 # --- Building images ---
@@ -623,6 +636,7 @@ select_image() { # ROW
   parents=()            # directories of the images that it is built from
   image_flags=()        # for the builder; the first one of a hermetic image is --network=none
   features=()           # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
+  is_host_image=''      # set if it is the `os` of a group
   context=''            # build context, relative to the project; empty if it is in the generated directory
   source_dockerfile=''  # relative to the project
   ignore_digest=''      # SHA-256 of the ignore file without carriage returns

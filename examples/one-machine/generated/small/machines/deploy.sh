@@ -910,9 +910,9 @@ deploy_main() {
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
     drain | recheck | resume | restore_routes | hand_over | routes | certificates) admit ;;
-    run_job | run_script | count_layers | rebooted | log_command | read_log) admit ;;
+    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os) admit ;;
     take_over | deliver) require_lock ;;
-    mark | exclude | reboot)
+    mark | exclude | reboot | fetch_os | reinstall)
       require_lock
       admit
       ;;
@@ -945,6 +945,7 @@ probe() { # OWNER BREAK RELEASE KIND:RESOURCE=COMMAND...
   export HERD_RELEASE=$releases/$3 HERD_CACHE=$work/cache.$$
   cd "$work/tree"
   report_files
+  report_os
   ! command -v docker >/dev/null || has_docker=yes
   [[ -z $has_docker ]] || fill_cache 2>/dev/null || true # report_containers reports the error
   for entry in "${@:4}"; do
@@ -1122,11 +1123,12 @@ hand_over() {
   done
 }
 
-# dead_routes PROXY [settled]: prints each backend whose enabled servers all failed their last check, which is field 37,
-# or whose slots for tasks are all empty.
+# dead_routes PROXY [settled]: prints each backend whose servers are all drained, or are empty slots for tasks, or failed
+# their last check, which is field 37.
 # While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
 dead_routes() {
-  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ { checked[$1] }
+  haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ || $18 ~ /^MAINT/ { checked[$1] }
+    $18 == "no check" { alive[$1] }
     !/^#/ && $37 != "" && $18 !~ /^MAINT/ {
       checked[$1]
       if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
@@ -1482,19 +1484,24 @@ upgrade_packages() (
     --option=DPkg::Lock::Timeout=300 --option=Dpkg::Options::=--force-confdef --option=Dpkg::Options::=--force-confold
 )
 
-# reboot [--upgrade]: the delay lets the caller receive the result.
-reboot() {
+# The delay lets the caller receive the result.
+shut_down() { # reboot|kexec
+  touch -- "$rebooting_marker"
+  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s systemctl "$1"
+}
+
+reboot() { # [--upgrade]
   [[ -d /run/systemd/system ]] || die "$could_not_run" "systemd is not running, so the services would not be checked at boot"
   [[ -z ${1-} ]] || capture as_log upgrade_packages
-  touch -- "$rebooting_marker"
-  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s systemctl reboot
+  shut_down reboot
 }
 
 # Exits with status 3 until the host has rebooted, and its boot unit has finished. Takes the lock again.
-rebooted() { # OWNER
+rebooted() { # OWNER [--reinstalled]
   [[ ! -e $rebooting_marker ]] || die "$waiting" "the host has not rebooted yet"
   lock "$1" ''
-  [[ $(systemctl list-jobs --no-legend) != *" herd-$deployment-"* ]] || die "$waiting" "the services are starting"
+  [[ ! $(systemctl list-jobs --no-legend) =~ \ (herd-"$deployment"-|docker\.service) ]] || die "$waiting" "the services are starting"
+  [[ -z ${2-} || ! -e $staging ]] || die "$failed" "the previous system is running again; the installer's console has shown why"
 }
 
 # --- The history of commands ---
@@ -1524,6 +1531,155 @@ log_command() (
 read_log() {
   [[ ${1-0} =~ ^[0-9a-f]+$ ]] || die "$could_not_run" "invalid digest"
   list_of "$owners/$deployment/commands/${1-log}" >&"$report_fd"
+}
+
+# --- Reinstalling the operating system ---
+#
+# The running system starts the installer with kexec, and puts everything that it needs into its initramfs. The installer
+# then uses no network. pxe/install/install.sh describes those files.
+
+readonly os_file=/etc/herd/os # "IMAGE ID OWNER GENERATION", written by the installer
+readonly staging=/var/tmp/herd-reinstall
+obstacles=()
+
+report_os() {
+  local name id
+  local -a degraded
+  [[ -r $os_file ]] && read -r name id _ <"$os_file" || return 0
+  mapfile -t degraded < <(awk '/^md/ { name = $1 } /\[U*_[U_]*\]/ { print "the RAID array " name " is degraded" }' /proc/mdstat 2>/dev/null)
+  report_string summary "$name"
+  report_string image "$id"
+  report_list drift "${degraded[@]}"
+  report_list notes "${obstacles[@]}"
+  print_report os "$host"
+}
+
+# --- Data that would be erased ---
+
+readonly system_mounts=(/ /tmp /var /var/{cache,lib,log,tmp})
+# Containers commonly mount these to look at the host, and the new system has them too.
+readonly system_paths=(
+  / /etc /etc/{group,hostname,hosts,localtime,machine-id,os-release,passwd,resolv.conf,ssl/certs,timezone} {,/usr}/lib/modules
+  /usr/share/{ca-certificates,zoneinfo} /var/log /var/log/journal /var/lib/docker /var/lib/docker/containers
+)
+declare -A checked_paths=()
+
+is_erased() { stat --dereference --format %d -- "${system_mounts[@]}" | grep -qxF -- "$(stat --dereference --format %d -- "$1" 2>/dev/null)"; }
+
+check_path() { # PATH SUBJECT
+  local volume
+  [[ -z ${checked_paths[$1]-} && " ${system_paths[*]} " != *" $1 "* ]] || return 0
+  checked_paths[$1]=yes
+  if is_erased "$1" && { [[ -f $1 ]] || find_data "$1" "$2"; }; then
+    obstacles+=("$2 has data in $1, which would be erased; move it to a data disk, or delete it")
+  fi
+}
+
+# The records also cover the services that have left this host. herdc's own directories are carried over.
+check_recorded_volumes() {
+  local file name path
+  for file in "$owners/$deployment"/volumes/*; do
+    [[ -f $file ]] || continue
+    while read -r name path; do
+      if [[ $path == "$state_root"/data/* ]] && { [[ $name == - ]] || grep -qxF -- "${file##*/}" "$work/stateless"; }; then
+        checked_paths[$path]=yes
+      elif [[ $path == /* ]]; then
+        check_path "$path" "volume $name of ${file##*/}"
+      fi
+    done <"$file"
+  done
+}
+
+check_docker_data() {
+  local row id name path listing
+  read_containers && listing=$(docker volume ls --quiet) || return
+  for name in $listing; do
+    path=$(docker volume inspect --format '{{if .Options.device}}{{.Options.device}}{{else}}{{.Mountpoint}}{{end}}' "$name" 2>/dev/null ||
+      docker volume inspect --format '{{.Mountpoint}}' "$name") || return
+    [[ $path != /* ]] || check_path "$path" "the Docker volume $name"
+  done
+  for row in "${container_rows[@]}"; do
+    read -r id name _ <<<"$row"
+    [[ -n ${service_of[$id]-} || ! $name =~ $scheduled_name ]] || continue # see check_task_data
+    while IFS= read -r path; do
+      [[ -z $path || $path == "$state_root"/* ]] || check_path "$path" "the container $name"
+    done < <(docker container inspect --format '{{range .Mounts}}{{if eq .Type "bind"}}{{println .Source}}{{end}}{{end}}' "$id")
+  done
+}
+
+# Mesos keeps persistent volumes in volumes/roles below its work directory or a disk, and Nomad in host_volumes.
+check_task_data() {
+  local path
+  while IFS= read -r path; do check_path "$path" "an app or a job"; done < <(
+    cat -- "$work/task-paths"
+    find "${system_mounts[@]}" -xdev -path /var/lib/docker -prune -o -type d \( -path '*/volumes/roles/*/*' -o -path '/var/lib/nomad/host_volumes/*' \) -prune -print
+  )
+}
+
+find_obstacles() {
+  local file decision
+  [[ -r $os_file ]] || return 0
+  for file in "$owners"/*/history; do
+    [[ $file == "$owners/$deployment/history" ]] || obstacles+=("it also belongs to $(basename -- "${file%/*}"), which would not be deployed again")
+  done
+  check_recorded_volumes
+  check_docker_data || obstacles+=("Docker is not responding, so its volumes cannot be checked")
+  check_task_data
+  cp -- "$os_file" "$work/herd/previous"
+  decision=$(herd_host=$host sh "$work/herd/install.sh" decide 2>&1) || obstacles+=("${decision#*no disk was changed: }")
+}
+
+# Reports why this host cannot be reinstalled. It receives herd/{install.sh,settings.sh}, and three lists: `stateless`
+# services, `task-paths` that apps and jobs mount, and `kept-files`.
+check_reinstall() {
+  find_obstacles
+  report_os
+}
+
+# --- Starting the installer ---
+
+# Prints the checksums of the image that a service on this boot server has published.
+read_os() { cat -- "$state_root/data/$1/current/SHA256SUMS" >&"$report_fd"; } # SERVICE
+
+# Downloads an image from URL. The file SHA256SUMS, which has come over SSH, authenticates it.
+fetch_os() { # URL
+  rm -rf -- "$staging"
+  install -d -m 0700 -- "$staging" "$staging/herd"
+  cd "$staging/herd"
+  cp -- "$work/SHA256SUMS" .
+  curl --silent --show-error --fail --fail-early --noproxy '*' --connect-timeout 10 --speed-limit 1024 --speed-time 60 \
+    --remote-name-all "$1"/{vmlinuz,initrd.img,root.tar.zst} && sha256sum --quiet --check SHA256SUMS >&2 && mv vmlinuz initrd.img .. && return
+  rm -rf -- "$staging"
+  die "$failed" "cannot download an intact image from $1"
+}
+
+# The new system keeps the identity of this one, and the records that guard its data.
+archive_kept_files() {
+  local path
+  while IFS= read -r path; do [[ ! -e $path ]] || ! is_erased "$path" || printf '%s\0' "${path#/}"; done < <(
+    printf '%s\n' /etc/ssh/ssh_host_* "$state_root"/{owners,volumes,data} && cat -- "$work/kept-files"
+  ) | tar --create --file "$staging/herd/kept.tar" --directory / --numeric-owner --exclude-caches --null --files-from - || (($? == 1))
+}
+
+load_installer() (
+  cd "$staging"
+  cp -- "$work"/herd/* herd/ && cp -- /etc/resolv.conf herd/ && archive_kept_files || exit
+  cp initrd.img installer.img && truncate --size %4 installer.img && find herd | cpio --quiet --create --format newc >>installer.img || exit
+  # The kernel holds the initramfs twice while it unpacks it.
+  needed=$(($(stat --format %s installer.img) / 524288 + 400))
+  (($(awk '$1 == "MemTotal:" { print int($2 / 1024) }' /proc/meminfo) >= needed)) || die "$failed" "the installer needs $needed MiB of memory"
+  kexec --kexec-syscall-auto --load vmlinuz --initrd=installer.img \
+    --command-line="$(</proc/cmdline) boot=herd panic=60 rootfstype=ramfs herd_host=$host"
+)
+
+# The containers are removed, because Docker would start them without their files if its directory is on a data disk.
+reinstall() {
+  find_obstacles
+  ((${#obstacles[@]} == 0)) || die "$failed" "${obstacles[0]}"
+  capture as_log load_installer || { rm -rf -- "$staging" && die "$failed" "cannot load the installer; nothing was erased"; }
+  rm -rf -- "$staging" && mkdir -- "$staging" # `rebooted` finds it if this system comes back
+  ((${#service_of[@]} == 0)) || { docker_quiet stop "${!service_of[@]}" && docker_quiet rm "${!service_of[@]}"; }
+  shut_down kexec
 }
 
 deploy_main "$@"

@@ -17,6 +17,9 @@
 # Responses have the header `Herd-Revision: POSITION COMMIT`, where POSITION is the number of commits in the history.
 # Their status is 503 until there is a commit to serve. The volume at /data holds the repository, whose ref
 # refs/served/BRANCH is the last accepted commit.
+#
+# With SIGNERS, /herd.history.pack lets a client verify the signature itself. It has the commits of the history, and the
+# trees that lead from the last one to herd.manifest.json. It has no file contents.
 set -euo pipefail
 export LC_ALL=C
 
@@ -135,6 +138,17 @@ check_manifest() (
   exit 1
 )
 
+# write_proof COMMIT: writes the pack for /herd.history.pack. That of the active commit stays, for requests in progress.
+write_proof() {
+  local path=$directory/
+  find "$data/proofs" -type f ! -name "$active_commit" -delete || return
+  [[ -n $signers ]] || return 0
+  {
+    git rev-list "$1" && git rev-parse "$1^{tree}"
+    while [[ $path == */* ]]; do path=${path%/*} && git rev-parse "$1:$path"; done
+  } | git pack-objects --quiet --stdout >"$data/proofs/$1"
+}
+
 active_commit=''
 active_tree=''
 declare -A rejected=() # the reason, by commit
@@ -158,8 +172,9 @@ publish() {
     report "rejected commit ${1:0:12}: $reason"
     return 1
   fi
-  position=$(git rev-list --count "$1") && git update-ref "$served" "$1" &&
-    configure_nginx "root $data/trees/$tree; add_header Herd-Revision \"$position $1\";" || return 1
+  position=$(git rev-list --count "$1") && write_proof "$1" && git update-ref "$served" "$1" &&
+    configure_nginx "root $data/trees/$tree; add_header Herd-Revision \"$position $1\";
+      location = /herd.history.pack { alias $data/proofs/$1; }" || return 1
   active_commit=$1 active_tree=$tree rejected=()
   report "serving commit ${1:0:12}"
 }
@@ -199,7 +214,7 @@ main() {
   directory=${DIRECTORY#./}
   directory=${directory%/}
   rm -rf "$run/nginx.pid" "$data/trees" # extracted files may be incomplete after a power failure
-  mkdir "$data/trees"
+  mkdir -p "$data/trees" "$data/proofs"
   configure_ssh
   configure_git
   configure_nginx 'return 503;'

@@ -4,1210 +4,1212 @@
 cluster=factual-mesosphere
 domain=prod.example.com
 group=cattle
-distribution=debian-12
+owner=11fc87ec
+image=host
+grub_args=''
 sources='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
 ssh_user=root
 ssh_key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
 
 case $host in
   cow00001)
-    generation=1 mac=52:54:00:01:00:01
+    generation=1 mac=52:54:00:01:00:01 machine=13010b
     address=10.0.1.1/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00002)
-    generation=1 mac=52:54:00:01:00:02
+    generation=1 mac=52:54:00:01:00:02 machine=232873
     address=10.0.1.2/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00003)
-    generation=1 mac=52:54:00:01:00:03
+    generation=1 mac=52:54:00:01:00:03 machine=9cf393
     address=10.0.1.3/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00004)
-    generation=1 mac=52:54:00:01:00:04
+    generation=1 mac=52:54:00:01:00:04 machine=02cca2
     address=10.0.1.4/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00005)
-    generation=1 mac=52:54:00:01:00:05
+    generation=1 mac=52:54:00:01:00:05 machine=b1b74d
     address=10.0.1.5/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00006)
-    generation=1 mac=52:54:00:01:00:06
+    generation=1 mac=52:54:00:01:00:06 machine=a44100
     address=10.0.1.6/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00007)
-    generation=1 mac=52:54:00:01:00:07
+    generation=1 mac=52:54:00:01:00:07 machine=6ee328
     address=10.0.1.7/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00008)
-    generation=1 mac=52:54:00:01:00:08
+    generation=1 mac=52:54:00:01:00:08 machine=8c98d5
     address=10.0.1.8/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00009)
-    generation=1 mac=52:54:00:01:00:09
+    generation=1 mac=52:54:00:01:00:09 machine=b3576c
     address=10.0.1.9/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00010)
-    generation=1 mac=52:54:00:01:00:10
+    generation=1 mac=52:54:00:01:00:10 machine=a836c1
     address=10.0.1.10/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00011)
-    generation=1 mac=52:54:00:01:00:11
+    generation=1 mac=52:54:00:01:00:11 machine=369428
     address=10.0.1.11/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00012)
-    generation=1 mac=52:54:00:01:00:12
+    generation=1 mac=52:54:00:01:00:12 machine=0778d9
     address=10.0.1.12/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00013)
-    generation=1 mac=52:54:00:01:00:13
+    generation=1 mac=52:54:00:01:00:13 machine=f0cc72
     address=10.0.1.13/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00014)
-    generation=1 mac=52:54:00:01:00:14
+    generation=1 mac=52:54:00:01:00:14 machine=13a0c0
     address=10.0.1.14/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00015)
-    generation=1 mac=52:54:00:01:00:15
+    generation=1 mac=52:54:00:01:00:15 machine=f498d4
     address=10.0.1.15/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00016)
-    generation=1 mac=52:54:00:01:00:16
+    generation=1 mac=52:54:00:01:00:16 machine=16795d
     address=10.0.1.16/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00017)
-    generation=1 mac=52:54:00:01:00:17
+    generation=1 mac=52:54:00:01:00:17 machine=6f03d7
     address=10.0.1.17/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00018)
-    generation=1 mac=52:54:00:01:00:18
+    generation=1 mac=52:54:00:01:00:18 machine=365896
     address=10.0.1.18/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00019)
-    generation=1 mac=52:54:00:01:00:19
+    generation=1 mac=52:54:00:01:00:19 machine=2f47ff
     address=10.0.1.19/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00020)
-    generation=1 mac=52:54:00:01:00:20
+    generation=1 mac=52:54:00:01:00:20 machine=2783ba
     address=10.0.1.20/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00021)
-    generation=1 mac=52:54:00:01:00:21
+    generation=1 mac=52:54:00:01:00:21 machine=d1d10c
     address=10.0.1.21/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00022)
-    generation=1 mac=52:54:00:01:00:22
+    generation=1 mac=52:54:00:01:00:22 machine=750782
     address=10.0.1.22/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00023)
-    generation=1 mac=52:54:00:01:00:23
+    generation=1 mac=52:54:00:01:00:23 machine=05cd79
     address=10.0.1.23/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00024)
-    generation=1 mac=52:54:00:01:00:24
+    generation=1 mac=52:54:00:01:00:24 machine=47fe32
     address=10.0.1.24/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00025)
-    generation=1 mac=52:54:00:01:00:25
+    generation=1 mac=52:54:00:01:00:25 machine=19259c
     address=10.0.1.25/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00026)
-    generation=1 mac=52:54:00:01:00:26
+    generation=1 mac=52:54:00:01:00:26 machine=849a02
     address=10.0.1.26/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00027)
-    generation=1 mac=52:54:00:01:00:27
+    generation=1 mac=52:54:00:01:00:27 machine=317425
     address=10.0.1.27/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00028)
-    generation=1 mac=52:54:00:01:00:28
+    generation=1 mac=52:54:00:01:00:28 machine=1371b6
     address=10.0.1.28/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00029)
-    generation=1 mac=52:54:00:01:00:29
+    generation=1 mac=52:54:00:01:00:29 machine=cc62ee
     address=10.0.1.29/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00030)
-    generation=1 mac=52:54:00:01:00:30
+    generation=1 mac=52:54:00:01:00:30 machine=3a966a
     address=10.0.1.30/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00031)
-    generation=1 mac=52:54:00:01:00:31
+    generation=1 mac=52:54:00:01:00:31 machine=320c21
     address=10.0.1.31/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00032)
-    generation=1 mac=52:54:00:01:00:32
+    generation=1 mac=52:54:00:01:00:32 machine=80e4b8
     address=10.0.1.32/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00033)
-    generation=1 mac=52:54:00:01:00:33
+    generation=1 mac=52:54:00:01:00:33 machine=7d44c6
     address=10.0.1.33/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00034)
-    generation=1 mac=52:54:00:01:00:34
+    generation=1 mac=52:54:00:01:00:34 machine=5248c4
     address=10.0.1.34/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00035)
-    generation=1 mac=52:54:00:01:00:35
+    generation=1 mac=52:54:00:01:00:35 machine=68818c
     address=10.0.1.35/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00036)
-    generation=1 mac=52:54:00:01:00:36
+    generation=1 mac=52:54:00:01:00:36 machine=c2b304
     address=10.0.1.36/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00037)
-    generation=1 mac=52:54:00:01:00:37
+    generation=1 mac=52:54:00:01:00:37 machine=f896fc
     address=10.0.1.37/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00038)
-    generation=1 mac=52:54:00:01:00:38
+    generation=1 mac=52:54:00:01:00:38 machine=e6dec9
     address=10.0.1.38/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00039)
-    generation=1 mac=52:54:00:01:00:39
+    generation=1 mac=52:54:00:01:00:39 machine=abdc63
     address=10.0.1.39/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00040)
-    generation=1 mac=52:54:00:01:00:40
+    generation=1 mac=52:54:00:01:00:40 machine=f6cf67
     address=10.0.1.40/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00041)
-    generation=1 mac=52:54:00:01:00:41
+    generation=1 mac=52:54:00:01:00:41 machine=9e7776
     address=10.0.1.41/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00042)
-    generation=1 mac=52:54:00:01:00:42
+    generation=1 mac=52:54:00:01:00:42 machine=822472
     address=10.0.1.42/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00043)
-    generation=1 mac=52:54:00:01:00:43
+    generation=1 mac=52:54:00:01:00:43 machine=dbba51
     address=10.0.1.43/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00044)
-    generation=1 mac=52:54:00:01:00:44
+    generation=1 mac=52:54:00:01:00:44 machine=5eef42
     address=10.0.1.44/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00045)
-    generation=1 mac=52:54:00:01:00:45
+    generation=1 mac=52:54:00:01:00:45 machine=f32934
     address=10.0.1.45/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00046)
-    generation=1 mac=52:54:00:01:00:46
+    generation=1 mac=52:54:00:01:00:46 machine=8cc14e
     address=10.0.1.46/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00047)
-    generation=1 mac=52:54:00:01:00:47
+    generation=1 mac=52:54:00:01:00:47 machine=309c5a
     address=10.0.1.47/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00048)
-    generation=1 mac=52:54:00:01:00:48
+    generation=1 mac=52:54:00:01:00:48 machine=5db8d0
     address=10.0.1.48/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00049)
-    generation=1 mac=52:54:00:01:00:49
+    generation=1 mac=52:54:00:01:00:49 machine=1af7fe
     address=10.0.1.49/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00050)
-    generation=1 mac=52:54:00:01:00:50
+    generation=1 mac=52:54:00:01:00:50 machine=ced5db
     address=10.0.1.50/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00051)
-    generation=1 mac=52:54:00:01:00:51
+    generation=1 mac=52:54:00:01:00:51 machine=b95697
     address=10.0.1.51/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00052)
-    generation=1 mac=52:54:00:01:00:52
+    generation=1 mac=52:54:00:01:00:52 machine=99bb26
     address=10.0.1.52/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00053)
-    generation=1 mac=52:54:00:01:00:53
+    generation=1 mac=52:54:00:01:00:53 machine=c00d9d
     address=10.0.1.53/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00054)
-    generation=1 mac=52:54:00:01:00:54
+    generation=1 mac=52:54:00:01:00:54 machine=ecae55
     address=10.0.1.54/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00055)
-    generation=1 mac=52:54:00:01:00:55
+    generation=1 mac=52:54:00:01:00:55 machine=d0c6d6
     address=10.0.1.55/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00056)
-    generation=1 mac=52:54:00:01:00:56
+    generation=1 mac=52:54:00:01:00:56 machine=080cc3
     address=10.0.1.56/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00057)
-    generation=1 mac=52:54:00:01:00:57
+    generation=1 mac=52:54:00:01:00:57 machine=2fdea1
     address=10.0.1.57/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00058)
-    generation=1 mac=52:54:00:01:00:58
+    generation=1 mac=52:54:00:01:00:58 machine=c16dfe
     address=10.0.1.58/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00059)
-    generation=1 mac=52:54:00:01:00:59
+    generation=1 mac=52:54:00:01:00:59 machine=449094
     address=10.0.1.59/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00060)
-    generation=1 mac=52:54:00:01:00:60
+    generation=1 mac=52:54:00:01:00:60 machine=995786
     address=10.0.1.60/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00061)
-    generation=1 mac=52:54:00:01:00:61
+    generation=1 mac=52:54:00:01:00:61 machine=a6d522
     address=10.0.1.61/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00062)
-    generation=1 mac=52:54:00:01:00:62
+    generation=1 mac=52:54:00:01:00:62 machine=461bd3
     address=10.0.1.62/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00063)
-    generation=1 mac=52:54:00:01:00:63
+    generation=1 mac=52:54:00:01:00:63 machine=a30922
     address=10.0.1.63/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00064)
-    generation=1 mac=52:54:00:01:00:64
+    generation=1 mac=52:54:00:01:00:64 machine=f8fb64
     address=10.0.1.64/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00065)
-    generation=1 mac=52:54:00:01:00:65
+    generation=1 mac=52:54:00:01:00:65 machine=5a1e9f
     address=10.0.1.65/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00066)
-    generation=1 mac=52:54:00:01:00:66
+    generation=1 mac=52:54:00:01:00:66 machine=56c368
     address=10.0.1.66/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00067)
-    generation=1 mac=52:54:00:01:00:67
+    generation=1 mac=52:54:00:01:00:67 machine=b28a0d
     address=10.0.1.67/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00068)
-    generation=1 mac=52:54:00:01:00:68
+    generation=1 mac=52:54:00:01:00:68 machine=72c1ac
     address=10.0.1.68/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00069)
-    generation=1 mac=52:54:00:01:00:69
+    generation=1 mac=52:54:00:01:00:69 machine=651ebc
     address=10.0.1.69/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00070)
-    generation=1 mac=52:54:00:01:00:70
+    generation=1 mac=52:54:00:01:00:70 machine=1173cf
     address=10.0.1.70/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00071)
-    generation=1 mac=52:54:00:01:00:71
+    generation=1 mac=52:54:00:01:00:71 machine=9b59d3
     address=10.0.1.71/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00072)
-    generation=1 mac=52:54:00:01:00:72
+    generation=1 mac=52:54:00:01:00:72 machine=552d28
     address=10.0.1.72/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00073)
-    generation=1 mac=52:54:00:01:00:73
+    generation=1 mac=52:54:00:01:00:73 machine=90becc
     address=10.0.1.73/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00074)
-    generation=1 mac=52:54:00:01:00:74
+    generation=1 mac=52:54:00:01:00:74 machine=4ddf16
     address=10.0.1.74/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00075)
-    generation=1 mac=52:54:00:01:00:75
+    generation=1 mac=52:54:00:01:00:75 machine=f150d1
     address=10.0.1.75/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00076)
-    generation=1 mac=52:54:00:01:00:76
+    generation=1 mac=52:54:00:01:00:76 machine=d1ebcc
     address=10.0.1.76/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00077)
-    generation=1 mac=52:54:00:01:00:77
+    generation=1 mac=52:54:00:01:00:77 machine=e541a5
     address=10.0.1.77/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00078)
-    generation=1 mac=52:54:00:01:00:78
+    generation=1 mac=52:54:00:01:00:78 machine=018d50
     address=10.0.1.78/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00079)
-    generation=1 mac=52:54:00:01:00:79
+    generation=1 mac=52:54:00:01:00:79 machine=3dd0c8
     address=10.0.1.79/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00080)
-    generation=1 mac=52:54:00:01:00:80
+    generation=1 mac=52:54:00:01:00:80 machine=3b3ed7
     address=10.0.1.80/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00081)
-    generation=1 mac=52:54:00:01:00:81
+    generation=1 mac=52:54:00:01:00:81 machine=5599c8
     address=10.0.1.81/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00082)
-    generation=1 mac=52:54:00:01:00:82
+    generation=1 mac=52:54:00:01:00:82 machine=b334c3
     address=10.0.1.82/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00083)
-    generation=1 mac=52:54:00:01:00:83
+    generation=1 mac=52:54:00:01:00:83 machine=ae3f7d
     address=10.0.1.83/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00084)
-    generation=1 mac=52:54:00:01:00:84
+    generation=1 mac=52:54:00:01:00:84 machine=6ab260
     address=10.0.1.84/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00085)
-    generation=1 mac=52:54:00:01:00:85
+    generation=1 mac=52:54:00:01:00:85 machine=8fc201
     address=10.0.1.85/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00086)
-    generation=1 mac=52:54:00:01:00:86
+    generation=1 mac=52:54:00:01:00:86 machine=0b46ba
     address=10.0.1.86/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00087)
-    generation=1 mac=52:54:00:01:00:87
+    generation=1 mac=52:54:00:01:00:87 machine=b4188a
     address=10.0.1.87/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00088)
-    generation=1 mac=52:54:00:01:00:88
+    generation=1 mac=52:54:00:01:00:88 machine=f592c0
     address=10.0.1.88/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00089)
-    generation=1 mac=52:54:00:01:00:89
+    generation=1 mac=52:54:00:01:00:89 machine=2244fd
     address=10.0.1.89/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00090)
-    generation=1 mac=52:54:00:01:00:90
+    generation=1 mac=52:54:00:01:00:90 machine=c3a6f8
     address=10.0.1.90/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00091)
-    generation=1 mac=52:54:00:01:00:91
+    generation=1 mac=52:54:00:01:00:91 machine=62d1c0
     address=10.0.1.91/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00092)
-    generation=1 mac=52:54:00:01:00:92
+    generation=1 mac=52:54:00:01:00:92 machine=67e495
     address=10.0.1.92/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00093)
-    generation=1 mac=52:54:00:01:00:93
+    generation=1 mac=52:54:00:01:00:93 machine=7c7d4a
     address=10.0.1.93/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00094)
-    generation=1 mac=52:54:00:01:00:94
+    generation=1 mac=52:54:00:01:00:94 machine=fe352f
     address=10.0.1.94/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00095)
-    generation=1 mac=52:54:00:01:00:95
+    generation=1 mac=52:54:00:01:00:95 machine=87df11
     address=10.0.1.95/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00096)
-    generation=1 mac=52:54:00:01:00:96
+    generation=1 mac=52:54:00:01:00:96 machine=272e9d
     address=10.0.1.96/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00097)
-    generation=1 mac=52:54:00:01:00:97
+    generation=1 mac=52:54:00:01:00:97 machine=7c38a6
     address=10.0.1.97/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00098)
-    generation=1 mac=52:54:00:01:00:98
+    generation=1 mac=52:54:00:01:00:98 machine=91797b
     address=10.0.1.98/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00099)
-    generation=1 mac=52:54:00:01:00:99
+    generation=1 mac=52:54:00:01:00:99 machine=04adad
     address=10.0.1.99/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00100)
-    generation=1 mac=52:54:00:01:01:00
+    generation=1 mac=52:54:00:01:01:00 machine=1c3f39
     address=10.0.1.100/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00101)
-    generation=1 mac=52:54:00:01:01:01
+    generation=1 mac=52:54:00:01:01:01 machine=2dd344
     address=10.0.1.101/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00102)
-    generation=1 mac=52:54:00:01:01:02
+    generation=1 mac=52:54:00:01:01:02 machine=3685db
     address=10.0.1.102/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00103)
-    generation=1 mac=52:54:00:01:01:03
+    generation=1 mac=52:54:00:01:01:03 machine=e01e13
     address=10.0.1.103/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00104)
-    generation=1 mac=52:54:00:01:01:04
+    generation=1 mac=52:54:00:01:01:04 machine=80f4ba
     address=10.0.1.104/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00105)
-    generation=1 mac=52:54:00:01:01:05
+    generation=1 mac=52:54:00:01:01:05 machine=6ddf5b
     address=10.0.1.105/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00106)
-    generation=1 mac=52:54:00:01:01:06
+    generation=1 mac=52:54:00:01:01:06 machine=b2b5f4
     address=10.0.1.106/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00107)
-    generation=1 mac=52:54:00:01:01:07
+    generation=1 mac=52:54:00:01:01:07 machine=415281
     address=10.0.1.107/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00108)
-    generation=1 mac=52:54:00:01:01:08
+    generation=1 mac=52:54:00:01:01:08 machine=155c5a
     address=10.0.1.108/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00109)
-    generation=1 mac=52:54:00:01:01:09
+    generation=1 mac=52:54:00:01:01:09 machine=c4736f
     address=10.0.1.109/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00110)
-    generation=1 mac=52:54:00:01:01:10
+    generation=1 mac=52:54:00:01:01:10 machine=c32b4a
     address=10.0.1.110/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00111)
-    generation=1 mac=52:54:00:01:01:11
+    generation=1 mac=52:54:00:01:01:11 machine=578e5b
     address=10.0.1.111/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00112)
-    generation=1 mac=52:54:00:01:01:12
+    generation=1 mac=52:54:00:01:01:12 machine=644900
     address=10.0.1.112/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00113)
-    generation=1 mac=52:54:00:01:01:13
+    generation=1 mac=52:54:00:01:01:13 machine=f90f0f
     address=10.0.1.113/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00114)
-    generation=1 mac=52:54:00:01:01:14
+    generation=1 mac=52:54:00:01:01:14 machine=abbbc9
     address=10.0.1.114/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00115)
-    generation=1 mac=52:54:00:01:01:15
+    generation=1 mac=52:54:00:01:01:15 machine=02f05e
     address=10.0.1.115/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00116)
-    generation=1 mac=52:54:00:01:01:16
+    generation=1 mac=52:54:00:01:01:16 machine=b1dec0
     address=10.0.1.116/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00117)
-    generation=1 mac=52:54:00:01:01:17
+    generation=1 mac=52:54:00:01:01:17 machine=b6dbca
     address=10.0.1.117/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00118)
-    generation=1 mac=52:54:00:01:01:18
+    generation=1 mac=52:54:00:01:01:18 machine=d5638b
     address=10.0.1.118/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00119)
-    generation=1 mac=52:54:00:01:01:19
+    generation=1 mac=52:54:00:01:01:19 machine=4cd8e1
     address=10.0.1.119/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00120)
-    generation=1 mac=52:54:00:01:01:20
+    generation=1 mac=52:54:00:01:01:20 machine=c84aa9
     address=10.0.1.120/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00121)
-    generation=1 mac=52:54:00:01:01:21
+    generation=1 mac=52:54:00:01:01:21 machine=c4261c
     address=10.0.1.121/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00122)
-    generation=1 mac=52:54:00:01:01:22
+    generation=1 mac=52:54:00:01:01:22 machine=0d2365
     address=10.0.1.122/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00123)
-    generation=1 mac=52:54:00:01:01:23
+    generation=1 mac=52:54:00:01:01:23 machine=adfd4b
     address=10.0.1.123/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00124)
-    generation=1 mac=52:54:00:01:01:24
+    generation=1 mac=52:54:00:01:01:24 machine=bc00b0
     address=10.0.1.124/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00125)
-    generation=1 mac=52:54:00:01:01:25
+    generation=1 mac=52:54:00:01:01:25 machine=6fb1d8
     address=10.0.1.125/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00126)
-    generation=1 mac=52:54:00:01:01:26
+    generation=1 mac=52:54:00:01:01:26 machine=fb3b72
     address=10.0.1.126/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00127)
-    generation=1 mac=52:54:00:01:01:27
+    generation=1 mac=52:54:00:01:01:27 machine=746c8f
     address=10.0.1.127/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00128)
-    generation=1 mac=52:54:00:01:01:28
+    generation=1 mac=52:54:00:01:01:28 machine=82a002
     address=10.0.1.128/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00129)
-    generation=1 mac=52:54:00:01:01:29
+    generation=1 mac=52:54:00:01:01:29 machine=68ab75
     address=10.0.1.129/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00130)
-    generation=1 mac=52:54:00:01:01:30
+    generation=1 mac=52:54:00:01:01:30 machine=149c91
     address=10.0.1.130/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00131)
-    generation=1 mac=52:54:00:01:01:31
+    generation=1 mac=52:54:00:01:01:31 machine=246384
     address=10.0.1.131/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00132)
-    generation=1 mac=52:54:00:01:01:32
+    generation=1 mac=52:54:00:01:01:32 machine=92f5bf
     address=10.0.1.132/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00133)
-    generation=1 mac=52:54:00:01:01:33
+    generation=1 mac=52:54:00:01:01:33 machine=bcedd9
     address=10.0.1.133/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00134)
-    generation=1 mac=52:54:00:01:01:34
+    generation=1 mac=52:54:00:01:01:34 machine=ebd5b9
     address=10.0.1.134/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00135)
-    generation=1 mac=52:54:00:01:01:35
+    generation=1 mac=52:54:00:01:01:35 machine=75abbc
     address=10.0.1.135/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00136)
-    generation=1 mac=52:54:00:01:01:36
+    generation=1 mac=52:54:00:01:01:36 machine=3dee73
     address=10.0.1.136/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00137)
-    generation=1 mac=52:54:00:01:01:37
+    generation=1 mac=52:54:00:01:01:37 machine=a89061
     address=10.0.1.137/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00138)
-    generation=1 mac=52:54:00:01:01:38
+    generation=1 mac=52:54:00:01:01:38 machine=d36a93
     address=10.0.1.138/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00139)
-    generation=1 mac=52:54:00:01:01:39
+    generation=1 mac=52:54:00:01:01:39 machine=f76331
     address=10.0.1.139/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00140)
-    generation=1 mac=52:54:00:01:01:40
+    generation=1 mac=52:54:00:01:01:40 machine=342ed2
     address=10.0.1.140/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00141)
-    generation=1 mac=52:54:00:01:01:41
+    generation=1 mac=52:54:00:01:01:41 machine=755d40
     address=10.0.1.141/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00142)
-    generation=1 mac=52:54:00:01:01:42
+    generation=1 mac=52:54:00:01:01:42 machine=2a37fb
     address=10.0.1.142/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00143)
-    generation=1 mac=52:54:00:01:01:43
+    generation=1 mac=52:54:00:01:01:43 machine=0f4f53
     address=10.0.1.143/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00144)
-    generation=1 mac=52:54:00:01:01:44
+    generation=1 mac=52:54:00:01:01:44 machine=8a1728
     address=10.0.1.144/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00145)
-    generation=1 mac=52:54:00:01:01:45
+    generation=1 mac=52:54:00:01:01:45 machine=42f6a8
     address=10.0.1.145/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00146)
-    generation=1 mac=52:54:00:01:01:46
+    generation=1 mac=52:54:00:01:01:46 machine=399092
     address=10.0.1.146/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00147)
-    generation=1 mac=52:54:00:01:01:47
+    generation=1 mac=52:54:00:01:01:47 machine=964a5e
     address=10.0.1.147/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00148)
-    generation=1 mac=52:54:00:01:01:48
+    generation=1 mac=52:54:00:01:01:48 machine=55fcb4
     address=10.0.1.148/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00149)
-    generation=1 mac=52:54:00:01:01:49
+    generation=1 mac=52:54:00:01:01:49 machine=04fa29
     address=10.0.1.149/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00150)
-    generation=1 mac=52:54:00:01:01:50
+    generation=1 mac=52:54:00:01:01:50 machine=c393c2
     address=10.0.1.150/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00151)
-    generation=1 mac=52:54:00:01:01:51
+    generation=1 mac=52:54:00:01:01:51 machine=1be492
     address=10.0.1.151/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00152)
-    generation=1 mac=52:54:00:01:01:52
+    generation=1 mac=52:54:00:01:01:52 machine=599d6b
     address=10.0.1.152/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00153)
-    generation=1 mac=52:54:00:01:01:53
+    generation=1 mac=52:54:00:01:01:53 machine=bbd27f
     address=10.0.1.153/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00154)
-    generation=1 mac=52:54:00:01:01:54
+    generation=1 mac=52:54:00:01:01:54 machine=5990a0
     address=10.0.1.154/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00155)
-    generation=1 mac=52:54:00:01:01:55
+    generation=1 mac=52:54:00:01:01:55 machine=5f13a1
     address=10.0.1.155/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00156)
-    generation=1 mac=52:54:00:01:01:56
+    generation=1 mac=52:54:00:01:01:56 machine=1e33c9
     address=10.0.1.156/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00157)
-    generation=1 mac=52:54:00:01:01:57
+    generation=1 mac=52:54:00:01:01:57 machine=16d53d
     address=10.0.1.157/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00158)
-    generation=1 mac=52:54:00:01:01:58
+    generation=1 mac=52:54:00:01:01:58 machine=11aa92
     address=10.0.1.158/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00159)
-    generation=1 mac=52:54:00:01:01:59
+    generation=1 mac=52:54:00:01:01:59 machine=4e01b3
     address=10.0.1.159/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00160)
-    generation=1 mac=52:54:00:01:01:60
+    generation=1 mac=52:54:00:01:01:60 machine=859b2b
     address=10.0.1.160/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00161)
-    generation=1 mac=52:54:00:01:01:61
+    generation=1 mac=52:54:00:01:01:61 machine=47a6ac
     address=10.0.1.161/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00162)
-    generation=1 mac=52:54:00:01:01:62
+    generation=1 mac=52:54:00:01:01:62 machine=1a6850
     address=10.0.1.162/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00163)
-    generation=1 mac=52:54:00:01:01:63
+    generation=1 mac=52:54:00:01:01:63 machine=0a3f6d
     address=10.0.1.163/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00164)
-    generation=1 mac=52:54:00:01:01:64
+    generation=1 mac=52:54:00:01:01:64 machine=114a61
     address=10.0.1.164/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00165)
-    generation=1 mac=52:54:00:01:01:65
+    generation=1 mac=52:54:00:01:01:65 machine=711e29
     address=10.0.1.165/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00166)
-    generation=1 mac=52:54:00:01:01:66
+    generation=1 mac=52:54:00:01:01:66 machine=4fda58
     address=10.0.1.166/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00167)
-    generation=1 mac=52:54:00:01:01:67
+    generation=1 mac=52:54:00:01:01:67 machine=76bb11
     address=10.0.1.167/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00168)
-    generation=1 mac=52:54:00:01:01:68
+    generation=1 mac=52:54:00:01:01:68 machine=42cc76
     address=10.0.1.168/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00169)
-    generation=1 mac=52:54:00:01:01:69
+    generation=1 mac=52:54:00:01:01:69 machine=7fed94
     address=10.0.1.169/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00170)
-    generation=1 mac=52:54:00:01:01:70
+    generation=1 mac=52:54:00:01:01:70 machine=0d98cd
     address=10.0.1.170/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00171)
-    generation=1 mac=52:54:00:01:01:71
+    generation=1 mac=52:54:00:01:01:71 machine=cb8de6
     address=10.0.1.171/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00172)
-    generation=1 mac=52:54:00:01:01:72
+    generation=1 mac=52:54:00:01:01:72 machine=ad8442
     address=10.0.1.172/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00173)
-    generation=1 mac=52:54:00:01:01:73
+    generation=1 mac=52:54:00:01:01:73 machine=6e5556
     address=10.0.1.173/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00174)
-    generation=1 mac=52:54:00:01:01:74
+    generation=1 mac=52:54:00:01:01:74 machine=6de715
     address=10.0.1.174/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00175)
-    generation=1 mac=52:54:00:01:01:75
+    generation=1 mac=52:54:00:01:01:75 machine=de7c9d
     address=10.0.1.175/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00176)
-    generation=1 mac=52:54:00:01:01:76
+    generation=1 mac=52:54:00:01:01:76 machine=89c923
     address=10.0.1.176/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00177)
-    generation=1 mac=52:54:00:01:01:77
+    generation=1 mac=52:54:00:01:01:77 machine=b35e45
     address=10.0.1.177/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00178)
-    generation=1 mac=52:54:00:01:01:78
+    generation=1 mac=52:54:00:01:01:78 machine=159826
     address=10.0.1.178/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00179)
-    generation=1 mac=52:54:00:01:01:79
+    generation=1 mac=52:54:00:01:01:79 machine=7d81d4
     address=10.0.1.179/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00180)
-    generation=1 mac=52:54:00:01:01:80
+    generation=1 mac=52:54:00:01:01:80 machine=9bc335
     address=10.0.1.180/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00181)
-    generation=1 mac=52:54:00:01:01:81
+    generation=1 mac=52:54:00:01:01:81 machine=846297
     address=10.0.1.181/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00182)
-    generation=1 mac=52:54:00:01:01:82
+    generation=1 mac=52:54:00:01:01:82 machine=d6ee8e
     address=10.0.1.182/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00183)
-    generation=1 mac=52:54:00:01:01:83
+    generation=1 mac=52:54:00:01:01:83 machine=d664d3
     address=10.0.1.183/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00184)
-    generation=1 mac=52:54:00:01:01:84
+    generation=1 mac=52:54:00:01:01:84 machine=e8f9ce
     address=10.0.1.184/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00185)
-    generation=1 mac=52:54:00:01:01:85
+    generation=1 mac=52:54:00:01:01:85 machine=70e9dd
     address=10.0.1.185/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00186)
-    generation=1 mac=52:54:00:01:01:86
+    generation=1 mac=52:54:00:01:01:86 machine=b8d018
     address=10.0.1.186/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00187)
-    generation=1 mac=52:54:00:01:01:87
+    generation=1 mac=52:54:00:01:01:87 machine=91dc27
     address=10.0.1.187/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00188)
-    generation=1 mac=52:54:00:01:01:88
+    generation=1 mac=52:54:00:01:01:88 machine=c1b5e9
     address=10.0.1.188/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00189)
-    generation=1 mac=52:54:00:01:01:89
+    generation=1 mac=52:54:00:01:01:89 machine=aa6c50
     address=10.0.1.189/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00190)
-    generation=1 mac=52:54:00:01:01:90
+    generation=1 mac=52:54:00:01:01:90 machine=9836a8
     address=10.0.1.190/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00191)
-    generation=1 mac=52:54:00:01:01:91
+    generation=1 mac=52:54:00:01:01:91 machine=6080c0
     address=10.0.1.191/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00192)
-    generation=1 mac=52:54:00:01:01:92
+    generation=1 mac=52:54:00:01:01:92 machine=b3735c
     address=10.0.1.192/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00193)
-    generation=1 mac=52:54:00:01:01:93
+    generation=1 mac=52:54:00:01:01:93 machine=f68c51
     address=10.0.1.193/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00194)
-    generation=1 mac=52:54:00:01:01:94
+    generation=1 mac=52:54:00:01:01:94 machine=a6df23
     address=10.0.1.194/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00195)
-    generation=1 mac=52:54:00:01:01:95
+    generation=1 mac=52:54:00:01:01:95 machine=0f8789
     address=10.0.1.195/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00196)
-    generation=1 mac=52:54:00:01:01:96
+    generation=1 mac=52:54:00:01:01:96 machine=835cfd
     address=10.0.1.196/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00197)
-    generation=1 mac=52:54:00:01:01:97
+    generation=1 mac=52:54:00:01:01:97 machine=24abdc
     address=10.0.1.197/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00198)
-    generation=1 mac=52:54:00:01:01:98
+    generation=1 mac=52:54:00:01:01:98 machine=ccbf1a
     address=10.0.1.198/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00199)
-    generation=1 mac=52:54:00:01:01:99
+    generation=1 mac=52:54:00:01:01:99 machine=9ab9d1
     address=10.0.1.199/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   cow00200)
-    generation=1 mac=52:54:00:01:02:00
+    generation=1 mac=52:54:00:01:02:00 machine=31257f
     address=10.0.1.200/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
 esac

@@ -4,28 +4,30 @@
 cluster=factual-mesosphere
 domain=prod.example.com
 group=ops
-distribution=debian-12
+owner=11fc87ec
+image=host
+grub_args=''
 sources='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
 ssh_user=root
 ssh_key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
 
 case $host in
   ops100)
-    generation=1 mac=52:54:00:00:01:10
+    generation=1 mac=52:54:00:00:01:10 machine=3fbe69
     address=10.0.0.100/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   ops110)
-    generation=1 mac=52:54:00:00:01:20
+    generation=1 mac=52:54:00:00:01:20 machine=4a07b0
     address=10.0.0.110/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
   ops120)
-    generation=1 mac=52:54:00:00:01:30
+    generation=1 mac=52:54:00:00:01:30 machine=9df1ab
     address=10.0.0.120/16 gateway=10.0.0.1 name_servers='10.0.0.100 10.0.0.110 10.0.0.1' time_servers=10.0.0.1
-    disk / /dev/sda rest ext4 root keep -
-    disk /disk/ssd /dev/sdb rest ext4 4834d0b5 keep -
+    disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /disk/ssd /dev/disk/by-path/pci-0000:00:17.0-ata-2 rest ext4 4834d0b5 keep -
     ;;
 esac

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=lab
 service=kea
-image=registry.example.com:5000/kea:09ff0ac9f8928a43fd6610f85257c97d
+image=registry.example.com:5000/kea:3ef454cf000f4787d8fa6dde6856cb8d
 hosts=(ops1 ops2 ops3)
 
 # Configuration files. Changing them does not replace the container.

@@ -18,8 +18,8 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622'
-  'kea registry.example.com:5000/kea:09ff0ac9f8928a43fd6610f85257c97d'
+  'pull registry.example.com:5000/pull:e3a110c836f15286bdd4724c387e1d1f'
+  'kea registry.example.com:5000/kea:3ef454cf000f4787d8fa6dde6856cb8d'
 )
 
 # Build options of each image. lib.sh describes the variables.

@@ -14,8 +14,8 @@ identity=lab::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  registry.example.com:5000/pull:813cbeb5177a7816a5575ea434546622
-  registry.example.com:5000/kea:09ff0ac9f8928a43fd6610f85257c97d
+  registry.example.com:5000/pull:e3a110c836f15286bdd4724c387e1d1f
+  registry.example.com:5000/kea:3ef454cf000f4787d8fa6dde6856cb8d
 )
 
 gc_main "$@"

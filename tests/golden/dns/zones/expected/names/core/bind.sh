@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=names
 service=bind
-image=names/bind:3010d6fb9c0b98393dc055633fdfc2fd
+image=names/bind:a36070012020845be3df1657d36c7c88
 hosts=(ops1 ops2)
 ready_port=53
 

@@ -18,8 +18,8 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull names/pull:813cbeb5177a7816a5575ea434546622'
-  'bind names/bind:3010d6fb9c0b98393dc055633fdfc2fd'
+  'pull names/pull:e3a110c836f15286bdd4724c387e1d1f'
+  'bind names/bind:a36070012020845be3df1657d36c7c88'
   'debian names/debian:fa83319a5631ba424d5fe9644dbe37f5'
   'haproxy names/haproxy:1180ab7ad24c24783e6c460ef98647aa'
   'keepalived names/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db'

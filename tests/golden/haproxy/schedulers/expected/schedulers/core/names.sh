@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=schedulers
 service=names
-image=registry.example.org/bind:16073b5af587e703371604b8b689b022
+image=registry.example.org/bind:54b19b6b3b0b85bb91a1ffb000ac265d
 hosts=(ops1 ops2)
 ready_port=53
 

@@ -19,8 +19,8 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull registry.example.org/pull:813cbeb5177a7816a5575ea434546622'
-  'bind registry.example.org/bind:16073b5af587e703371604b8b689b022'
+  'pull registry.example.org/pull:e3a110c836f15286bdd4724c387e1d1f'
+  'bind registry.example.org/bind:54b19b6b3b0b85bb91a1ffb000ac265d'
   'haproxy registry.example.org/haproxy:1180ab7ad24c24783e6c460ef98647aa'
 )
 

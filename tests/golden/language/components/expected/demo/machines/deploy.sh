@@ -31,4 +31,6 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/maintenance.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/reinstall.sh >>>
+
 deploy_main "$@"

@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=boot
 service=netboot
-image=boot/tftp:680b92a68d2b9fd62b898a99ea326f10
+image=boot/tftp:fe2d144516d785f4a0abfef91c898819
 hosts=(ops10 ops11)
 ready_port=8070
 
 # Configuration files. Changing them does not replace the container.
-config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/db/preseed.cfg pxe/install/db/settings.sh pxe/install/web/autoinstall.yaml pxe/install/web/settings.sh pxe/install/first_boot.sh pxe/install/install.sh)
+config_files=(pxe/boot.ipxe pxe/mac/ pxe/install/)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)
@@ -32,6 +32,8 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
+  directory /var/lib/herd/data/netboot-host 0:0 0755 read-only
+  directory /var/lib/herd/data/netboot-with-firmware 0:0 0755 read-only
   directory /var/lib/herd/data/netboot 0:0 0755
 }
 
@@ -48,6 +50,8 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --network=host
+    --mount='type=bind,source=/var/lib/herd/data/netboot-host,target=/srv/images/host,readonly'
+    --mount='type=bind,source=/var/lib/herd/data/netboot-with-firmware,target=/srv/images/with-firmware,readonly'
     --mount='type=bind,source=/var/lib/herd/data/netboot,target=/var/lib/herd'
     --mount='type=bind,source=/var/lib/herd/config/netboot,target=/etc/herd/delivered,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/netboot,target=/run/secrets,readonly'

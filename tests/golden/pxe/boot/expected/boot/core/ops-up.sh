@@ -14,6 +14,8 @@ group=ops
 # Each service and its hosts, in start order.
 services=(
   'netboot ops10 ops11'
+  'netboot-host ops10 ops11'
+  'netboot-with-firmware ops10 ops11'
 )
 
 at_host() {

@@ -14,19 +14,29 @@ registry=''
 # Architecture and reference of each third-party image.
 bases=(
   'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
+  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
 )
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull boot/pull:813cbeb5177a7816a5575ea434546622'
-  'tftp boot/tftp:680b92a68d2b9fd62b898a99ea326f10'
+  'host boot/host:dc7e64a20db50d2947eb2d3d678907a5'
+  'pull boot/pull:e3a110c836f15286bdd4724c387e1d1f'
+  'tftp boot/tftp:fe2d144516d785f4a0abfef91c898819'
+  'with-firmware boot/with-firmware:abf267530bf643a8016d15364de9ab4e'
 )
 
 # Build options of each image. lib.sh describes the variables.
 options_of() {
   case $1 in
+    host)
+      is_host_image=yes
+      ;;
     tftp)
       parents=(pull)
+      ;;
+    with-firmware)
+      parents=(host)
+      is_host_image=yes
       ;;
     *) ;;
   esac

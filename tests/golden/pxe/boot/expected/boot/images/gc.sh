@@ -14,8 +14,10 @@ identity=boot::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  boot/pull:813cbeb5177a7816a5575ea434546622
-  boot/tftp:680b92a68d2b9fd62b898a99ea326f10
+  boot/host:dc7e64a20db50d2947eb2d3d678907a5
+  boot/pull:e3a110c836f15286bdd4724c387e1d1f
+  boot/tftp:fe2d144516d785f4a0abfef91c898819
+  boot/with-firmware:abf267530bf643a8016d15364de9ab4e
 )
 
 gc_main "$@"

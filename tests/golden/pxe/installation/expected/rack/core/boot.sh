@@ -10,12 +10,12 @@ set -euo pipefail
 
 cluster=rack
 service=boot
-image=rack/tftp:33ac9333b797b03cea9d8c79defc9ffb
+image=rack/tftp:2378f7cc9fffad1f00e00c4c3216c318
 hosts=(ops1 ops2)
 ready_port=8069
 
 # Configuration files. Changing them does not replace the container.
-config_files=(pxe/boot.ipxe pxe/installers/ pxe/mac/ pxe/install/cattle/autoinstall.yaml pxe/install/cattle/settings.sh pxe/install/ops/preseed.cfg pxe/install/ops/settings.sh pxe/install/first_boot.sh pxe/install/install.sh)
+config_files=(pxe/boot.ipxe pxe/mac/ pxe/install/)
 config_directory=/etc/herd/delivered
 config_validate=(/usr/local/bin/herd-pull check)
 config_verify=(/usr/local/bin/herd-pull verify)
@@ -32,6 +32,7 @@ at_host() {
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
+  directory /var/lib/herd/data/boot-host 0:0 0755 read-only
   directory /var/lib/herd/data/boot 0:0 0755
 }
 
@@ -48,6 +49,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --network=host
+    --mount='type=bind,source=/var/lib/herd/data/boot-host,target=/srv/images/host,readonly'
     --mount='type=bind,source=/var/lib/herd/data/boot,target=/var/lib/herd'
     --mount='type=bind,source=/var/lib/herd/config/boot,target=/etc/herd/delivered,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/boot,target=/run/secrets,readonly'

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=rack
 service=kea
-image=rack/kea:a7ec1bc62ccc3bf53d5cad8e3f4ed12c
+image=rack/kea:7af7a585c62b4f877c3f9cf17b847d96
 hosts=(ops1 ops2)
 
 # Configuration files. Changing them does not replace the container.

@@ -14,6 +14,7 @@ group=ops
 # Each service and its hosts, in start order.
 services=(
   'boot ops1 ops2'
+  'boot-host ops1 ops2'
   'kea ops1 ops2'
 )
 

@@ -14,18 +14,23 @@ registry=''
 # Architecture and reference of each third-party image.
 bases=(
   'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
+  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
 )
 
 # Directory and reference of each image, in build order.
 images=(
-  'pull rack/pull:813cbeb5177a7816a5575ea434546622'
-  'kea rack/kea:a7ec1bc62ccc3bf53d5cad8e3f4ed12c'
-  'tftp rack/tftp:33ac9333b797b03cea9d8c79defc9ffb'
+  'host rack/host:dc7e64a20db50d2947eb2d3d678907a5'
+  'pull rack/pull:e3a110c836f15286bdd4724c387e1d1f'
+  'kea rack/kea:7af7a585c62b4f877c3f9cf17b847d96'
+  'tftp rack/tftp:2378f7cc9fffad1f00e00c4c3216c318'
 )
 
 # Build options of each image. lib.sh describes the variables.
 options_of() {
   case $1 in
+    host)
+      is_host_image=yes
+      ;;
     kea)
       parents=(pull)
       ;;

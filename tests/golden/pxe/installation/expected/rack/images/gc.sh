@@ -14,9 +14,10 @@ identity=rack::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  rack/pull:813cbeb5177a7816a5575ea434546622
-  rack/kea:a7ec1bc62ccc3bf53d5cad8e3f4ed12c
-  rack/tftp:33ac9333b797b03cea9d8c79defc9ffb
+  rack/host:dc7e64a20db50d2947eb2d3d678907a5
+  rack/pull:e3a110c836f15286bdd4724c387e1d1f
+  rack/kea:7af7a585c62b4f877c3f9cf17b847d96
+  rack/tftp:2378f7cc9fffad1f00e00c4c3216c318
 )
 
 gc_main "$@"

@@ -4,19 +4,21 @@
 cluster=boot
 domain=example.com
 group=db
-distribution=debian-12
+owner=c1e3a590
+image=host
+grub_args=''\''console=ttyS0,115200n8'\'' '\''acpi_osi=Windows 2009'\'''
 sources=''
 ssh_user=root
 ssh_key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAID4EWJXnkcJVK6ycilzDdZHYxVc+8LP0KX/eVHejJTwy test@example.com'
 
 case $host in
   db20)
-    generation=1 mac=3c:ec:ef:00:00:20
+    generation=1 mac=3c:ec:ef:00:00:20 machine=428a28
     address=10.0.0.20/24 gateway=10.0.0.1 name_servers=9.9.9.9 time_servers=''
     disk / /dev/sda rest ext4 root keep -
     ;;
   db21)
-    generation=1 mac=3c:ec:ef:00:00:21
+    generation=1 mac=3c:ec:ef:00:00:21 machine=de8fd3
     address=10.0.0.21/24 gateway=10.0.0.1 name_servers=9.9.9.9 time_servers=''
     disk / /dev/sda rest ext4 root keep -
     ;;

@@ -4,14 +4,16 @@
 cluster=boot
 domain=example.com
 group=web
-distribution=ubuntu-24.04
+owner=c1e3a590
+image=with-firmware
+grub_args=''
 sources=''
 ssh_user=root
 ssh_key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAID4EWJXnkcJVK6ycilzDdZHYxVc+8LP0KX/eVHejJTwy test@example.com'
 
 case $host in
   web30)
-    generation=1 mac=3c:ec:ef:00:00:30
+    generation=1 mac=3c:ec:ef:00:00:30 machine=1dd0ad
     address=10.0.0.30/24 gateway=10.0.0.1 name_servers=9.9.9.9 time_servers=''
     disk / /dev/sda rest ext4 root keep -
     ;;

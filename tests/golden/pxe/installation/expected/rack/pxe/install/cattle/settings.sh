@@ -4,15 +4,19 @@
 cluster=rack
 domain=example.com
 group=cattle
-distribution=ubuntu-24.04
+owner=bf002676
+image=host
+grub_args=''
 sources=''
 ssh_user=root
 ssh_key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAID4EWJXnkcJVK6ycilzDdZHYxVc+8LP0KX/eVHejJTwy admin@example.com'
 
 case $host in
   cow1)
-    generation=1 mac=52:54:00:00:00:11
+    generation=1 mac=52:54:00:00:00:11 machine=82695b
     address=10.0.0.11/24 gateway=10.0.0.254 name_servers=9.9.9.9 time_servers=10.0.0.253
     disk / /dev/disk/by-path/pci-0000:00:17.0-ata-1 rest ext4 root keep -
+    disk /data size:1099511627776:9223372036854775807:1:2 rest ext4 f48c7453 keep -
+    disk /data size:1099511627776:9223372036854775807:2:2 rest ext4 f48c7453 keep -
     ;;
 esac

@@ -4,26 +4,28 @@
 cluster=rack
 domain=example.com
 group=ops
-distribution=debian-12
+owner=bf002676
+image=host
+grub_args=''
 sources=''
 ssh_user=admin
 ssh_key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAID4EWJXnkcJVK6ycilzDdZHYxVc+8LP0KX/eVHejJTwy admin@example.com'
 
 case $host in
   ops1)
-    generation=1 mac=52:54:00:00:00:01
+    generation=1 mac=52:54:00:00:00:01 machine=5e5b1d
     address=10.0.0.1/24 gateway=10.0.0.254 name_servers=9.9.9.9 time_servers=10.0.0.253
     ssh_port=2222
-    disk / /dev/sda 20480 ext4 root keep S1
-    disk /disk/ssd /dev/nvme0n1 rest xfs 4834d0b5 wipe -
-    disk /var/log /dev/sda rest ext4 system keep -
+    disk / serial:S1 20480 ext4 root keep S1
+    disk /disk/ssd size:536870912000:2199023255552:1:1 rest xfs 4834d0b5 wipe -
+    disk /var/log serial:S1 rest ext4 system keep -
     ;;
   ops2)
-    generation=2 mac=52:54:00:00:00:02
+    generation=2 mac=52:54:00:00:00:02 machine=a7c07c
     address=10.0.0.2/24 gateway=10.0.0.254 name_servers=9.9.9.9 time_servers=10.0.0.253
     ssh_port=2222
-    disk / /dev/sda 20480 ext4 root keep S2
-    disk /disk/ssd /dev/nvme0n1 rest xfs 4834d0b5 wipe -
-    disk /var/log /dev/sda rest ext4 system keep -
+    disk / serial:S2 20480 ext4 root keep S2
+    disk /disk/ssd size:536870912000:2199023255552:1:1 rest xfs 4834d0b5 wipe -
+    disk /var/log serial:S2 rest ext4 system keep -
     ;;
 esac

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/host/image/herd-image.sh >>>

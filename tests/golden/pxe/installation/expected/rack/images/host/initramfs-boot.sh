@@ -1,0 +1,1 @@
+<<< embedded: stdlib/host/image/initramfs-boot.sh >>>

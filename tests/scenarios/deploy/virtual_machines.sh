@@ -1,0 +1,58 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
+# Emulated machines on the switch. KVM is not used, because it hangs on some nested hosts. The disks of HOST are
+# $WORK/HOST-NUMBER.raw, on a SATA controller, with the serial numbers HOST-NUMBER. Its serial console is $WORK/HOST.log.
+
+ovmf=/usr/share/OVMF/OVMF
+declare -A vm_pid=()
+
+require_emulator() {
+  require qemu-system-x86_64 sfdisk
+  [[ -e ${ovmf}_CODE_4M.secboot.fd ]] || skip "OVMF is not installed (tests/packages.sh boot)"
+}
+
+blank_disks() { # HOST SIZE…
+  local number
+  rm -f "$WORK/$1"-?.raw
+  for ((number = 1; number < $#; ++number)); do truncate --size "${*:number+1:1}" "$WORK/$1-$number.raw"; done
+}
+
+# switch_on HOST bios|uefi|secure-boot disk|network [OPTION…]: the third argument comes first in the boot order.
+switch_on() {
+  local host=$1 machine=q35,graphics=off rom='' position=9 disk number code=${ovmf}_CODE_4M.fd variables=${ovmf}_VARS_4M.fd
+  local -a options=("${@:4}")
+  [[ $3 == disk ]] || position=0
+  if [[ $2 == secure-boot ]]; then
+    machine+=,smm=on code=${ovmf}_CODE_4M.secboot.fd variables=${ovmf}_VARS_4M.ms.fd
+    options+=(-global 'driver=cfi.pflash01,property=secure,value=on')
+  fi
+  if [[ $2 != bios ]]; then
+    cp "$variables" "$WORK/$host.vars"
+    rom=,romfile= # the firmware's own PXE client loads iPXE from the boot server
+    options+=(-drive "if=pflash,format=raw,readonly=on,file=$code" -drive "if=pflash,format=raw,file=$WORK/$host.vars"
+      -fw_cfg 'name=opt/org.tianocore/IPv6PXESupport,string=n')
+  fi
+  for disk in "$WORK/$host"-?.raw; do
+    number=${disk: -5:1}
+    options+=(-drive "if=none,id=disk$number,format=raw,cache=unsafe,file=$disk"
+      -device "ide-hd,bus=ide.$number,drive=disk$number,serial=$host-$number,bootindex=$number")
+  done
+  at_switch ip link show "$host" &>/dev/null || at_switch ip -batch - <<<"tuntap add $host mode tap"$'\n'"link set $host master switch up"
+  : >"$WORK/$host.log"
+  start "$host-qemu" nsenter --net="$switch" qemu-system-x86_64 -accel tcg -machine "$machine" -m 2048 -nodefaults -display none \
+    -serial "file:$WORK/$host.log" -device virtio-rng-pci -netdev "tap,id=lan,ifname=$host,script=no,downscript=no" \
+    -device "virtio-net-pci,netdev=lan,mac=52:54:00:00:00:${host//[a-z]/},bootindex=$position$rom" "${options[@]}"
+  vm_pid[$host]=$started
+}
+
+switch_off() { stop "${vm_pid[$1]}"; }
+
+# await_console HOST REGEX: waits for a line on the console, and fails as soon as the installer gives up without it.
+await_console() {
+  wait_for 2400 "\"$2\" on the console of $1" grep -aqE -- "$2|herd: the installation has stopped" "$WORK/$1.log"
+  grep -aqE -- "$2" "$WORK/$1.log" || fail "the installer of $1 has stopped: $(tail -n 20 "$WORK/$1.log")"
+}
+
+checksum_of_disks() { tar --create --sparse --mtime=@0 --directory "$WORK" "$1"-{1,2}.raw | sha256sum; } # HOST
+
+over_ssh() { on workstation ssh -o ConnectTimeout=60 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; } # HOST SCRIPT
