@@ -83,14 +83,22 @@ std::vector<const Declaration*> image_ancestry(const Model& model, const Value* 
   return images;
 }
 
+// Before `declare_inline_bases`, a reference can be a string.
+static DeclId id_of_reference(View reference) {
+  return AnyView(reference.raw()).as<DeclId>().value_or(DeclId{});
+}
+
 std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload) {
-  // Before `declare_inline_bases`, a reference can be a string.
-  const auto id_of = [](View reference) { return AnyView(reference.raw()).as<DeclId>().value_or(DeclId{}); };
+  return image_lineage(model, id_of_reference(Workload(workload).image()));
+}
+
+std::vector<DeclId> image_lineage(const Model& model, DeclId image) {
   std::vector<DeclId> ids;
-  for (auto id = id_of(Workload(workload).image()); id.valid() && std::ranges::count(ids, id) == 0;) {
+  for (auto id = image; id.valid() && std::ranges::count(ids, id) == 0;) {
     ids.push_back(id);
     const auto from = model.dockerfile_bases.find(id);
-    id = from != model.dockerfile_bases.end() ? from->second : id_of(as<ImageView>(model[id]).base());
+    id = from != model.dockerfile_bases.end() ? from->second
+                                              : id_of_reference(as<ImageView>(model[id]).base());
   }
   return ids;
 }

@@ -69,6 +69,7 @@ std::vector<const Declaration*> image_ancestry(const Model& model, const Value* 
 /// Returns the image of a workload and the images that it is built on, nearest first, including those that a
 /// Dockerfile names and the final `base`. Stops at a cycle, which is reported elsewhere.
 std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload);
+std::vector<DeclId> image_lineage(const Model& model, DeclId image);
 
 /// Returns the `init_env` entries of all images in that lineage, with their spans.
 std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);

@@ -174,12 +174,11 @@ refuses mirror1 "rejected commit $commit: it is not a fast-forward from $good" t
 git -C clone reset --quiet --hard "$good"
 
 log "the server trusts no mirror: it rejects another signer and an older history itself"
-git clone --quiet --bare origin remote3
+git init --quiet --bare remote3
 mirror 3 "$signers"$'\n'"$(<mallory.pub)"
 stop "${pid[server]}"
 server http://127.0.0.1:8183
 forge() { echo forged >"$tree/dns/zone" && write_manifest && commit "$@" && git -C clone push --quiet --force "$WORK/remote3" HEAD:main; }
-git -C clone push --quiet --force "$WORK/remote3" HEAD:main
 forge --gpg-sign="$WORK/mallory"
 refuses server "rejected commit $commit: it is not signed" three
 stop "${pid[3]}"

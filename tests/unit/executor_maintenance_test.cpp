@@ -84,6 +84,9 @@ TEST_CASE("a reinstallation needs a host that herdc has installed, and that has 
   CHECK(steps_of(plan, Step::Kind::mark) == "h2:drained h2:serving h3:drained h3:serving");
   CHECK(steps_of(shop.maintain({.kind = Change::reinstall, .hosts = {"h2", "h3"}, .skips_current = true}),
                  Step::Kind::reinstall) == "h2:");
+  shop.mark_drained("h3");
+  CHECK_THAT(shop.refusals({.kind = Change::reinstall, .hosts = {"h3"}, .skips_current = true}),
+             ContainsSubstring("herdc undrain h3"));
 }
 
 TEST_CASE("a drained host stays drained") {

@@ -31,7 +31,8 @@ std::string argument_problem(const std::string& argument) {
   if (std::ranges::any_of(argument, [](char c) { return c < ' ' || c > '~'; }))
     return "it contains a character that is not printable ASCII";
   if (argument.find("${") != std::string::npos) return "iPXE would expand `${`";
-  if (argument.ends_with('\\')) return "iPXE would join the next line to a final backslash";
+  if (argument.find_first_of("\\'") != std::string::npos)
+    return "GRUB would add a backslash to a backslash or a single quote";
   if (std::ranges::count(argument, '"') % 2 != 0) return "its double quote is not closed";
   for (const auto& word : split(argument, " ")) {
     if (word.empty()) return "iPXE would drop a leading, trailing or repeated space";

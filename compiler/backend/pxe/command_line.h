@@ -23,7 +23,7 @@ KernelArguments grub_arguments(const model::Model& model, const Role& role);
 /// `server_variable`, and end with the role's `kernel_args`.
 KernelArguments command_line(const model::Model& model, const Role& role, model::HostId host);
 
-/// Reports `kernel_args` that iPXE would interpret, or that exceed a limit of the kernel.
+/// Reports `kernel_args` that iPXE or GRUB would interpret, or that exceed a limit of the kernel.
 void check_command_lines(const model::Model& model, DiagnosticSink& sink);
 
 /// Returns a MAC address as PXELINUX writes it, with the hardware type of Ethernet: "01-aa-bb-cc-dd-ee-ff".

@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "compiler/backend/pxe/install_settings.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_pxe.h"
@@ -207,6 +209,28 @@ class RoleCheck {
   bool has_warned_ = false;
 };
 
+/// Reports an agent's package whose libraries the host image cannot have.
+void check_package_release(const model::Model& model, const Role& role, DiagnosticSink& sink) {
+  static const Regex release("bullseye|bookworm|trixie|forky");
+  const auto pool = model::as<model::SlavesView>(model[role.group]);
+  if (!pool) return;
+  const auto tag =
+      model::as<model::BaseView>(model[model::image_lineage(model, role.image).back()]).tag().value_or("");
+  const auto installed = tag.substr(0, tag.find('-'));
+  auto package = pool.package();  // or else that of the masters
+  for (const auto* image :
+       model::image_ancestry(model, model::as<model::ServiceView>(model, pool.masters()).image().raw()))
+    for (const auto step : model::ImageView(*image).steps())
+      if (!package) package = step.package();
+  if (const auto suite = package.suite().value_or(""); suite != installed && release.matches(suite) &&
+                                                       release.matches(installed) &&
+                                                       model::runs_on(model, *pool, "marathon"))
+    sink.report(catalog::package_of_other_release, role.os, pool->name, suite, installed)
+        .with_hint(
+            "use `std.host.bookworm` for Debian 12 and `std.host.image` for Debian 13, or set the pool's "
+            "`package`");
+}
+
 /// The first fix removes the field, so that `herdc plan` can compile an earlier revision.
 template <class GroupView>
 void report_removed_fields(GroupView group, DiagnosticSink& sink) {
@@ -232,7 +256,10 @@ void check_removed_fields(const model::Model& model, DiagnosticSink& sink) {
 }
 
 void check_installations(const model::Model& model, DiagnosticSink& sink) {
-  for (const auto& role : roles(model)) RoleCheck(model, role, sink).run();
+  for (const auto& role : roles(model)) {
+    RoleCheck(model, role, sink).run();
+    check_package_release(model, role, sink);
+  }
 }
 
 }  // namespace herdc::pxe

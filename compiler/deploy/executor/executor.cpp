@@ -423,6 +423,8 @@ class Executor {
       case Kind::reboot:
         return restart_host(step, {concat({{"reboot"}, step.arguments})});
       case Kind::fetch_os:
+        if (const auto exported = export_images(hosts_, host, archives_); !exported)
+          return {1, {}, exported.failure().message};
         return fetch_os(hosts_, host);
       case Kind::reinstall:
         return restart_host(step, reinstall_command(hosts_, host, "reinstall"));

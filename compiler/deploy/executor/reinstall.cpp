@@ -29,6 +29,23 @@ Command reinstall_command(const Hosts& hosts, const std::string& host, const std
   return {{operation}, std::move(files)};
 }
 
+Status export_images(const Hosts& hosts, const std::string& host, ImageArchives& archives) {
+  std::vector<Deployment::Image> images;
+  for (const auto* service : hosts.scope.services_on(host))
+    std::ranges::copy_if(service->images, std::back_inserter(images),
+                         [&](const auto& image) { return image.architecture == hosts[host].architecture; });
+  if (hosts.scope.cluster.has_registry &&
+      std::ranges::count(images, "registry", &Deployment::Image::name) == 0)
+    return success();
+  for (const auto& image : images)
+    if (!archives.unpack(image))
+      return Failure{
+          fmt::format("this machine cannot export the image {0}, which the new system needs; run the command "
+                      "where it was built, or pass `--rebuild {0}`",
+                      image.name)};
+  return success();
+}
+
 Answer fetch_os(const Hosts& hosts, const std::string& host) {
   const auto& os = *hosts[host].os;
   std::string errors;

@@ -239,8 +239,14 @@ class MaintenancePlanner {
 
   bool may_reinstall(const Host& host) {
     const auto* installed = draft_.find(host.name, Report::Kind::os);
-    if (change_.skips_current && (!host.os || installed == nullptr || installed->image == host.os->id))
+    if (change_.skips_current && (!host.os || installed == nullptr)) return false;
+    if (change_.skips_current && installed->image == host.os->id) {
+      if (drained_.contains(host.name))  // its reinstallation may have failed at the end
+        plan_.refusals.push_back(
+            fmt::format("{0} has its current image, but is drained; run `herdc undrain {0}`, or leave it out",
+                        host.name));
       return false;
+    }
     Report::Strings obstacles;
     if (!host.os)
       obstacles = {"it needs a `mac` and an `os`, and the cluster a `pxe` block"};
@@ -272,10 +278,9 @@ class MaintenancePlanner {
                 {fmt::format("its operating system is ERASED, and replaced with the image {}", host.os->name),
                  "its data disks and its SSH host key are kept"}}});
     add_stage({{Kind::redeploy, host.name, "", "deploy"}});
-    if (was_drained)
-      update_proxies("keep out " + host.name);
-    else
-      put_back(host);
+    if (!was_drained) return put_back(host);
+    update_proxies("keep out " + host.name);
+    update_scheduler(host, "drain", interrupted_);  // the agent may have registered as a new one
   }
 
   const Maintenance& change_;

@@ -1,12 +1,15 @@
-FROM std.host.base
+ARG BASE
+FROM $BASE
+ARG PACKAGES
 # Every machine on the network can download the image, so it must not keep the host keys and the machine ID that these
 # packages create. Without AppArmor's parser, containers would silently run unconfined.
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive INITRD=No apt-get install --yes --no-install-recommends \
-      linux-image-amd64 initramfs-tools busybox kexec-tools linux-sysctl-defaults \
+RUN echo 'kexec-tools kexec-tools/load_kexec boolean false' | debconf-set-selections \
+    && apt-get update && DEBIAN_FRONTEND=noninteractive INITRD=No apt-get install --yes --no-install-recommends \
+      linux-image-amd64 initramfs-tools busybox kexec-tools \
       grub2-common grub-pc-bin grub-efi-amd64-bin grub-efi-amd64-signed shim-signed \
       systemd systemd-sysv systemd-timesyncd udev dbus procps iproute2 openssh-server sudo \
       fdisk e2fsprogs xfsprogs dosfstools mdadm cpio zstd \
-      docker.io docker-cli apparmor ca-certificates curl jq \
+      docker.io apparmor ca-certificates curl jq $PACKAGES \
     && rm -rf /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /var/lib/apt/lists/* && truncate --size 0 /etc/machine-id
 COPY --chown=0:0 initramfs-hook.sh /usr/share/initramfs-tools/hooks/herd
 COPY --chown=0:0 initramfs-boot.sh /usr/share/initramfs-tools/scripts/herd

@@ -1,67 +1,71 @@
-# A real ClusterD agent on cgroup v2, in a virtual machine with Debian's kernel. With the default flags, it runs the tasks
-# of both containerizers within their memory limits, also after a reboot.
+# A virtual machine installs itself, and joins a real ClusterD cluster without a deployment. With the default flags, it runs
+# the tasks of both containerizers within their memory limits on cgroup v2, also after a reboot and a reinstallation.
 # shellcheck source=tests/scenarios/deploy/mesos.sh
 source "$scenarios/deploy/mesos.sh"
+# shellcheck source=tests/scenarios/deploy/virtual_machines.sh
+source "$scenarios/deploy/virtual_machines.sh"
 require_programs HERDC_CLUSTERD
-require qemu-system-x86_64 mkfs.ext4
+require_emulator
 
-# The packages that a deployment would install are already there, because the machine is emulated.
-make_vm_tree() {
-  machine_packages=("${server_packages[@]}" linux-image-cloud-amd64 udev dbus docker.io apparmor chrony curl jq ca-certificates)
-  read -ra more < <(dpkg-deb --field "$HERDC_CLUSTERD" Depends | sed 's/([^)]*)//g; s/,/ /g')
-  machine_packages+=("${more[@]}")
-  make_machine_tree "$1"
-  chroot "$1" useradd --create-home --shell /bin/bash admin
-  chroot "$1" systemctl --quiet enable systemd-networkd
-  echo 'admin ALL=(ALL) NOPASSWD: ALL' >"$1/etc/sudoers.d/admin"
-}
-
-machines=(ops100)
-agent=cow201 system=$WORK/system
+machines=(ops100) agent=cow21
 start_mesos_network
 new_mesos_server ops100
-
-log "boot the virtual machine"
-cached vm "$({ echo "$stamp" && declare -f make_vm_tree; } | key_of)" make_vm_tree
-cp -a "$cached" "$system"
-echo "$agent" >"$system/etc/hostname"
-echo "127.0.0.1 localhost $agent" >"$system/etc/hosts"
-echo "nameserver $network.1" >"$system/etc/resolv.conf"
-echo deb http://deb.debian.org/debian bookworm main >"$system/etc/apt/sources.list"
-printf '%s\n' '[Match]' Driver=virtio_net '[Network]' "Address=$(address_of "$agent")/24" "Gateway=$network.1" >"$system/etc/systemd/network/lan.network"
-install -D -m 0644 "$home/.ssh/id_ed25519.pub" "$system/home/admin/.ssh/authorized_keys"
-echo "$agent,$(address_of "$agent") $(<"$system/etc/ssh/ssh_host_ed25519_key.pub")" >>"$home/.ssh/known_hosts"
-mkfs.ext4 -q -d "$system" "$WORK/disk" 8G
-at_switch ip tuntap add vm mode tap
-at_switch ip link set vm master switch up
-start qemu at_switch qemu-system-x86_64 -accel tcg -machine q35 -m 2048 -nodefaults -display none -serial stdio -device virtio-rng-pci \
-  -netdev tap,id=lan,ifname=vm,script=no,downscript=no -device virtio-net-pci,netdev=lan,romfile= \
-  -drive "if=virtio,format=raw,cache=unsafe,file=$WORK/disk" -kernel "$system/vmlinuz" -initrd "$system/initrd.img" \
-  -append 'root=/dev/vda rw console=ttyS0 quiet'
-wait_for 600 "the virtual machine" over_ssh "$agent" 'systemctl is-active docker'
-assert_equal "the version of cgroups" cgroup2fs "$(over_ssh "$agent" 'stat --file-system --format %T /sys/fs/cgroup')"
 
 {
   cat <<END
 cluster e2e { debian_tag = "${base_tags[1]}" }
 machines ops { hosts = "ops100", address = "$(address_of ops100)", ssh { user = "admin" } }
+network lan { subnet = "$network.0/24", gateway = "$network.1", upstream_dns = ["$network.1"] }
 slaves cattle {
   hosts   = "$agent"
   address = "$(address_of "$agent")"
+  mac     = "52:54:00:00:00:21"
   masters = mesos-master
   ssh { user = "admin" }
   flags { containerizers = ["docker", "mesos"] }
+  os          = system
+  ssh_keys    = ["$(<"$home/.ssh/id_ed25519.pub")"]
+  kernel_args = ["console=ttyS0", "quiet", "systemd.default_device_timeout_sec=900"]
+  disk "/" { device = "/dev/sda" }
 }
+# The package's dependencies are in the image, because the machine is emulated.
+image system { base = std.host.bookworm, steps = [{ apt = ["$(dpkg-deb --field "$HERDC_CLUSTERD" Depends | sed 's/ *([^)]*)//g; s/, /", "/g')"] }] }
+image tools { base = std.debian.base, steps = [{ apt = ["busybox"] }] }
+volume published { host_path = "/srv/generated" }
+service files {
+  image  = tools
+  on     = ops
+  memory = 64MiB
+  cpus   = 1
+  args   = ["busybox", "httpd", "-f", "-p", "8080", "-h", "/data"]
+  ports { http = 8080 }
+  mounts { "/data" = { volume = published, read_only = true } }
+}
+dhcp kea { on = ops }
+pxe boot { on = ops, source = files, allow HERD4177 because "the test copies the files" }
 END
   sed -n '/^volume zookeeper-data /,/^service marathon/p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"
-deploy --build-network host
+slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60)
+deploy --limit ops100 "${slow[@]}"
+tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x
+
+has_agent() { on ops100 curl --silent "http://$(address_of ops100):5050/master/slaves" | jq -e 'any(.slaves[]; .active)'; }
+
+log "the installation"
+blank_disks "$agent" 8G
+switch_on "$agent" bios disk
+await_console "$agent" 'first boot has finished'
+wait_for 600 "the agent to register" has_agent
+deploy --accept-new-host "$agent=$(grep -aom 1 'SHA256:.\{43\}' "$WORK/$agent.log")" "${slow[@]}"
+assert_equal "the version of cgroups" cgroup2fs "$(over_ssh "$agent" 'stat --file-system --format %T /sys/fs/cgroup')"
 add_task_image "$agent"
 assert_tasks
 
-log "reboot"
-boot_id=$(over_ssh "$agent" 'cat /proc/sys/kernel/random/boot_id')
-over_ssh "$agent" 'systemctl start --no-block reboot.target' || true
-wait_for 600 "the next boot" over_ssh "$agent" "! grep -q $boot_id /proc/sys/kernel/random/boot_id"
+expect 0 workstation herdc reboot --limit "$agent" --yes --wait 900
 wait_for 600 "the agent to register" on workstation herdc status
+assert_tasks
+
+expect 0 workstation herdc reinstall "$agent" --yes "${slow[@]}"
+add_task_image "$agent"
 assert_tasks

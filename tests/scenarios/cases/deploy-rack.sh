@@ -22,7 +22,7 @@ component machines node {
   ssh { user = "admin" }
   install_generation = 2
   # An emulated machine may exceed systemd's time limit for devices.
-  kernel_args = ["console=ttyS0", "quiet", "systemd.default_device_timeout_sec=900", "probe=\\"a;b \$HOME&&'c'\\""]
+  kernel_args = ["console=ttyS0", "quiet", "systemd.default_device_timeout_sec=900", "probe=\\"a;b \$HOME&&c\\""]
 }
 
 machines mirrored from node {
@@ -52,6 +52,9 @@ volume data { host_path = "/disk/ssd/db" }
 service files from httpd { on = ops, mounts { "/data" = { volume = published, read_only = true } } }
 service db from httpd { on = ["node11", "node12"], mounts { "/data" = data } }
 
+secret token { file = "/etc/private/link" }
+job seed { image = tools, on = "node12", secrets = [token], args = ["sh", "-c", "cat /run/secrets/token >>/data/seeded"], mounts { "/data" = data } }
+
 dhcp kea { on = ops }
 # The disk of ops100 is in memory, so the published image counts against the limit.
 pxe boot { on = ops, memory = 2GiB, source = files, allow HERD4177 because "the test copies the files" }
@@ -60,7 +63,7 @@ END
 publish() { tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x; }
 sql() { on workstation herdc exec db --host "$1" -- sqlite3 /data/db "$2"; }
 answers() { at_switch curl --silent --fail --max-time 60 "http://$(address_of "$1"):8080/db" | grep -aq "row of $1"; }
-has_arguments() { [[ $(over_ssh "$1" 'cat /proc/cmdline') == *"\"probe=a;b \$HOME&&'c'\""* ]]; }
+has_arguments() { [[ $(over_ssh "$1" 'cat /proc/cmdline') == *"\"probe=a;b \$HOME&&c\""* ]]; }
 
 log "the boot server"
 deploy --limit ops100 "${slow[@]}"
@@ -78,7 +81,7 @@ log "another cluster's disk and a damaged image"
 on ops100 docker pause boot-system # it would repair the damage
 on ops100 dd if=/dev/zero of=/var/lib/herd/data/boot-system/current/root.tar.zst bs=1 count=8 seek=100000000 conv=notrunc status=none
 refused herdc status --limit ops100
-assert_matches '^ops100 +boot-system +paused'
+assert_matches '^ops100 +boot-system .*paused'
 blank_disks node11 4G 4G
 blank_disks node12 6G 1G
 machine=$(sed -n 's/.* machine=//p' "$tree/pxe/install/mirrored/settings.sh")
@@ -112,7 +115,10 @@ await_console node11 'starting the system on /dev/md'
 for host in "${nodes[@]}"; do await_console "$host" 'first boot has finished'; done
 
 log "the deployment"
-deploy "${accepted[@]}" "${slow[@]}"
+refused herdc deploy --yes "${accepted[@]}" "${slow[@]}"
+assert_output /etc/private/link
+over_ssh node12 'install -d -m 0700 /etc/private && echo once >/opt/token && ln -s /opt/token /etc/private/link'
+deploy "${slow[@]}"
 for host in "${nodes[@]}"; do
   sql "$host" "create table notes as select 'row of $host'"
   answers "$host" || fail "the service on $host does not answer"
@@ -150,6 +156,7 @@ for host in "${nodes[@]}"; do
   assert_equal "the row" "row of $host" "$(sql "$host" 'select * from notes')"
   over_ssh "$host" 'tree --version && ! test -e /var/lib/pet' || fail "the system of $host was not replaced"
 done
+assert_equal "the job's runs, and the secret's directory" $'once\n700' "$(over_ssh node12 'cat /disk/ssd/db/seeded; stat --format %a /etc/private')"
 over_ssh node11 'mdadm --wait /dev/md?* || true'
 expect 0 workstation herdc status
 expect 0 workstation herdc reinstall mirrored plain --outdated --yes "${slow[@]}"

@@ -98,6 +98,9 @@ instances() {
   done
 }
 
+# over_ssh HOST SCRIPT: runs a script as root, also on a virtual machine.
+over_ssh() { on workstation ssh -o ConnectTimeout=60 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; }
+
 # page HOST: requests the web page through the proxy on HOST.
 page() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.test.example.com' "http://$(address_of "$1")/"; }
 

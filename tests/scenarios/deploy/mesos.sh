@@ -101,12 +101,9 @@ trust_registry() {
   for host in "${@:2}"; do on "$host" install -D /dev/stdin "/etc/docker/certs.d/$1/ca.crt" <"$WORK/ca.crt"; done
 }
 
-# over_ssh HOST SCRIPT: runs a script as root, also on a virtual machine.
-over_ssh() { on workstation ssh -o ConnectTimeout=20 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; }
-
 # add_task_image HOST: gives an agent the image of assert_tasks.
 add_task_image() {
-  over_ssh "$1" 'cd /tmp && apt-get -qq download busybox-static && dpkg-deb --extract busybox-static*.deb image && cd image/bin
+  over_ssh "$1" 'cd /tmp && apt-get -qq update && apt-get -qq download busybox-static && dpkg-deb --extract busybox-static*.deb image && cd image/bin
     for name in sh head tail; do ln -s busybox $name; done && tar -C .. -c bin | docker import - busybox:test' >/dev/null
 }
 

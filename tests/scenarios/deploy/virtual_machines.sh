@@ -54,5 +54,3 @@ await_console() {
 }
 
 checksum_of_disks() { tar --create --sparse --mtime=@0 --directory "$WORK" "$1"-{1,2}.raw | sha256sum; } # HOST
-
-over_ssh() { on workstation ssh -o ConnectTimeout=60 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; } # HOST SCRIPT

@@ -88,7 +88,7 @@ upgrade_packages() (
 # The delay lets the caller receive the result.
 shut_down() { # reboot|kexec
   touch -- "$rebooting_marker"
-  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s systemctl "$1"
+  systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1s --setenv=SYSTEMCTL_SKIP_AUTO_KEXEC=1 systemctl "$1"
 }
 
 reboot() { # [--upgrade]

@@ -34,12 +34,14 @@ is_erased() { stat --dereference --format %d -- "${system_mounts[@]}" | grep -qx
 
 check_path() { # PATH SUBJECT
   local volume
-  [[ -z ${checked_paths[$1]-} && " ${system_paths[*]} " != *" $1 "* ]] || return 0
+  [[ -z ${checked_paths[$1]-} ]] || return 0
   checked_paths[$1]=yes
   if is_erased "$1" && { [[ -f $1 ]] || find_data "$1" "$2"; }; then
     obstacles+=("$2 has data in $1, which would be erased; move it to a data disk, or delete it")
   fi
 }
+
+check_mount() { [[ " ${system_paths[*]} " == *" $1 "* ]] || check_path "$@"; } # PATH SUBJECT
 
 # The records also cover the services that have left this host. herdc's own directories are carried over.
 check_recorded_volumes() {
@@ -68,7 +70,7 @@ check_docker_data() {
     read -r id name _ <<<"$row"
     [[ -n ${service_of[$id]-} || ! $name =~ $scheduled_name ]] || continue # see check_task_data
     while IFS= read -r path; do
-      [[ -z $path || $path == "$state_root"/* ]] || check_path "$path" "the container $name"
+      [[ -z $path || $path == "$state_root"/* ]] || check_mount "$path" "the container $name"
     done < <(docker container inspect --format '{{range .Mounts}}{{if eq .Type "bind"}}{{println .Source}}{{end}}{{end}}' "$id")
   done
 }
@@ -76,14 +78,27 @@ check_docker_data() {
 # Mesos keeps persistent volumes in volumes/roles below its work directory or a disk, and Nomad in host_volumes.
 check_task_data() {
   local path
-  while IFS= read -r path; do check_path "$path" "an app or a job"; done < <(
+  while IFS= read -r path; do check_mount "$path" "an app or a job"; done < <(
     cat -- "$work/task-paths"
     find "${system_mounts[@]}" -xdev -path /var/lib/docker -prune -o -type d \( -path '*/volumes/roles/*/*' -o -path '/var/lib/nomad/host_volumes/*' \) -prune -print
   )
 }
 
+# `overwrite_serial` lets the installer erase a disk, but not one that is in use.
+check_disks() {
+  local decision device path
+  cp -- "$os_file" "$work/herd/previous"
+  decision=$(herd_host=$host sh "$work/herd/install.sh" decide 2>&1) || { obstacles+=("${decision#*no disk was changed: }") && return; }
+  while read -r device; do
+    while read -r path; do
+      [[ $path != /* || " ${system_mounts[*]} /boot/efi " == *" $path "* ]] ||
+        obstacles+=("$device would be erased, but is mounted at $path; copy its data elsewhere, and unmount it")
+    done < <(lsblk --noheadings --list --output MOUNTPOINT -- "$device")
+  done < <(sed -n 's/^create //p' <<<"$decision")
+}
+
 find_obstacles() {
-  local file decision
+  local file
   [[ -r $os_file ]] || return 0
   for file in "$owners"/*/history; do
     [[ $file == "$owners/$deployment/history" ]] || obstacles+=("it also belongs to $(basename -- "${file%/*}"), which would not be deployed again")
@@ -91,8 +106,7 @@ find_obstacles() {
   check_recorded_volumes
   check_docker_data || obstacles+=("Docker is not responding, so its volumes cannot be checked")
   check_task_data
-  cp -- "$os_file" "$work/herd/previous"
-  decision=$(herd_host=$host sh "$work/herd/install.sh" decide 2>&1) || obstacles+=("${decision#*no disk was changed: }")
+  check_disks
 }
 
 # Reports why this host cannot be reinstalled. It receives herd/{install.sh,settings.sh}, and three lists: `stateless`
@@ -119,12 +133,30 @@ fetch_os() { # URL
   die "$failed" "cannot download an intact image from $1"
 }
 
-# The new system keeps the identity of this one, and the records that guard its data.
+# Prints the files that the user has placed here, the targets of links, and the directories that protect them.
+list_user_files() {
+  local file path
+  while IFS= read -r file; do
+    [[ -f $file ]] || continue
+    for path in "$file" "$(realpath -- "$file")"; do
+      is_erased "${path%/*}/" || continue
+      while [[ -n $path ]]; do
+        [[ -L $path && -d $path ]] || printf '%s\n' "${path#/}"
+        path=${path%/*}
+      done
+    done
+  done <"$work/kept-files"
+}
+
+# The new system keeps the identity of this one, the records that guard its data, and those of the jobs that run only once.
+# A Nomad client that keeps its ID stays drained.
 archive_kept_files() {
   local path
-  while IFS= read -r path; do [[ ! -e $path ]] || ! is_erased "$path" || printf '%s\0' "${path#/}"; done < <(
-    printf '%s\n' /etc/ssh/ssh_host_* "$state_root"/{owners,volumes,data} && cat -- "$work/kept-files"
-  ) | tar --create --file "$staging/herd/kept.tar" --directory / --numeric-owner --exclude-caches --null --files-from - || (($? == 1))
+  local -a archive=(--file "$staging/herd/kept.tar" --directory / --numeric-owner --verbatim-files-from)
+  for path in /etc/ssh/ssh_host_* "$state_root"/{owners,volumes,data,jobs} /var/lib/nomad/client/{client,secret}-id; do
+    [[ ! -e $path ]] || ! is_erased "$path" || printf '%s\n' "${path#/}"
+  done | tar --create "${archive[@]}" --exclude-caches --exclude="${state_root#/}/jobs/*/definition" --files-from - || (($? == 1)) || return
+  list_user_files | sort -u | tar --append "${archive[@]}" --dereference --no-recursion --files-from -
 }
 
 load_installer() (
@@ -142,8 +174,14 @@ load_installer() (
 reinstall() {
   find_obstacles
   ((${#obstacles[@]} == 0)) || die "$failed" "${obstacles[0]}"
-  capture as_log load_installer || { rm -rf -- "$staging" && die "$failed" "cannot load the installer; nothing was erased"; }
+  # Otherwise the next reboot would start the installer.
+  trap 'kexec --kexec-syscall-auto --unload; rm -rf -- "$staging"' EXIT
+  capture as_log load_installer || die "$failed" "cannot load the installer; nothing was erased"
   rm -rf -- "$staging" && mkdir -- "$staging" # `rebooted` finds it if this system comes back
-  ((${#service_of[@]} == 0)) || { docker_quiet stop "${!service_of[@]}" && docker_quiet rm "${!service_of[@]}"; }
+  if ((${#service_of[@]} > 0)); then
+    { docker_quiet stop "${!service_of[@]}" && docker_quiet rm "${!service_of[@]}"; } ||
+      die "$failed" "cannot remove the containers; nothing was erased, and \`herdc deploy\` starts them again"
+  fi
   shut_down kexec
+  trap - EXIT
 }

@@ -316,6 +316,14 @@ create_table() { # DEVICE
   udevadm settle
 }
 
+# Marks the partitions to keep before anything is erased. A later `wipe` then needs a generation above both this one and
+# the stored one, even if this installation is interrupted.
+mark_kept() { # DEVICE
+  partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
+    is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" '' "$((stored > generation ? stored : generation))"
+  done
+}
+
 # Marks the partitions to erase before the first of them is erased.
 mark_disposable() { # DEVICE
   partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
@@ -355,13 +363,13 @@ prepare_file_system() { # MOUNT TYPE ID
     *) log "keeping the data of $1 on $node" ;;
   esac
   udevadm settle
-  # A later `wipe` must need a generation above both this one and the stored one.
-  [ "$3" = root ] || echo "$copies" | while read -r device number _ stored _; do
-    set_marker "$device" "$number" "$3" '' "$((stored > generation ? stored : generation))"
+  [ "$3" = root ] || echo "$copies" | while read -r device number _ _ _ state _; do
+    [ "$state" = 'done' ] || set_marker "$device" "$number" "$3"
   done
 }
 
 partition() {
+  for device in $(echo "$decision" | sed -n 's/^reuse //p'); do mark_kept "$device"; done
   echo "$decision" | while read -r action device; do
     log "$action $device"
     case $action in

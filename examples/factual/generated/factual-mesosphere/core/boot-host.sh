@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=boot-host
-image=registry.example.com:5000/host:dc7e64a20db50d2947eb2d3d678907a5
+image=registry.example.com:5000/host:b39535f572aea8f26c21e76f9c2f5b24
 hosts=(ops100 ops110 ops120)
 
 # Per-host values.

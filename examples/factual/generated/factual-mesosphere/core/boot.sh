@@ -34,6 +34,7 @@ at_host() {
 # Directories to create if missing. Existing ones are not changed.
 directories() {
   directory /var/lib/herd/data/boot-host 0:0 0755 read-only
+  directory /var/lib/herd/data/boot-host-bookworm 0:0 0755 read-only
   directory /var/lib/herd/data/boot 0:0 0755
 }
 
@@ -51,6 +52,7 @@ definition() {
     --log-opt=max-file=3
     --network=host
     --mount='type=bind,source=/var/lib/herd/data/boot-host,target=/srv/images/host,readonly'
+    --mount='type=bind,source=/var/lib/herd/data/boot-host-bookworm,target=/srv/images/host-bookworm,readonly'
     --mount='type=bind,source=/var/lib/herd/data/boot,target=/var/lib/herd'
     --mount='type=bind,source=/var/lib/herd/config/boot,target=/etc/herd/delivered,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/boot,target=/run/secrets,readonly'

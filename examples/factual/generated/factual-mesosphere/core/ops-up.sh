@@ -16,6 +16,7 @@ services=(
   'bind ops100 ops110 ops120'
   'boot ops100 ops110 ops120'
   'boot-host ops100 ops110 ops120'
+  'boot-host-bookworm ops100 ops110 ops120'
   'edge ops100 ops110 ops120'
   'git ops100 ops110 ops120'
   'kea ops100 ops110 ops120'

@@ -16,6 +16,7 @@ bases=(
   'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
   'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
   'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
+  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
 )
 
 # Directory and reference of each image, in build order.
@@ -25,7 +26,8 @@ images=(
   'chronos registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4'
   'debian registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482'
   'haproxy registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88'
-  'host registry.example.com:5000/host:dc7e64a20db50d2947eb2d3d678907a5'
+  'host registry.example.com:5000/host:b39535f572aea8f26c21e76f9c2f5b24'
+  'host-bookworm registry.example.com:5000/host-bookworm:d3f18e406bb665769e9f5f9165015940'
   'kea registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847'
   'marathon registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0'
   'mesos registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793'
@@ -45,6 +47,17 @@ options_of() {
       parents=(pull)
       ;;
     host)
+      image_flags=(
+        --build-arg=BASE=std.host.base
+        '--build-arg=PACKAGES=docker-cli linux-sysctl-defaults'
+      )
+      is_host_image=yes
+      ;;
+    host-bookworm)
+      image_flags=(
+        --build-arg=BASE=std.host.bookworm-base
+        --build-arg=PACKAGES=
+      )
       is_host_image=yes
       ;;
     kea)

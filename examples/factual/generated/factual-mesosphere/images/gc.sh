@@ -19,7 +19,8 @@ images=(
   registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4
   registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
   registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88
-  registry.example.com:5000/host:dc7e64a20db50d2947eb2d3d678907a5
+  registry.example.com:5000/host:b39535f572aea8f26c21e76f9c2f5b24
+  registry.example.com:5000/host-bookworm:d3f18e406bb665769e9f5f9165015940
   registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847
   registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0
   registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=boot
 service=netboot-host
-image=boot/host:dc7e64a20db50d2947eb2d3d678907a5
+image=boot/host:b39535f572aea8f26c21e76f9c2f5b24
 hosts=(ops10 ops11)
 
 # Per-host values.
@@ -31,8 +31,8 @@ directories() {
 definition() {
   flags=(
     --restart=always
-    --memory=256m
-    --memory-swap=256m
+    --memory=512m
+    --memory-swap=512m
     --cpus=1
     --pids-limit=64
     --stop-timeout=10

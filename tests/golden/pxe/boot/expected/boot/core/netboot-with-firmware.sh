@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=boot
 service=netboot-with-firmware
-image=boot/with-firmware:abf267530bf643a8016d15364de9ab4e
+image=boot/with-firmware:b2d1293ac1721de4aac60a48f894e3c9
 hosts=(ops10 ops11)
 
 # Per-host values.
@@ -31,8 +31,8 @@ directories() {
 definition() {
   flags=(
     --restart=always
-    --memory=256m
-    --memory-swap=256m
+    --memory=512m
+    --memory-swap=512m
     --cpus=1
     --pids-limit=64
     --stop-timeout=10

@@ -19,16 +19,20 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'host boot/host:dc7e64a20db50d2947eb2d3d678907a5'
+  'host boot/host:b39535f572aea8f26c21e76f9c2f5b24'
   'pull boot/pull:e3a110c836f15286bdd4724c387e1d1f'
   'tftp boot/tftp:fe2d144516d785f4a0abfef91c898819'
-  'with-firmware boot/with-firmware:abf267530bf643a8016d15364de9ab4e'
+  'with-firmware boot/with-firmware:b2d1293ac1721de4aac60a48f894e3c9'
 )
 
 # Build options of each image. lib.sh describes the variables.
 options_of() {
   case $1 in
     host)
+      image_flags=(
+        --build-arg=BASE=std.host.base
+        '--build-arg=PACKAGES=docker-cli linux-sysctl-defaults'
+      )
       is_host_image=yes
       ;;
     tftp)

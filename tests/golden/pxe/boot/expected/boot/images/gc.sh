@@ -14,10 +14,10 @@ identity=boot::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  boot/host:dc7e64a20db50d2947eb2d3d678907a5
+  boot/host:b39535f572aea8f26c21e76f9c2f5b24
   boot/pull:e3a110c836f15286bdd4724c387e1d1f
   boot/tftp:fe2d144516d785f4a0abfef91c898819
-  boot/with-firmware:abf267530bf643a8016d15364de9ab4e
+  boot/with-firmware:b2d1293ac1721de4aac60a48f894e3c9
 )
 
 gc_main "$@"

@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'host rack/host:dc7e64a20db50d2947eb2d3d678907a5'
+  'host rack/host:b39535f572aea8f26c21e76f9c2f5b24'
   'pull rack/pull:e3a110c836f15286bdd4724c387e1d1f'
   'kea rack/kea:7af7a585c62b4f877c3f9cf17b847d96'
   'tftp rack/tftp:2378f7cc9fffad1f00e00c4c3216c318'
@@ -29,6 +29,10 @@ images=(
 options_of() {
   case $1 in
     host)
+      image_flags=(
+        --build-arg=BASE=std.host.base
+        '--build-arg=PACKAGES=docker-cli linux-sysctl-defaults'
+      )
       is_host_image=yes
       ;;
     kea)

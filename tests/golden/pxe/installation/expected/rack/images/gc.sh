@@ -14,7 +14,7 @@ identity=rack::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  rack/host:dc7e64a20db50d2947eb2d3d678907a5
+  rack/host:b39535f572aea8f26c21e76f9c2f5b24
   rack/pull:e3a110c836f15286bdd4724c387e1d1f
   rack/kea:7af7a585c62b4f877c3f9cf17b847d96
   rack/tftp:2378f7cc9fffad1f00e00c4c3216c318
