@@ -38,6 +38,7 @@ service files {
   memory = 64MiB
   cpus   = 1
   args   = ["busybox", "httpd", "-f", "-p", "8080", "-h", "/data"]
+  init   = true
   ports { http = 8080 }
   mounts { "/data" = { volume = published, read_only = true } }
 }

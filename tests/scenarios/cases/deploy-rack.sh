@@ -44,6 +44,7 @@ component service httpd {
   memory = 64MiB
   cpus   = 1
   args   = ["busybox", "httpd", "-f", "-p", "8080", "-h", "/data"]
+  init   = true
   ports { http = 8080 }
 }
 
@@ -134,7 +135,7 @@ log "the mirrored host boots without its first disk, which a blank one has repla
 over_ssh node11 'mdadm --wait /dev/md?* || true; systemd-run --on-active=1 systemctl poweroff'
 wait "${vm_pid[node11]}"
 rm "$WORK/node11-1.raw"
-truncate --size 4G "$WORK/node11-1.raw"
+truncate --size 4G "$WORK/node11-3.raw"
 switch_on node11 bios disk
 
 log "a reinstallation that would erase data is refused"
