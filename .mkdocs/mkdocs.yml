@@ -66,6 +66,7 @@ nav:
       - how-to/leave-mesos.md
       - how-to/empty-rack.md
       - how-to/replace-machine.md
+      - how-to/import.md
       - how-to/adopt.md
       - how-to/zookeeper.md
       - how-to/upgrade-debian.md

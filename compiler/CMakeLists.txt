@@ -43,9 +43,10 @@ herdc_layer(deploy/transport INCLUDES backend platform FENCE libarchive)
 herdc_layer(deploy/executor INCLUDES planner secrets transport)
 
 herdc_layer(tools/diagram INCLUDES topology)
+herdc_layer(tools/import INCLUDES pipeline)
 herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
 
-herdc_layer(cli FOLDERS commands INCLUDES tools format diagram executor local FENCE CLI11::CLI11)
+herdc_layer(cli FOLDERS commands INCLUDES tools format diagram import executor local FENCE CLI11::CLI11)
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 

@@ -160,6 +160,8 @@ class DeploymentBuilder {
     service.overlap_obstacle = topology::overlap_obstacle(model_, view);
     if (const auto original = model_.replicas.find(id); original != model_.replicas.end())
       service.replica_of = model_[original->second].name;
+    service.adopts = bool(view.adopts());
+    service.lacks_limit = !view.memory() || !view.cpus();
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = batch_size_of(model_, view, service.hosts.size());

@@ -75,6 +75,8 @@ struct Deployment {
     bool is_replicated = false;  ///< a new host receives the data from the others
     bool keeps_data = false;     ///< it writes data that exists nowhere else
     std::vector<Span> origins = {};
+    bool adopts = false;                ///< it names an unmanaged container that it replaces
+    bool lacks_limit = false;           ///< of its memory or its CPUs
     std::string overlap_obstacle = {};  ///< see `topology::overlap_obstacle`
     std::string replica_of = {};        ///< the declared service, if this is one of its further replicas
     std::string virtual_address = {};   ///< of a proxy, whose service NAME-address holds it

@@ -8,6 +8,8 @@
 #include "compiler/checks/rules.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/units.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/catalog_network.h"
 
 namespace herdc::checks {
 namespace {
@@ -54,7 +56,7 @@ void check_host_totals(const Model& model, Field field, std::string (*format)(st
                        const Definition& definition, DiagnosticSink& sink) {
   std::vector<std::vector<Limit>> by_host(model.hosts.size());
   for (const auto service : all<ServiceView>(model))
-    if (!model::job_of(model, service))  // a job needs its resources only while it runs
+    if (!model::job_of(model, service) && field(service))  // a job needs its resources only while it runs
       for (const auto host : service.on())
         for (std::int64_t number = 1; number <= service.replicas().value_or(1); ++number)
           by_host[host->index].push_back({service->name, units_of(*field(service)), field(service).span()});
@@ -85,6 +87,21 @@ void check_overcommit(const Model& model, DiagnosticSink& sink) {
       model, [](auto view) { return view.memory(); }, format_memory, catalog::memory_overcommit, sink);
   check_host_totals(
       model, [](auto view) { return view.cpus(); }, format_cpus, catalog::cpu_overcommit, sink);
+}
+
+/// One warning covers all services, because an existing project usually has no limits at all.
+void check_missing_limits(const Model& model, DiagnosticSink& sink) {
+  auto services = all<ServiceView>(model);
+  std::erase_if(services, [](auto service) { return service.memory() && service.cpus(); });
+  if (services.empty()) return;
+  const auto first = std::ranges::min(services, {}, [](auto service) { return service->span; });
+  const auto others = services.size() - 1;
+  sink.report(catalog::no_limits, first->span,
+              others == 0 ? fmt::format("`{}` has", first->name)
+                          : fmt::format("`{}` and {} have", first->name, count_noun(others, "other service")))
+      .with_hint(
+          "set `memory` and `cpus`, so that one container cannot exhaust its host; `herdc status` shows the "
+          "actual use");
 }
 
 /// Files in a tmpfs count toward the memory limit, so the container is killed before the tmpfs is full.

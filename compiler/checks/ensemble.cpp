@@ -267,6 +267,10 @@ bool is_published_unchanged(ServiceView service, std::int64_t number) {
 /// Advises more hosts only if the service is known to support them.
 void check_single_host(const Model& model, DiagnosticSink& sink) {
   using enum model::Replication::Mode;
+  std::size_t hosts = 0;
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+    for (const auto group : model.of_kind(kind)) hosts += model.hosts_of(group).size();
+  if (hosts == 1) return;
   for (const auto service : all<ServiceView>(model)) {
     const auto mode = model::replication_of(model, *service).mode;
     if (service.on().size() != 1 || mode == single || model::job_of(model, service) ||

@@ -11,6 +11,7 @@
 #include "compiler/checks/rules.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/diagnostics/replacing.h"
 
@@ -196,13 +197,22 @@ class LocalhostCheck {
     // owner of the port, shows that the process connects to it.
     for (const auto& [name, text, span] : process_strings(service)) {
       const auto number = model::loopback_port_in(text);
-      if (number && (text.find("://") != std::string::npos || is_named_after_owner(name, *number)))
+      if (number && !is_for_browsers(name, text) &&
+          (text.find("://") != std::string::npos || is_named_after_owner(name, *number)))
         check_declared_port(service, *number, span);
     }
     for (const auto& [number, word] : model::probed_ports(*service))
       if (!is_configured_port(model_, service, number) && !check_declared_port(service, number, word->span) &&
           has_known_contents(model_, service.image()))
         check_moved_port(service, number, word->span);
+  }
+
+  /// Returns whether a variable has the address that users open, which the program only puts into links.
+  static bool is_for_browsers(const std::string& variable, const std::string& text) {
+    static const Regex name(
+        "(?i)(.*[_.-])?(public|external|frontend|origins?|cors|redirect|callback|((root|base|site|app|web|"
+        "server|nextauth)[_.-]*(url|uri)))([_.-].*)?|url|domain");
+    return (text.starts_with("http://") || text.starts_with("https://")) && name.matches(variable);
   }
 
   /// Matches CACHE_ADDR to a service `cache` or `shop-cache` that listens on `number`, and DB_ADDR to any.

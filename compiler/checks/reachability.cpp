@@ -69,6 +69,11 @@ class LinkCheck {
   void run() {
     for (const auto& host : model_.hosts)
       if (host.name == target_->name) return report_host_name(host);
+    if (client_.network() == "bridge" && target_.network() == "bridge" &&
+        !topology::have_common_network(client_, target_) &&
+        model::share_a_host(model_, model_.id_of(client_), model_.id_of(target_)))
+      return void(
+          report(span_, "they have no network in common").with_hint("add one to the `networks` of both"));
     if (check_endpoints() || remote_.empty()) return;
     if (target_.ports().empty()) return check_without_ports();
     // The port is in a setting of its own, or is the default of the program.
@@ -202,6 +207,8 @@ void check_route(const Model& model, ProxyView proxy, model::PortView port, Diag
                         alternative, sink);
   };
   if (proxy.network() == "host") return report("with host networking", "use the `bridge` network");
+  if (std::ranges::count(topology::networks_of(target), topology::default_network) == 0)
+    return report("from the network \"default\"", "add that network to the service's `networks`");
   for (const auto& [word, hosts] :
        {std::pair("from", hosts_outside(own, others)), std::pair("on", hosts_outside(others, own))})
     if (!hosts.empty())

@@ -76,6 +76,7 @@ std::span<const topology::Rule> rules() {
       {"image-setting", check_image_settings},
       // Capacity
       {"overcommit", check_overcommit},
+      {"missing-limit", check_missing_limits},
       {"tmpfs-size", check_tmpfs_size},
       // Specific products
       {.name = "jvm-heap", .run = check_jvm_heap, .once_per_span = true},

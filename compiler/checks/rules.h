@@ -95,6 +95,7 @@ RuleFunction check_image_settings;
 
 // capacity.cpp
 RuleFunction check_overcommit;
+RuleFunction check_missing_limits;
 RuleFunction check_tmpfs_size;
 
 // products.cpp

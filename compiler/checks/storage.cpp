@@ -174,7 +174,7 @@ void check_prepared_directories(const Model& model, DiagnosticSink& sink) {
 
 /// Two writers that do not know about each other can corrupt a directory.
 void check_shared_directories(const Model& model, DiagnosticSink& sink) {
-  std::set<std::pair<DeclId, DeclId>> reported;
+  std::set<DeclId> reported;  // the volumes of the outer directories
   for (const auto& mounts : model::mounts_by_host(model))
     for (std::size_t i = 0; i < mounts.size(); ++i)
       for (std::size_t k = 0; k < i; ++k) {
@@ -183,7 +183,10 @@ void check_shared_directories(const Model& model, DiagnosticSink& sink) {
         if (one.service != other.service &&
             (model.jobs.contains(one.service) || model.jobs.contains(other.service)))
           continue;
-        if (!writes_overlap(one, other) || !reported.emplace(one.service, other.service).second) continue;
+        if (!writes_overlap(one, other) || reported.contains(one.volume) || reported.contains(other.volume))
+          continue;
+        if (one.path.size() <= other.path.size()) reported.insert(one.volume);
+        if (other.path.size() <= one.path.size()) reported.insert(other.volume);
         const bool in_source_order = host_path_span(model, one) < host_path_span(model, other) ||
                                      (one.volume == other.volume && one.span < other.span);
         report_overlap(model, in_source_order ? one : other, in_source_order ? other : one, sink);

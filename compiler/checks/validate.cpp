@@ -158,6 +158,25 @@ void check_local_driver(model::ExternalVolumeView external, DiagnosticSink& sink
         .with_hint("mount the file system on the host, and use a directory in it as the `host_path`");
 }
 
+/// Schedulers create a missing path as a directory, and have their own settings for propagation.
+void validate_bind_mounts(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) {
+    const bool is_task = workload->kind == schema::BlockType::app || model::scheduler_of(*workload).valid();
+    for (const auto& [target, mount] : workload.mounts()) {
+      const auto volume = model::as<VolumeView>(model, mount.volume());
+      for (const auto& [name, field] :
+           {std::pair{"type", volume.type()}, {"propagation", mount.propagation()}})
+        if (field && volume->valid && (is_task || !volume.host_path()) &&
+            sink.find(catalog::out_of_range.code, field.span()) == nullptr)
+          sink.report(catalog::out_of_range, field.span(), name,
+                      is_task ? "unset for an app or a job on a scheduler"
+                              : "unset for a volume without `host_path`",
+                      "set")
+              .with_fix(diagnostics::removal_fix(field.span()));
+    }
+  }
+}
+
 bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink) {
   const bool valid = validate_volume_form(model, volume, sink);
   // A system path does not make the volume invalid, because the error can be suppressed.
@@ -264,6 +283,10 @@ void validate_service(ServiceView service, DiagnosticSink& sink) {
   if (const auto memory = service.memory(); memory && memory->count < 6 << 20)
     sink.report(catalog::out_of_range, memory.span(), "memory", "at least 6MiB, which is Docker's minimum",
                 format_amount(*memory));
+  if (service.swap() && !service.memory() && service->valid)
+    sink.report(catalog::out_of_range, service.swap().span(), "swap", "unset in a service without `memory`",
+                "set")
+        .with_fix(diagnostics::removal_fix(service.swap().span()));
   if (const auto pids = service.pids(); pids && *pids < 1)
     sink.report(catalog::out_of_range, pids.span(), "pids", "at least 1", std::to_string(*pids));
   validate_batch_size(service.batch_size(), sink);
@@ -422,6 +445,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   };
   validate_addresses(model, sink);
   validate_logins(model, sink);
+  validate_bind_mounts(model, sink);
   validate_debian_tag(model, sink);
   // The parser skips Dockerfile instructions in a source file, so an image may lack its base for that reason.
   const bool lines_were_skipped = sink.find(catalog::other_language.code) != nullptr;

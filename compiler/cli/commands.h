@@ -21,6 +21,7 @@ int run_explain(const Options& options, Environment& environment);
 int run_fmt(const Options& options, Environment& environment);
 int run_graph(const Options& options, Environment& environment);
 int run_history(const Options& options, Environment& environment);
+int run_import(const Options& options, Environment& environment);
 int run_init(const Options& options, Environment& environment);
 int run_job(const Options& options, Environment& environment);
 int run_lineage(const Options& options, Environment& environment);

@@ -315,6 +315,25 @@ void add_init(CLI::App& app, Options& options) {
       ->allow_extra_args(false);
 }
 
+void add_import(CLI::App& app, Options& options) {
+  auto& import = options.import;
+  app.add_option("KIND", import.kind, "What to read")
+      ->required()
+      ->check(one_of({"compose", "host", "inventory", "marathon"}));
+  app.add_option("INPUT", import.inputs,
+                 "Compose files, SSH targets, an Ansible inventory, or a file or URL with Marathon apps")
+      ->required();
+  app.add_option("-o,--output", options.output, "Source file to create [default: cluster.herd]")
+      ->type_name("FILE");
+  app.add_option("--hosts", options.new_hosts, "Servers that run the result [default: this machine]")
+      ->type_name("[USER@]HOST[=ADDRESS]")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  app.add_flag("--traefik-routes", import.routes,
+               "Turn Traefik's host and path labels into the routes of a proxy");
+  app.add_flag("--accept-losses", import.accepts_losses, "Exit with status 0 even if settings are lost");
+}
+
 void add_lock(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
   add_build_config(app, options);
@@ -366,6 +385,8 @@ constexpr std::array commands = {
     Command{"fmt", "Format .herd files", add_fmt, run_fmt},
     Command{"graph", "Draw the dependencies and placement of services and apps", add_graph, run_graph},
     Command{"history", "Show who deployed or changed what, and when", add_history, run_history, true},
+    Command{"import", "Convert Compose projects, running containers, Marathon apps or an inventory",
+            add_import, run_import},
     Command{"init", "Create a project with a web app, a database and a proxy", add_init, run_init},
     Command{"lineage", "Trace each image to its pinned base images, with all suppressions", add_lineage,
             run_lineage},

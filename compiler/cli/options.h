@@ -49,6 +49,7 @@ struct RemoteOptions {
   bool yes = false;
   bool prune = false;
   bool break_lock = false;
+  bool adopt = false;
   std::string service;                   ///< logs, run, exec, restart
   std::string host;                      ///< logs, exec
   std::vector<std::string> arguments;    ///< the words after `--`
@@ -62,6 +63,14 @@ struct RemoteOptions {
   bool no_terminal = false;
   std::optional<int> tail;
   bool follow = false;
+};
+
+/// The options of `herdc import`.
+struct ImportOptions {
+  std::string kind;
+  std::vector<std::string> inputs;
+  bool accepts_losses = false;
+  bool routes = false;  ///< --traefik-routes
 };
 
 /// The options of `herdc up` and `herdc down`.
@@ -104,7 +113,7 @@ struct Options {
   bool dry_run = false;                        ///< --dry-run; fmt: --check
   bool diff = false;                           ///< fmt
   std::string directory = ".";                 ///< init
-  std::vector<std::string> new_hosts;          ///< init
+  std::vector<std::string> new_hosts;          ///< init, import
   std::vector<std::string> refresh;            ///< lock
   std::vector<std::string> unsigned_packages;  ///< lock
   std::vector<std::string> directories = {"generated"};  ///< verify
@@ -116,6 +125,7 @@ struct Options {
   bool built = false;                                    ///< lock
   std::vector<std::string> changeable_volumes;           ///< plan, deploy: --allow-data-change
   AuditOptions audit;
+  ImportOptions import;
   RemoteOptions remote;
   LocalOptions local;
 };

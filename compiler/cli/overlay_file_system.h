@@ -2,12 +2,13 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "compiler/support/base/file_system.h"
 
 namespace herdc::cli {
 
-/// Overlays a project with files that have not been written. `list` does not show new files.
+/// Overlays a project with files that have not been written.
 class OverlayFileSystem : public FileSystem {
  public:
   explicit OverlayFileSystem(const FileSystem& files) : files_(&files) {}
@@ -17,6 +18,7 @@ class OverlayFileSystem : public FileSystem {
   FileStatus status(const std::string& path) const override {
     const auto status = files_->status(path);
     const auto found = contents.find(path);
+    if (status.kind == FileKind::missing && !new_names(path).empty()) return {FileKind::directory};
     return found == contents.end() ? status
                                    : FileStatus{FileKind::regular, status.executable, found->second.size()};
   }
@@ -24,16 +26,33 @@ class OverlayFileSystem : public FileSystem {
     const auto found = contents.find(path);
     return found == contents.end() ? files_->read(path, max_bytes) : Result<std::string>(found->second);
   }
-  Result<std::vector<std::string>> list(const std::string& path) const override { return files_->list(path); }
+  Result<std::vector<std::string>> list(const std::string& path) const override {
+    auto names = new_names(path);
+    const auto existing = files_->list(path);
+    if (!existing && names.empty()) return existing;
+    if (existing) names.insert(existing->begin(), existing->end());
+    return std::vector(names.begin(), names.end());
+  }
   Result<std::string> read_part(const std::string& path, std::uint64_t offset,
                                 std::size_t size) const override {
-    return files_->read_part(path, offset, size);
+    const auto found = contents.find(path);
+    if (found == contents.end()) return files_->read_part(path, offset, size);
+    return found->second.substr(std::min<std::uint64_t>(offset, found->second.size()), size);
   }
   Result<std::string> read_link(const std::string& path) const override { return files_->read_link(path); }
 
   std::map<std::string, std::string> contents;  ///< by path
 
  private:
+  std::set<std::string> new_names(const std::string& directory) const {
+    const auto prefix = directory.empty() ? "" : directory + "/";
+    std::set<std::string> names;
+    for (const auto& [path, bytes] : contents)
+      if (path.starts_with(prefix))
+        names.insert(path.substr(prefix.size(), path.find('/', prefix.size()) - prefix.size()));
+    return names;
+  }
+
   const FileSystem* files_;
   std::unique_ptr<FileSystem> owned_;
 };

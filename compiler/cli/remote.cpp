@@ -93,8 +93,9 @@ Remote::Remote(const Options& options, Environment& environment)
     : output(environment.out, environment.err, output_style(options, environment)),
       options_(options.remote),
       environment_(environment),
-      settings_{options_.parallel, options_.wait.value_or(deploy::Settings{}.wait_seconds),
-                options_.break_lock, options_.service_options, options_.provision_options},
+      settings_{options_.parallel,        options_.wait.value_or(deploy::Settings{}.wait_seconds),
+                options_.break_lock,      options_.adopt,
+                options_.service_options, options_.provision_options},
       ssh_{options_.ssh_options} {
   settings_.launch_wait_seconds = options_.wait;
   for (const auto& word : options_.launch_options) {

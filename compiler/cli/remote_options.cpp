@@ -85,7 +85,7 @@ void add_launch_options(CLI::App& app, RemoteOptions& remote) {
 
 void add_script_options(CLI::App& app, RemoteOptions& remote) {
   add_words(app, "--service-option", "OPTION", remote.service_options,
-            "Further option for core/SERVICE.sh, such as --adopt")
+            "Further option for core/SERVICE.sh, such as --init-volume")
       ->group("Scripts");
   add_words(app, "--provision-option", "OPTION", remote.provision_options,
             "Further option for provision.sh, such as --drained")
@@ -167,6 +167,21 @@ void add_deploy(CLI::App& app, Options& options) {
   add_rollout(app, options);
   auto* locked =
       app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
+  auto* adopt =
+      app.add_flag("--adopt", remote.adopt,
+                   "Replace the unmanaged containers that services name in `adopts`, and restore them "
+                   "all after a failure")
+          ->excludes("--only", "--prune");
+  app.add_option_function<std::vector<std::string>>(
+         "--discard-changes",
+         [&remote](const auto& names) {
+           for (const auto& name : names) remote.service_options.push_back("--discard-changes=" + name);
+         },
+         "Adopt these containers even if they have changed files outside their mounts")
+      ->type_name("CONTAINER")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->needs(adopt);
   add_names(app, "--take-over", "HOST", remote.take_over,
             "Claim hosts that have no record of this deployment, as after a rename; restarts nothing");
   add_names(app, "--accept-new-host", "HOST[=FINGERPRINT]", remote.new_hosts,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/model/build_options.h"
+#include "compiler/model/host_paths.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/decimal.h"
 
@@ -60,6 +61,36 @@ std::string docker_volume_name(const Model& model, const Declaration& declaratio
 bool is_data_volume(const Declaration& volume) {
   const auto path = as<VolumeView>(volume).host_path();
   return !path || path.is_set();
+}
+
+std::string volume_type(const Declaration& volume) {
+  const auto view = as<VolumeView>(volume);
+  const auto path = view.host_path().uniform().value_or("");
+  return view.type().value_or(is_time_zone_file(path)   ? "file"
+                              : path.ends_with(".sock") ? "socket"
+                                                        : "directory");
+}
+
+void mount_sockets_read_only(Model& model) {
+  const auto replace = [](Value& value, auto contents) {
+    const auto key = value.key;
+    value = make_shared_value(std::move(contents), value.span);
+    value.key = key;
+  };
+  for (const auto id : valid_of_kind(model, schema::BlockType::service))
+    for (auto& entry : model.declarations[id].fields) {
+      if (entry.field != schema::field::service::mounts) continue;
+      auto mounts = *entry.value.get<Map>();
+      for (auto& [target, mount] : mounts) {
+        const auto& volume = model[*MountView(&mount).volume()];
+        if (volume_type(volume) != "socket") continue;
+        auto record = *mount.get<Record>();
+        for (auto& [field, value] : record.fields)
+          if (field == schema::field::mount::read_only) value = Value{true, volume.span};
+        replace(mount, std::move(record));
+      }
+      replace(entry.value, std::move(mounts));
+    }
 }
 
 std::vector<std::vector<HostMount>> mounts_by_host(const Model& model) {

@@ -50,6 +50,13 @@ std::string docker_volume_name(const Model& model, const Declaration& volume);
 /// regenerated.
 bool is_data_volume(const Declaration& volume);
 
+/// Returns "directory", "file" or "socket".
+std::string volume_type(const Declaration& volume);
+
+/// Makes each mount of a socket read-only. That does not affect connections, and shows all later phases that
+/// the service writes no data there.
+void mount_sockets_read_only(Model& model);
+
 /// A volume that a service mounts on one host.
 struct HostMount {
   DeclId service;

@@ -15,6 +15,7 @@
 #include "compiler/frontend/syntax/dump.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
+#include "compiler/model/workloads.h"
 #include "compiler/pipeline/node_ports.h"
 #include "compiler/pipeline/suppressions.h"
 #include "compiler/support/base/memory_file_system.h"
@@ -171,6 +172,7 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     cluster.tree.name = lowered.tree;
 
     backend::expand(cluster.model, inputs.origins);
+    model::mount_sockets_read_only(cluster.model);
     cluster.model.node_ports = assign_node_ports(cluster.model, lowered.tree, c.lowered.lock, sink);
     check(cluster.model, inputs, sink);
     if (!sink.has_errors()) model::expand_replicas(cluster.model);

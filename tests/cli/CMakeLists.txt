@@ -33,6 +33,7 @@ set(subjects
     host_names
     hostile
     image_settings
+    importing
     init
     installation
     inventory

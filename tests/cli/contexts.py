@@ -241,8 +241,15 @@ class Contexts(Case):
             self.assert_one(result, "HERD3029")
             self.assertIn("line 2", result.err)
         (self.directory / "app/.dockerignore").unlink()
-        (self.directory / "app/.dockerignore").symlink_to("Dockerfile")
+        (self.directory / "app/.dockerignore").symlink_to("../cluster.herd")
         self.assert_one(self.herdc("build"), "HERD3029")
+
+    def test_the_ignore_file_may_be_a_link_within_the_context(self):
+        self.write("app/ignored.txt", "a\n")
+        self.write("app/a", "x")
+        (self.directory / "app/.dockerignore").unlink(missing_ok=True)
+        (self.directory / "app/.dockerignore").symlink_to("ignored.txt")
+        self.assertNotIn("a", self.context())
 
     def test_git_metadata_is_not_copied_into_the_generated_directory(self):
         self.cluster(more=STEPS)

@@ -23,7 +23,7 @@ class Reference(Case):
     def test_a_kind_and_a_record(self):
         result = self.herdc("reference", "service", "port")
         self.assert_code(result, 0)
-        self.assertIn("memory limit of each instance", result.out)
+        self.assertIn("memory limit of each container", result.out)
         self.assertIn("A single value is shorthand for `listen`.", result.out)
 
     def test_a_field(self):

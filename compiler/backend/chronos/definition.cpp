@@ -60,6 +60,7 @@ constexpr backend::FieldSupport supported_fields[] = {
     {field::job::secrets, Fidelity::unsupported, use_a_host},
     {field::job::config, Fidelity::unsupported, use_a_host},
     {field::job::links, Fidelity::unsupported, use_a_host},
+    {field::job::networks, Fidelity::unsupported, use_a_host},
     {field::job::devices, Fidelity::unsupported, use_a_host},
     {field::job::gpus, Fidelity::unsupported, use_a_host},
     {field::job::hostname, Fidelity::unsupported, use_a_host},

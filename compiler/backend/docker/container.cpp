@@ -12,6 +12,7 @@
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_marathon.h"
@@ -120,6 +121,23 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.former_hosts = former_hosts_of(builder.model(), container);
 }
 
+void add_adoption(ContainerBuilder& builder) {
+  static const Regex grammar("([a-z0-9][a-z0-9_-]*/)?[A-Za-z0-9_][A-Za-z0-9_.-]*");
+  const auto own = builder.service().adopts();
+  if (!own) return;
+  if (!grammar.matches(*own))
+    builder.sink().report(catalog::bad_text, own.span(), *own, "a container",
+                          "write its name, or PROJECT/SERVICE for one of Docker Compose");
+  builder.container.adopts.push_back(
+      {ShellWord::literal(*own + " " + builder.service()->name), {own.span()}});
+  const auto project = own->substr(0, own->find('/') + 1);
+  for (const auto other : model::all<model::ServiceView>(builder.model()))
+    if (const auto name = other.adopts();
+        name && !project.empty() && name->starts_with(project) && *name != *own)
+      builder.container.adopts.push_back(
+          {ShellWord::literal(*name + " " + other->name), {name.span(), own.span(), other->span}});
+}
+
 void check_workdir(const ContainerBuilder& builder) {
   const auto path = builder.service().workdir();
   if (path && image::is_kernel_directory(*path))
@@ -143,9 +161,11 @@ void add_runtime_flags(ContainerBuilder& builder) {
   };
   const auto memory = service.memory();
   add_scalar("restart", service.restart());
-  builder.flag("memory", image::docker_size(*memory), {memory.span()});
-  builder.flag("memory-swap", image::memory_with_swap(service),
-               {service.swap() ? service.swap().span() : memory.span(), memory.span()});
+  if (memory) {
+    builder.flag("memory", image::docker_size(*memory), {memory.span()});
+    builder.flag("memory-swap", image::memory_with_swap(service),
+                 {service.swap() ? service.swap().span() : memory.span(), memory.span()});
+  }
   add_scalar("cpus", service.cpus());
   add_scalar("pids-limit", service.pids());
   if (const auto timeout = service.stop_timeout())
@@ -318,6 +338,7 @@ Container build_container(const model::Model& model, const image::Contexts& imag
   image::check_limits(builder.service(), sink);
   check_workdir(builder);
   add_identity(builder, images);
+  add_adoption(builder);
   // The flags appear in the script in this order.
   add_runtime_flags(builder);
   add_networking(builder);

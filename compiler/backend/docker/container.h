@@ -154,6 +154,9 @@ struct Container {
   std::vector<Word> flags;
   std::vector<Word> args;
   bool is_on_cluster_network = false;
+  std::vector<Word> networks;  ///< The others, each as `own:NAME`, `internal:NAME` or `external:NAME`.
+  std::vector<Word> aliases;
+  std::vector<Word> adopts;  ///< "ADOPTS SERVICE" of this service, and then of the same Compose project.
   std::vector<RemoteName> remote_names;
   std::vector<Restriction> restrictions;
 };

@@ -11,6 +11,8 @@
 #include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_haproxy.h"
 
@@ -87,6 +89,82 @@ void add_remote_names(ContainerBuilder& builder) {
   }
 }
 
+auto declared_networks(const ContainerBuilder& builder) {
+  return model::ClusterView(builder.model()[builder.model().cluster]).networks();
+}
+
+/// Returns whether `name` follows Docker's rule for the names of containers, and reports it otherwise.
+bool check_docker_name(const ContainerBuilder& builder, model::Typed<std::string> name) {
+  static const Regex grammar("[A-Za-z0-9][A-Za-z0-9_.-]{0,252}");
+  if (grammar.matches(*name)) return true;
+  builder.sink().report(
+      catalog::bad_text, name.span(), *name, "a Docker name",
+      "it must consist of letters, digits, `_`, `.` and `-`, and start with a letter or digit");
+  return false;
+}
+
+void add_network(ContainerBuilder& builder, model::Typed<std::string> name) {
+  if (*name == topology::default_network || !check_docker_name(builder, name)) return;
+  std::vector names{std::string(topology::default_network)};
+  for (const auto& [key, network] : declared_networks(builder)) {
+    names.push_back(key);
+    if (key != *name) continue;
+    const auto* kind = network.external().is_true()   ? "external"
+                       : network.internal().is_true() ? "internal"
+                                                      : "own";
+    builder.container.networks.push_back(
+        {ShellWord::literal(fmt::format("{}:{}", kind, key)),
+         {name.span(), network.span(), network.external().span(), network.internal().span()}});
+    return;
+  }
+  builder.sink()
+      .report(catalog::engine_rule, name.span(), fmt::format("the cluster has no network `{}`", *name))
+      .with_hint(suggest(*name, names, "the networks are"))
+      .with_hint(fmt::format("declare it in the `cluster` block: `networks {{ \"{}\" {{}} }}`", *name));
+}
+
+/// The labels make the networks and the aliases part of the definition, so a change replaces the container.
+void add_networks(ContainerBuilder& builder) {
+  const auto service = builder.service();
+  auto& container = builder.container;
+  const auto joined = topology::networks_of(service);
+  container.is_on_cluster_network = std::ranges::count(joined, topology::default_network) > 0;
+  for (const auto list : {service.networks(), service.aliases()})
+    if (list && joined.empty())
+      return void(builder.sink()
+                      .report(catalog::engine_rule, list.span(), "the container joins no Docker network")
+                      .with_hint("`networks` and `aliases` need the `bridge` mode and at least one network"));
+  std::set<std::string> seen;
+  for (const auto name : service.networks())
+    if (seen.insert(*name).second) add_network(builder, name);
+  if (!container.networks.empty()) {
+    std::vector<std::string> names(container.is_on_cluster_network ? 1 : 0,
+                                   std::string(topology::default_network));
+    std::vector<Span> origins{service.networks().span()};
+    for (const auto& word : container.networks) {
+      names.push_back(word.text.text());
+      origins.insert(origins.end(), word.origins.begin(), word.origins.end());
+    }
+    builder.flag("label", "org.herdc.networks=" + join(names, ","), std::move(origins));
+    container.network_span = service.networks().span();
+  }
+  for (const auto alias : service.aliases())
+    if (check_docker_name(builder, alias))
+      container.aliases.push_back({ShellWord::literal(*alias), {alias.span()}});
+  if (!container.aliases.empty())
+    builder.flag("label", "org.herdc.aliases=" + join(service.aliases().to_vector(), ","),
+                 {service.aliases().span()});
+}
+
+bool has_only_internal_networks(const ContainerBuilder& builder) {
+  const auto joined = topology::networks_of(builder.service());
+  return !joined.empty() && std::ranges::all_of(joined, [&](const auto& name) {
+    return std::ranges::any_of(declared_networks(builder), [&](const auto& entry) {
+      return entry.first == name && entry.second.internal().is_true();
+    });
+  });
+}
+
 /// Returns whether the service's hosts can connect to `port` on each other's addresses.
 bool is_open_to_peers(const ContainerBuilder& builder, PortView port) {
   return port.protocol() == "tcp" && !port.address() && !topology::is_private(port) &&
@@ -116,6 +194,9 @@ bool check_port(const ContainerBuilder& builder, PortView port) {
         return report(field, fmt::format("`{}` applies only to a published port", name),
                       fmt::format("remove either `{}` or `publish = false`", name));
   }
+  if (!topology::is_private(port) && has_only_internal_networks(builder))
+    return report(port, "Docker publishes no port of a container whose networks are all internal",
+                  "set `publish = false`, or add \"default\" to `networks`");
   if (port.allow_from() && port.allow_from().empty())
     return report(port.allow_from(), "`allow_from` is an empty list",
                   "list the allowed networks, or set `publish = false` instead");
@@ -288,7 +369,7 @@ void add_networking(ContainerBuilder& builder) {
     add_host_entries(builder);
   else
     builder.flag("network", *network, {network.span()});
-  builder.container.is_on_cluster_network = network == "bridge";
+  add_networks(builder);
   add_remote_names(builder);
   std::size_t number = 0;
   for (const auto& [name, port] : builder.service().ports()) {

@@ -112,6 +112,11 @@ void add_names(artifact::Lines& lines, const Container& container) {
   if (container.is_on_cluster_network)
     lines.add("cluster_network=" + literal(network_name(container)),
               {container.cluster_span, container.network_span});
+  for (const auto& [name, words] :
+       {std::pair("networks", &container.networks), std::pair("aliases", &container.aliases)})
+    for (const auto& word : *words) lines.add(fmt::format("{}+=({})", name, word.text.text()), word.origins);
+  for (const auto& word : container.adopts)
+    lines.add(fmt::format("adopts+=({})", word.text.text()), word.origins);
   if (container.settle_seconds != default_settle_seconds)
     lines.add(fmt::format("settle_seconds={}", container.settle_seconds), container.ready_span);
   for (const auto& [name, span] : container.init_variables)
@@ -386,10 +391,11 @@ artifact::Lines library_head(Span cluster) {
 artifact::Lines library(const model::Model& model, const Identity& identity) {
   auto lines = library_head(identity.span);
   add_owner(lines.add(""), identity);
-  add_parts(lines, {"log",   "report",   "host",    "owner",  "inventory",  "image",   "volumes",
-                    "data",  "firewall", "network", "names",  "containers", "apply",   "health",
-                    "start", "roll",     "leave",   "inputs", "assemble",   "secrets", "surge",
-                    "exec",  "commands", "job",     "timer",  "members",    "group",   "retire"});
+  add_parts(lines,
+            {"log",      "report",  "host",     "owner",      "inventory", "image",  "volumes",  "data",
+             "firewall", "network", "names",    "containers", "apply",     "health", "start",    "roll",
+             "leave",    "inputs",  "assemble", "secrets",    "surge",     "exec",   "commands", "job",
+             "timer",    "members", "group",    "retire",     "adoption"});
   lines.append(image::login_table(model, topology::all_logins(model)));
   image::add_require_pins(lines);
   return lines;
@@ -408,7 +414,7 @@ artifact::Lines deploy_script(const Identity& identity) {
   add_head(lines, "Runs one step of a deployment on a host. See --help.", {identity.span});
   add_owner(lines.add(""), identity);
   add_parts(lines, {"log", "report", "owner", "inventory", "takeover", "capture", "deploy", "probe", "proxy",
-                    "drain", "maintenance", "reinstall"});
+                    "drain", "maintenance", "reinstall", "adoption"});
   lines.add("").add("deploy_main \"$@\"");
   return lines;
 }

@@ -6,7 +6,6 @@
 #include "compiler/backend/image/data_owner.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/backend/image/steps.h"
-#include "compiler/model/host_paths.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
@@ -119,7 +118,6 @@ void check_access(const ContainerBuilder& builder, VolumeView volume, MountView 
 Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView mount, const Word& place,
                          std::size_t number) {
   const auto& model = builder.model();
-  const auto path = volume.host_path();
   auto origins = place.origins;
   origins.push_back(mount.span());
   const auto container = owning_container(builder, volume, origins);
@@ -138,8 +136,9 @@ Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView
                               builder.word(mount_point, fmt::format("disk_{}", number), "the path", 16));
     directory.origins.push_back(mount_point.span());
   }
-  if (model::is_time_zone_file(path.uniform().value_or("")))
-    directory.notes.push_back(ShellWord::literal("file"));
+  if (const auto type = model::volume_type(*volume); type != "directory")
+    directory.notes.push_back(ShellWord::literal(type));
+  if (volume.type()) directory.origins.push_back(volume.type().span());
   if (mount.read_only().is_true())
     directory.notes.push_back(ShellWord::literal("read-only"));
   else if (const auto names = shared_writers(model, volume, directory.origins); !names.empty())
@@ -230,11 +229,15 @@ void add_volume(ContainerBuilder& builder, const std::string& target, MountView 
   if (!views_sys) check_mount_target(builder.sink(), target, mount.span());
   const auto text =
       builder.word(path, fmt::format("mount_{}", number), "the path", 16, [&](const model::Value& source) {
-        return mount_option(model::word(builder.model(), source), target, read_only);
+        return mount_option(model::word(builder.model(), source), target, read_only) +
+               (mount.propagation() ? ",bind-propagation=" + *mount.propagation() : "");
       });
   if (path.varies())
     for (auto& row : builder.container.rows) row.origins.push_back(mount.span());
-  builder.flag("mount", text, {mount.span(), path.span()});
+  std::vector origins{mount.span(), path.span()};
+  if (mount.propagation()) origins.push_back(mount.propagation().span());
+  if (volume.type()) origins.push_back(volume.type().span());
+  builder.flag("mount", text, std::move(origins));
   add_directory(builder, volume, mount,
                 {builder.word(path, fmt::format("path_{}", number), "the path", 16), {path.span()}}, number);
 }

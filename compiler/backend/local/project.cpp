@@ -12,13 +12,13 @@
 #include "compiler/backend/launcher/script.h"
 #include "compiler/backend/local/flags.h"
 #include "compiler/backend/local/proxy.h"
-#include "compiler/model/host_paths.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 #include "herdc/embedded_compose_scripts.h"
@@ -31,7 +31,8 @@ using model::DeclId;
 
 /// The fields of services, jobs and apps that apply locally. Any other field that is set is reported.
 constexpr std::string_view applied_fields =
-    " after args before capabilities cmd config ensemble entrypoint env extra_hosts group health hostname "
+    " adopts after aliases args before capabilities cmd config ensemble entrypoint env extra_hosts group "
+    "health hostname "
     "image init instances labels links log memory mounts name network on pids ports read_only replication "
     "restart secrets settings shm_size stop_signal stop_timeout swap sysctls tmpfs ulimits user workdir ";
 
@@ -183,6 +184,8 @@ class Generator {
     }
     auto& network = service.object_at("networks", {}).object_at("default", {});
     append(network, "aliases", literal(unit.view->name));
+    for (const auto alias : model::as<model::ServiceView>(*unit.view).aliases())
+      append(network, "aliases", literal(*alias));
     const auto zone = model::ClusterView(model_[model_.cluster]).domain();
     if (!zone || model_.of_kind(schema::BlockType::dns).empty()) return;
     // In the zone, an app that has a port on a proxy is a name of that proxy.
@@ -221,7 +224,7 @@ class Generator {
     for (const auto& [target, source] : unit.view.mounts()) {
       const model::VolumeView view(model_[*source.volume()]);
       const auto path = view.host_path().at(unit.host(index)).value_or("");
-      if (model::is_time_zone_file(path) || image::is_kernel_directory(target)) {
+      if (model::volume_type(*view) != "directory" || image::is_kernel_directory(target)) {
         selection_.note("Does not mount a file of the host", fmt::format("{} ({})", unit.view->name, target));
         continue;
       }

@@ -113,6 +113,7 @@ constexpr FieldSupport support[] = {
     {field::job::dns},
     {field::job::docker_flags, unsupported, "set the driver's options in `nomad { task { Config { … } } }`"},
     {field::job::links, unsupported, on_a_host},
+    {field::job::networks, unsupported, on_a_host},
     {field::job::after, approximate, "orders only the jobs that run during a deployment"},
     {field::job::before, approximate, "orders only the jobs that run during a deployment"},
     {field::job::schedule},

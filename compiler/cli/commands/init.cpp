@@ -3,18 +3,14 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/init_hosts.h"
 #include "compiler/cli/lock_steps.h"
+#include "compiler/cli/new_project.h"
 #include "compiler/cli/project.h"
-#include "compiler/frontend/format/format.h"
 #include "compiler/model/validation/declared_names.h"
-#include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/random.h"
 #include "herdc/embedded_starter_app.h"
@@ -31,45 +27,21 @@ constexpr std::string_view password_file = "secrets/db-password";
 
 /// Derives the cluster's name from the name of its directory.
 std::string starter_cluster_name(const std::string& directory) {
-  auto path = std::filesystem::absolute(directory).lexically_normal();
-  auto name = (path.has_filename() ? path : path.parent_path()).filename().string();
+  auto name = directory_name(directory);
   if (!sema::validate_declared_name(name).empty()) name = sema::suggest_declared_name(name);
   const bool is_usable = !name.empty() && !name.starts_with('_') && !sema::is_root(name) &&
                          !schema::find_kind(name) && std::ranges::count(starter_names, name) == 0;
   return is_usable ? name : "demo";
 }
 
-/// Returns the fields of the `machines` block.
-std::string starter_inventory(const std::vector<NewHost>& hosts, bool is_local) {
-  std::vector<std::string> lines{"hosts = {"}, ssh;
-  for (const auto& host : hosts)
-    lines.push_back(fmt::format(R"(  "{}" = {{ address = "{}" }})", host.name, host.address));
-  lines.push_back("}");
-  if (is_local) lines.push_back(R"(connection = "local" # remove this line to deploy over SSH)");
-#ifdef __aarch64__
-  if (is_local) lines.emplace_back(R"(architecture = "arm64")");
-#endif
-  // The user's known_hosts and SSH configuration refer to such hosts by name.
-  if (std::ranges::all_of(hosts, &NewHost::is_resolved)) ssh.push_back("host = host.name");
-  if (!hosts.front().user.empty()) ssh.push_back(fmt::format(R"(user = "{}")", hosts.front().user));
-  if (!ssh.empty()) lines.push_back(fmt::format("ssh {{ {} }}", join(ssh, ", ")));
-  return join(lines, "\n  ");
-}
-
 std::string starter_source(const Options& options, const std::vector<NewHost>& hosts) {
   const auto access = hosts.size() == 1 ? "publish = false" : R"(allow_from = "cluster")";
   std::string text(embedded::starter_source.front().bytes);
-  text = replace_all(text, "@INVENTORY@", starter_inventory(hosts, options.new_hosts.empty()));
+  text = replace_all(text, "@INVENTORY@", join(machine_fields(hosts, options.new_hosts.empty()), "\n  "));
   text = replace_all(text, "@NAME@", starter_cluster_name(options.directory));
   text = replace_all(text, "@DB_HOST@", hosts.front().name);
   text = replace_all(text, "@ACCESS@", access);
-  if (hosts.size() == 1) text += "\nallow HERD4101 because \"this cluster has one host\"\n";
-  SourceMap sources;
-  DiagnosticSink sink;
-  syntax::ParseCache cache;
-  const auto formatted = format::format(sources, sources.add(default_entry, text), sink, cache);
-  HERDC_ASSERT(formatted.has_value(), "the template must parse");
-  return formatted->text;
+  return format_source(text);
 }
 
 Result<std::vector<NewHost>> starter_hosts(const Options& options, Environment& environment) {
@@ -85,30 +57,6 @@ Result<std::vector<NewHost>> starter_hosts(const Options& options, Environment& 
     if (std::ranges::count(starter_names, host.name) > 0)
       host = {host.name + "-server", host.address, host.user};
   return hosts;
-}
-
-/// Creates `files`, by relative path. Fails before writing anything if one of them exists.
-Status write_starter(const std::map<std::string, std::string>& files, const std::string& root,
-                     Environment& environment) {
-  namespace fs = std::filesystem;
-  const auto shown = [&](const std::string& path) {
-    return (fs::path(root) / path).lexically_normal().string();
-  };
-  std::error_code ignored;
-  for (const auto& [path, contents] : files)
-    if (fs::exists(fs::symlink_status(shown(path), ignored)))
-      return Failure{fmt::format("`{}` already exists; nothing was written", shown(path))};
-  for (const auto& [path, contents] : files) {
-    const auto parent = (fs::path(root) / path).parent_path().string();
-    if (auto made = platform::make_directories(parent); !made) return made;
-    const auto directory = platform::Directory::open(parent + "/.");
-    if (!directory) return directory.failure();
-    const auto name = fs::path(path).filename().string();
-    if (auto made = directory->create_file(name, contents, path == password_file ? 0600 : 0644); !made)
-      return made;
-    environment.out << fmt::format("wrote {}\n", printable(shown(path)));
-  }
-  return success();
 }
 
 void show_first_steps(const Options& options, const std::vector<NewHost>& hosts, Environment& environment) {
@@ -142,7 +90,7 @@ int run_init(const Options& options, Environment& environment) {
       {std::string(password_file), platform::random_hex(48) + "\n"},
       {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
-  if (const auto written = write_starter(files, options.directory, environment); !written)
+  if (const auto written = write_new_files(files, options.directory, "secrets", environment); !written)
     return report_fatal(written.failure().message, environment);
   show_first_steps(options, *hosts, environment);
   return exit_success;

@@ -311,7 +311,37 @@ class DeploymentRun {
     if (is_in_history() && !first_host_.empty()) append_entry(hosts_, first_host_, entry(), emit_);
     ImageArchives archives(request_.directory);
     const Hooks hooks{[&] { refresh_lock(); }, [&](const auto& host) { return redeploy(host); }};
-    return execute(plan_, hosts_, archives, emit_, hooks, abandoned_);
+    // A run that was killed at its end must not be undone by a failure of this one.
+    if (hosts_.settings.adopts && !everywhere({"end_adoptions", "completed"})) return false;
+    return finish_adoption(execute(plan_, hosts_, archives, emit_, hooks, abandoned_));
+  }
+
+  /// Runs an operation on each machine, even after an interrupt.
+  bool everywhere(const Words& words) {
+    auto machines = scope_.hosts;
+    std::erase_if(machines, [&](const auto& host) { return !hosts_.keeps_records(host); });
+    const int interrupts = platform::InterruptCounter::count();
+    const auto call = [&](const auto& host) {
+      return hosts_.call(host, {.words = words, .tolerated_interrupts = interrupts});
+    };
+    return collect(hosts_.on_each(machines, call), reports_, emit_);
+  }
+
+  /// Restores all adopted containers after a failure, and otherwise removes them if that is requested.
+  /// Returns whether the deployment and this step have succeeded.
+  bool finish_adoption(bool succeeded) {
+    if (hosts_.settings.adopts && !succeeded) {
+      emit_({Type::phase, "", "", "Restore the previous containers"});
+      if (!everywhere({"end_adoptions", "restore"}))
+        plan_.notes.emplace_back(
+            "the previous containers MAY NOT BE RUNNING; see `docker ps --all` on the hosts");
+      for (auto& step : plan_.stages | std::views::join)
+        if (step.kind == Step::Kind::service && scope_.cluster.find_service(step.name)->adopts)
+          step.is_done = false;
+      return false;
+    }
+    if (!succeeded || (hosts_.settings.adopts && !everywhere({"end_adoptions", "commit"}))) return false;
+    return !scope_.prune || plan_.is_maintenance || everywhere({"prune_adopted"});
   }
 
   // --- The summary ---

@@ -258,6 +258,7 @@ Words Hosts::take_over_option(const std::string& host) const {
 
 Words Hosts::service_options() const {
   auto options = settings.service_options;
+  if (settings.adopts) options.emplace_back("--adopt=any");
   for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
   return options;
 }
@@ -327,8 +328,13 @@ Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
 }
 
 std::vector<StatusRow> query_status(const Hosts& hosts) {
-  auto answers =
-      hosts.on_each(hosts.scope.hosts, [&](const auto& name) { return hosts.probe(name, "--status"); });
+  auto answers = hosts.on_each(hosts.scope.hosts, [&](const auto& name) {
+    auto answer = hosts.probe(name, "--status");
+    if (answer.ok() && std::ranges::any_of(hosts.scope.services_on(name), &Deployment::Service::lacks_limit))
+      std::ranges::copy(hosts.call(name, {{"measure"}}).report.lines,
+                        std::back_inserter(answer.report.lines));
+    return answer;
+  });
   auto reachable = hosts.scope;
   std::erase_if(reachable.hosts, [&](const auto& name) { return !answers.at(name).ok(); });
   for (const auto& launcher : reachable.cluster.launchers)

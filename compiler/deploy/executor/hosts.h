@@ -17,6 +17,7 @@ struct Settings {
   std::size_t parallel = 32;  ///< the number of hosts that are contacted at once
   int wait_seconds = 120;     ///< the time that a service may take to become healthy
   bool break_lock = false;
+  bool adopts = false;  ///< whether services replace the unmanaged containers that they name
   Words service_options = {}, provision_options = {};
   std::map<std::string, Words> launch_options = {};  ///< by engine
   std::optional<int> launch_wait_seconds = {};       ///< overrides the launchers' own time limits

@@ -37,6 +37,7 @@ json::Value to_json(const StatusRow& row) {
                              {"version", row.version},
                              {"drift", json::Value::Array(row.drift.begin(), row.drift.end())}};
   if (!row.scheduler.empty()) object["scheduler"] = row.scheduler;
+  if (!row.usage.empty()) object["usage"] = row.usage;
   const auto or_null = [](const std::string& time) { return time.empty() ? json::Value() : time; };
   if (row.is_job)
     object.insert({{"last_run", or_null(row.last_run)},
@@ -237,6 +238,8 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
   add_column("VERSION", &StatusRow::version);
   if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); }))
     add_column("RESTARTS", &StatusRow::restarts);
+  if (std::ranges::any_of(rows, [](const auto& row) { return !row.usage.empty(); }))
+    add_column("USAGE", &StatusRow::usage);
   if (schedulers.size() > 1) add_column("SCHEDULER", &StatusRow::scheduler);
   if (std::ranges::any_of(rows, &StatusRow::is_job)) {
     add_column("LAST RUN", &StatusRow::last_run);

@@ -32,8 +32,8 @@ std::string count_phrase(const std::string& count, std::string_view noun) {
 
 /// Adds the CPUs, the memory and the ports ("port http 8080"). The port of an app may have no number.
 void add_resources(model::Workload workload, Phrases& phrases) {
-  phrases.push_back(count_phrase(workload.cpus()->to_text(), "cpu"));
-  phrases.push_back(model::to_text(*workload.memory()));
+  if (workload.cpus()) phrases.push_back(count_phrase(workload.cpus()->to_text(), "cpu"));
+  if (workload.memory()) phrases.push_back(model::to_text(*workload.memory()));
   Phrases ports;
   for (const auto& [name, port] : workload.ports().in_written_order())
     ports.push_back(port.listen() ? fmt::format("{} {}", name, *port.listen()) : name);

@@ -10,9 +10,9 @@ namespace herdc::deploy {
 namespace {
 
 // Both are in the order of their enumeration.
-constexpr std::array kind_names = {"host",      "lock",     "files",        "setup",  "service",
-                                   "container", "members",  "certificates", "routes", "image",
-                                   "agent",     "launcher", "app",          "job",    "os"};
+constexpr std::array kind_names = {"host",    "lock",         "files",  "setup", "service", "container",
+                                   "members", "certificates", "routes", "image", "agent",   "launcher",
+                                   "app",     "job",          "os",     "usage"};
 constexpr std::array action_names = {"keep",    "add", "update", "update in place", "reload",   "restart",
                                      "replace", "run", "remove", "provision",       "take over"};
 

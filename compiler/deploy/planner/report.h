@@ -30,7 +30,8 @@ struct Report {
     launcher,
     app,
     job,
-    os
+    os,
+    usage
   };
   enum class Action {
     keep,

@@ -77,6 +77,7 @@ class StatusTable {
       add_problem(service.name, "absent", "not deployed");
     else
       add(service.name, report_.find(Kind::service, service.name)).is_job = service.job.has_value();
+    if (const auto* usage = report_.find(Kind::usage, service.name)) rows_.back().usage = usage->summary;
     if (const auto* certificates = report_.find(Kind::certificates, service.name))
       for (const auto& problem : certificates->notes)
         add_problem(service.name + " (certificate)", "unhealthy", problem);

@@ -10,7 +10,7 @@ struct StatusRow {
   std::string host, service, health;
   std::vector<std::string> drift = {};  ///< empty if it is up to date
   std::string version = {}, scheduler = {}, last_run = {}, next_run = {};
-  std::string last_success = {}, restarts = {};
+  std::string last_success = {}, restarts = {}, usage = {};
   bool is_job = false, is_healthy = false;
 
   bool is_fine() const { return is_healthy && drift.empty(); }

@@ -37,8 +37,9 @@ std::string validate_component(std::string_view component) {
     return fmt::format("a component is longer than {} bytes", max_component);
   // mesos-init-wrapper marks a flag without a value by a leading `?`, as in the file `?no-strict`.
   const auto name = component.substr(component.starts_with('?') ? 1 : 0);
-  if (name.empty() || !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c); }))
-    return fmt::format("`{}` contains characters other than letters, digits and `. _ + -`", component);
+  if (name.empty() ||
+      !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c) || c == '@'; }))
+    return fmt::format("`{}` contains characters other than letters, digits and `. _ + - @`", component);
   if (component.front() == '-') return fmt::format("`{}` starts with a dash", component);
   if (component.back() == '.') return fmt::format("`{}` ends with a dot", component);
   if (is_git_metadata(component)) return fmt::format("`{}` is reserved by Git", component);

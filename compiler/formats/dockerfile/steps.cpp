@@ -94,7 +94,7 @@ constexpr std::array<std::string_view, 4> verifiers = {"gpgv", "cosign", "minisi
 // Programs other than shells and interpreters that run or install the file that they receive.
 constexpr std::array<std::string_view, 9> runners = {"dpkg", "rpm",  "apt-get", "apt", "yum",
                                                      "dnf",  "java", "install", "apk"};
-constexpr std::array<std::string_view, 3> movers = {"mv", "cp", "ln"};
+constexpr std::array<std::string_view, 4> movers = {"mv", "cp", "ln", "install"};
 constexpr std::array<std::string_view, 4> compression_suffixes = {".gz", ".xz", ".bz2", ".zst"};
 constexpr std::array<std::string_view, 15> image_commands = {"bud",  "build",  "commit", "cp",     "create",
                                                              "exec", "export", "from",   "import", "load",
@@ -211,10 +211,25 @@ bool makes_executable(std::string_view mode) {
   return octal && std::any_of(mode.end() - 3, mode.end(), [](char c) { return (c - '0') % 2 == 1; });
 }
 
+/// Returns whether `install` has a numeric mode without execute bits. Its default is 755.
+bool installs_data(std::span<const Token> arguments) {
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const std::string_view word = arguments[i].text;
+    if (!word.starts_with("--mode") && !has_letter(word, 'm')) continue;
+    auto mode =
+        word.substr(word.starts_with("--mode") ? std::min<std::size_t>(7, word.size()) : word.find('m') + 1);
+    if (mode.empty() && i + 1 < arguments.size()) mode = arguments[i + 1].text;
+    return (mode.size() == 3 || mode.size() == 4) && std::ranges::all_of(mode, is_digit) &&
+           !makes_executable(mode);
+  }
+  return false;
+}
+
 /// Returns the arguments that the program runs, installs or makes executable.
 std::span<const Token> executed_arguments(const Command& command, std::size_t program) {
   const auto name = base_name(command[program].text);
   const auto arguments = std::span(command).subspan(program + 1);
+  if (name == "install" && installs_data(arguments)) return {};
   if (is_one_of(runners, name)) return arguments;
   if (name == "chmod")
     return arguments.first(std::ranges::any_of(arguments, makes_executable, &Token::text) ? arguments.size()

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <functional>
 #include <set>
 
@@ -49,10 +50,26 @@ struct ContextWalk {
   }
 };
 
+/// Reads an ignore file, which may be a symbolic link to a file in the context `directory`.
+Result<std::string> read_ignore_file(const FileSystem& files, const std::string& directory,
+                                     std::string path) {
+  if (path.empty()) return std::string();
+  if (files.status(path).kind == FileKind::symlink) {
+    const auto target = files.read_link(path);
+    if (!target) return target;
+    const auto resolved =
+        std::filesystem::path(join_path(parent_path(path), *target)).lexically_normal().string();
+    if (target->starts_with('/') || resolved.starts_with("..") ||
+        !resolved.starts_with(directory.empty() ? "" : directory + "/"))
+      return Failure{fmt::format("`{}` is a symbolic link that leaves the build context", path)};
+    path = resolved;
+  }
+  return files.read(path, max_input_bytes);
+}
+
 Result<SourceContext> walk_context(const FileSystem& files, const std::string& directory,
                                    const std::string& ignore_path, const IsExcluded& is_excluded) {
-  const auto text =
-      ignore_path.empty() ? Result<std::string>(std::string()) : files.read(ignore_path, max_input_bytes);
+  const auto text = read_ignore_file(files, directory, ignore_path);
   if (!text) return text.failure();
   const auto ignore = dockerfile::IgnoreFile::parse(*text);
   if (!ignore) return Failure{fmt::format("`{}` has an {}", ignore_path, ignore.failure().message)};

@@ -57,12 +57,12 @@ model::AppView owning_app(const Model& model, const Declaration& declaration) {
 /// parts are valid.
 void check_emitted_name(Evaluator& ev, const Model& model, DeclId id) {
   const auto& declaration = model[id];
-  if (!validate_declared_name(ev.instance(id).decl->name.text).empty())
+  if (!validate_block_name(declaration.kind, ev.instance(id).decl->name.text).empty())
     return;  // reported by name resolution
   const auto app = model::as<model::AppView>(declaration);
   const auto name = app.group().is_set() ? emitted_name(ev, id) : declaration.name;  // without the group
   auto problem = app || owning_app(model, declaration) ? validate_string_type(schema::Scalar::app_name, name)
-                                                       : validate_declared_name(name);
+                                                       : validate_block_name(declaration.kind, name);
   if (problem.empty() && declaration.name.size() > max_name_length)
     problem = fmt::format("together with its group, it is longer than {} characters", max_name_length);
   if (!problem.empty())

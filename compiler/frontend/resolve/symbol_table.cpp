@@ -322,7 +322,7 @@ class SymbolCollector {
                 "policies and tests contain assertions, not declarations: `require CONDITION : \"why\"`");
       return nullptr;
     }
-    const auto problem = validate_declared_name(name->text);
+    const auto problem = validate_block_name(*kind, name->text);
     const bool fits = problem.empty() || check_name(*name, with_article(block.kind.text), problem);
     auto& block_decl = add_block_decl(*kind, *name, &block, block.body, parent);
     add_name(names, *name, {NameEntry::Kind::declaration, name->span, nullptr, nullptr, &block_decl});

@@ -68,10 +68,19 @@ std::vector<Link> links_of(const Model& model, ServiceView client) {
   return links;
 }
 
+std::vector<std::string> networks_of(ServiceView service) {
+  if (service.network() != "bridge") return {};
+  return service.networks() ? service.networks().to_vector() : std::vector{std::string(default_network)};
+}
+
+bool have_common_network(ServiceView client, ServiceView target) {
+  const auto ours = networks_of(client);
+  return std::ranges::find_first_of(ours, networks_of(target)) != ours.end();
+}
+
 bool shares_network(const Model& model, ServiceView client, ServiceView target) {
   // The client of an ensemble should know all members, and not only the one on its host.
-  return client.network() == "bridge" && target.network() == "bridge" &&
-         (has_private_port(target) || !ensemble_of(model, *target)) &&
+  return have_common_network(client, target) && (has_private_port(target) || !ensemble_of(model, *target)) &&
          model::share_a_host(model, model.id_of(client), model.id_of(target));
 }
 

@@ -40,6 +40,12 @@ std::string validate_declared_name(std::string_view name) {
   return "";
 }
 
+std::string validate_block_name(schema::BlockType kind, std::string_view name) {
+  return validate_declared_name(kind == schema::BlockType::secret
+                                    ? replace_all(without_underscore(name), "_", "-")
+                                    : std::string(name));
+}
+
 std::string suggest_declared_name(std::string_view name) {
   auto good = to_lower(replace_all(name, "_", "-"));
   return good != name && validate_declared_name(good).empty() ? good : "";

@@ -17,6 +17,10 @@ bool is_root(std::string_view name);
 /// Validates the name of a declaration: `_?[a-z][a-z0-9-]*[a-z0-9]`, at most 63 characters, so that it can be
 /// a host or container name. Returns an error message, or "" if it is valid.
 std::string validate_declared_name(std::string_view name);
+
+/// Works like `validate_declared_name`, but allows `_` in the name of a secret, which is also that of its
+/// file.
+std::string validate_block_name(schema::BlockType kind, std::string_view name);
 /// Returns a valid spelling of `name`, such as `myweb-1` for `MyWeb_1`, or "" if there is none.
 std::string suggest_declared_name(std::string_view name);
 /// Validates the name of a param, let, output or loop variable: `_?[a-z][a-z0-9_]*`. Returns an error

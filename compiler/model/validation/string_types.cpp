@@ -262,12 +262,11 @@ std::string validate_env_name(std::string_view text) {
 
 std::string validate_label_name(std::string_view text) {
   if (text.starts_with("org.herdc.")) return "the prefix `org.herdc.` is reserved";
-  const bool valid = !text.empty() && text.size() <= 128 &&
-                     all_of(text, [](char c) { return is_word(c) || c == '/'; }) &&
-                     (is_letter(text.front()) || is_digit(text.front()));
-  return valid
+  static const Regex grammar(
+      R"([A-Za-z0-9][A-Za-z0-9_./:@+\[\]-]{0,254})");  // brackets are Traefik's indices
+  return matches(text, grammar)
              ? ""
-             : "it must consist of letters, digits, `_`, `.`, `-` and `/`, and start with a letter or digit";
+             : "it must consist of letters, digits and `_ . - / : @ + [ ]`, and start with a letter or digit";
 }
 
 std::string validate_shell(std::string_view text) {

@@ -4,8 +4,9 @@
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description name=$1 status=0
-  local -a carried=() plain
+  local -a carried=() names=() plain
   [[ $name == *.surge ]] || mapfile -d '' carried < <(anonymous_flags)
+  [[ $name == *.surge ]] || names=("${aliases[@]}")
   mapfile -d '' plain < <(plain_flags)
   description=$(describe_desired)
   # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
@@ -19,7 +20,8 @@ create() {
     name=$service.herd-template
     docker rm --volumes "$name" >/dev/null 2>&1 || true # left by an interrupted run
   fi
-  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${plain[@]}" "${carried[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$name" ${joined[0]:+"--network=${joined[0]}"} "${names[@]/#/--network-alias=}" \
+    "${plain[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${full_args[@]}" || return
@@ -27,7 +29,7 @@ create() {
     copy_with_exec_check "$name" "$1" || status=1
     docker_quiet rm --volumes "$name" || true
   fi
-  ((status == 0)) && record_containers
+  ((status == 0)) && record_containers && connect_networks "$1" "${names[@]}"
 }
 
 add() {
@@ -38,9 +40,10 @@ add() {
 }
 
 update_in_place() {
-  docker_quiet update --memory="$(flag_value memory)" --memory-swap="$(flag_value memory-swap)" \
-    --cpus="$(flag_value cpus)" --restart="$(flag_value restart)" "$service" ||
-    die "$failed" "failed to update container $service"
+  local flag
+  local -a changeable=()
+  for flag in "${flags[@]}"; do [[ ! $flag =~ ^--(memory|memory-swap|cpus|restart)= ]] || changeable+=("$flag"); done
+  docker_quiet update "${changeable[@]}" "$service" || die "$failed" "failed to update container $service"
 }
 
 restart() {
@@ -102,6 +105,7 @@ abort() {
   roll_back_inputs
   [[ -z $stopped_old ]] || roll_back "$1"
   roll_back_adoption "$1"
+  [[ $adopting != yes ]] || end_adoptions restore
   [[ $action != restart ]] || ! has_inputs || docker_quiet restart "$service"
   if [[ $1 == interrupted ]]; then leave_gate back; else leave_gate failed; fi
   exit "${abort_status:-$failed}"

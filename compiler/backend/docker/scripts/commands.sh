@@ -119,7 +119,7 @@ up() {
     reload) stage_inputs ;;
   esac
   trap 'on_exit "$?"' EXIT
-  restore_name
+  [[ $action == adopt ]] || restore_name
   case $action in
     reload | 'update in place' | restart) join_network ;;
   esac
@@ -153,6 +153,7 @@ finish() {
   [[ -z $stopped_old$adopted$inputs_installed ]] || trap '' INT TERM HUP # no rollback after this point
   [[ -z $inputs_installed ]] || commit_inputs
   [[ -z $adopted ]] || end_adoption
+  [[ $adopting != yes ]] || end_adoptions completed # otherwise the deployment ends them
   ((result == converged)) || return "$result"
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
   [[ -z $stopped_old ]] || remove_previous
@@ -198,7 +199,9 @@ Options:
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
-  --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
+  --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
+  --discard-changes=CONTAINER
+                  Adopt that container even if it has changed files outside its mounts
   --drop-mount=PATH
                   Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
@@ -248,6 +251,8 @@ parse_options() {
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
+      --adopt=any) adopting=any ;;
+      --discard-changes=?*) discarded+=("${1#*=}") ;;
       --force | --ungated) force=yes ;; # --ungated is an undocumented alias
       --init-volume) init_volume=yes ;;
       --wait) parse_seconds wait_seconds --wait "${2-}" && shift ;;

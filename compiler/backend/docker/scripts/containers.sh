@@ -50,10 +50,10 @@ report_waiting() { # REASON [SERVICE]
   print_report service "${2:-$service}"
 }
 
-# identify_service [SERVICE]: verifies the ownership, and selects the network that the deployment has on this host.
+# identify_service [SERVICE]: verifies the ownership, and selects the networks that the deployment has on this host.
 identify_service() {
   require_ownership "$@"
-  cluster_network=${cluster_network:+herd-$first_name}
+  name_networks
 }
 
 show_log() {
@@ -151,7 +151,7 @@ bytes_of() {
     *m) echo $((${1%m} << 20)) ;;
     *g) echo $((${1%g} << 30)) ;;
     *b) echo "${1%b}" ;;
-    *) echo "$1" ;;
+    *) echo "${1:-0}" ;;
   esac
 }
 
@@ -159,7 +159,7 @@ nano_of() {
   local whole=${1%%.*} part=''
   [[ $1 != *.* ]] || part=${1#*.}
   part=${part}000000000
-  echo $((10#$whole * 1000000000 + 10#${part:0:9}))
+  echo $((10#0$whole * 1000000000 + 10#${part:0:9}))
 }
 
 # IDs of this service's containers, by name.
@@ -182,6 +182,7 @@ list_containers() {
     id_of[$service]=$other
   else
     renamed=''
+    find_predecessor
   fi
 }
 
@@ -216,7 +217,7 @@ describe_state() {
 # Exits if the container is not managed by this service. Unmanaged containers are never modified.
 require_managed() {
   inspect "$1"
-  is_managed || die "$could_not_run" "container $1 is not managed by service $service of cluster $cluster; rename or remove it, or use --adopt"
+  is_managed || die "$could_not_run" "container ${renamed:-$1} is not managed by service $service of cluster $cluster; rename or remove it, or use --adopt"
 }
 
 # --- Choosing an action ---
@@ -232,7 +233,7 @@ decide() {
   fi
   inspect "$service"
   if [[ -n $adopting ]] && ! is_managed; then
-    action=adopt changes+=("the unmanaged container $service is renamed to $service.pre-herd")
+    action=adopt changes+=("the unmanaged container ${renamed:-$service} is renamed to $service.pre-herd")
     return
   fi
   require_managed "$service"
@@ -271,6 +272,8 @@ decide_for_managed() {
   if inputs_changed && [[ $action != restart ]]; then
     decide_for_inputs
   fi
+  # `docker update` can add a limit, but cannot remove one.
+  if [[ ($live_memory != 0 && ${flags[*]} != *--memory=*) || ($live_cpus != 0 && ${flags[*]} != *--cpus=*) ]]; then action=replace; fi
 }
 
 # Chooses a reload if the container is running and supports one, and a restart otherwise.

@@ -126,6 +126,7 @@ require_only_writer() {
   for row in "${container_rows[@]}"; do
     read -r id name state _ <<<"$row"
     [[ $state =~ ^(running|paused|restarting)$ && -z ${service_of[$id]-} && $name != "$service" ]] || continue
+    [[ $action != adopt || -z ${predecessors[$id]-} ]] || continue # the adoption stops it first
     others+=("$id")
   done
   ((${#others[@]} > 0)) || return 0
@@ -182,6 +183,7 @@ refuse_init_change() { # SUBJECT
 # Exits if the action would start a container on data that it must not use.
 require_safe_start() {
   [[ $action != keep && $action != 'update in place' ]] || return 0
+  require_external_networks
   [[ $action == adopt ]] || require_same_init_env
   [[ $action == reload ]] || require_only_writer
 }

@@ -314,9 +314,9 @@ deploy_main() {
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
     drain | recheck | resume | restore_routes | hand_over | routes | certificates) admit ;;
-    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os) admit ;;
+    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os | measure) admit ;;
     take_over | deliver) require_lock ;;
-    mark | exclude | reboot | fetch_os | reinstall)
+    mark | exclude | reboot | fetch_os | reinstall | end_adoptions | prune_adopted)
       require_lock
       admit
       ;;

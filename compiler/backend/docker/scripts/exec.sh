@@ -28,8 +28,9 @@ execute_in_new_container() { # COMMAND...
       *) kept+=("$flag") ;;
     esac
   done < <(plain_flags)
-  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${kept[@]}" --rm \
+  create_with_secrets --pull=never --name="$name" ${joined[0]:+"--network=${joined[0]}"} "${kept[@]}" --rm \
     --interactive "${terminal[@]}" --no-healthcheck --log-driver=none --entrypoint="$1" "$image_id" "${@:2}" </dev/null ||
     die "$could_not_run" "failed to create a container of $service"
+  connect_networks "$name" || die "$could_not_run" "failed to connect container $name to its networks"
   exec docker start --attach --interactive "$name"
 }

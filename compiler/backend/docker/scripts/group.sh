@@ -71,6 +71,7 @@ handle_orphans() {
     worst=$(worse_of "$worst" "$code")
   done
   [[ -n $pruning && $mode == up ]] || return "$worst"
+  [[ -n $removing ]] || prune_adopted || worst=$failed
   for name in "$owners/$deployment"/services/*[!:]; do
     ! is_orphan "${name##*/}" || release_claim "${name##*/}"
   done

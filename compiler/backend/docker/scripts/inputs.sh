@@ -233,7 +233,7 @@ reserve_mounts() {
 # Runs the validation command on the staged files, in a temporary container of the service's image.
 validate_inputs() {
   local output mount user
-  local -a words=(run --rm --pull=never "--network=${cluster_network:-none}" --security-opt=no-new-privileges)
+  local -a words=(run --rm --pull=never "--network=${joined[0]:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   words+=("${host_entries[@]}") # programs such as nginx resolve names while validating
   user=$(flag_value user)

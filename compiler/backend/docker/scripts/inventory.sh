@@ -96,6 +96,7 @@ find_data() {
     path=$(docker volume inspect --format '{{if and (eq .Driver "local") (not .Options)}}{{.Mountpoint}}{{end}}' "$1") || true
     [[ -n $path ]] || return 0 # only a container sees the contents
   fi
+  [[ ! -f $path ]] || return 0
   for entry in "$path"/{*,.*}; do
     case ${entry##*/} in
       . | .. | .herd-volume | lost+found) ;;

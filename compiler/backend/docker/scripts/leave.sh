@@ -1,7 +1,9 @@
 # shellcheck shell=bash
 # --- Adopting unmanaged containers ---
 
-adopting=''  # set by --adopt
+adopts=()    # "CONTAINER SERVICE" for this service, and then for the others of its Compose project; set by the script
+adopting=''  # set by --adopt; `any` if there need not be a container to adopt
+discarded=() # set by --discard-changes
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
 declare -A dropped_mounts=() # set by --drop-mount
 former_hosts=() # hosts that were removed from the service
@@ -22,11 +24,90 @@ mount_source() {
 
 is_same_source() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }
 
+# find_unmanaged NAME|PROJECT/[SERVICE]: prints the IDs of those containers.
+find_unmanaged() {
+  local id
+  local -a filters=(--filter "name=^/?${1//./\\.}\$")
+  if [[ $1 == */* ]]; then
+    filters=(--filter "label=com.docker.compose.project=${1%/*}" --filter label=com.docker.compose.oneoff=False)
+    [[ $1 == */ ]] || filters+=(--filter "label=com.docker.compose.service=${1#*/}")
+  fi
+  while read -r id; do [[ -n ${owner_of[$id]-} ]] || echo "$id"; done < <(docker ps --all --quiet --no-trunc "${filters[@]}")
+}
+
+declare -A predecessors=() # the entry of `adopts` that selects each container, by ID
+
+# Lets the container in `adopts` stand for that of a service which has none yet, and sets `predecessors`.
+find_predecessor() {
+  local entry id own=''
+  predecessors=()
+  ((${#adopts[@]} > 0)) && ! exists "$service.prev" && ! exists "$service.pre-herd" || return 0
+  ! exists "$service" || [[ -z ${service_of[${id_of[$service]}]-} ]] || return 0
+  for entry in "${adopts[@]}"; do
+    for id in $(find_unmanaged "${entry% *}"); do
+      predecessors[$id]=$entry
+      [[ $entry == "${adopts[0]}" ]] || continue
+      [[ -z $own ]] || die "$could_not_run" "${entry% *} has several containers; nothing was changed. Scale it to one before the adoption"
+      own=$id
+    done
+  done
+  [[ -n $own && ${id_of[$service]-} != "$own" ]] || return 0
+  ! exists "$service" ||
+    die "$could_not_run" "$service adopts $(name_of "$own"), but another container is named $service; nothing was changed. Rename or remove that one"
+  id_of[$service]=$own renamed=$(name_of "$own")
+}
+
+name_of() { printf '%s\n' "${container_rows[@]}" | awk -v id="$1" '$1 == id { print $2 }'; } # ID
+
+# Exits if a running container of the Compose project would be left behind, where it could no longer reach the others.
+require_whole_project() {
+  local id
+  [[ ${adopts[0]-} == */* ]] || return 0
+  for id in $(find_unmanaged "${adopts[0]%%/*}/"); do
+    [[ -n ${predecessors[$id]-} || " ${container_rows[*]} " != *" $id $(name_of "$id") running "* ]] ||
+      die "$could_not_run" "container $(name_of "$id") is part of the Compose project ${adopts[0]%%/*}, but no service adopts it; nothing was changed. Add such a service, or stop the container"
+  done
+}
+
+# Exits if the container has changed files that the new one would lack. Docker also lists the parents of each change,
+# and the directories that it has created.
+require_no_changed_files() { # ID
+  local changed name=${renamed:-$service}
+  [[ " ${discarded[*]} " != *" $name "* && " ${discarded[*]} " != *" $service "* ]] || return 0
+  # shellcheck disable=SC2016 # these are variables of the template
+  local format='{{range .Mounts}}{{println "M" .Destination}}{{end}}{{range $path, $options := .HostConfig.Tmpfs}}{{println "M" $path}}{{end}}M {{.Config.WorkingDir}}'
+  changed=$({ docker container inspect --format "$format" "$1" && docker diff "$1"; } | awk '
+    NF { path = substr($0, 3); kind[path] = kind[path] $1; while (sub(/\/[^\/]*$/, "", path)) is_parent[path] }
+    END {
+      for (path in kind)
+        if (!(path in is_parent) && kind[path] !~ /M/ && path !~ /^\/(tmp|run|var\/(tmp|run|lock|cache|log)|(usr\/)?sbin\/docker-init)(\/|$)|\/(__pycache__|\.cache)(\/|$)|\.pid$/) print path
+    }' | LC_ALL=C sort) || die "$could_not_run" "cannot list the changed files of container $name"
+  [[ -z $changed ]] ||
+    die "$could_not_run" "container $name has changed files outside its mounts: $(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $name\`); nothing was changed. Put them in a volume or in the image, or use --discard-changes=$name"
+}
+
+# Records the adopted container, and stops the others of its Compose project, so that no old writer remains.
+suspend_predecessors() {
+  local id successor
+  local -a others=()
+  for id in "${!predecessors[@]}"; do
+    successor=${predecessors[$id]#* }
+    inspect_id "$id" || die "$could_not_run" "cannot inspect container $(name_of "$id")"
+    [[ -e $(adoption_records)/$successor || $(name_of "$id") == *.pre-herd ]] ||
+      write_record "$deployment/adopted/$successor" "$id $(name_of "$id") ${live_restart:-no} $live_state"
+    [[ $successor == "$service" ]] || others+=("$id")
+  done
+  ((${#others[@]} == 0)) || { docker_quiet update --restart=no "${others[@]}" && docker_quiet stop "${others[@]}"; } ||
+    die "$failed" "failed to stop the other containers of ${adopts[0]%%/*}"
+  inspect "$service"
+}
+
 # Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
 # container, or that container is deleted when it stops.
 require_adoptable() {
   local type name source target container ours
   [[ -n $adopting ]] && ! was_adopting && ! exists "$service.prev" || return 0
+  [[ $adopting != any ]] || { exists "$service" && [[ -z ${service_of[${id_of[$service]}]-} ]]; } || { adopting='' && return; }
   exists "$service" ||
     die "$could_not_run" "there is no container $service to adopt; nothing was changed. If it has another name, run \`docker rename NAME $service\` first"
   inspect "$service"
@@ -42,6 +123,8 @@ require_adoptable() {
     [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
     die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
   done < <(list_mounts "${id_of[$service]}")
+  require_whole_project
+  require_no_changed_files "${id_of[$service]}"
 }
 
 # Replaces an unmanaged container. It is kept as SERVICE.pre-herd, and is restored if the new container is unhealthy.
@@ -49,6 +132,8 @@ adopt() {
   ! exists "$service.pre-herd" || die "$could_not_run" "container $service.pre-herd already exists; rename or remove it first"
   create "$service.next" --restart=no || die "$failed" "failed to create the new container; the existing container was not changed"
   enter_gate || postpone
+  suspend_predecessors
+  restore_name
   begin_adoption
   docker_quiet update --restart=no "$service" || abort "failed to update $service"
   docker_quiet stop "$service" || abort "failed to stop $service"

@@ -30,7 +30,7 @@ load_definition() {
 print_names() {
   local entry at
   echo '# Written by herdc.'
-  [[ -z $cluster_network ]] || printf '%s\n' '127.0.0.1 localhost' '::1 localhost ip6-localhost ip6-loopback'
+  [[ -z ${joined[*]} ]] || printf '%s\n' '127.0.0.1 localhost' '::1 localhost ip6-localhost ip6-loopback'
   for entry in "${host_entries[@]#*=}"; do
     at=${entry#*:}
     [[ $at != host-gateway ]] || at=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
@@ -45,7 +45,7 @@ write_names() {
   file=$(names_file) text=$(print_names)
   [[ -z ${1-} || ! -f $file ]] ||
     text=$(awk 'NR == FNR { known[$2]; print; next } !($2 in known)' <(printf '%s\n' "$text") <(own_names "$file"))
-  [[ -n $cluster_network ]] || text=$(with_host_names "$text")
+  [[ -n ${joined[*]} ]] || text=$(with_host_names "$text")
   has_contents "$file" "$text" || { install -d -m 0755 -- "$names_root" && (umask 022 && overwrite "$file" "$text"); } ||
     die "$failed" "cannot write $file"
 }
@@ -63,7 +63,7 @@ find_names_drift() {
 # Lets a member of an ensemble resolve the declared members, even if its own script has not run yet.
 add_member_names() {
   local member
-  [[ -n $cluster_network && -f $(names_file) ]] || return 0
+  [[ -n ${joined[*]} && -f $(names_file) ]] || return 0
   mapfile -t host_entries < <(for member in "${hosts[@]}"; do at_host "$member" && echo "--add-host=$member:$address"; done)
   has_names_file=yes write_names keep
 }

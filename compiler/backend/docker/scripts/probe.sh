@@ -128,3 +128,14 @@ report_volumes() { # SERVICE
   done
   report_list volumes "${volumes[@]}"
 }
+
+# Reports what the running containers of this deployment use. Docker takes two samples, a second apart.
+measure() {
+  local name cpu memory
+  read_containers && ((${#service_of[@]} > 0)) || return 0
+  while read -r name cpu memory _; do
+    [[ $memory != 0B ]] || continue
+    report_string summary "$memory, $cpu CPU"
+    print_report usage "$name"
+  done < <(timeout 60 docker stats --no-stream --format '{{.Name}} {{.CPUPerc}} {{.MemUsage}}' "${!service_of[@]}")
+}

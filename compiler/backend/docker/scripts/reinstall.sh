@@ -36,7 +36,7 @@ check_path() { # PATH SUBJECT
   local volume
   [[ -z ${checked_paths[$1]-} ]] || return 0
   checked_paths[$1]=yes
-  if is_erased "$1" && { [[ -f $1 ]] || find_data "$1" "$2"; }; then
+  if is_erased "$1" && find_data "$1" "$2"; then
     obstacles+=("$2 has data in $1, which would be erased; move it to a data disk, or delete it")
   fi
 }

@@ -54,7 +54,7 @@ remove_certificates() {
 # The records of the volumes stay, so that the data keeps its owner. The entries in /etc/hosts go last, because their
 # absence marks the host as retired.
 retire() {
-  local -a rules=("$firewall_dir/$first_name".rules* "$firewall_dir/$first_name".*.rules*)
+  local -a rules=("$firewall_dir/$first_name".rules* "$firewall_dir/$first_name"[._]*.rules*)
   remove_agent
   remove_units
   [[ ! -e $firewall_dir/load ]] || with_network_lock drop_rules "${rules[@]}" || die "$failed" "failed to unload the firewall rules"

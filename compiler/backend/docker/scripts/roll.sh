@@ -75,7 +75,7 @@ run_gate() {
   done
   [[ ! -d $state_root/secrets/$2 ]] || words+=("--mount=type=bind,source=$state_root/secrets/$2,target=/run/secrets,readonly")
   if [[ $1 == take ]] && is_leader; then words+=(--env=HERD_IS_LEADER=true); fi
-  [[ -z $cluster_network ]] || words+=("--network=$cluster_network")
+  [[ -z ${joined[*]} ]] || words+=("--network=${joined[0]}")
   get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # the image may belong to a service that does not run on this host
   docker "${words[@]}" --entrypoint="${gate[0]}" "$found_id" "${gate[@]:1}" "$@" "$(members)" 2>&1 </dev/null | cat -v
 }

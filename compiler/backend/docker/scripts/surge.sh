@@ -47,7 +47,7 @@ restrict_surge_ports() {
 report_endpoints() {
   local flag row ip
   local -a endpoints=()
-  ip=$(docker container inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$service.surge")
+  ip=$(docker container inspect --format "{{with index .NetworkSettings.Networks \"$cluster_network\"}}{{.IPAddress}}{{end}}" "$service.surge")
   for flag in "${flags[@]}"; do
     [[ ! $flag =~ ^--(expose=|publish=.*:)([0-9]+)/tcp$ ]] || endpoints+=("local:${BASH_REMATCH[2]}=$ip:${BASH_REMATCH[2]}")
   done

@@ -10,7 +10,7 @@ declare -A declared_volumes=() # the name of each writable volume, by host path 
 allowed_volumes=()             # set by --allow-data-change
 abandoned=()                   # the volumes whose data the new container would not have
 
-# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [other-writers]
+# directory PATH UID:GID MODE [file|socket] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [other-writers]
 # [volume=NAME]: checks a volume, and creates its directory if it is missing. The owner and mode of an existing directory
 # are never changed. The mode is 0755 if the compiler does not know the container's user.
 directory() {
@@ -18,6 +18,7 @@ directory() {
   for word in "${@:4}"; do
     case $word in
       file) [[ -f $path ]] || die "$could_not_run" "the file $path does not exist on this host; nothing was changed" ;;
+      socket) [[ -S $path ]] || die "$could_not_run" "the socket $path does not exist on this host; nothing was changed" ;;
       mounted=*) require_mounted "$path" "${word#*=}" ;;
       shared=*) writers=${word#*=} ;;
       volume=*) name=${word#*=} ;;
@@ -25,9 +26,14 @@ directory() {
       other-writers) exclusive='' ;;
     esac
   done
-  [[ -n $marked || ! -f $path ]] || return 0 # a single file can be mounted read-only
+  # A file needs no marker, because it is never created. A read-only one needs no declaration either.
+  [[ -n $marked || ! (-f $path || -S $path) ]] || return 0
+  if [[ " ${*:4} " == *' file '* ]]; then
+    declared_volumes[$path]=$name
+    return
+  fi
   if [[ ! -d $path && (-e $path || -L $path) ]]; then
-    die "$could_not_run" "$path exists and is not a directory"
+    die "$could_not_run" "$path exists and is not a directory; for a file or a socket, set the volume's \`type\`"
   fi
   if [[ -n $marked ]]; then
     [[ -z $exclusive || -n ${declared_volumes[$path]-} ]] || exclusive_paths+=("$path")

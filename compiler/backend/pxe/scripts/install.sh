@@ -541,7 +541,7 @@ install_grub() {
 
 # --- The installation ---
 
-fetch() { is_reinstallation || wget -q -T 60 -O "$here/${1##*/}" "${herd_url-}/$1" || refuse "cannot download ${herd_url-}/$1"; } # PATH
+fetch() { is_reinstallation || timeout 3600 wget -q -O "$here/${1##*/}" "${herd_url-}/$1" || refuse "cannot download ${herd_url-}/$1"; } # PATH
 
 fetch_image() {
   log "downloading the image $image"

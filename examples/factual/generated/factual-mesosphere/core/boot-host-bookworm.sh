@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=boot-host-bookworm
-image=registry.example.com:5000/host-bookworm:d3f18e406bb665769e9f5f9165015940
+image=registry.example.com:5000/host-bookworm:00ce8a1d761692ff362f9e65884611c0
 hosts=(ops100 ops110 ops120)
 
 # Per-host values.

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=boot-host
-image=registry.example.com:5000/host:b39535f572aea8f26c21e76f9c2f5b24
+image=registry.example.com:5000/host:fce1a3b2b33e75229533384e8621942c
 hosts=(ops100 ops110 ops120)
 
 # Per-host values.

@@ -448,6 +448,7 @@ find_data() {
     path=$(docker volume inspect --format '{{if and (eq .Driver "local") (not .Options)}}{{.Mountpoint}}{{end}}' "$1") || true
     [[ -n $path ]] || return 0 # only a container sees the contents
   fi
+  [[ ! -f $path ]] || return 0
   for entry in "$path"/{*,.*}; do
     case ${entry##*/} in
       . | .. | .herd-volume | lost+found) ;;
@@ -658,7 +659,7 @@ declare -A declared_volumes=() # the name of each writable volume, by host path 
 allowed_volumes=()             # set by --allow-data-change
 abandoned=()                   # the volumes whose data the new container would not have
 
-# directory PATH UID:GID MODE [file] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [other-writers]
+# directory PATH UID:GID MODE [file|socket] [mounted=MOUNT_POINT] [read-only] [shared=SERVICE,SERVICE...] [other-writers]
 # [volume=NAME]: checks a volume, and creates its directory if it is missing. The owner and mode of an existing directory
 # are never changed. The mode is 0755 if the compiler does not know the container's user.
 directory() {
@@ -666,6 +667,7 @@ directory() {
   for word in "${@:4}"; do
     case $word in
       file) [[ -f $path ]] || die "$could_not_run" "the file $path does not exist on this host; nothing was changed" ;;
+      socket) [[ -S $path ]] || die "$could_not_run" "the socket $path does not exist on this host; nothing was changed" ;;
       mounted=*) require_mounted "$path" "${word#*=}" ;;
       shared=*) writers=${word#*=} ;;
       volume=*) name=${word#*=} ;;
@@ -673,9 +675,14 @@ directory() {
       other-writers) exclusive='' ;;
     esac
   done
-  [[ -n $marked || ! -f $path ]] || return 0 # a single file can be mounted read-only
+  # A file needs no marker, because it is never created. A read-only one needs no declaration either.
+  [[ -n $marked || ! (-f $path || -S $path) ]] || return 0
+  if [[ " ${*:4} " == *' file '* ]]; then
+    declared_volumes[$path]=$name
+    return
+  fi
   if [[ ! -d $path && (-e $path || -L $path) ]]; then
-    die "$could_not_run" "$path exists and is not a directory"
+    die "$could_not_run" "$path exists and is not a directory; for a file or a socket, set the volume's \`type\`"
   fi
   if [[ -n $marked ]]; then
     [[ -z $exclusive || -n ${declared_volumes[$path]-} ]] || exclusive_paths+=("$path")
@@ -1036,6 +1043,7 @@ require_only_writer() {
   for row in "${container_rows[@]}"; do
     read -r id name state _ <<<"$row"
     [[ $state =~ ^(running|paused|restarting)$ && -z ${service_of[$id]-} && $name != "$service" ]] || continue
+    [[ $action != adopt || -z ${predecessors[$id]-} ]] || continue # the adoption stops it first
     others+=("$id")
   done
   ((${#others[@]} > 0)) || return 0
@@ -1092,6 +1100,7 @@ refuse_init_change() { # SUBJECT
 # Exits if the action would start a container on data that it must not use.
 require_safe_start() {
   [[ $action != keep && $action != 'update in place' ]] || return 0
+  require_external_networks
   [[ $action == adopt ]] || require_same_init_env
   [[ $action == reload ]] || require_only_writer
 }
@@ -1105,8 +1114,8 @@ require_safe_start() {
 readonly firewall_dir=/etc/herd/firewall firewall_state=/run/herd/firewall.loaded
 readonly firewall_drop_in=/etc/systemd/system/docker.service.d/herd-firewall.conf
 
-# Prints the name of the interface of the cluster's Docker network, which can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
+# Prints the name of the interface of the Docker network herd-NAME, by default the cluster's. It can have at most 15 characters.
+cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"${1:-$first_name}")"; } # [NAME]
 
 # restrict_host_port MATCH CLIENT...: prints the rules for a port on which a process of the host listens.
 restrict_host_port() {
@@ -1239,7 +1248,26 @@ drop_rules() { # FILE...
 # rules are part of a container's definition, so both change without a restart. A new container is only on that network;
 # an existing one joins it and also stays on the default bridge.
 
-cluster_network='' # name of the network; empty unless the service has a bridge network; see `identify_service`
+cluster_network='' # name of the network; empty unless the service is on it
+networks=()        # KIND:NAME of the service's other networks, where KIND is own, internal or external
+aliases=()
+joined=() # Docker's names of all networks of the service
+
+# Sets `joined`. The names depend on the deployment's first name on this host. Docker cannot change whether a network is
+# internal, so that is part of the name.
+name_networks() {
+  local entry
+  cluster_network=${cluster_network:+herd-$first_name}
+  joined=(${cluster_network:+"$cluster_network"})
+  for entry in "${networks[@]}"; do
+    case $entry in
+      external:*) joined+=("${entry#*:}") ;;
+      *) joined+=("herd-${first_name}_${entry/:/_}") ;;
+    esac
+  done
+}
+
+is_further_network() { [[ $1 == "herd-${first_name}_"* ]]; } # NAME
 
 # A service script redefines this function to call `restrict` for each port with `allow_from`.
 restrictions() { return 0; }
@@ -1261,33 +1289,56 @@ restrict() {
   echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
 }
 
-# Before version 28, Docker forwards packets that a neighbor routes directly to the address of a container.
-cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge) ! -i $(cluster_bridge) -m conntrack ! --ctstate DNAT -j DROP"; }
+# Prints the rules of a network. Before version 28, Docker forwards packets that a neighbor routes directly to the address
+# of a container.
+cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge "$@") ! -i $(cluster_bridge "$@") -m conntrack ! --ctstate DNAT -j DROP"; } # [NAME]
 
 service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
 
 network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 
-create_network() {
-  local mtu
-  set_rules "$first_name" "$(cluster_rules)" || return
-  ! network_id "$cluster_network" >/dev/null || return 0
+create_network() { # NAME
+  local mtu name=${1#herd-}
+  local -a options=()
+  set_rules "$name" "$(cluster_rules "$name")" || return
+  ! network_id "$1" >/dev/null || return 0
+  [[ $name != "${first_name}_internal_"* ]] || options=(--internal)
   # dockerd applies its `mtu` setting only to the default bridge.
   mtu=$(docker network inspect --format '{{index .Options "com.docker.network.driver.mtu"}}' bridge 2>/dev/null) || true
-  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(cluster_bridge)" \
-    ${mtu:+"--opt=com.docker.network.driver.mtu=$mtu"} "$cluster_network"
+  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(cluster_bridge "$name")" \
+    ${mtu:+"--opt=com.docker.network.driver.mtu=$mtu"} "${options[@]}" "$1"
 }
 
-# Creates the network and loads the firewall rules, before any container of the service starts.
+require_external_networks() {
+  local entry
+  for entry in "${networks[@]}"; do
+    [[ $entry != external:* ]] || network_id "${entry#*:}" >/dev/null ||
+      die "$could_not_run" "the external network ${entry#*:} does not exist on this host; nothing was changed. Create it, or remove \`external\` from its declaration"
+  done
+}
+
+# Creates the networks and loads the firewall rules, before any container of the service starts.
 network_is_prepared=''
 prepare_network() {
-  local rules
+  local rules name
   [[ -z $network_is_prepared ]] || return 0
-  [[ -z $cluster_network ]] || with_network_lock create_network || die "$could_not_run" "failed to set up network $cluster_network"
+  require_external_networks
+  for name in "${joined[@]}"; do
+    [[ $name == "$cluster_network" ]] || is_further_network "$name" || continue
+    with_network_lock create_network "$name" || die "$could_not_run" "failed to set up network $name"
+  done
   rules=$(restrictions)
   [[ -z $rules && ! -e $(service_rules_file "$service") ]] || with_network_lock set_rules "$first_name.$service" "$rules" ||
     die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   network_is_prepared=yes
+}
+
+# connect_networks CONTAINER [ALIAS...]: connects a new container, which is on the first network, to the others. Before
+# version 25, `docker create` accepts only one.
+connect_networks() {
+  local name container=$1
+  shift
+  for name in "${joined[@]:1}"; do docker_quiet network connect "${@/#/--alias=}" "$name" "$container" || return; done
 }
 
 # Unloads the previous rules, once the container that they protected cannot start again.
@@ -1299,15 +1350,17 @@ commit_network() {
 
 # Tests whether the inspected container is on the network. `docker network prune` deletes a network whose containers are
 # all stopped, and they then refer to an ID that no longer exists.
-is_on_network() {
-  cached network network_id "$cluster_network" &&
-    [[ $live_networks == *" $cluster_network=$answer "* || $live_networks == *" $cluster_network= "* ]]
+is_on_network() { # NAME
+  cached "network $1" network_id "$1" && [[ $live_networks == *" $1=$answer "* || $live_networks == *" $1= "* ]]
 }
 
 join_network() {
-  [[ -n $cluster_network ]] && ! is_on_network || return 0
-  docker network disconnect --force "$cluster_network" "$service" &>/dev/null || true
-  docker_quiet network connect "$cluster_network" "$service" || die "$failed" "failed to connect $service to network $cluster_network"
+  local name
+  for name in "${joined[@]}"; do
+    ! is_on_network "$name" || continue
+    docker network disconnect --force "$name" "$service" &>/dev/null || true
+    docker_quiet network connect "${aliases[@]/#/--alias=}" "$name" "$service" || die "$failed" "failed to connect $service to network $name"
+  done
 }
 
 # Adds to `changes` each difference between the desired firewall rules and those on this host.
@@ -1318,7 +1371,7 @@ find_firewall_drift() {
     changes+=("allow_from: $(describe_rules "$(cat -- "$file" "$file.old" 2>/dev/null)") -> $(describe_rules "$rules")")
     return
   fi
-  if [[ -n $cluster_network ]] && cached network network_id "$cluster_network"; then
+  if [[ -n $cluster_network ]] && cached "network $cluster_network" network_id "$cluster_network"; then
     cached rules cluster_rules && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
   elif [[ -z $rules ]] || firewall_is_active; then
     return 0
@@ -1337,20 +1390,24 @@ describe_rules() {
 }
 
 find_network_drift() {
-  [[ -z $cluster_network ]] || is_on_network || changes+=("network $cluster_network: none -> connected")
+  local name
+  for name in "${joined[@]}"; do is_on_network "$name" || changes+=("network $name: none -> connected"); done
   find_firewall_drift
 }
 
-# release_network SERVICE: unloads the rules of a removed service, and removes the network after its last container.
+# release_network SERVICE: unloads the rules of a removed service, and removes each network after its last container.
 release_network() {
-  local file users
+  local file name users
   file=$(service_rules_file "$1")
   [[ ! -e $file && ! -e $file.old ]] || with_network_lock drop_rules "$file" "$file.old" || return
-  [[ -e $firewall_dir/$first_name.rules ]] || return 0
-  users=$(docker ps --all --quiet --filter "network=herd-$first_name") || return
-  [[ -z $users ]] || return 0
-  ! network_id "herd-$first_name" >/dev/null || docker_quiet network rm "herd-$first_name" || return
-  with_network_lock drop_rules "$firewall_dir/$first_name.rules" "$firewall_dir/$first_name.rules.old"
+  for file in "$firewall_dir/$first_name"{,_*}.rules; do
+    [[ -e $file ]] || continue
+    name=${file##*/} name=herd-${name%.rules}
+    users=$(docker ps --all --quiet --filter "network=$name") || return
+    [[ -z $users ]] || continue
+    ! network_id "$name" >/dev/null || docker_quiet network rm "$name" || return
+    with_network_lock drop_rules "$file" "$file.old" || return
+  done
 }
 
 # --- Host names in the container ---
@@ -1384,7 +1441,7 @@ load_definition() {
 print_names() {
   local entry at
   echo '# Written by herdc.'
-  [[ -z $cluster_network ]] || printf '%s\n' '127.0.0.1 localhost' '::1 localhost ip6-localhost ip6-loopback'
+  [[ -z ${joined[*]} ]] || printf '%s\n' '127.0.0.1 localhost' '::1 localhost ip6-localhost ip6-loopback'
   for entry in "${host_entries[@]#*=}"; do
     at=${entry#*:}
     [[ $at != host-gateway ]] || at=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
@@ -1399,7 +1456,7 @@ write_names() {
   file=$(names_file) text=$(print_names)
   [[ -z ${1-} || ! -f $file ]] ||
     text=$(awk 'NR == FNR { known[$2]; print; next } !($2 in known)' <(printf '%s\n' "$text") <(own_names "$file"))
-  [[ -n $cluster_network ]] || text=$(with_host_names "$text")
+  [[ -n ${joined[*]} ]] || text=$(with_host_names "$text")
   has_contents "$file" "$text" || { install -d -m 0755 -- "$names_root" && (umask 022 && overwrite "$file" "$text"); } ||
     die "$failed" "cannot write $file"
 }
@@ -1417,7 +1474,7 @@ find_names_drift() {
 # Lets a member of an ensemble resolve the declared members, even if its own script has not run yet.
 add_member_names() {
   local member
-  [[ -n $cluster_network && -f $(names_file) ]] || return 0
+  [[ -n ${joined[*]} && -f $(names_file) ]] || return 0
   mapfile -t host_entries < <(for member in "${hosts[@]}"; do at_host "$member" && echo "--add-host=$member:$address"; done)
   has_names_file=yes write_names keep
 }
@@ -1479,10 +1536,10 @@ report_waiting() { # REASON [SERVICE]
   print_report service "${2:-$service}"
 }
 
-# identify_service [SERVICE]: verifies the ownership, and selects the network that the deployment has on this host.
+# identify_service [SERVICE]: verifies the ownership, and selects the networks that the deployment has on this host.
 identify_service() {
   require_ownership "$@"
-  cluster_network=${cluster_network:+herd-$first_name}
+  name_networks
 }
 
 show_log() {
@@ -1580,7 +1637,7 @@ bytes_of() {
     *m) echo $((${1%m} << 20)) ;;
     *g) echo $((${1%g} << 30)) ;;
     *b) echo "${1%b}" ;;
-    *) echo "$1" ;;
+    *) echo "${1:-0}" ;;
   esac
 }
 
@@ -1588,7 +1645,7 @@ nano_of() {
   local whole=${1%%.*} part=''
   [[ $1 != *.* ]] || part=${1#*.}
   part=${part}000000000
-  echo $((10#$whole * 1000000000 + 10#${part:0:9}))
+  echo $((10#0$whole * 1000000000 + 10#${part:0:9}))
 }
 
 # IDs of this service's containers, by name.
@@ -1611,6 +1668,7 @@ list_containers() {
     id_of[$service]=$other
   else
     renamed=''
+    find_predecessor
   fi
 }
 
@@ -1645,7 +1703,7 @@ describe_state() {
 # Exits if the container is not managed by this service. Unmanaged containers are never modified.
 require_managed() {
   inspect "$1"
-  is_managed || die "$could_not_run" "container $1 is not managed by service $service of cluster $cluster; rename or remove it, or use --adopt"
+  is_managed || die "$could_not_run" "container ${renamed:-$1} is not managed by service $service of cluster $cluster; rename or remove it, or use --adopt"
 }
 
 # --- Choosing an action ---
@@ -1661,7 +1719,7 @@ decide() {
   fi
   inspect "$service"
   if [[ -n $adopting ]] && ! is_managed; then
-    action=adopt changes+=("the unmanaged container $service is renamed to $service.pre-herd")
+    action=adopt changes+=("the unmanaged container ${renamed:-$service} is renamed to $service.pre-herd")
     return
   fi
   require_managed "$service"
@@ -1700,6 +1758,8 @@ decide_for_managed() {
   if inputs_changed && [[ $action != restart ]]; then
     decide_for_inputs
   fi
+  # `docker update` can add a limit, but cannot remove one.
+  if [[ ($live_memory != 0 && ${flags[*]} != *--memory=*) || ($live_cpus != 0 && ${flags[*]} != *--cpus=*) ]]; then action=replace; fi
 }
 
 # Chooses a reload if the container is running and supports one, and a restart otherwise.
@@ -1779,8 +1839,9 @@ report() {
 # create NAME [FLAG...]: creates a container. FLAGs override those of the definition.
 create() {
   local description name=$1 status=0
-  local -a carried=() plain
+  local -a carried=() names=() plain
   [[ $name == *.surge ]] || mapfile -d '' carried < <(anonymous_flags)
+  [[ $name == *.surge ]] || names=("${aliases[@]}")
   mapfile -d '' plain < <(plain_flags)
   description=$(describe_desired)
   # A longer label would exceed the limit for one argument. Without the label, changes are detected but not listed.
@@ -1794,7 +1855,8 @@ create() {
     name=$service.herd-template
     docker rm --volumes "$name" >/dev/null 2>&1 || true # left by an interrupted run
   fi
-  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${plain[@]}" "${carried[@]}" "${@:2}" \
+  create_with_secrets --pull=never --name="$name" ${joined[0]:+"--network=${joined[0]}"} "${names[@]/#/--network-alias=}" \
+    "${plain[@]}" "${carried[@]}" "${@:2}" \
     --label=org.herdc.cluster="$deployment" --label=org.herdc.service="$service" \
     --label=org.herdc.digest="$desired_digest" --label=org.herdc.definition="$description" \
     "$image" "${full_args[@]}" || return
@@ -1802,7 +1864,7 @@ create() {
     copy_with_exec_check "$name" "$1" || status=1
     docker_quiet rm --volumes "$name" || true
   fi
-  ((status == 0)) && record_containers
+  ((status == 0)) && record_containers && connect_networks "$1" "${names[@]}"
 }
 
 add() {
@@ -1813,9 +1875,10 @@ add() {
 }
 
 update_in_place() {
-  docker_quiet update --memory="$(flag_value memory)" --memory-swap="$(flag_value memory-swap)" \
-    --cpus="$(flag_value cpus)" --restart="$(flag_value restart)" "$service" ||
-    die "$failed" "failed to update container $service"
+  local flag
+  local -a changeable=()
+  for flag in "${flags[@]}"; do [[ ! $flag =~ ^--(memory|memory-swap|cpus|restart)= ]] || changeable+=("$flag"); done
+  docker_quiet update "${changeable[@]}" "$service" || die "$failed" "failed to update container $service"
 }
 
 restart() {
@@ -1877,6 +1940,7 @@ abort() {
   roll_back_inputs
   [[ -z $stopped_old ]] || roll_back "$1"
   roll_back_adoption "$1"
+  [[ $adopting != yes ]] || end_adoptions restore
   [[ $action != restart ]] || ! has_inputs || docker_quiet restart "$service"
   if [[ $1 == interrupted ]]; then leave_gate back; else leave_gate failed; fi
   exit "${abort_status:-$failed}"
@@ -2253,7 +2317,7 @@ run_gate() {
   done
   [[ ! -d $state_root/secrets/$2 ]] || words+=("--mount=type=bind,source=$state_root/secrets/$2,target=/run/secrets,readonly")
   if [[ $1 == take ]] && is_leader; then words+=(--env=HERD_IS_LEADER=true); fi
-  [[ -z $cluster_network ]] || words+=("--network=$cluster_network")
+  [[ -z ${joined[*]} ]] || words+=("--network=${joined[0]}")
   get_image "$gate_image" "$gate_id" "$gate_digest" >/dev/null || return # the image may belong to a service that does not run on this host
   docker "${words[@]}" --entrypoint="${gate[0]}" "$found_id" "${gate[@]:1}" "$@" "$(members)" 2>&1 </dev/null | cat -v
 }
@@ -2356,7 +2420,9 @@ break_lock() {
 
 # --- Adopting unmanaged containers ---
 
-adopting=''  # set by --adopt
+adopts=()    # "CONTAINER SERVICE" for this service, and then for the others of its Compose project; set by the script
+adopting=''  # set by --adopt; `any` if there need not be a container to adopt
+discarded=() # set by --discard-changes
 adopted=''   # during an adoption, the adopted container's restart policy; also saved to a file for recovery
 declare -A dropped_mounts=() # set by --drop-mount
 former_hosts=() # hosts that were removed from the service
@@ -2377,11 +2443,90 @@ mount_source() {
 
 is_same_source() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }
 
+# find_unmanaged NAME|PROJECT/[SERVICE]: prints the IDs of those containers.
+find_unmanaged() {
+  local id
+  local -a filters=(--filter "name=^/?${1//./\\.}\$")
+  if [[ $1 == */* ]]; then
+    filters=(--filter "label=com.docker.compose.project=${1%/*}" --filter label=com.docker.compose.oneoff=False)
+    [[ $1 == */ ]] || filters+=(--filter "label=com.docker.compose.service=${1#*/}")
+  fi
+  while read -r id; do [[ -n ${owner_of[$id]-} ]] || echo "$id"; done < <(docker ps --all --quiet --no-trunc "${filters[@]}")
+}
+
+declare -A predecessors=() # the entry of `adopts` that selects each container, by ID
+
+# Lets the container in `adopts` stand for that of a service which has none yet, and sets `predecessors`.
+find_predecessor() {
+  local entry id own=''
+  predecessors=()
+  ((${#adopts[@]} > 0)) && ! exists "$service.prev" && ! exists "$service.pre-herd" || return 0
+  ! exists "$service" || [[ -z ${service_of[${id_of[$service]}]-} ]] || return 0
+  for entry in "${adopts[@]}"; do
+    for id in $(find_unmanaged "${entry% *}"); do
+      predecessors[$id]=$entry
+      [[ $entry == "${adopts[0]}" ]] || continue
+      [[ -z $own ]] || die "$could_not_run" "${entry% *} has several containers; nothing was changed. Scale it to one before the adoption"
+      own=$id
+    done
+  done
+  [[ -n $own && ${id_of[$service]-} != "$own" ]] || return 0
+  ! exists "$service" ||
+    die "$could_not_run" "$service adopts $(name_of "$own"), but another container is named $service; nothing was changed. Rename or remove that one"
+  id_of[$service]=$own renamed=$(name_of "$own")
+}
+
+name_of() { printf '%s\n' "${container_rows[@]}" | awk -v id="$1" '$1 == id { print $2 }'; } # ID
+
+# Exits if a running container of the Compose project would be left behind, where it could no longer reach the others.
+require_whole_project() {
+  local id
+  [[ ${adopts[0]-} == */* ]] || return 0
+  for id in $(find_unmanaged "${adopts[0]%%/*}/"); do
+    [[ -n ${predecessors[$id]-} || " ${container_rows[*]} " != *" $id $(name_of "$id") running "* ]] ||
+      die "$could_not_run" "container $(name_of "$id") is part of the Compose project ${adopts[0]%%/*}, but no service adopts it; nothing was changed. Add such a service, or stop the container"
+  done
+}
+
+# Exits if the container has changed files that the new one would lack. Docker also lists the parents of each change,
+# and the directories that it has created.
+require_no_changed_files() { # ID
+  local changed name=${renamed:-$service}
+  [[ " ${discarded[*]} " != *" $name "* && " ${discarded[*]} " != *" $service "* ]] || return 0
+  # shellcheck disable=SC2016 # these are variables of the template
+  local format='{{range .Mounts}}{{println "M" .Destination}}{{end}}{{range $path, $options := .HostConfig.Tmpfs}}{{println "M" $path}}{{end}}M {{.Config.WorkingDir}}'
+  changed=$({ docker container inspect --format "$format" "$1" && docker diff "$1"; } | awk '
+    NF { path = substr($0, 3); kind[path] = kind[path] $1; while (sub(/\/[^\/]*$/, "", path)) is_parent[path] }
+    END {
+      for (path in kind)
+        if (!(path in is_parent) && kind[path] !~ /M/ && path !~ /^\/(tmp|run|var\/(tmp|run|lock|cache|log)|(usr\/)?sbin\/docker-init)(\/|$)|\/(__pycache__|\.cache)(\/|$)|\.pid$/) print path
+    }' | LC_ALL=C sort) || die "$could_not_run" "cannot list the changed files of container $name"
+  [[ -z $changed ]] ||
+    die "$could_not_run" "container $name has changed files outside its mounts: $(head -n 3 <<<"$changed" | cat -v | paste -sd ' ') (see \`docker diff $name\`); nothing was changed. Put them in a volume or in the image, or use --discard-changes=$name"
+}
+
+# Records the adopted container, and stops the others of its Compose project, so that no old writer remains.
+suspend_predecessors() {
+  local id successor
+  local -a others=()
+  for id in "${!predecessors[@]}"; do
+    successor=${predecessors[$id]#* }
+    inspect_id "$id" || die "$could_not_run" "cannot inspect container $(name_of "$id")"
+    [[ -e $(adoption_records)/$successor || $(name_of "$id") == *.pre-herd ]] ||
+      write_record "$deployment/adopted/$successor" "$id $(name_of "$id") ${live_restart:-no} $live_state"
+    [[ $successor == "$service" ]] || others+=("$id")
+  done
+  ((${#others[@]} == 0)) || { docker_quiet update --restart=no "${others[@]}" && docker_quiet stop "${others[@]}"; } ||
+    die "$failed" "failed to stop the other containers of ${adopts[0]%%/*}"
+  inspect "$service"
+}
+
 # Exits if there is nothing to adopt, or if adoption would lose data: the service lacks a mount of the unmanaged
 # container, or that container is deleted when it stops.
 require_adoptable() {
   local type name source target container ours
   [[ -n $adopting ]] && ! was_adopting && ! exists "$service.prev" || return 0
+  [[ $adopting != any ]] || { exists "$service" && [[ -z ${service_of[${id_of[$service]}]-} ]]; } || { adopting='' && return; }
   exists "$service" ||
     die "$could_not_run" "there is no container $service to adopt; nothing was changed. If it has another name, run \`docker rename NAME $service\` first"
   inspect "$service"
@@ -2397,6 +2542,8 @@ require_adoptable() {
     [[ -z $ours ]] || die "$could_not_run" "container $service mounts $target from $source, but the service declares $ours; nothing was changed. Declare the existing path, or move the data and use --drop-mount=$target"
     die "$could_not_run" "container $service writes to $source at $target, which the service does not mount; nothing was changed. Mount it, or use --drop-mount=$target"
   done < <(list_mounts "${id_of[$service]}")
+  require_whole_project
+  require_no_changed_files "${id_of[$service]}"
 }
 
 # Replaces an unmanaged container. It is kept as SERVICE.pre-herd, and is restored if the new container is unhealthy.
@@ -2404,6 +2551,8 @@ adopt() {
   ! exists "$service.pre-herd" || die "$could_not_run" "container $service.pre-herd already exists; rename or remove it first"
   create "$service.next" --restart=no || die "$failed" "failed to create the new container; the existing container was not changed"
   enter_gate || postpone
+  suspend_predecessors
+  restore_name
   begin_adoption
   docker_quiet update --restart=no "$service" || abort "failed to update $service"
   docker_quiet stop "$service" || abort "failed to stop $service"
@@ -2764,7 +2913,7 @@ reserve_mounts() {
 # Runs the validation command on the staged files, in a temporary container of the service's image.
 validate_inputs() {
   local output mount user
-  local -a words=(run --rm --pull=never "--network=${cluster_network:-none}" --security-opt=no-new-privileges)
+  local -a words=(run --rm --pull=never "--network=${joined[0]:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   words+=("${host_entries[@]}") # programs such as nginx resolve names while validating
   user=$(flag_value user)
@@ -3264,7 +3413,7 @@ restrict_surge_ports() {
 report_endpoints() {
   local flag row ip
   local -a endpoints=()
-  ip=$(docker container inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$service.surge")
+  ip=$(docker container inspect --format "{{with index .NetworkSettings.Networks \"$cluster_network\"}}{{.IPAddress}}{{end}}" "$service.surge")
   for flag in "${flags[@]}"; do
     [[ ! $flag =~ ^--(expose=|publish=.*:)([0-9]+)/tcp$ ]] || endpoints+=("local:${BASH_REMATCH[2]}=$ip:${BASH_REMATCH[2]}")
   done
@@ -3347,9 +3496,10 @@ execute_in_new_container() { # COMMAND...
       *) kept+=("$flag") ;;
     esac
   done < <(plain_flags)
-  create_with_secrets --pull=never --name="$name" ${cluster_network:+"--network=$cluster_network"} "${kept[@]}" --rm \
+  create_with_secrets --pull=never --name="$name" ${joined[0]:+"--network=${joined[0]}"} "${kept[@]}" --rm \
     --interactive "${terminal[@]}" --no-healthcheck --log-driver=none --entrypoint="$1" "$image_id" "${@:2}" </dev/null ||
     die "$could_not_run" "failed to create a container of $service"
+  connect_networks "$name" || die "$could_not_run" "failed to connect container $name to its networks"
   exec docker start --attach --interactive "$name"
 }
 
@@ -3473,7 +3623,7 @@ up() {
     reload) stage_inputs ;;
   esac
   trap 'on_exit "$?"' EXIT
-  restore_name
+  [[ $action == adopt ]] || restore_name
   case $action in
     reload | 'update in place' | restart) join_network ;;
   esac
@@ -3507,6 +3657,7 @@ finish() {
   [[ -z $stopped_old$adopted$inputs_installed ]] || trap '' INT TERM HUP # no rollback after this point
   [[ -z $inputs_installed ]] || commit_inputs
   [[ -z $adopted ]] || end_adoption
+  [[ $adopting != yes ]] || end_adoptions completed # otherwise the deployment ends them
   ((result == converged)) || return "$result"
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
   [[ -z $stopped_old ]] || remove_previous
@@ -3552,7 +3703,9 @@ Options:
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
-  --adopt         Replace an unmanaged container of the same name, and keep it as $service.pre-herd
+  --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
+  --discard-changes=CONTAINER
+                  Adopt that container even if it has changed files outside its mounts
   --drop-mount=PATH
                   Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
@@ -3602,6 +3755,8 @@ parse_options() {
       --break-lock) mode=break_lock ;;
       --leave) mode=leave ;;
       --adopt) adopting=yes ;;
+      --adopt=any) adopting=any ;;
+      --discard-changes=?*) discarded+=("${1#*=}") ;;
       --force | --ungated) force=yes ;; # --ungated is an undocumented alias
       --init-volume) init_volume=yes ;;
       --wait) parse_seconds wait_seconds --wait "${2-}" && shift ;;
@@ -4331,6 +4486,7 @@ handle_orphans() {
     worst=$(worse_of "$worst" "$code")
   done
   [[ -n $pruning && $mode == up ]] || return "$worst"
+  [[ -n $removing ]] || prune_adopted || worst=$failed
   for name in "$owners/$deployment"/services/*[!:]; do
     ! is_orphan "${name##*/}" || release_claim "${name##*/}"
   done
@@ -4491,7 +4647,7 @@ remove_certificates() {
 # The records of the volumes stay, so that the data keeps its owner. The entries in /etc/hosts go last, because their
 # absence marks the host as retired.
 retire() {
-  local -a rules=("$firewall_dir/$first_name".rules* "$firewall_dir/$first_name".*.rules*)
+  local -a rules=("$firewall_dir/$first_name".rules* "$firewall_dir/$first_name"[._]*.rules*)
   remove_agent
   remove_units
   [[ ! -e $firewall_dir/load ]] || with_network_lock drop_rules "${rules[@]}" || die "$failed" "failed to unload the firewall rules"
@@ -4521,6 +4677,69 @@ retire_main() {
   fi
   [[ -z $removing ]] || return 0
   if [[ $mode == up ]]; then retire; else print_line "$host: remove: the secrets, units, rules and generated files of $deployment"; fi
+}
+
+# --- Adopting several containers as a whole ---
+#
+# Before an adoption changes a container, it records "ID NAME POLICY STATE" under the name of that container's successor.
+# The deployment then either deletes these records, or restores all containers from them.
+
+adoption_records() { printf '%s' "$owners/$deployment/adopted"; }
+
+# end_adoptions commit|restore|completed: the last one commits only if every container has its successor.
+end_adoptions() {
+  local file id name policy state status=0
+  local -a files=()
+  [[ -d $(adoption_records) ]] || return 0
+  read_containers || return
+  [[ $1 != completed ]] || has_all_successors || return 0
+  for file in "$(adoption_records)"/*; do
+    # A successor stays if its predecessor has been removed.
+    if read -r id _ <"$file" && [[ ${container_rows[*]} == *"$id "* ]]; then files+=("$file"); fi
+  done
+  if [[ $1 == restore && ${#files[@]} != 0 ]]; then
+    for file in "${files[@]}"; do remove_successor "${file##*/}" || return; done
+    for file in "${files[@]}"; do
+      read -r id name policy state <"$file"
+      [[ $(docker container inspect --format '{{.Name}}' "$id") == "/$name" ]] || docker_quiet rename "$id" "$name" || status=1
+      docker_quiet update --restart="$policy" "$id" || status=1
+    done
+    # In the order of their creation, in which Compose has started them.
+    while read -r _ id; do docker_quiet start "$id" || status=1; done < <(
+      awk '$4 == "running" || $4 == "restarting" { print $1 }' "${files[@]}" |
+        xargs -r docker container inspect --format '{{.Created}} {{.Id}}' | sort
+    )
+  fi
+  ((status == 0)) && rm -r -- "$(adoption_records)"
+}
+
+has_all_successors() {
+  local file
+  for file in "$(adoption_records)"/*; do [[ " ${service_of[*]} " == *" ${file##*/} "* ]] || return 1; done
+}
+
+remove_successor() { # SERVICE
+  local id
+  read_containers || return
+  for id in "${!service_of[@]}"; do
+    [[ ${service_of[$id]} == "$1" ]] || continue
+    docker_quiet stop "$id" && docker_quiet rm "$id" || return
+  done
+  rm -f -- "$state_root/state/$1.adoption" "$state_root/releases/$deployment"/{services,former}/"$1"
+}
+
+# Removes the container that each service has adopted, if the service is running. Its volumes stay.
+prune_adopted() {
+  local row id name state
+  end_adoptions completed && read_containers || return
+  [[ ! -e $(adoption_records) ]] || return 0
+  for row in "${container_rows[@]}"; do
+    read -r id name state _ <<<"$row"
+    [[ $name == *.pre-herd && $state != running && ! -e $state_root/state/${name%.*}.adoption ]] || continue
+    [[ " ${service_of[*]} " == *" ${name%.*} "* && " ${container_rows[*]} " == *" ${name%.*} running "* ]] || continue
+    docker_quiet rm "$id" || return
+    echo "removed the adopted container $name" >&2
+  done
 }
 
 # --- Registry logins ---

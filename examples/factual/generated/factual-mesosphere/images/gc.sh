@@ -19,8 +19,8 @@ images=(
   registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4
   registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
   registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88
-  registry.example.com:5000/host:b39535f572aea8f26c21e76f9c2f5b24
-  registry.example.com:5000/host-bookworm:d3f18e406bb665769e9f5f9165015940
+  registry.example.com:5000/host:fce1a3b2b33e75229533384e8621942c
+  registry.example.com:5000/host-bookworm:00ce8a1d761692ff362f9e65884611c0
   registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847
   registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0
   registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793

@@ -386,6 +386,7 @@ find_data() {
     path=$(docker volume inspect --format '{{if and (eq .Driver "local") (not .Options)}}{{.Mountpoint}}{{end}}' "$1") || true
     [[ -n $path ]] || return 0 # only a container sees the contents
   fi
+  [[ ! -f $path ]] || return 0
   for entry in "$path"/{*,.*}; do
     case ${entry##*/} in
       . | .. | .herd-volume | lost+found) ;;
@@ -910,9 +911,9 @@ deploy_main() {
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
     drain | recheck | resume | restore_routes | hand_over | routes | certificates) admit ;;
-    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os) admit ;;
+    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os | measure) admit ;;
     take_over | deliver) require_lock ;;
-    mark | exclude | reboot | fetch_os | reinstall)
+    mark | exclude | reboot | fetch_os | reinstall | end_adoptions | prune_adopted)
       require_lock
       admit
       ;;
@@ -1055,6 +1056,17 @@ report_volumes() { # SERVICE
     ! find_data "$path" || volumes+=("${live_mounts[i + 1]}")
   done
   report_list volumes "${volumes[@]}"
+}
+
+# Reports what the running containers of this deployment use. Docker takes two samples, a second apart.
+measure() {
+  local name cpu memory
+  read_containers && ((${#service_of[@]} > 0)) || return 0
+  while read -r name cpu memory _; do
+    [[ $memory != 0B ]] || continue
+    report_string summary "$memory, $cpu CPU"
+    print_report usage "$name"
+  done < <(timeout 60 docker stats --no-stream --format '{{.Name}} {{.CPUPerc}} {{.MemUsage}}' "${!service_of[@]}")
 }
 
 # --- Proxies ---
@@ -1570,7 +1582,7 @@ check_path() { # PATH SUBJECT
   local volume
   [[ -z ${checked_paths[$1]-} ]] || return 0
   checked_paths[$1]=yes
-  if is_erased "$1" && { [[ -f $1 ]] || find_data "$1" "$2"; }; then
+  if is_erased "$1" && find_data "$1" "$2"; then
     obstacles+=("$2 has data in $1, which would be erased; move it to a data disk, or delete it")
   fi
 }
@@ -1718,6 +1730,69 @@ reinstall() {
   fi
   shut_down kexec
   trap - EXIT
+}
+
+# --- Adopting several containers as a whole ---
+#
+# Before an adoption changes a container, it records "ID NAME POLICY STATE" under the name of that container's successor.
+# The deployment then either deletes these records, or restores all containers from them.
+
+adoption_records() { printf '%s' "$owners/$deployment/adopted"; }
+
+# end_adoptions commit|restore|completed: the last one commits only if every container has its successor.
+end_adoptions() {
+  local file id name policy state status=0
+  local -a files=()
+  [[ -d $(adoption_records) ]] || return 0
+  read_containers || return
+  [[ $1 != completed ]] || has_all_successors || return 0
+  for file in "$(adoption_records)"/*; do
+    # A successor stays if its predecessor has been removed.
+    if read -r id _ <"$file" && [[ ${container_rows[*]} == *"$id "* ]]; then files+=("$file"); fi
+  done
+  if [[ $1 == restore && ${#files[@]} != 0 ]]; then
+    for file in "${files[@]}"; do remove_successor "${file##*/}" || return; done
+    for file in "${files[@]}"; do
+      read -r id name policy state <"$file"
+      [[ $(docker container inspect --format '{{.Name}}' "$id") == "/$name" ]] || docker_quiet rename "$id" "$name" || status=1
+      docker_quiet update --restart="$policy" "$id" || status=1
+    done
+    # In the order of their creation, in which Compose has started them.
+    while read -r _ id; do docker_quiet start "$id" || status=1; done < <(
+      awk '$4 == "running" || $4 == "restarting" { print $1 }' "${files[@]}" |
+        xargs -r docker container inspect --format '{{.Created}} {{.Id}}' | sort
+    )
+  fi
+  ((status == 0)) && rm -r -- "$(adoption_records)"
+}
+
+has_all_successors() {
+  local file
+  for file in "$(adoption_records)"/*; do [[ " ${service_of[*]} " == *" ${file##*/} "* ]] || return 1; done
+}
+
+remove_successor() { # SERVICE
+  local id
+  read_containers || return
+  for id in "${!service_of[@]}"; do
+    [[ ${service_of[$id]} == "$1" ]] || continue
+    docker_quiet stop "$id" && docker_quiet rm "$id" || return
+  done
+  rm -f -- "$state_root/state/$1.adoption" "$state_root/releases/$deployment"/{services,former}/"$1"
+}
+
+# Removes the container that each service has adopted, if the service is running. Its volumes stay.
+prune_adopted() {
+  local row id name state
+  end_adoptions completed && read_containers || return
+  [[ ! -e $(adoption_records) ]] || return 0
+  for row in "${container_rows[@]}"; do
+    read -r id name state _ <<<"$row"
+    [[ $name == *.pre-herd && $state != running && ! -e $state_root/state/${name%.*}.adoption ]] || continue
+    [[ " ${service_of[*]} " == *" ${name%.*} "* && " ${container_rows[*]} " == *" ${name%.*} running "* ]] || continue
+    docker_quiet rm "$id" || return
+    echo "removed the adopted container $name" >&2
+  done
 }
 
 deploy_main "$@"

@@ -8,7 +8,8 @@ mountroot() {
   if [ ! -e /herd/install.sh ]; then
     mkdir -p /herd
     configure_networking
-    wget -q -T 60 -O /herd/install.sh "$herd_url/install/install.sh" || echo 'exit 1' >/herd/install.sh
+    # In Debian 12, the option -T crashes the wget of BusyBox.
+    timeout 120 wget -q -O /herd/install.sh "$herd_url/install/install.sh" || echo 'exit 1' >/herd/install.sh
   fi
   if ! sh /herd/install.sh start </dev/null; then
     echo 'herd: the installation has stopped; this machine restarts in 5 minutes'

@@ -873,6 +873,7 @@ find_data() {
     path=$(docker volume inspect --format '{{if and (eq .Driver "local") (not .Options)}}{{.Mountpoint}}{{end}}' "$1") || true
     [[ -n $path ]] || return 0 # only a container sees the contents
   fi
+  [[ ! -f $path ]] || return 0
   for entry in "$path"/{*,.*}; do
     case ${entry##*/} in
       . | .. | .herd-volume | lost+found) ;;
@@ -1258,8 +1259,8 @@ configure_boot_host() {
 readonly firewall_dir=/etc/herd/firewall firewall_state=/run/herd/firewall.loaded
 readonly firewall_drop_in=/etc/systemd/system/docker.service.d/herd-firewall.conf
 
-# Prints the name of the interface of the cluster's Docker network, which can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"$first_name")"; }
+# Prints the name of the interface of the Docker network herd-NAME, by default the cluster's. It can have at most 15 characters.
+cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"${1:-$first_name}")"; } # [NAME]
 
 # restrict_host_port MATCH CLIENT...: prints the rules for a port on which a process of the host listens.
 restrict_host_port() {

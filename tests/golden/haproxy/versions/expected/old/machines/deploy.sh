@@ -33,4 +33,6 @@ identity=old::
 
 <<< embedded: compiler/backend/docker/scripts/reinstall.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/adoption.sh >>>
+
 deploy_main "$@"

@@ -63,6 +63,8 @@ identity=farm::
 
 <<< embedded: compiler/backend/docker/scripts/retire.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/adoption.sh >>>
+
 # --- Registry logins ---
 
 logins=( # registry, user name, and the secret with the password

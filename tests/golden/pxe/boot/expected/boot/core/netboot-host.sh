@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=boot
 service=netboot-host
-image=boot/host:b39535f572aea8f26c21e76f9c2f5b24
+image=boot/host:fce1a3b2b33e75229533384e8621942c
 hosts=(ops10 ops11)
 
 # Per-host values.

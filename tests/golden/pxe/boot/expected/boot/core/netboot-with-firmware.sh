@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=boot
 service=netboot-with-firmware
-image=boot/with-firmware:b2d1293ac1721de4aac60a48f894e3c9
+image=boot/with-firmware:c54ad6d75defa45620bbd18e2a2a6110
 hosts=(ops10 ops11)
 
 # Per-host values.

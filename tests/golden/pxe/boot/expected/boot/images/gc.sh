@@ -14,10 +14,10 @@ identity=boot::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  boot/host:b39535f572aea8f26c21e76f9c2f5b24
+  boot/host:fce1a3b2b33e75229533384e8621942c
   boot/pull:e3a110c836f15286bdd4724c387e1d1f
   boot/tftp:fe2d144516d785f4a0abfef91c898819
-  boot/with-firmware:b2d1293ac1721de4aac60a48f894e3c9
+  boot/with-firmware:c54ad6d75defa45620bbd18e2a2a6110
 )
 
 gc_main "$@"

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=rack
 service=boot-host
-image=rack/host:b39535f572aea8f26c21e76f9c2f5b24
+image=rack/host:fce1a3b2b33e75229533384e8621942c
 hosts=(ops1 ops2)
 
 # Per-host values.

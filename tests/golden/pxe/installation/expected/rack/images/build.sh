@@ -19,7 +19,7 @@ bases=(
 
 # Directory and reference of each image, in build order.
 images=(
-  'host rack/host:b39535f572aea8f26c21e76f9c2f5b24'
+  'host rack/host:fce1a3b2b33e75229533384e8621942c'
   'pull rack/pull:e3a110c836f15286bdd4724c387e1d1f'
   'kea rack/kea:7af7a585c62b4f877c3f9cf17b847d96'
   'tftp rack/tftp:2378f7cc9fffad1f00e00c4c3216c318'

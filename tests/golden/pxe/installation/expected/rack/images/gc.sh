@@ -14,7 +14,7 @@ identity=rack::
 
 # The current images of this cluster: reference and recorded image IDs.
 images=(
-  rack/host:b39535f572aea8f26c21e76f9c2f5b24
+  rack/host:fce1a3b2b33e75229533384e8621942c
   rack/pull:e3a110c836f15286bdd4724c387e1d1f
   rack/kea:7af7a585c62b4f877c3f9cf17b847d96
   rack/tftp:2378f7cc9fffad1f00e00c4c3216c318

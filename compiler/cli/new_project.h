@@ -1,11 +1,13 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "compiler/support/base/result.h"
 #include "compiler/support/platform/environment.h"
 
+/// What `herdc init` and `herdc import` share.
 namespace herdc::cli {
 
 /// A host of a new project. All members are valid for their field, so they need no escaping in a string.
@@ -25,5 +27,19 @@ Result<NewHost> this_machine(platform::Environment& environment);
 /// different users.
 Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& words,
                                              platform::Environment& environment);
+
+/// Returns the lines of the `machines` block of `hosts`. `is_local` means that the only host is this machine.
+std::vector<std::string> machine_fields(const std::vector<NewHost>& hosts, bool is_local);
+
+/// Returns the last part of the absolute path of `directory`.
+std::string directory_name(const std::string& directory);
+
+/// Formats a source file. One with a syntax error is returned unchanged.
+std::string format_source(const std::string& text);
+
+/// Creates `files`, by their paths below `root`, and prints each name. Only the owner can read those in the
+/// directory `secrets`. Fails before writing anything if one of them exists.
+Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
+                       const std::string& secrets, platform::Environment& environment);
 
 }  // namespace herdc::cli

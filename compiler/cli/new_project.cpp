@@ -1,12 +1,16 @@
-#include "compiler/cli/init_hosts.h"
+#include "compiler/cli/new_project.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <ostream>
 
+#include "compiler/frontend/format/format.h"
 #include "compiler/model/validation/host_pattern.h"
 #include "compiler/model/validation/string_types.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
 namespace {
@@ -86,6 +90,60 @@ Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& wor
     hosts.push_back(*host);
   }
   return hosts;
+}
+
+std::vector<std::string> machine_fields(const std::vector<NewHost>& hosts, bool is_local) {
+  std::vector<std::string> lines{"hosts = {"}, ssh;
+  for (const auto& host : hosts)
+    lines.push_back(fmt::format(R"(  "{}" = {{ address = "{}" }})", host.name, host.address));
+  lines.push_back("}");
+  if (is_local) lines.push_back(R"(connection = "local" # remove this line to deploy over SSH)");
+#ifdef __aarch64__
+  if (is_local) lines.emplace_back(R"(architecture = "arm64")");
+#endif
+  // The user's known_hosts and SSH configuration refer to such hosts by name.
+  if (std::ranges::all_of(hosts, &NewHost::is_resolved)) ssh.push_back("host = host.name");
+  if (!hosts.front().user.empty()) ssh.push_back(fmt::format(R"(user = "{}")", hosts.front().user));
+  if (!ssh.empty()) lines.push_back(fmt::format("ssh {{ {} }}", join(ssh, ", ")));
+  return lines;
+}
+
+std::string directory_name(const std::string& directory) {
+  const auto path = std::filesystem::absolute(directory).lexically_normal();
+  return (path.has_filename() ? path : path.parent_path()).filename().string();
+}
+
+std::string format_source(const std::string& text) {
+  SourceMap sources;
+  DiagnosticSink sink;
+  syntax::ParseCache cache;
+  const auto formatted = format::format(sources, sources.add("new.herd", text), sink, cache);
+  return formatted ? formatted->text : text;
+}
+
+Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
+                       const std::string& secrets, platform::Environment& environment) {
+  namespace fs = std::filesystem;
+  const auto shown = [&](const std::string& path) {
+    return (fs::path(root) / path).lexically_normal().string();
+  };
+  std::error_code ignored;
+  for (const auto& [path, contents] : files)
+    if (fs::exists(fs::symlink_status(shown(path), ignored)))
+      return Failure{fmt::format("`{}` already exists; nothing was written", shown(path))};
+  for (const auto& [path, contents] : files) {
+    const auto parent = (fs::path(root) / path).parent_path().string();
+    if (auto made = platform::make_directories(parent); !made) return made;
+    const auto directory = platform::Directory::open(parent + "/.");
+    if (!directory) return directory.failure();
+    const auto name = fs::path(path).filename().string();
+    if (auto made = directory->create_file(
+            name, contents, path.starts_with(secrets + "/") && name != ".gitignore" ? 0600 : 0644);
+        !made)
+      return made;
+    environment.out << fmt::format("wrote {}\n", printable(shown(path)));
+  }
+  return success();
 }
 
 }  // namespace herdc::cli

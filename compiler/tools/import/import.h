@@ -1,0 +1,59 @@
+#pragma once
+
+#include <functional>
+
+#include "compiler/pipeline/compile.h"
+#include "compiler/tools/import/draft.h"
+
+namespace herdc::importer {
+
+/// A project in the format of `docker compose config --format json`, with `$` no longer escaped.
+/// `read_census` adds what it knows about running containers as extensions, `x-herd-…`.
+struct ComposeProject {
+  Input model;
+  std::string hosts;  ///< the expression for `on`
+};
+
+struct ComposeSettings {
+  std::string directory;  ///< the absolute path of the new project, with a final slash
+  /// Returns "file" or "socket" for such a path on this machine, and otherwise "directory".
+  std::function<std::string(const std::string& path)> type_of;
+  /// Returns the contents of a small regular file that all users may read.
+  std::function<std::optional<std::string>(const std::string& path)> read_public;
+  bool converts_routes = false;  ///< whether a proxy replaces Traefik
+};
+
+/// Adds the services of `projects`. Those of different projects share only external networks and volumes.
+void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& projects,
+                          const ComposeSettings& settings);
+
+/// The script that describes the running containers of a host, and changes nothing. It needs sh and docker.
+std::string_view census_script();
+
+/// Converts the output of `census_script`, by host name, to Compose projects. Containers that are equal on
+/// several hosts become one service. `all_hosts` is the block that has these hosts.
+Result<std::vector<ComposeProject>> read_census(Draft& draft,
+                                                const std::map<std::string, std::string>& outputs,
+                                                const std::string& all_hosts);
+
+/// Adds the apps of each input, which is an app, a group, a list of apps or a response of Marathon's API, and
+/// a placeholder for the Mesos cluster. Fails if an input has no app.
+Status add_marathon_apps(Draft& draft, const std::vector<Input>& inputs);
+
+/// Adds the hosts in the output of `ansible-inventory --list`. Fails if it has none.
+Status add_inventory(Draft& draft, const Input& inventory);
+
+/// Compiles a source file as the entry file of the new project.
+using Compiler = std::function<pipeline::Compilation(const Rendering& source, DiagnosticSink& sink)>;
+
+/// Returns whether `herdc lock` resolves an error.
+bool is_resolved_by_lock(const diagnostics::Diagnostic& diagnostic);
+
+/// Changes `draft` until it compiles: declares its publishers, suppresses the risks that the input has taken,
+/// and drops each field that the compiler rejects, as a loss. A rejected image gets a skeleton of a
+/// Dockerfile. Errors that belong to no field remain.
+///
+/// `tried` has the references that should have a pin by now; any other missing pin is no error.
+void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& tried);
+
+}  // namespace herdc::importer

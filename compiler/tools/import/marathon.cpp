@@ -1,0 +1,398 @@
+// Source of the keys and their defaults: docs/docs/rest-api/public/api/v2/types/app.raml of Marathon 1.11.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/model/schema/foreign_fields.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/tools/import/import.h"
+
+namespace herdc::importer {
+namespace {
+
+/// What Marathon reports about an app, and does not accept as a part of its definition.
+const Regex status_keys(
+    "version|versionInfo|tasks.*|deployments|lastTaskFailure|taskStats|readinessCheckResults");
+
+struct App {
+  std::string id;  ///< absolute
+  Input definition;
+};
+
+std::string resolve(const std::string& base, const std::string& id) {
+  std::vector<std::string> parts;
+  for (const auto& part : split(id.starts_with('/') ? id : base + "/" + id, "/"))
+    if (part == ".." && !parts.empty())
+      parts.pop_back();
+    else if (!part.empty() && part != "." && part != "..")
+      parts.push_back(part);
+  return "/" + join(parts, "/");
+}
+
+void find_apps(const Input& input, const std::string& base, std::vector<App>& apps) {
+  if (input.is_list()) {
+    for (const auto& item : input.items()) find_apps(item, base, apps);
+  } else if (input["app"].is_map()) {
+    find_apps(input["app"], base, apps);
+  } else if (input["apps"] || input["groups"]) {
+    input["version"].accept();
+    for (const auto* key : {"apps", "groups"}) find_apps(input[key], resolve(base, input["id"].text()), apps);
+  } else if (input["id"].is_string() && (input["cmd"] || input["args"] || input["container"])) {
+    apps.push_back({resolve(base, input["id"].text()), input});
+  }
+}
+
+/// Converts a value for the `marathon` block. The keys of a map with free names stay as they are.
+std::string raw_value(const Input& value) {
+  static const Regex free_keys("labels|options|env|secrets");
+  if (!value.is_map() && !value.is_list()) return value.is_string() ? quote(value.text()) : value.text();
+  std::vector<std::string> parts;
+  for (const auto& item : value.items()) {
+    const auto key = free_keys.matches(value.key()) ? item.key() : schema::snake_case(item.key());
+    if (item) parts.push_back((value.is_map() ? key_literal(key) + " = " : "") + raw_value(item));
+  }
+  return value.is_map() ? record(parts) : "[" + join(parts, ", ") + "]";
+}
+
+std::string mebibytes(const std::string& number) {
+  return number.find('.') == std::string::npos
+             ? size_literal(std::min<std::int64_t>(integer_of(number), 1 << 30) << 20)
+             : number + "MiB";
+}
+
+class AppConverter {
+ public:
+  AppConverter(Draft& draft, const App& app, const std::map<std::string, Block*>& blocks)
+      : draft_(draft),
+        id_(app.id),
+        app_(app.definition),
+        container_(app_["container"]),
+        docker_(container_["docker"]),
+        blocks_(blocks),
+        block_(*blocks.at(app.id)) {}
+
+  void run() {
+    const auto slash = id_.rfind('/');
+    if (id_.substr(slash + 1) != block_.name)
+      block_.set("name", quote(id_.substr(slash + 1)), app_["id"].path());
+    if (slash > 0) block_.set("group", quote(id_.substr(0, slash)), app_["id"].path());
+    add_container();
+    add_process();
+    add_ports();
+    add_volumes();
+    add_health_checks();
+    add_readiness_check();
+    add_downloads();
+    add_scheduling();
+    for (const auto& member : app_.items())
+      if (status_keys.matches(member.key()))
+        member.accept();
+      else
+        pass_on(member, "marathon");
+  }
+
+ private:
+  /// Passes the unread parts of `value` to Marathon unchanged.
+  void pass_on(const Input& value, const std::string& group) {
+    const auto key = schema::snake_case(value.key());
+    if (!value.is_touched() && !value.unread().empty())
+      block_.put(group, key, raw_value(value), value.path());
+    else if (value.is_map())
+      for (const auto& member : value.items()) pass_on(member, group + "." + key);
+  }
+
+  /// Sets a field, unless the value is the default of both Marathon and herd.
+  void copy(std::string field, const Input& value, const std::string& text, std::string_view usual = "") {
+    if (value && text != usual) block_.set(std::move(field), text, value.path());
+  }
+
+  void add_container() {
+    if (docker_["image"])
+      block_.set("image", image_literal(docker_["image"].text()), docker_["image"].path());
+    if (to_upper(container_["type"].text()) == "MESOS" && docker_["image"])
+      copy("containerizer", container_["type"], quote("mesos"));
+    copy("force_pull", docker_["forcePullImage"], docker_["forcePullImage"].text(), "false");
+    auto mode = to_lower(docker_["network"].text("host"));
+    if (const auto networks = app_["networks"].items(); !networks.empty())
+      mode = networks.size() > 1 || networks.front()["name"] || networks.front()["labels"]
+                 ? "user"
+                 : networks.front()["mode"].text("user");
+    is_on_host_ = mode == "host" && !app_["ipAddress"];
+    is_bridged_ = mode.ends_with("bridge");
+    if (is_on_host_ && docker_["image"]) block_.set("network", quote("host"));
+    if (mode == "container")
+      block_.put("marathon", "networks", R"([{ mode = "container" }])", app_["networks"].path());
+    std::vector<std::string> parameters;
+    for (const auto& parameter : docker_["parameters"].items()) {
+      const auto key = parameter["key"].text(), value = parameter["value"].text();
+      const auto equals = value.find('=');
+      if (key != "env" || equals == std::string::npos) {
+        parameters.push_back(raw_value(parameter));
+        continue;
+      }
+      add_variable(value.substr(0, equals), value.substr(equals + 1), parameter.path());
+      draft_.approximate(parameter.path(), "it is a variable in `env`");
+    }
+    if (!parameters.empty())
+      block_.put("marathon.container.docker", "parameters", "[" + join(parameters, ", ") + "]",
+                 docker_["parameters"].path());
+  }
+
+  void add_variable(const std::string& name, const std::string& value, const std::string& source) {
+    block_.put("env", name, draft_.hide_secrets(block_.name, name, value), source);
+  }
+
+  void add_process() {
+    copy("cmd", app_["cmd"], quote(app_["cmd"].text()), quote(""));
+    copy("args", app_["args"], quote_all(texts_of(app_["args"])), "[]");
+    if (app_["user"] && docker_["image"] && to_upper(container_["type"].text()) != "MESOS")
+      block_.put("marathon", "user", quote(app_["user"].text()), app_["user"].path());
+    else
+      copy("user", app_["user"], quote(app_["user"].text()));
+    copy("instances", app_["instances"], app_["instances"].text(), "1");
+    block_.set("cpus", app_["cpus"].text("1"), app_["cpus"].path());
+    block_.set("memory", mebibytes(app_["mem"].text("128")), app_["mem"].path());
+    copy("disk", app_["disk"], mebibytes(app_["disk"].text()), "0B");
+    copy("gpus", app_["gpus"], app_["gpus"].text(), "0");
+    copy("stop_timeout", app_["taskKillGracePeriodSeconds"], app_["taskKillGracePeriodSeconds"].text() + "s");
+    for (const auto& variable : app_["env"].items()) {
+      if (!variable.is_map()) {
+        add_variable(variable.key(), variable.text(), variable.path());
+        continue;
+      }
+      auto& secret = draft_.add("secret", variable["secret"].text());
+      secret.set("marathon", quote(app_["secrets"][variable["secret"].text()]["source"].text()));
+      block_.put("env", variable.key(), {secret.name, {secret.name}}, variable.path());
+    }
+    for (const auto& label : app_["labels"].items())
+      block_.put("labels", label.key(), quote(label.text()), label.path());
+  }
+
+  /// The order is significant, because `$PORT0` and `portIndex` refer to it.
+  void add_ports() {
+    const auto mappings = container_["portMappings"] ? container_["portMappings"] : docker_["portMappings"];
+    const auto ports = !is_on_host_              ? mappings
+                       : app_["portDefinitions"] ? app_["portDefinitions"]
+                                                 : app_["ports"];
+    app_["ports"].accept();  // otherwise they repeat the service ports
+    if (!is_on_host_) app_["portDefinitions"].accept();
+    const bool is_fixed = app_["requirePorts"].is_true();
+    if (is_on_host_ && !ports) block_.put("ports", port_names_.emplace_back("default"), "{}");
+    for (const auto& port : ports.items()) {
+      std::vector<std::string> entries;
+      const auto add = [&](const char* field, const Input& number) {
+        if (integer_of(number.text()) > 0) entries.push_back(fmt::format("{} = {}", field, number.text()));
+      };
+      if (is_on_host_) add(is_fixed ? "host_port" : "service", port.is_map() ? port["port"] : port);
+      add("listen", port["containerPort"]);
+      add("host_port", port["hostPort"]);
+      if (!is_on_host_ && !is_bridged_ && port["hostPort"].text() == "0")
+        draft_.lose(port["hostPort"].path(),
+                    "on a container network, a port on the host needs a fixed number");
+      add("service", port["servicePort"]);
+      if (const auto protocol = port["protocol"].text("tcp"); protocol != "tcp")
+        entries.push_back("protocol = " + quote(protocol));
+      if (!port["labels"].items().empty()) entries.push_back("labels = " + raw_value(port["labels"]));
+      port_names_.push_back(port["name"].text(fmt::format("port{}", port_names_.size())));
+      block_.put("ports", port_names_.back(), record(entries), port.path());
+    }
+  }
+
+  /// The volumes stay as they are unless `mounts` can express all of them.
+  void add_volumes() {
+    const auto volumes = container_["volumes"].items();
+    const auto is_mount = [&](const Input& volume) {
+      const auto is_mounted = [&](const Input& other) {
+        return other["hostPath"].text() == volume["containerPath"].text();
+      };
+      if (volume["persistent"])
+        return volume["persistent"]["constraints"].items().empty() &&
+               std::ranges::any_of(volumes, is_mounted);
+      const auto is_source = [&](const Input& other) {
+        return other["containerPath"].text() == volume["hostPath"].text();
+      };
+      return volume["containerPath"].text().starts_with('/') && !volume["external"] &&
+             (volume["hostPath"].text().starts_with('/') || std::ranges::any_of(volumes, is_source));
+    };
+    if (volumes.empty()) return;
+    if (docker_["image"] && std::ranges::all_of(volumes, is_mount)) {
+      for (const auto& volume : volumes) add_volume(volume);
+      return;
+    }
+    if (!docker_["image"]) block_.put("marathon.container", "type", quote("MESOS"));
+    block_.put("marathon.container", "volumes", raw_value(container_["volumes"]),
+               container_["volumes"].path());
+  }
+
+  void add_volume(const Input& volume) {
+    const auto target = volume["containerPath"].text(), path = volume["hostPath"].text();
+    const auto siblings = container_["volumes"].items();
+    // Marathon mounts a persistent volume in the sandbox, and a second entry brings it into the container.
+    const auto find = [&](const char* key, const std::string& text) {
+      return std::ranges::find_if(siblings, [&](const Input& other) { return other[key].text() == text; });
+    };
+    if (volume["persistent"] && find("hostPath", target) != siblings.end()) return volume["mode"].accept();
+    const auto origin = path.starts_with('/') || find("containerPath", path) == siblings.end()
+                            ? volume
+                            : *find("containerPath", path);
+    auto& block = draft_.add("volume", block_.name + "-" + target.substr(target.rfind('/') + 1));
+    if (const auto persistent = origin["persistent"]) {
+      block.set("size", mebibytes(persistent["size"].text()));
+      if (persistent["type"].text("root") != "root") block.set("disk", quote(persistent["type"].text()));
+      if (persistent["maxSize"]) block.set("max_size", mebibytes(persistent["maxSize"].text()));
+      app_["residency"].accept();  // Marathon derives it
+    } else {
+      block.set("host_path", quote(path));
+    }
+    const bool is_read_only = volume["mode"].text() == "RO";
+    block_.put(
+        "mounts", target,
+        {is_read_only ? record({"volume = " + block.name, "read_only = true"}) : block.name, {block.name}},
+        volume.path());
+  }
+
+  /// Adds `field = VALUE` unless the value is `usual`.
+  static void add_entry(std::vector<std::string>& entries, const char* field, const Input& value,
+                        std::string_view usual, const char* unit = "") {
+    if (value.text(usual) != usual)
+      entries.push_back(fmt::format("{} = {}{}", field, raw_value(value), unit));
+  }
+
+  /// The checks stay as they are if one has a setting that `health` lacks.
+  void add_health_checks() {
+    const auto checks = app_["healthChecks"];
+    if (std::ranges::any_of(checks.items(), [](const Input& check) {
+          return check["port"] || check["delaySeconds"].text("15") != "15" ||
+                 check["ipProtocol"].text("IPv4") != "IPv4" || check["ignoreHttp1xx"].is_true();
+        }))
+      return block_.put("marathon", "health_checks", raw_value(checks), checks.path());
+    for (const auto& check : checks.items()) {
+      const auto protocol = check["protocol"].text("HTTP");
+      std::vector entries{"protocol = " + quote(protocol)};
+      const auto index = static_cast<std::size_t>(integer_of(check["portIndex"].text()));
+      if (index > 0 && protocol != "COMMAND")
+        entries.push_back("port = " + quote(index < port_names_.size() ? port_names_[index] : ""));
+      if (protocol.find("HTTP") != std::string::npos) add_entry(entries, "path", check["path"], "/");
+      check["path"].accept();
+      add_entry(entries, "command", check["command"]["value"], "");
+      add_entry(entries, "interval", check["intervalSeconds"], "60", "s");
+      add_entry(entries, "timeout", check["timeoutSeconds"], "20", "s");
+      add_entry(entries, "retries", check["maxConsecutiveFailures"], "3");
+      add_entry(entries, "start_period", check["gracePeriodSeconds"], "300", "s");
+      if (std::ranges::count(block_.fields, "health", &Field::key) == 0)
+        block_.set("health", record(entries), check.path());
+      else
+        block_.append("health_checks", record(entries), check.path());
+    }
+  }
+
+  void add_readiness_check() {
+    if (const auto checks = app_["readinessChecks"].items(); !checks.empty()) {
+      const auto& check = checks.front();
+      std::vector entries{"port = " + quote(check["portName"].text("http-api"))};
+      add_entry(entries, "protocol", check["protocol"], "HTTP");
+      add_entry(entries, "path", check["path"], "/");
+      add_entry(entries, "interval", check["intervalSeconds"], "30", "s");
+      add_entry(entries, "timeout", check["timeoutSeconds"], "10", "s");
+      if (check["httpStatusCodesForReady"])
+        entries.push_back("statuses = " + raw_value(check["httpStatusCodesForReady"]));
+      check["name"].accept();
+      block_.set("readiness", record(entries), check.path());
+    }
+  }
+
+  void add_downloads() {
+    if (!app_["fetch"].items().empty()) app_["uris"].accept();  // they repeat `fetch`
+    for (const auto& file : (app_["fetch"].items().empty() ? app_["uris"] : app_["fetch"]).items()) {
+      std::vector entries{"uri = " + quote((file.is_map() ? file["uri"] : file).text())};
+      add_entry(entries, "to", file["destPath"], "");
+      add_entry(entries, "extract", file["extract"], "true");
+      add_entry(entries, "executable", file["executable"], "false");
+      add_entry(entries, "cache", file["cache"], "false");
+      block_.append("fetch", record(entries), file.path());
+    }
+  }
+
+  void add_scheduling() {
+    for (const auto& constraint : app_["constraints"].items())
+      block_.append("constraints", quote_all(texts_of(constraint)), constraint.path());
+    copy("accepted_roles", app_["acceptedResourceRoles"], quote_all(texts_of(app_["acceptedResourceRoles"])),
+         "[]");
+    for (const auto& share : app_["upgradeStrategy"].items())
+      block_.put("upgrade", schema::snake_case(share.key()), share.text(), share.path());
+    for (const auto& dependency : app_["dependencies"].items()) {
+      const auto other = blocks_.find(resolve(id_.substr(0, id_.rfind('/')), dependency.text()));
+      if (other == blocks_.end())
+        draft_.lose(dependency.path(), "it is not an imported app");
+      else
+        block_.append("after", other->second->name, dependency.path());
+    }
+  }
+
+  Draft& draft_;
+  const std::string id_;
+  const Input app_, container_, docker_;
+  const std::map<std::string, Block*>& blocks_;  ///< by ID
+  Block& block_;
+  bool is_on_host_ = true, is_bridged_ = false;
+  std::vector<std::string> port_names_;
+};
+
+/// An app needs a scheduler and agents, of which its definition says nothing. The addresses are reserved for
+/// documentation (RFC 5737).
+void add_placeholder_cluster(Draft& draft) {
+  auto& machines = draft.add("machines", "mesos-hosts");
+  machines.comment =
+      "Replace the following hosts and services with those of your cluster, or with another scheduler.";
+  machines.set("hosts", quote("master[1..3]"));
+  machines.set("address", R"herd("192.0.2.\(host.number)")herd");
+  const auto add_service = [&](const char* name, const char* component,
+                               std::vector<const char*> directories) -> Block& {
+    auto& service = draft.add("service", name);
+    service.component = component;
+    service.fields = {{"", "on", machines.name, ""}, {"", "memory", "1GiB", ""}, {"", "cpus", "1", ""}};
+    for (const auto* directory : directories) {
+      auto& volume = draft.add("volume", service.name + directory);
+      volume.set("host_path", quote("/srv/" + service.name + directory));
+      service.put("mounts", directory, {volume.name, {volume.name}});
+    }
+    return service;
+  };
+  const auto& zookeeper = add_service("zookeeper", "std.zookeeper.server", {"/data", "/data-log"});
+  auto& masters = add_service("masters", "std.mesos.master", {"/workdir"});
+  masters.set("zookeeper", zookeeper.name);
+  auto& scheduler = add_service("marathon", "std.marathon.server", {});
+  scheduler.set("zookeeper", zookeeper.name);
+  scheduler.set("masters", masters.name);
+  auto& agents = draft.add("slaves", "agents-pool");
+  agents.set("hosts", quote("agent[1..3]"));
+  agents.set("address", R"herd("198.51.100.\(host.number)")herd");
+  agents.set("masters", masters.name);
+}
+
+}  // namespace
+
+Status add_marathon_apps(Draft& draft, const std::vector<Input>& inputs) {
+  std::vector<App> apps;
+  for (const auto& input : inputs) {
+    const auto before = apps.size();
+    find_apps(input, "", apps);
+    if (apps.size() == before)
+      return Failure{fmt::format("`{}` has no app, which needs an `id`, and `cmd`, `args` or `container`",
+                                 input.path())};
+  }
+  add_placeholder_cluster(draft);
+  std::map<std::string, Block*> blocks;
+  for (const auto& app : apps)
+    if (!blocks.emplace(app.id, &draft.add("app", app.id.substr(app.id.rfind('/') + 1))).second)
+      return Failure{fmt::format("the app `{}` is defined twice", app.id)};
+  for (const auto& app : apps) AppConverter(draft, app, blocks).run();
+  for (const auto& input : inputs) draft.lose_unread(input);
+  draft.drop_exposed_secrets();
+  return success();
+}
+
+}  // namespace herdc::importer

@@ -1,0 +1,147 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/backend/image/third_party.h"
+#include "compiler/support/base/text.h"
+#include "compiler/tools/import/import.h"
+
+namespace herdc::importer {
+namespace {
+
+using diagnostics::Diagnostic;
+
+constexpr int most_rounds = 30;
+
+/// The risks of running a container as the input does. None is part of the Dockerfile-only rule, and none
+/// puts a secret into the source.
+constexpr auto accepted_risks = std::to_array<std::string_view>(
+    {"dangerous_path", "docker_client_variable", "exposes_agent", "host_networking",
+     "multiline_haproxy_label", "overlapping_upgrade", "privileged_container", "secret_in_arguments",
+     "several_writers", "shared_data", "weakened_isolation", "wildcard_address",
+     // These depend on the agents, of which an app definition says nothing.
+     "agent_lacks_setting", "marathon_lacks_setting", "port_not_offered", "unknown_attribute",
+     "volume_of_root"});
+
+/// Adds the namespace of each third-party image, or its repository if it has no namespace.
+bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) {
+  auto& cluster = draft.blocks.front();
+  const auto before = cluster.fields.size();
+  for (const auto& one : compilation.clusters)
+    for (const auto& use : image::third_party_images(one.model)) {
+      const auto parts = split(use.name.repository, "/");
+      const auto publisher = parts[0] + "/" + parts[1];
+      if (publisher != "docker.io/library" && use.name.repository != "docker.io/docker/dockerfile")
+        cluster.append("trusted_publishers", quote(publisher));
+    }
+  return cluster.fields.size() != before;
+}
+
+class Round {
+ public:
+  Round(Draft& draft, const Rendering& source, const pipeline::Compilation& compilation)
+      : draft_(draft), source_(source), sources_(compilation.sources) {}
+
+  void handle(const Diagnostic& diagnostic) {
+    const bool is_risk = std::ranges::count(accepted_risks, diagnostic.code.name) > 0;
+    if (!is_risk && !is_error(diagnostic.code.severity)) return;
+    const auto region = locate(diagnostic);
+    if (!region) return;
+    auto& block = draft_.blocks[region->block];
+    if (is_risk) {
+      has_changed_ |= block.allowed.insert(diagnostic.code.number).second;
+      draft_
+          .remarks[{Remark::Kind::suppressed,
+                    fmt::format("HERD{}: {}", diagnostic.code.number, diagnostic.message)}]
+          .insert(block.name);
+      return;
+    }
+    const auto why = fmt::format("HERD{}: {}", diagnostic.code.number, diagnostic.message);
+    if (!block.is_auxiliary()) {
+      for (const auto index : region->fields) rejected_.emplace(&block.fields[index], why);
+      return;
+    }
+    // A volume without its path would be another volume.
+    for (auto& user : draft_.blocks)
+      for (auto& field : user.fields)
+        if (std::ranges::count(field.value.uses, block.name) > 0) rejected_.emplace(&field, why);
+  }
+
+  /// Drops or replaces the rejected fields. Returns whether the draft has changed.
+  bool finish() {
+    for (std::size_t i = 0; i < draft_.blocks.size(); ++i) {
+      auto& block = draft_.blocks[i];
+      std::vector<Field> kept;
+      for (auto& field : block.fields) {
+        const auto rejection = rejected_.find(&field);
+        const bool is_image = field.group.empty() && field.key == "image";
+        if (rejection != rejected_.end() && is_image) replace_image(block, field, rejection->second);
+        if (rejection == rejected_.end() || is_image)
+          kept.push_back(field);
+        else if (!field.source.empty())
+          draft_.lose(field.source, rejection->second);
+      }
+      block.fields = std::move(kept);
+    }
+    return has_changed_ || !rejected_.empty();
+  }
+
+ private:
+  std::optional<Rendering::Region> region_at(Span span) const {
+    if (!span.known() || sources_[span.file].text != source_.text) return std::nullopt;
+    for (const auto& region : source_.regions)
+      if (region.begin <= span.begin && span.begin < region.end) return region;
+    return std::nullopt;
+  }
+
+  std::optional<Rendering::Region> locate(const Diagnostic& diagnostic) const {
+    if (auto region = region_at(diagnostic.span)) return region;
+    for (const auto& region : source_.regions)
+      for (const auto& field : draft_.blocks[region.block].fields)
+        if (diagnostic.span.known() && field.value.text == quote(sources_[diagnostic.span.file].path) &&
+            field.key == "dockerfile")
+          return region;
+    for (const auto& note : diagnostic.notes)
+      if (auto region = region_at(note.span)) return region;
+    return region_at(diagnostic.block);
+  }
+
+  void replace_image(const Block& owner, Field& field, const std::string& why) {
+    const auto name = field.fallback.empty() ? draft_.add_skeleton(owner.name, field.source, why)
+                                             : std::exchange(field.fallback, "");
+    field.value = {name, {name}};
+  }
+
+  Draft& draft_;
+  const Rendering& source_;
+  const SourceMap& sources_;
+  std::map<const Field*, std::string> rejected_;  ///< with the first reason
+  bool has_changed_ = false;
+};
+
+}  // namespace
+
+bool is_resolved_by_lock(const Diagnostic& diagnostic) {
+  return diagnostic.code.number == catalog::missing_pin.code.number ||
+         diagnostic.code.number == catalog::unresolved_host.code.number;
+}
+
+void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& tried) {
+  for (int count = 0; count < most_rounds; ++count) {
+    const auto source = render(draft);
+    DiagnosticSink sink;
+    const auto compilation = compile(source, sink);
+    if (declare_publishers(draft, compilation)) continue;
+    Round round(draft, source, compilation);
+    for (const auto& diagnostic : sink.sorted()) {
+      const auto is_named = [&](const auto& reference) {
+        return diagnostic.message.find(reference + "`") != std::string::npos;
+      };
+      if (!is_resolved_by_lock(diagnostic) || std::ranges::any_of(tried, is_named)) round.handle(diagnostic);
+    }
+    if (!round.finish()) return;
+  }
+}
+
+}  // namespace herdc::importer

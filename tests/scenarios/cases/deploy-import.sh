@@ -1,0 +1,111 @@
+# Imports Compose projects from their files and from a host, and adopts them with their data.
+[[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs the Compose of Debian 13"
+machines=(ops100)
+start_network
+mkdir "$WORK/base" && cp -a "$base/registry" "$WORK/base/" && base=$WORK/base # the test pushes an image
+new_desktop ops100
+tar -C "$home" -c .ssh | on ops100 tar -C /root -x
+tar -C "$scenarios/deploy" -c compose | on ops100 tar -C /root -x
+on ops100 sh -ec "
+  apt-get update
+  DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker.io docker-cli docker-buildx docker-compose skopeo openssh-client
+  printf '[[registry]]\nlocation = \"127.0.0.1:5000\"\ninsecure = true\n' >>/root/.config/containers/registries.conf
+  docker build --network host --build-arg BASE=debian:${base_tags[0]} --tag 127.0.0.1:5000/acme/shop:1 /root/compose
+  docker push 127.0.0.1:5000/acme/shop:1" >"$WORK/setup.log" 2>&1 || fail "$(tail -n 20 "$WORK/setup.log")"
+
+work_in() { on ops100 sh -c "mkdir -p $1; printf '%s\n' 'cd $1' 'export DB_PASSWORD=Eev5ieth' >/root/environment"; } # DIRECTORY
+compose() { expect 0 ops100 docker compose --file "/root/compose/$1.yaml" "${@:2}"; }                                # PROJECT ARG…
+adopt() { run ops100 herdc deploy --adopt --yes "$@"; }
+refused_with() { ((code)) && assert_output "$1" || fail "the command succeeded"; }
+sql() { on ops100 docker exec "$1" sh -c 'psql --tuples-only --no-align "$DATABASE_URL" --command "$0"' "$2"; } # CONTAINER QUERY
+running() { on ops100 sh -c 'docker inspect --format "{{.Name}}:{{.HostConfig.RestartPolicy.Name}}" $(docker ps --quiet)' | sort | xargs; }
+assert_page() { assert_equal "the page" shop "$(at_switch curl --silent --max-time 10 "http://$(address_of ops100):8080/")"; }
+
+log "a container created both ways"
+work_in /root/options
+on ops100 sh -c 'mkdir -p /srv/options/data && touch /srv/options/a@b.db && docker network create outer' >/dev/null
+compose options up --detach
+comparable() { on ops100 docker inspect "$1" | jq --sort-keys --from-file "$scenarios/deploy/compose/comparable.jq"; }
+theirs=$(comparable options-everything-1)
+for kind in "compose /root/compose/options.yaml" "host localhost"; do
+  work_in "/root/options-${kind% *}"
+  # shellcheck disable=SC2086 # two words
+  expect 0 ops100 herdc import $kind
+  ! on ops100 grep -r t0ken cluster.herd || fail "a secret is in the source"
+done
+# shellcheck disable=SC2016 # the inner shell expands it
+expect 0 ops100 sh -c 'for kind in compose host; do herdc build "../options-$kind"; done'
+work_in /root/options-compose
+adopt
+assert_equal "the exit status" 0 "$code"
+diff <(echo "$theirs") <(comparable everything) || fail "the containers differ"
+on ops100 docker rm --force everything.pre-herd everything >/dev/null
+
+log "a census"
+work_in /root/shop
+compose shop up --detach --wait
+sql shop-web_app-1 'CREATE TABLE items AS SELECT generate_series(1, 1000)'
+on ops100 docker exec shop-web_app-1 touch /uploads/picture
+on ops100 sh -c 'docker exec shop-outsider-1 touch /etc/edited && docker commit shop-outsider-1 pet:1 &&
+  docker run --detach --init --name pet pet:1' >/dev/null
+before=$(running)
+expect 1 ops100 herdc import host "admin@ops100=$(address_of ops100)" -o /root/census/cluster.herd
+assert_output 'ops100/pet: the image pet:1 is handcrafted'
+assert_output 'ops100/shop-outsider-1: 1 changed file outside its mounts, such as /etc/edited'
+on ops100 test -f /root/census/images/pet-image/Dockerfile || fail "the handcrafted image has no skeleton"
+assert_equal "the containers" "$before" "$(running)"
+on ops100 docker rm --force pet >/dev/null
+
+log "refusals"
+before=$(running)
+expect 0 ops100 herdc import host "admin@ops100=$(address_of ops100)"
+on ops100 cat cluster.herd
+assert_equal "the mode of the secret" 600 "$(on ops100 stat --format %a secrets/pgpassword)"
+run ops100 herdc deploy --yes
+refused_with 'use --adopt'
+adopt
+refused_with '--discard-changes=shop-outsider-1'
+on ops100 sed -i.good 's|"shop/outsider"|"nothing"|' cluster.herd
+adopt
+refused_with 'no service adopts it'
+on ops100 docker create --name db 127.0.0.1:5000/acme/shop:1 >/dev/null
+adopt
+refused_with 'another container is named db'
+on ops100 docker rm db >/dev/null
+assert_equal "the containers" "$before" "$(running)"
+
+log "a broken health check of the last service"
+on ops100 sh -c 'sed s/index.html/missing/ cluster.herd.good >cluster.herd'
+adopt --discard-changes shop-outsider-1
+refused_with 'Restore the previous containers'
+assert_equal "the containers" "$before" "$(running)"
+wait_for 60 "the old database" sql shop-web_app-1 'SELECT 1'
+sql shop-web_app-1 'INSERT INTO items VALUES (1001)'
+assert_page
+
+log "the adoption"
+on ops100 mv cluster.herd.good cluster.herd
+adopt --discard-changes shop-outsider-1
+assert_equal "the exit status" 0 "$code"
+assert_equal "the containers" "/db:unless-stopped /outsider:no /web-app:always" "$(running)"
+assert_equal "the rows" 1001 "$(sql web-app 'SELECT count(*) FROM items')"
+on ops100 docker exec web-app test -e /uploads/picture || fail "the anonymous volume is gone"
+assert_page
+expect 0 ops100 herdc status
+
+log "networks"
+database=$(on ops100 docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' db)
+expect 0 ops100 docker exec web-app pg_isready --host "$database"
+expect 2 ops100 docker exec outsider pg_isready --host "$database"
+expect 0 ops100 docker exec outsider busybox wget -q -O - http://web_app/
+on ops100 docker exec db busybox nc -w 2 "$network.1" 80 </dev/null && fail "the internal network reaches the outside"
+on ops100 docker network disconnect herd-shop_internal_backend db
+expect 0 ops100 herdc deploy --yes
+assert_equal "the rows" 1001 "$(sql web-app 'SELECT count(*) FROM items')"
+expect 0 ops100 herdc exec web-app --rm -- pg_isready --host sql_server
+
+log "pruning"
+assert_equal "the old containers" 3 "$(on ops100 docker ps --all --quiet --filter name=pre-herd | wc -l)"
+expect 0 ops100 herdc deploy --yes --prune
+assert_equal "the old containers" "" "$(on ops100 docker ps --all --quiet --filter name=pre-herd)"
+assert_equal "the rows" 1001 "$(sql web-app 'SELECT count(*) FROM items')"
