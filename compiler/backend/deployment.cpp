@@ -112,7 +112,8 @@ class DeploymentBuilder {
                          topology::architecture_of(group), source.address});
     host.is_retired = source.is_retired;
     if (const auto os = topology::os_of(group); os && pxe_ && !source.mac.empty() && !source.is_retired) {
-      const auto* build = input_.images.contexts.at(*os).any_build();
+      const auto context = input_.images.contexts.find(*os);  // `herdc logs` prepares no images
+      const auto* build = context == input_.images.contexts.end() ? nullptr : context->second.any_build();
       host.os = {model_[*os].name, build == nullptr ? "" : build->id, topology::publisher_name(model_, *os),
                  *pxe_.port()};
     }

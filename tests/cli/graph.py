@@ -64,7 +64,7 @@ class Graph(Case):
         text = self.graph(FACTUAL)
         self.assertRegex(text, r"edge +proxy on 3 hosts\n +sends requests to marathon, mesos-master, chronos, postgis and web\n")
         self.assertIn("ops: 3 hosts, each 16 cpus, 64 GiB\n", text)
-        self.assertEqual(text.count("7.5 of 16 cpus (47 %), 6 GiB of 64 GiB (9 %)"), 3)
+        self.assertEqual(text.count("9.5 of 16 cpus (59 %), 7 GiB of 64 GiB (11 %)"), 3)
         self.assertIn("6 of 1600 cpus (<1 %), 8 GiB of 6.25 TiB (<1 %)", text)
 
     def test_json_has_each_declaration(self):
@@ -165,7 +165,7 @@ service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(
         for there in "edge", "marathon", "mesos-master", "zookeeper", "chronos", "ops120":
             self.assertIn(there, text)
         self.assertNotIn("slaves, 200 hosts", text)  # the pool does not depend on Marathon
-        self.assertIn("7.5 of 16 cpus", self.graph("--around=zookeeper", FACTUAL))
+        self.assertIn("9.5 of 16 cpus", self.graph("--around=zookeeper", FACTUAL))
         volume = self.graph("--around=mesos-workdir", FACTUAL)  # only --all draws volumes
         self.assertIn("    mounts mesos-workdir\n", volume)
         self.assertNotIn("zookeeper", volume)

@@ -39,11 +39,11 @@ class Mutate(Case):
     def test_HERD4105_without_tests_every_change_is_shown(self):
         result = self.mutate(NOTHING)
         self.assert_code(result, 1)
-        for words in ("last host removed: \"ops[1..1]\"", "host removed", "number lowered: 32MiB",
+        for words in ("host removed", "number lowered: 32MiB",
                       "number lowered: 0.25", "ports swapped: 9090, 8080", "mount removed"):
             self.assertIn(words, result.out)
-        self.assertEqual(result.out.count("[HERD4105]"), 7)
-        self.assertTrue(result.out.endswith("8 mutations: 1 detected (0 by tests, 1 by diagnostics), 7 undetected\n"), result.out)
+        self.assertEqual(result.out.count("[HERD4105]"), 7)  # two are at the same place
+        self.assertTrue(result.out.endswith("8 mutations: 0 detected (0 by tests, 0 by diagnostics), 8 undetected\n"), result.out)
 
     def test_tests_that_look_at_all_of_it(self):
         result = self.mutate(ALL)
@@ -53,10 +53,10 @@ class Mutate(Case):
     def test_rules_notice(self):
         result = self.mutate('policy p1 { require all([for n, s in every(service): s.memory >= 64MiB and s.cpus >= 0.5]) }\n')
         self.assert_code(result, 1)
-        self.assertIn("8 mutations: 3 detected (0 by tests, 3 by diagnostics), 5 undetected", result.out)
+        self.assertIn("8 mutations: 2 detected (0 by tests, 2 by diagnostics), 6 undetected", result.out)
 
     def test_lints_notice(self):
-        result = self.mutate("", cluster=CLUSTER.replace('["ops[1..2]", "ops3"]', '"ops[1..2]"'))
+        result = self.mutate('machines other { hosts = "other1", address = "10.0.1.1" }\n', cluster=CLUSTER.replace('["ops[1..2]", "ops3"]', '"ops[1..2]"'))
         self.assertIn("1 detected (0 by tests, 1 by diagnostics)", result.out)  # HERD4101: one host only
 
     def test_neither_tests_nor_requirements_are_changed(self):

@@ -145,7 +145,7 @@ TEST_CASE("values that are passed to Docker") {
   check_type(Scalar::env_name, {"A", "_a1", "PATH_2"},
              {"", "1A", "A-B", "A=B", "A B", "É", "A\n", std::string("A\0", 2), std::string(255, 'A')});
   check_type(Scalar::label_name, {"a", "org.example/x", "A-b_c.d"},
-             {"", "-a", ".a", "a=b", "a b", "org.herdc.x", "a\n", std::string(129, 'a')});
+             {"", "-a", ".a", "a=b", "a b", "org.herdc.x", "a\n", std::string(256, 'a')});
   check_type(Scalar::signal, {"SIGTERM", "SIGINT", "SIGKILL", "SIGRTMIN+3"},
              {"", "TERM", "9", "SIG", "sigterm", "SIGTERM ", "SIGFOO"});
   check_type(Scalar::mode, {"0644", "0755"}, {"", "644", "755", "0777", "4755", "u+x"});

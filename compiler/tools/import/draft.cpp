@@ -126,7 +126,7 @@ class Renderer {
         width += block.fields[i].key.size() + block.fields[i].value.text.size() + 5;
       const bool is_list = first.key.empty(),
                  is_inline = members.size() == 1 || width <= longest_inline_group;
-      text_ += name + (is_list ? " = [" : " {");
+      text_ += name + (is_list ? " = [" : name == "hosts" ? " = {" : " {");
       const auto* separator = "";
       for (const auto& group : groups_of(block, members, depth + 1)) {
         text_ += fmt::format("{}{}", std::exchange(separator, is_inline || is_list ? "," : ""),

@@ -48,7 +48,7 @@ restrict() {
 
 # Prints the rules of a network. Before version 28, Docker forwards packets that a neighbor routes directly to the address
 # of a container.
-cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge "$@") ! -i $(cluster_bridge "$@") -m conntrack ! --ctstate DNAT -j DROP"; } # [NAME]
+network_rules() { echo "4 -A HERD-FORWARD -o $(bridge_of "$1") ! -i $(bridge_of "$1") -m conntrack ! --ctstate DNAT -j DROP"; } # NAME
 
 service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
 
@@ -57,12 +57,12 @@ network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 create_network() { # NAME
   local mtu name=${1#herd-}
   local -a options=()
-  set_rules "$name" "$(cluster_rules "$name")" || return
+  set_rules "$name" "$(network_rules "$name")" || return
   ! network_id "$1" >/dev/null || return 0
   [[ $name != "${first_name}_internal_"* ]] || options=(--internal)
   # dockerd applies its `mtu` setting only to the default bridge.
   mtu=$(docker network inspect --format '{{index .Options "com.docker.network.driver.mtu"}}' bridge 2>/dev/null) || true
-  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(cluster_bridge "$name")" \
+  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(bridge_of "$name")" \
     ${mtu:+"--opt=com.docker.network.driver.mtu=$mtu"} "${options[@]}" "$1"
 }
 
@@ -129,7 +129,7 @@ find_firewall_drift() {
     return
   fi
   if [[ -n $cluster_network ]] && cached "network $cluster_network" network_id "$cluster_network"; then
-    cached rules cluster_rules && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
+    cached rules network_rules "$first_name" && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
   elif [[ -z $rules ]] || firewall_is_active; then
     return 0
   fi

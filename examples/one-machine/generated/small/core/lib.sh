@@ -1114,8 +1114,8 @@ require_safe_start() {
 readonly firewall_dir=/etc/herd/firewall firewall_state=/run/herd/firewall.loaded
 readonly firewall_drop_in=/etc/systemd/system/docker.service.d/herd-firewall.conf
 
-# Prints the name of the interface of the Docker network herd-NAME, by default the cluster's. It can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"${1:-$first_name}")"; } # [NAME]
+# Prints the name of the interface of the Docker network herd-NAME, which can have at most 15 characters.
+bridge_of() { printf 'br-herd-%.7s' "$(sha256sum <<<"$1")"; } # NAME
 
 # restrict_host_port MATCH CLIENT...: prints the rules for a port on which a process of the host listens.
 restrict_host_port() {
@@ -1127,7 +1127,7 @@ restrict_host_port() {
 # first word of each line is the IP version. A CLIENT is a network, or `cluster`; see `expand_clients`.
 allow_only() {
   local client
-  for client in lo docker0 "$(cluster_bridge)"; do echo "$1 -i $client -j RETURN"; done
+  for client in lo docker0 "$(bridge_of "$first_name")"; do echo "$1 -i $client -j RETURN"; done
   for client in "${@:2}"; do
     if [[ $client == cluster ]]; then echo "@$deployment ${1#4 }"; else echo "$1 -s $client -j RETURN"; fi
   done
@@ -1291,7 +1291,7 @@ restrict() {
 
 # Prints the rules of a network. Before version 28, Docker forwards packets that a neighbor routes directly to the address
 # of a container.
-cluster_rules() { echo "4 -A HERD-FORWARD -o $(cluster_bridge "$@") ! -i $(cluster_bridge "$@") -m conntrack ! --ctstate DNAT -j DROP"; } # [NAME]
+network_rules() { echo "4 -A HERD-FORWARD -o $(bridge_of "$1") ! -i $(bridge_of "$1") -m conntrack ! --ctstate DNAT -j DROP"; } # NAME
 
 service_rules_file() { printf '%s' "$firewall_dir/$first_name.$1.rules"; } # SERVICE
 
@@ -1300,12 +1300,12 @@ network_id() { docker network inspect --format '{{.Id}}' "$1" 2>/dev/null; }
 create_network() { # NAME
   local mtu name=${1#herd-}
   local -a options=()
-  set_rules "$name" "$(cluster_rules "$name")" || return
+  set_rules "$name" "$(network_rules "$name")" || return
   ! network_id "$1" >/dev/null || return 0
   [[ $name != "${first_name}_internal_"* ]] || options=(--internal)
   # dockerd applies its `mtu` setting only to the default bridge.
   mtu=$(docker network inspect --format '{{index .Options "com.docker.network.driver.mtu"}}' bridge 2>/dev/null) || true
-  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(cluster_bridge "$name")" \
+  docker_quiet network create --label=org.herdc.cluster="$first_name" --opt=com.docker.network.bridge.name="$(bridge_of "$name")" \
     ${mtu:+"--opt=com.docker.network.driver.mtu=$mtu"} "${options[@]}" "$1"
 }
 
@@ -1372,7 +1372,7 @@ find_firewall_drift() {
     return
   fi
   if [[ -n $cluster_network ]] && cached "network $cluster_network" network_id "$cluster_network"; then
-    cached rules cluster_rules && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
+    cached rules network_rules "$first_name" && has_contents "$firewall_dir/$first_name.rules" "$answer" && firewall_is_active && return 0
   elif [[ -z $rules ]] || firewall_is_active; then
     return 0
   fi

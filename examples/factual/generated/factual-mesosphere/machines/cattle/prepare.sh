@@ -1259,8 +1259,8 @@ configure_boot_host() {
 readonly firewall_dir=/etc/herd/firewall firewall_state=/run/herd/firewall.loaded
 readonly firewall_drop_in=/etc/systemd/system/docker.service.d/herd-firewall.conf
 
-# Prints the name of the interface of the Docker network herd-NAME, by default the cluster's. It can have at most 15 characters.
-cluster_bridge() { printf 'br-herd-%.7s' "$(sha256sum <<<"${1:-$first_name}")"; } # [NAME]
+# Prints the name of the interface of the Docker network herd-NAME, which can have at most 15 characters.
+bridge_of() { printf 'br-herd-%.7s' "$(sha256sum <<<"$1")"; } # NAME
 
 # restrict_host_port MATCH CLIENT...: prints the rules for a port on which a process of the host listens.
 restrict_host_port() {
@@ -1272,7 +1272,7 @@ restrict_host_port() {
 # first word of each line is the IP version. A CLIENT is a network, or `cluster`; see `expand_clients`.
 allow_only() {
   local client
-  for client in lo docker0 "$(cluster_bridge)"; do echo "$1 -i $client -j RETURN"; done
+  for client in lo docker0 "$(bridge_of "$first_name")"; do echo "$1 -i $client -j RETURN"; done
   for client in "${@:2}"; do
     if [[ $client == cluster ]]; then echo "@$deployment ${1#4 }"; else echo "$1 -s $client -j RETURN"; fi
   done

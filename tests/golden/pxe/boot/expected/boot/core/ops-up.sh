@@ -13,6 +13,7 @@ group=ops
 
 # Each service and its hosts, in start order.
 services=(
+  'kea ops10 ops11'
   'netboot ops10 ops11'
   'netboot-host ops10 ops11'
   'netboot-with-firmware ops10 ops11'

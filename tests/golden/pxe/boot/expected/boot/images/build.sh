@@ -21,6 +21,7 @@ bases=(
 images=(
   'host boot/host:fce1a3b2b33e75229533384e8621942c'
   'pull boot/pull:e3a110c836f15286bdd4724c387e1d1f'
+  'kea boot/kea:2c5dd050396453809050b71f53154857'
   'tftp boot/tftp:fe2d144516d785f4a0abfef91c898819'
   'with-firmware boot/with-firmware:c54ad6d75defa45620bbd18e2a2a6110'
 )
@@ -34,6 +35,9 @@ options_of() {
         '--build-arg=PACKAGES=docker-cli linux-sysctl-defaults'
       )
       is_host_image=yes
+      ;;
+    kea)
+      parents=(pull)
       ;;
     tftp)
       parents=(pull)

@@ -1,0 +1,1 @@
+<<< embedded: stdlib/kea/hook.sh >>>
