@@ -140,7 +140,7 @@ expect "$(wc -l <hosts)" 203 "the number of hosts"
 mapfile -t names < <(grep -o "^[a-z]*\.$d" "$tree/haproxy/edge.map")
 for script in "$tree"/core/*.sh; do
   name=$(basename "$script" .sh)
-  [[ $name == @(lib|*-up|*-members) ]] || names+=("$name.$d")
+  [[ $name == @(lib|*-up|*-members|boot-*) ]] || names+=("$name.$d") # nothing connects to the publishers of host images
 done
 for server in "${ops[@]}"; do server "host${server##*.}" "$server" "$tree/dns"; done
 for server in "${ops[@]}"; do
