@@ -143,23 +143,23 @@ class RoleCheck {
   /// Returns the selectors of a file system's disks, or none after an error.
   std::vector<std::string> check_selectors(const std::string& mount, model::DiskView disk,
                                            model::HostId host) {
-    std::vector<std::string> texts;
+    std::vector<std::string> strings;
     for (const auto& [text, origins] : selectors_of(disk, host)) {
       if (text.empty())
         reject_disk(origins.front(), mount,
                     fmt::format("it does not select one disk on `{}`", model_.hosts[host].name),
                     "for every host that has a `mac`, set exactly one of `path`, `serial`, and `min_size` or "
                     "`max_size`");
-      else if (std::ranges::count(texts, text) > 0)
+      else if (std::ranges::count(strings, text) > 0)
         reject_disk(origins.front(), mount, "`device` and `mirror` are the same disk",
                     "select another disk for `mirror`");
-      texts.push_back(text);
+      strings.push_back(text);
     }
     for (const auto device : {disk.device(), disk.mirror()})
       if (const auto least = device.min_size().at(host), most = device.max_size().at(host);
           least && most && least->count > most->count)
         reject_disk(least.span(), mount, "`min_size` is greater than `max_size`", "exchange the two");
-    return failed_disks_.contains(mount) ? std::vector<std::string>{} : texts;
+    return failed_disks_.contains(mount) ? std::vector<std::string>{} : strings;
   }
 
   /// Checks how the file systems of one host share its disks.

@@ -196,7 +196,7 @@ class ServiceConverter {
   void add_words(const char* field, const Input& words) {
     Expression list("");
     std::string option;
-    for (const auto& word : texts_of(words)) {
+    for (const auto& word : strings_of(words)) {
       auto item =
           draft_.hide_secrets(block_.name, std::exchange(option, dockerfile::pending_option(word)), word);
       if (!item.text.starts_with('"')) item.text = "\"\\(" + item.text + ")\"";
@@ -273,11 +273,11 @@ class ServiceConverter {
   void add_gpus(const Input& device) {
     if (device["driver"] && device["driver"].text() != "nvidia")
       return draft_.lose(device.path(), "only NVIDIA's GPUs are supported");
-    auto capabilities = texts_of(device["capabilities"]);
+    auto capabilities = strings_of(device["capabilities"]);
     std::erase(capabilities, "gpu");
     const auto count = integer_of(device["count"].text());
     std::vector entries{device["device_ids"]
-                            ? "ids = " + quote_all(texts_of(device["device_ids"]))
+                            ? "ids = " + quote_all(strings_of(device["device_ids"]))
                             : "count = " + (count > 0 ? std::to_string(count) : quote("all"))};
     if (!capabilities.empty()) entries.push_back("capabilities = " + quote_all(capabilities));
     block_.set("gpus", record(entries), device.path());
@@ -617,7 +617,7 @@ class ServiceConverter {
   void add_health_check() {
     const auto check = service_["healthcheck"];
     if (!check) return;
-    auto words = texts_of(check["test"]);
+    auto words = strings_of(check["test"]);
     if (check["disable"].is_true() || (!words.empty() && words.front() == "NONE")) {
       check.accept();
       return block_.append("docker_flags", quote("--no-healthcheck"), check.path());
@@ -645,7 +645,7 @@ class ServiceConverter {
 
   void add_host_options() {
     for (const auto& [key, field] : {Pair{"cap_add", "add"}, Pair{"cap_drop", "drop"}}) {
-      auto names = texts_of(service_[key]);
+      auto names = strings_of(service_[key]);
       for (auto& name : names) name = replace_all(to_upper(name), "CAP_", "");
       if (!names.empty())
         block_.put("capabilities", std::string(field), quote_all(names), service_[key].path());

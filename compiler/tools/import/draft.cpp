@@ -157,9 +157,9 @@ std::string key_literal(const std::string& text) {
   return word.matches(text) && !is_keyword(text) ? text : quote(text);
 }
 
-std::string quote_all(const std::vector<std::string>& texts) {
+std::string quote_all(const std::vector<std::string>& strings) {
   std::vector<std::string> literals;
-  for (const auto& text : texts) literals.push_back(quote(text));
+  for (const auto& text : strings) literals.push_back(quote(text));
   return "[" + join(literals, ", ") + "]";
 }
 
@@ -172,10 +172,10 @@ std::string record(const std::vector<std::string>& entries) {
   return entries.empty() ? "{}" : "{ " + join(entries, ", ") + " }";
 }
 
-std::vector<std::string> texts_of(const Input& list) {
-  std::vector<std::string> texts;
-  for (const auto& item : list.items()) texts.push_back(item.text());
-  return texts;
+std::vector<std::string> strings_of(const Input& list) {
+  std::vector<std::string> strings;
+  for (const auto& item : list.items()) strings.push_back(item.text());
+  return strings;
 }
 
 std::string size_literal(std::int64_t bytes) {

@@ -29,13 +29,13 @@ std::string quote(std::string_view text);
 /// Returns `text` as the key of a map, in quotes if it needs them.
 std::string key_literal(const std::string& text);
 /// Returns a list of string literals.
-std::string quote_all(const std::vector<std::string>& texts);
+std::string quote_all(const std::vector<std::string>& strings);
 /// Returns an image reference as a literal, which must have a tag or a digest.
 std::string image_literal(const std::string& reference);
 /// Returns `{ a, b }`.
 std::string record(const std::vector<std::string>& entries);
 /// Reads each of the `items` of `list`.
-std::vector<std::string> texts_of(const Input& list);
+std::vector<std::string> strings_of(const Input& list);
 /// Each returns a literal such as `512MiB` or `90s`.
 std::string size_literal(std::int64_t bytes);
 std::string duration_literal(std::int64_t milliseconds);
@@ -112,7 +112,7 @@ struct Draft {
 
 /// The unformatted text of a draft.
 struct Rendering {
-  /// The bytes that stand for some fields of a block, or for the block itself if `fields` is empty.
+  /// The bytes that represent some fields of a block, or for the block itself if `fields` is empty.
   struct Region {
     std::size_t begin, end;
     std::size_t block;

@@ -14,9 +14,9 @@ using Groups = std::map<std::string, std::vector<std::string>>;
 void add_members(const Input& inventory, const std::string& group, std::set<std::string>& visited,
                  std::vector<std::string>& hosts) {
   if (!visited.insert(group).second) return;
-  for (const auto& host : texts_of(inventory[group]["hosts"]))
+  for (const auto& host : strings_of(inventory[group]["hosts"]))
     if (std::ranges::count(hosts, host) == 0) hosts.push_back(host);
-  for (const auto& child : texts_of(inventory[group]["children"]))
+  for (const auto& child : strings_of(inventory[group]["children"]))
     add_members(inventory, child, visited, hosts);
 }
 

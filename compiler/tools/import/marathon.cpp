@@ -147,7 +147,7 @@ class AppConverter {
 
   void add_process() {
     copy("cmd", app_["cmd"], quote(app_["cmd"].text()), quote(""));
-    copy("args", app_["args"], quote_all(texts_of(app_["args"])), "[]");
+    copy("args", app_["args"], quote_all(strings_of(app_["args"])), "[]");
     if (app_["user"] && docker_["image"] && to_upper(container_["type"].text()) != "MESOS")
       block_.put("marathon", "user", quote(app_["user"].text()), app_["user"].path());
     else
@@ -318,9 +318,9 @@ class AppConverter {
 
   void add_scheduling() {
     for (const auto& constraint : app_["constraints"].items())
-      block_.append("constraints", quote_all(texts_of(constraint)), constraint.path());
-    copy("accepted_roles", app_["acceptedResourceRoles"], quote_all(texts_of(app_["acceptedResourceRoles"])),
-         "[]");
+      block_.append("constraints", quote_all(strings_of(constraint)), constraint.path());
+    copy("accepted_roles", app_["acceptedResourceRoles"],
+         quote_all(strings_of(app_["acceptedResourceRoles"])), "[]");
     for (const auto& share : app_["upgradeStrategy"].items())
       block_.put("upgrade", schema::snake_case(share.key()), share.text(), share.path());
     for (const auto& dependency : app_["dependencies"].items()) {

@@ -2456,7 +2456,7 @@ find_unmanaged() {
 
 declare -A predecessors=() # the entry of `adopts` that selects each container, by ID
 
-# Lets the container in `adopts` stand for that of a service which has none yet, and sets `predecessors`.
+# Treats the container in `adopts` as that of a service which has none yet, and sets `predecessors`.
 find_predecessor() {
   local entry id own=''
   predecessors=()
