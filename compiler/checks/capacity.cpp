@@ -110,7 +110,8 @@ void check_tmpfs_size(const Model& model, DiagnosticSink& sink) {
     const auto memory = workload.memory();
     if (!memory || !workload.tmpfs()) continue;
     model::Bytes total;
-    for (const auto& [path, tmpfs] : workload.tmpfs()) total.count += tmpfs.size()->count;
+    for (const auto& [path, tmpfs] : workload.tmpfs())
+      if (tmpfs.size()) total.count += tmpfs.size()->count;
     if (total.count < memory->count + workload.swap().value_or({}).count) continue;
     sink.report(catalog::tmpfs_too_large, workload.tmpfs().span(), workload->name, to_text(total),
                 to_text(*memory))

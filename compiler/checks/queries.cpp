@@ -115,11 +115,6 @@ std::optional<std::int64_t> published_number(PortView port) {
   return (port.host_port() ? port.host_port() : port.listen()).optional();
 }
 
-bool is_within(std::string_view path, std::string_view directory) {
-  return path == directory || directory == "/" ||
-         (path.size() > directory.size() && path.starts_with(directory) && path[directory.size()] == '/');
-}
-
 std::string quoted_names(const Model& model, const std::vector<HostId>& hosts) {
   std::vector<std::string> names;
   for (const auto host : hosts) names.push_back(fmt::format("`{}`", model.hosts[host].name));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "compiler/model/views.h"
+#include "compiler/support/base/file_system.h"
 
 /// Queries on the model that several rules share.
 namespace herdc::checks {
@@ -65,9 +66,6 @@ std::int64_t instance_count(Workload workload);
 
 /// Returns the number of a service's port on the host, or std::nullopt if the port has no number.
 std::optional<std::int64_t> published_number(PortView port);
-
-/// Returns whether `path` is `directory` or is below it.
-bool is_within(std::string_view path, std::string_view directory);
 
 /// Formats names for a message: "`ops1`, `ops2` and `ops3`".
 std::string quoted_names(const Model& model, const std::vector<HostId>& hosts);

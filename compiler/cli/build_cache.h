@@ -35,6 +35,7 @@ class RecordingFileSystem : public FileSystem {
   Result<std::string> read_part(const std::string& path, std::uint64_t offset,
                                 std::size_t size) const override;
   Result<std::string> read_link(const std::string& path) const override;
+  std::string location() const override { return files_->location(); }
 
   const std::map<FileQuery, std::string>& answers() const { return answers_; }
 

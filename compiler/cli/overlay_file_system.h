@@ -40,6 +40,7 @@ class OverlayFileSystem : public FileSystem {
     return found->second.substr(std::min<std::uint64_t>(offset, found->second.size()), size);
   }
   Result<std::string> read_link(const std::string& path) const override { return files_->read_link(path); }
+  std::string location() const override { return files_->location(); }
 
   std::map<std::string, std::string> contents;  ///< by path
 
@@ -48,7 +49,7 @@ class OverlayFileSystem : public FileSystem {
     const auto prefix = directory.empty() ? "" : directory + "/";
     std::set<std::string> names;
     for (const auto& [path, bytes] : contents)
-      if (path.starts_with(prefix))
+      if (path != directory && is_within(path, directory))
         names.insert(path.substr(prefix.size(), path.find('/', prefix.size()) - prefix.size()));
     return names;
   }

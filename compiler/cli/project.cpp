@@ -11,6 +11,7 @@
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/repository.h"
 
 namespace herdc::cli {
 namespace {
@@ -50,7 +51,7 @@ std::optional<Project> open_project(const std::string& file, Environment& enviro
   Project project;
   project.root = slash == std::string::npos ? "." : slash == 0 ? "/" : file.substr(0, slash);
   project.entry = slash == std::string::npos ? file : file.substr(slash + 1);
-  auto files = environment.open(project.root);
+  auto files = platform::open_working_tree(project.root, environment);
   if (!files) {
     report_fatal(files.failure().message, environment);
     return std::nullopt;

@@ -234,6 +234,45 @@ class Contexts(Case):
         self.write("app/b", "x")
         self.assertEqual(self.context(), ["Dockerfile", "Dockerfile.dockerignore", "a"])
 
+    def enter_subdirectory(self, more):
+        """Makes the test's directory a repository, and continues with a project in deploy/prod."""
+        self.git("init", "--quiet")
+        self.directory /= "deploy/prod"
+        self.cluster(more=more)
+
+    def test_files_elsewhere_in_the_repository(self):
+        self.write("modules/tools.herd", 'image tools { base = debian, steps = [{ copy = "../app/a", to = "/a" }] }\n')
+        self.write("app/a", "one")
+        self.enter_subdirectory('use "../../modules"\nimage app { dockerfile = "../../app/Dockerfile" }\n')
+        self.assertEqual(self.context(), ["Dockerfile", "a"])
+        self.git("add", ":/")
+        self.git("commit", "--message", "first")
+        self.assert_code(self.herdc("plan", "--exit-code"), 0)
+        self.write("../../app/a", "two")
+        self.assertTrue(self.is_out_of_date())
+        self.assertIn("image tools", self.herdc("plan").out)
+        self.assert_code(self.herdc("build"), 0)
+        self.assertEqual([path.read_text() for path in self.directory.glob("generated/demo/images/tools/**/a")], ["two"])
+
+    def test_a_context_around_the_project_lacks_its_outputs(self):
+        self.enter_subdirectory('image app { dockerfile = "../../app/Dockerfile", context = ".." }\n')
+        self.assertEqual(self.context(), ["prod/cluster.herd"])
+
+    def test_only_committed_files_of_the_repository_are_read(self):
+        self.write(".gitignore", "/deploy/local.json\n")
+        self.write("deploy/local.json", "1")
+        self.write("deploy/shared.json", "1")
+        (self.directory / "link").symlink_to("/etc")
+        self.enter_subdirectory("")
+        for path, reason in [("../local.json", "git ignores it"), ("../../.git/config", "`.git`"), ("../../link/passwd", "symbolic link"),
+                             ("../../../a.json", "outside the project and its git repository")]:
+            self.cluster(more=f'let _data = json("{path}")\nchange web {{ env {{ A = _data }} }}\n')
+            self.assertIn(reason, self.herdc("check").err)
+        self.cluster(more='change web { env { A = json("../shared.json") } }\n')
+        self.assert_code(self.herdc("check"), 0)
+        shutil.rmtree(self.directory / "../../.git")
+        self.assertIn("outside the project", self.herdc("check").err)
+
     def test_an_unusable_ignore_file_is_an_error(self):
         for text in "ok\n[a\n", "ok\n!\n", "ok\nbin\\Debug\n", "ok\n" + "tls.key".encode("utf-16-le").decode():
             self.write("app/.dockerignore", text)

@@ -64,6 +64,15 @@ class Compose(Import):
         self.assertRegex(result.out, r"(?s)Lost:.*healthcheck.*build.args.DB")
         self.assertNotRegex(self.source(), "Ohs8eiTa|other|config")
 
+    def test_a_build_context_around_the_project(self):
+        self.write(".git/HEAD", "")
+        self.write("Dockerfile", "FROM debian:13\nCOPY . /app\n")
+        web = {"build": {"context": str(self.directory)}, "environment": {"DB_PASSWORD": "Ohs8eiTa"}, "tmpfs": ["/scratch"]}
+        self.assert_code(self.compose({"web": web}, "-o", "infra/cluster.herd"), 0)
+        self.assertIn('dockerfile = "../Dockerfile"', (self.directory / "infra/cluster.herd").read_text())
+        self.assertIn("/infra/secrets\n", (self.directory / "Dockerfile.dockerignore").read_text())
+        self.assert_code(self.herdc("build", "infra"), 0)
+
     def test_an_alias_that_would_be_ambiguous_is_a_loss(self):
         services = {f"{name}{n}": {"image": "nginx:1", **more} for n in (1, 2) for name, more in [("db", {}), ("web", {"links": [f"db{n}:sql"]})]}
         self.assert_code(self.compose(services), 1)

@@ -87,11 +87,11 @@ class RunOptionBuilder {
 
   void add_tmpfs(const std::string& path, model::TmpfsView tmpfs) {
     check_tmpfs_path(path, tmpfs.span());
-    const auto size = *tmpfs.size();
-    if (size.count < 4096)
-      sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(size),
+    const auto size = tmpfs.size();
+    if (size && size->count < 4096)
+      sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(*size),
                    "of at least 4k (0 means unlimited)");
-    auto text = path + ":size=" + tmpfs_size(size);
+    auto text = path + (size ? ":size=" + tmpfs_size(*size) : ":rw");
     const auto owner = data_owner(model_, workload_);
     if (const auto colon = owner.find(':'); !owner.empty() && owner != "0:0")
       text += ",uid=" + owner.substr(0, colon) + ",gid=" + owner.substr(colon + 1);

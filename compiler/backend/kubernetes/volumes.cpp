@@ -80,7 +80,7 @@ void add_memory_directory(Builder& builder, const Document& name, const std::str
                           model::Typed<model::Bytes> size) {
   auto& directory = add_volume(builder, name).object_at("emptyDir", name.span);
   directory.put("medium", text("Memory", name.span));
-  directory.put("sizeLimit", quantity(*size, size.span()));
+  if (size) directory.put("sizeLimit", quantity(*size, size.span()));
   add_mount(builder, name, path, name.span);
 }
 

@@ -96,10 +96,12 @@ void put_tmpfs(JobBuilder& builder, const std::string& path, model::TmpfsView tm
   if (tmpfs.exec().is_true())
     builder.unsupported(tmpfs.exec().span(), "exec = true",
                         "use a volume; Nomad mounts a tmpfs with `noexec`");
+  auto options = record(span);
+  if (const auto size = tmpfs.size()) options.put("size", Document::integer(size->count, size.span()));
+  options.put("mode", Document::integer(01777, span));
   append(builder.config, "mount",
          record(span, "type", text("tmpfs", span), "target", literal(path, tmpfs.key_span()), "tmpfs_options",
-                record(span, "size", Document::integer(tmpfs.size()->count, tmpfs.size().span()), "mode",
-                       Document::integer(01777, span))));
+                std::move(options)));
 }
 
 void put_container_options(JobBuilder& builder) {

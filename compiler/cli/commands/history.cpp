@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <filesystem>
 #include <ostream>
 
 #include "compiler/backend/output/paths.h"
@@ -42,11 +43,17 @@ Status print_patch(const Project& project, const deploy::History& history, const
   const auto snapshot = entry ? deploy::read_snapshot(remote.hosts(), **entry) : entry.failure();
   if (!snapshot) return snapshot.failure();
   const auto files = differing_files(project, *snapshot);
-  for (const auto& [path, present] : files)  // patch would take such a name for another one
+  const auto name_of = [&](const std::string& path) {
+    return std::filesystem::path(path_in(project, path)).lexically_normal().string();
+  };
+  for (const auto& [path, present] : files) {  // patch would misread or skip these names
     if (path.find_first_of(" \t\"\\") != std::string::npos)
       return Failure{fmt::format("a patch cannot name the file `{}`", path)};
+    if (levels_up(path) > 0 && levels_up(name_of(path)) > 0)
+      return Failure{fmt::format("a patch cannot name `{}`; run this at the top of the repository", path)};
+  }
   for (const auto& [path, present] : files)
-    if (const auto patch = unified_diff(path_in(project, path), present, snapshot->sources.files.at(path));
+    if (const auto patch = unified_diff(name_of(path), present, snapshot->sources.files.at(path));
         platform::output_is_terminal())
       remote.emit({deploy::Event::Type::output, "", "", patch});
     else
@@ -152,6 +159,8 @@ class RollbackCommand {
     std::vector<std::string> steps;
     if (entry.restores.empty()) {
       steps.push_back(fmt::format("git restore --source={:.12} -- {}", entry.commit, project_.root));
+      if (!project_.files->location().empty())
+        steps.emplace_back("# also restore any file that the project uses outside its directory");
     } else {
       std::vector<std::string> paths;
       for (const auto& [path, present] : differing_files(project_, snapshot_))

@@ -17,6 +17,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/repository.h"
 
 namespace herdc::cli {
 namespace {
@@ -73,7 +74,7 @@ class ImportCommand {
 
   Status start() {
     if (auto made = platform::make_directories(project_.root); !made) return made;
-    auto files = environment_.open(project_.root);
+    auto files = platform::open_working_tree(project_.root, environment_);
     if (!files) return files.failure();
     project_.files = std::move(*files);
     for (const auto& path : {project_.entry, std::string(pipeline::lock_file)})
@@ -95,13 +96,21 @@ class ImportCommand {
     return read;
   }
 
-  /// Gives each image whose build context is the whole project an ignore file that also excludes the secrets.
+  /// Gives each image whose build context contains the project an ignore file that also excludes the secrets.
   void keep_secrets_out_of_images() {
-    const auto common = project_.files->read(".dockerignore", 1 << 20);
-    for (auto& block : draft_.blocks)
-      if (!block.whole_project_dockerfile.empty() && !draft_.secrets.empty())
-        block.files[block.whole_project_dockerfile + ".dockerignore"] =
-            fmt::format("{}\n/{}\n", common ? *common : "", draft_.secrets_directory);
+    namespace fs = std::filesystem;
+    if (draft_.secrets.empty()) return;
+    const auto root = fs::weakly_canonical(fs::absolute(project_.root));
+    for (auto& block : draft_.blocks) {
+      if (block.dockerfile.empty()) continue;
+      const auto context = normalize_path(block.context);
+      const auto secrets =
+          (root / draft_.secrets_directory).lexically_relative((root / context).lexically_normal()).string();
+      if (levels_up(secrets) > 0) continue;
+      const auto common = project_.files->read(join_path(context, ".dockerignore"), 1 << 20);
+      block.files[block.dockerfile + ".dockerignore"] =
+          fmt::format("{}\n/{}\n", common ? *common : "", secrets);
+    }
   }
 
   std::string add_machines(const std::vector<NewHost>& hosts, bool is_local) {

@@ -14,6 +14,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_plan.h"
 #include "compiler/support/platform/git.h"
+#include "compiler/support/platform/repository.h"
 
 namespace herdc::cli {
 namespace {
@@ -85,7 +86,7 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
                                      Environment& environment) {
   Project baseline{options.from, project.entry, nullptr};
   if (!options.from.empty())
-    if (auto files = environment.open(options.from)) {
+    if (auto files = platform::open_working_tree(options.from, environment)) {
       if (options.from.find('/') == std::string::npos &&
           !platform::commit_id(project.root, options.from, environment).empty()) {
         report_fatal(fmt::format("`{0}` is both a directory and a git revision; use `./{0}` for the "

@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
+#include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
@@ -14,28 +15,6 @@
 
 namespace herdc::cli {
 namespace {
-
-/// Overlays a project with one mutated file.
-class MutatedFileSystem : public FileSystem {
- public:
-  MutatedFileSystem(const FileSystem& files, std::string path, std::string text)
-      : files_(files), path_(std::move(path)), text_(std::move(text)) {}
-  FileStatus status(const std::string& path) const override { return files_.status(path); }
-  Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
-    if (path == path_) return text_;
-    return files_.read(path, max_bytes);
-  }
-  Result<std::vector<std::string>> list(const std::string& path) const override { return files_.list(path); }
-  Result<std::string> read_part(const std::string& path, std::uint64_t offset,
-                                std::size_t size) const override {
-    return files_.read_part(path, offset, size);
-  }
-  Result<std::string> read_link(const std::string& path) const override { return files_.read_link(path); }
-
- private:
-  const FileSystem& files_;
-  std::string path_, text_;
-};
 
 enum class Outcome { by_test, by_diagnostic, without_effect, undetected };
 
@@ -111,7 +90,8 @@ int mutate(const Project& project, const Options& options, Environment& environm
     if (environment.terminal)
       environment.err << fmt::format("\r{} of {} \x1b[K", i + 1, all.size()) << std::flush;
     const auto& source = sources[all[i].span.file];
-    const MutatedFileSystem edited(*project.files, source.path, tools::apply(all[i], source.text));
+    OverlayFileSystem edited(*project.files);
+    edited.contents[source.path] = tools::apply(all[i], source.text);
     const auto result =
         outcome(tools::run_tests(inputs_for(project, edited, options), options.today, true), before);
     ++outcomes[result];

@@ -132,9 +132,8 @@ Result<Snapshot> parse_snapshot(std::string_view text) {
   if (!document) return document.failure();
   auto [sources, names] = version_from(*document);
   for (const auto& [path, bytes] : sources.files)
-    if (printable(path) != path || std::ranges::any_of(split(path, "/"), [](const auto& part) {
-          return part.empty() || part == ".." || part == ".git";
-        }))
+    if (path.empty() || printable(path) != path || normalize_path(path) != path ||
+        std::ranges::count(split(path, "/"), ".git") > 0)
       return Failure{fmt::format("the stored sources have the invalid path `{}`", path)};
   return Snapshot{std::move(sources), std::move(names)};
 }

@@ -47,6 +47,7 @@ class SourceCollector : public FileSystem {
     return files_.read_part(path, offset, size);
   }
   Result<std::string> read_link(const std::string& path) const override { return files_.read_link(path); }
+  std::string location() const override { return files_.location(); }
 
   /// Returns the sources of `model`, which was compiled from this view.
   Snapshot snapshot(const model::Model& model, const std::string& entry,

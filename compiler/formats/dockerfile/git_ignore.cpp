@@ -35,14 +35,18 @@ std::vector<GitPattern> read_gitignore(const FileSystem& files, const std::strin
   return patterns;
 }
 
+/// Returns the path to the same file that leads through the top of the repository.
+std::string via_top(const std::string& location, const std::string& path) {
+  return join_path(path_to_top(location), normalize_path(join_path(location, path)));
+}
+
 }  // namespace
 
 std::vector<std::string> git_ignored_files(const FileSystem& files, const std::vector<std::string>& paths,
                                            const std::string& root) {
   std::map<std::string, std::vector<GitPattern>> by_directory;  // A key is empty or ends with a slash.
-  const auto top = root.empty() ? 0 : root.size() + 1;
   // The last matching pattern decides, and deeper files take precedence.
-  const auto is_excluded = [&](const std::string& path, bool is_directory) {
+  const auto is_excluded = [&](const std::string& path, std::size_t top, bool is_directory) {
     bool excluded = false;
     for (std::size_t start = top;;) {
       const auto [entry, is_new] = by_directory.try_emplace(path.substr(0, start));
@@ -56,11 +60,13 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
     }
   };
   std::vector<std::string> ignored;
-  for (const auto& path : paths) {
-    bool excluded = is_excluded(path, false);
+  for (const auto& given : paths) {
+    const auto path = root.empty() && levels_up(given) > 0 ? via_top(files.location(), given) : given;
+    const auto top = root.empty() ? 3 * levels_up(path) : root.size() + 1;
+    bool excluded = is_excluded(path, top, false);
     for (auto slash = path.find('/', top); !excluded && slash != path.npos; slash = path.find('/', slash + 1))
-      excluded = is_excluded(path.substr(0, slash), true);
-    if (excluded) ignored.push_back(path);
+      excluded = is_excluded(path.substr(0, slash), top, true);
+    if (excluded) ignored.push_back(given);
   }
   return ignored;
 }

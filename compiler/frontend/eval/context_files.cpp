@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <functional>
 #include <set>
 
@@ -57,10 +56,8 @@ Result<std::string> read_ignore_file(const FileSystem& files, const std::string&
   if (files.status(path).kind == FileKind::symlink) {
     const auto target = files.read_link(path);
     if (!target) return target;
-    const auto resolved =
-        std::filesystem::path(join_path(parent_path(path), *target)).lexically_normal().string();
-    if (target->starts_with('/') || resolved.starts_with("..") ||
-        !resolved.starts_with(directory.empty() ? "" : directory + "/"))
+    const auto resolved = normalize_path(join_path(parent_path(path), *target));
+    if (target->starts_with('/') || !is_within(resolved, directory))
       return Failure{fmt::format("`{}` is a symbolic link that leaves the build context", path)};
     path = resolved;
   }
@@ -138,11 +135,14 @@ std::string find_ignore_file(const FileSystem& files, const std::string& directo
 Result<SourceContext> scan_context(const FileSystem& files, const std::string& directory,
                                    const std::string& ignore_path) {
   auto context = walk_context(files, directory, ignore_path, [&](const std::string& path, FileKind kind) {
+    const auto is_file = [&](const std::string& other) {
+      return files.status(other).kind == FileKind::regular;
+    };
+    const auto name = base_name(path);
     // The manifest identifies a generated directory wherever `--output` has put it.
-    return path == "generated" || path == "herd.lock" || base_name(path) == ".git" ||
-           kind == FileKind::other ||
-           (kind == FileKind::directory &&
-            files.status(path + "/herd.manifest.json").kind == FileKind::regular);
+    return name == "herd.lock" || name == ".git" || kind == FileKind::other || path == "generated" ||
+           (name == "generated" && is_file(join_path(parent_path(path), "herd.lock"))) ||
+           (kind == FileKind::directory && is_file(path + "/herd.manifest.json"));
   });
   if (!context) return context;
   std::vector<std::string> paths;

@@ -136,7 +136,7 @@ InputFiles::Location InputFiles::locate(const std::string& path, Span span, cons
 
 Result<model::Files> InputFiles::read_path(const std::string& path, Span span, const Module* module) {
   const auto target = locate(path, span, module);
-  if (auto problem = check_inside(target.path, package_root(module))) return *problem;
+  if (auto problem = check_inside(target.files, target.path, package_root(module))) return *problem;
   if (target.files.status(*target.path).kind == FileKind::directory)
     return read_all(target, list_directory(target.files, *target.path));
   DirectoryListing listing;
@@ -146,7 +146,7 @@ Result<model::Files> InputFiles::read_path(const std::string& path, Span span, c
 
 Result<model::Files> InputFiles::read_dockerfile(const std::string& path, Span span, const Module* module) {
   const auto target = locate(path, span, module);
-  if (auto problem = check_inside(target.path, package_root(module))) return *problem;
+  if (auto problem = check_inside(target.files, target.path, package_root(module))) return *problem;
   if (target.files.status(*target.path).kind == FileKind::directory)
     return Failure{"expected a Dockerfile, found a directory"};
   if (target.standard) return read_all(target, list_directory(target.files, parent_of(*target.path)));
@@ -158,7 +158,7 @@ Result<model::Files> InputFiles::read_dockerfile(const std::string& path, Span s
 Result<model::Files> InputFiles::find_directory(const std::string& path, Span span,
                                                 const Module* module) const {
   const auto target = locate(path, span, module);
-  if (auto problem = check_inside(target.path, package_root(module))) return *problem;
+  if (auto problem = check_inside(target.files, target.path, package_root(module))) return *problem;
   const auto kind = target.files.status(*target.path).kind;
   if (kind == FileKind::directory) return model::Files{prefix_of(target.standard) + *target.path, {}};
   return Failure{kind == FileKind::missing ? fmt::format("`{}` does not exist", *target.path)
@@ -167,7 +167,7 @@ Result<model::Files> InputFiles::find_directory(const std::string& path, Span sp
 
 Result<model::InputFileId> InputFiles::read_single(const std::string& path, Span span, const Module* module) {
   const auto target = locate(path, span, module);
-  if (auto problem = check_inside(target.path, package_root(module))) return *problem;
+  if (auto problem = check_inside(target.files, target.path, package_root(module))) return *problem;
   if (target.files.status(*target.path).kind == FileKind::directory) return Failure{"it is a directory"};
   std::vector<std::string> found;
   if (auto problem = collect_files(target.files, *target.path, found)) return Failure{*problem};

@@ -32,24 +32,18 @@ Suggestion suggest_file(const FileSystem& files, const std::string& path) {
 
 std::optional<std::string> resolve_relative_path(const std::string& file, std::string_view path) {
   if (path.empty() || path.starts_with('/')) return std::nullopt;
-  std::vector<std::string> parts;
-  for (auto& part : split(fmt::format("{}/{}", parent_of(file), path), "/")) {
-    if (part.empty() || part == ".") continue;
-    if (part != "..")
-      parts.push_back(std::move(part));
-    else if (parts.empty())
-      return std::nullopt;
-    else
-      parts.pop_back();
-  }
-  return join(parts, "/");
+  return normalize_path(join_path(parent_of(file), path));
 }
 
-std::optional<Failure> check_inside(const std::optional<std::string>& path, const std::string& root) {
-  if (!path) return Failure{"the path is outside the project (paths are relative to the source file)"};
+std::optional<Failure> check_inside(const FileSystem& files, const std::optional<std::string>& path,
+                                    const std::string& root) {
+  if (!path) return Failure{"the path must be relative to the source file"};
+  if (const auto levels = levels_up(*path);
+      levels > 0 && files.status(path->substr(0, 3 * levels - 1)).kind != FileKind::directory)
+    return Failure{"the path is outside the project and its git repository"};
   if (std::ranges::any_of(split(*path, "/"), is_git_directory))
     return Failure{"the path is in `.git`, which is not part of the project and may hold credentials"};
-  if (root.empty() || *path == root || path->starts_with(root + "/")) return std::nullopt;
+  if (root.empty() || is_within(*path, root)) return std::nullopt;
   return Failure{"the path is outside the package, so the digest in herd.lock would not cover it"};
 }
 

@@ -20,13 +20,13 @@ std::string parent_of(const std::string& path);
 /// suggestion.
 Suggestion suggest_file(const FileSystem& files, const std::string& path);
 
-/// Resolves `path` against the directory of `file`. Returns std::nullopt if `path` is empty or absolute, or
-/// leaves the project.
+/// Resolves `path` against the directory of `file`. Returns std::nullopt if `path` is empty or absolute.
 std::optional<std::string> resolve_relative_path(const std::string& file, std::string_view path);
 
-/// Returns a failure if `path`, a result of `resolve_relative_path`, is outside the project or outside the
+/// Returns a failure if `path`, a result of `resolve_relative_path`, is outside the repository or outside the
 /// package in the directory `root`, or if it is in `.git`. `root` is "" for the project itself.
-std::optional<Failure> check_inside(const std::optional<std::string>& path, const std::string& root);
+std::optional<Failure> check_inside(const FileSystem& files, const std::optional<std::string>& path,
+                                    const std::string& root);
 
 /// Returns a failure if the project, or the package in `root`, makes git ignore `path`. Such a file is often
 /// a secret, so the compiler interprets none as a source, a template, a data file or a Dockerfile. A file

@@ -84,7 +84,7 @@ class Loader {
 
   void follow(const std::string& from, const Use& use) {
     const auto span = use.span;
-    const auto path = use.path.starts_with('/') ? std::nullopt : resolve_relative_path(from, use.path);
+    const auto path = resolve_relative_path(from, use.path);
     if (const auto problem = check_path(path); !problem.empty()) {
       sink_.report(catalog::cannot_use, span, use.path, problem);
       missing_files_ = true;
@@ -100,15 +100,14 @@ class Loader {
 
   /// Returns why the current unit may not use `path`, or "" if it may.
   std::string check_path(const std::optional<std::string>& path) const {
-    if (!path) return "it is outside the project directory";
-    if (const auto problem = check_inside(path, "")) return problem->message;
-    if (unit_.root.empty() || *path == unit_.root || path->starts_with(unit_.root + "/")) return "";
+    if (const auto problem = check_inside(files_, path, "")) return problem->message;
+    if (unit_.root.empty() || is_within(*path, unit_.root)) return "";
     return fmt::format("it is outside the package `{}`, whose contents are pinned in herd.lock", unit_.root);
   }
 
   /// Loads each package once, however often it is imported.
   void load_package(const std::string& root, const Use& use) {
-    if (root == unit_.root) {
+    if (root == unit_.root || base_name(root) == "..") {
       sink_.report(catalog::cannot_use, use.span, use.path, "a package must be in a subdirectory");
       return;
     }

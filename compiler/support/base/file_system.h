@@ -18,8 +18,9 @@ struct FileStatus {
 
 /// The read-only interface through which the compiler accesses all files.
 ///
-/// Paths are relative to the project root, use `/`, and contain no `.` or `..`; the root is "". Symbolic
-/// links are never followed, so no path can escape the root.
+/// Paths are relative to the project root, use `/`, and are normalized; the root is "". Paths that start
+/// with `..` exist only within the project's repository. Symbolic links are never followed, so no path can
+/// escape it.
 class FileSystem {
  public:
   virtual ~FileSystem() = default;
@@ -40,6 +41,8 @@ class FileSystem {
   virtual Result<std::string> read_link(const std::string& path) const {
     return Failure{"`" + path + "` is not a symbolic link"};
   }
+  /// Returns the path of the root in its repository, or "" if it is the top or in no repository.
+  virtual std::string location() const { return ""; }
 };
 
 /// Returns the directory part of a relative path: "a/b" for "a/b/c", and "" for "a".
@@ -57,5 +60,17 @@ inline std::string base_name(std::string_view path) {
 inline std::string join_path(std::string_view directory, std::string_view name) {
   return std::string(directory).append(directory.empty() || name.empty() ? "" : "/").append(name);
 }
+
+/// Removes `.`, empty components and each `..` that has a directory before it from a relative path.
+std::string normalize_path(std::string_view path);
+
+/// Counts the `..` at the start of a normalized path.
+std::size_t levels_up(std::string_view path);
+
+/// Returns one `..` for each component of `directory`: "../.." for "a/b".
+std::string path_to_top(std::string_view directory);
+
+/// Returns whether `path` is `directory` or below it. Both are normalized, and both may be absolute.
+bool is_within(std::string_view path, std::string_view directory);
 
 }  // namespace herdc

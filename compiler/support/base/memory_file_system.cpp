@@ -36,6 +36,7 @@ Result<std::vector<std::string>> MemoryFileSystem::list(const std::string& path)
   for (auto file = files_.lower_bound(prefix); file != files_.end() && file->first.starts_with(prefix);
        ++file)
     names.insert(file->first.substr(prefix.size(), file->first.find('/', prefix.size()) - prefix.size()));
+  names.erase("..");
   if (names.empty()) return Failure{fmt::format("cannot list `{}`: no such directory", path)};
   return std::vector<std::string>(names.begin(), names.end());
 }

@@ -9,6 +9,7 @@
 
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/repository.h"
 
 namespace herdc::platform {
 namespace {
@@ -243,6 +244,17 @@ std::unique_ptr<FileSystem> checkout(const std::string& directory, Environment& 
   return files ? std::move(*files) : nullptr;
 }
 
+/// Adds the rest of the commit `id` to `files`, which are those at `location` in it.
+std::unique_ptr<FileSystem> within_commit(std::unique_ptr<FileSystem> files, const std::string& location,
+                                          const std::string& directory, const std::string& id,
+                                          std::vector<std::string>& notes, Environment& environment) {
+  const auto top = join_path(directory, path_to_top(find_location(directory)));
+  return within_repository(std::move(files), location, [top, id, &notes, &environment] {
+    auto all = std::make_unique<RevisionFileSystem>(id, checkout(top, environment), notes, environment);
+    return all->add({top, id, id + ":", true}) ? nullptr : std::move(all);
+  });
+}
+
 }  // namespace
 
 std::string commit_id(const std::string& directory, const std::string& revision, Environment& environment) {
@@ -272,7 +284,7 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
       std::make_unique<RevisionFileSystem>(revision, checkout(directory, environment), notes, environment);
   if (const auto error = files->add({directory, id, id + ":./", false}))
     return Failure{fmt::format("cannot list the files of {}: {}", revision, *error)};
-  return std::unique_ptr<FileSystem>(std::move(files));
+  return within_commit(std::move(files), find_location(directory), directory, id, notes, environment);
 }
 
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,
@@ -300,12 +312,13 @@ std::optional<RenamedFile> open_renamed(const std::string& directory, const std:
     if (renamed[i + 2] != now) continue;
     const auto& old = renamed[i + 1];
     const auto slash = old.rfind('/');
-    const auto commit = find_commit(directory, revision, environment).output;
-    const auto tree = commit.substr(0, commit.find('\n')) + ":" + old.substr(0, slash + 1);
+    const auto id = commit_id(directory, revision, environment);
+    const auto tree = id + ":" + old.substr(0, slash + 1);
     auto files =
         std::make_unique<RevisionFileSystem>(revision, checkout(directory, environment), notes, environment);
     if (files->add({directory, tree, tree, true})) return std::nullopt;
-    return RenamedFile{old, std::move(files)};
+    return RenamedFile{old,
+                       within_commit(std::move(files), parent_path(old), directory, id, notes, environment)};
   }
   return std::nullopt;
 }

@@ -175,11 +175,10 @@ class ServiceConverter {
       dockerfile = fmt::format("{}images/{}/Dockerfile", context_.settings.directory, image.name);
       image.files[relative(dockerfile)] = text;
     }
-    image.set("dockerfile", quote(relative(dockerfile)));
-    if (relative(dockerfile.parent_path()) != relative(context))
-      image.set("context", quote(relative(context)));
-    if (relative(context) == "." && !relative(dockerfile).starts_with(".."))
-      image.whole_project_dockerfile = relative(dockerfile);
+    image.dockerfile = relative(dockerfile);
+    image.context = relative(context);
+    image.set("dockerfile", quote(image.dockerfile));
+    if (relative(dockerfile.parent_path()) != image.context) image.set("context", quote(image.context));
     if (build["target"]) image.set("target", quote(build["target"].text()));
     for (const auto& argument : build["args"].items())
       if (argument) image.put("build_args", argument.key(), quote(argument.text()), argument.path());
@@ -525,9 +524,8 @@ class ServiceConverter {
   }
 
   void add_tmpfs(const std::string& path, std::int64_t size, bool is_executable, const std::string& source) {
-    if (size <= 0)
-      draft_.lose(source, "a tmpfs needs a size, and has 1GiB instead of half of the host's memory");
-    std::vector entries{"size = " + size_literal(size > 0 ? size : 1 << 30)};
+    std::vector<std::string> entries;
+    if (size > 0) entries.push_back("size = " + size_literal(size));
     if (is_executable) entries.emplace_back("exec = true");
     block_.put("tmpfs", path, record(entries), source);
   }

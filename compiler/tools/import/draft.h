@@ -62,7 +62,7 @@ struct Block {
   std::set<int> allowed = {};                     ///< the codes that it suppresses
   std::map<std::string, std::string> files = {};  ///< to create with it, by relative path
 
-  std::string whole_project_dockerfile = {};  ///< the path, if the build context of the image is the project
+  std::string dockerfile = {}, context = {};  ///< the relative paths of an image that the input builds
 
   void set(std::string key, Expression value, std::string from = "");
   void put(std::string group, const std::string& key, Expression value, std::string from = "");

@@ -72,6 +72,9 @@ on ops100 docker create --name db 127.0.0.1:5000/acme/shop:1 >/dev/null
 adopt
 refused_with 'another container is named db'
 on ops100 docker rm db >/dev/null
+on ops100 sh -c "sed 's|\"shop/|\"other/|' cluster.herd.good >cluster.herd"
+adopt
+refused_with 'this host has its services in the project shop'
 assert_equal "the containers" "$before" "$(running)"
 
 log "a broken health check of the last service"
