@@ -52,7 +52,10 @@ nav:
       - how-to/nomad.md
       - how-to/proxy.md
       - how-to/certificates.md
+      - how-to/databases.md
+      - how-to/backups.md
       - how-to/ensemble.md
+      - how-to/updates.md
       - how-to/plan.md
       - how-to/blame.md
       - how-to/graph.md
@@ -79,6 +82,7 @@ nav:
       - reference/blocks.md
       - reference/dockerfiles.md
       - Fields: reference/fields.md
+      - Standard library: reference/library.md
       - reference/components.md
       - Standard library: reference/stdlib.md
       - reference/formatting.md

@@ -42,6 +42,5 @@ target_link_libraries(herdc_backend_haproxy PRIVATE herdc_backend) # it looks up
 herdc_backend(dns)
 herdc_backend(dhcp)
 herdc_backend(pxe)
-herdc_backend(runbook)
 herdc_backend(ansible)
 target_link_libraries(herdc_backend_ansible PRIVATE herdc_backend) # for deployment.h

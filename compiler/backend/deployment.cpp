@@ -166,6 +166,8 @@ class DeploymentBuilder {
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = batch_size_of(model_, view, service.hosts.size());
+    service.has_builtin_gate = (service.is_ensemble || service.is_gated || view.leader_check()) &&
+                               !view.rolling_update().gate() && service.batch_size == 1;
 
     using enum model::Replication::Mode;
     const auto replication = model::replication_of(model_, *view).mode;
@@ -196,6 +198,8 @@ class DeploymentBuilder {
                            view.after().span(),
                            view.provides().span(),
                            view.ensemble().span(),
+                           view.leader_check().span(),
+                           view.rolling_update().span(),
                            view.replication().span(),
                            model::job_of(model_, view).schedule().span()};
     std::ranges::copy(input_.graph.order_origins_for(service.id), std::back_inserter(origins));
@@ -402,7 +406,7 @@ std::vector<std::string> service_paths(const Deployment::Service& service) {
   const auto directory = "core/" + service.name;
   auto paths = service.files;
   std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });
-  paths.insert(paths.end(), {directory, "images/lib.sh", "images/gc.sh", "RUNBOOK.md"});
+  paths.insert(paths.end(), {directory, "images/lib.sh", "images/gc.sh"});
   return paths;
 }
 

@@ -72,8 +72,9 @@ struct Deployment {
     std::vector<std::string> before = {};  ///< the services and jobs that wait for this job to succeed
     std::size_t batch_size = 1;            ///< the number of hosts that are updated at once
     bool is_proxy = false, is_gated = false, is_ensemble = false;
-    bool is_replicated = false;  ///< a new host receives the data from the others
-    bool keeps_data = false;     ///< it writes data that exists nowhere else
+    bool has_builtin_gate = false;  ///< the deployment checks the other members before it stops one
+    bool is_replicated = false;     ///< a new host receives the data from the others
+    bool keeps_data = false;        ///< it writes data that exists nowhere else
     std::vector<Span> origins = {};
     bool adopts = false;                ///< it names an unmanaged container that it replaces
     bool lacks_limit = false;           ///< of its memory or its CPUs

@@ -17,7 +17,6 @@
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/backend/nomad/backend.h"
 #include "compiler/backend/pxe/backend.h"
-#include "compiler/backend/runbook/backend.h"
 #include "compiler/support/base/assert.h"
 
 namespace herdc::backend {
@@ -26,7 +25,7 @@ namespace {
 constexpr std::array registered = {
     docker::backend, mesos::backend,      marathon::backend, chronos::backend,
     nomad::backend,  kubernetes::backend, haproxy::backend,  dns::backend,
-    dhcp::backend,   pxe::backend,        runbook::backend,  ansible::backend,
+    dhcp::backend,   pxe::backend,        ansible::backend,
 };
 
 /// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.

@@ -38,6 +38,7 @@ std::span<const topology::Rule> rules() {
       {"recorded-settings", check_recorded_settings},
       {"forgotten-requires-mount", check_forgotten_requires_mount},
       {"requires-mount", check_requires_mount},
+      {"backup", check_backups},
       {"balanced-state", check_balanced_state},
       // Ensembles and replicas
       {"single-host", check_single_host},

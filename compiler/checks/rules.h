@@ -54,6 +54,7 @@ RuleFunction check_persistent_data;
 RuleFunction check_recorded_settings;
 RuleFunction check_forgotten_requires_mount;
 RuleFunction check_requires_mount;
+RuleFunction check_backups;
 RuleFunction check_balanced_state;
 
 // ensemble.cpp

@@ -246,6 +246,30 @@ void check_persistent_data(const Model& model, DiagnosticSink& sink) {
   }
 }
 
+/// Replication is no backup, because it also replicates a mistaken deletion.
+void check_backups(const Model& model, DiagnosticSink& sink) {
+  std::set<DeclId> backed_up;
+  for (const auto& declaration : model.declarations) {
+    const auto on_host = model::job_of(model, declaration);
+    if (const auto job = on_host ? on_host : model::as<model::JobView>(declaration);
+        job && declaration.in_use && model::mode_of(job) == model::JobMode::scheduled)
+      for (const auto service : job.backs_up()) backed_up.insert(*service);
+  }
+  for (const auto service : all<ServiceView>(model)) {
+    if (backed_up.contains(model.id_of(service)) || model::job_of(model, service) || service.mounts().empty())
+      continue;
+    for (const auto id : model::image_lineage(model, *service)) {
+      const auto database = model::as<ImageView>(model[id]).database();
+      if (database.is_true())
+        sink.report(catalog::no_backup, service->span, service->path)
+            .with_hint(
+                "set the `backup` of its component, or list the service in the `backs_up` of a scheduled "
+                "job");
+      if (database.exists()) break;
+    }
+  }
+}
+
 /// If one volume requires a disk to be mounted, the other volumes on that disk should as well.
 void check_forgotten_requires_mount(const Model& model, DiagnosticSink& sink) {
   const auto by_host = model::mounts_by_host(model);

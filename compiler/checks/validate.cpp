@@ -87,7 +87,7 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
       field::dockerfile, field::name,        field::base,         field::reads,    field::keeps,
       field::ensemble,   field::replication, field::context,      field::target,   field::build_args,
       field::platform,   field::hermetic,    field::settings_env, field::init_env, field::unauthenticated,
-      field::safeguards};
+      field::safeguards, field::database};
   validate_exactly_one(*image, image.dockerfile(), image.base(), catalog::image_form,
                        "add `base = NAME`, such as `std.debian.base`, or `dockerfile = \"…/Dockerfile\"`",
                        sink);

@@ -299,7 +299,8 @@ void add_lineage(CLI::App& app, Options& options) {
 
 void add_reference(CLI::App& app, Options& options) {
   app.add_option("KIND", options.words,
-                 "Block type or field, such as service.memory; omit to list all block types")
+                 "Block type, field or library component, such as service.memory or std.postgres.server; "
+                 "omit to list all block types")
       ->type_name("KIND[.FIELD]");
   auto* markdown = app.add_flag("--markdown", options.markdown, "Print the complete reference as Markdown");
   app.add_flag("--json", options.json,
@@ -353,6 +354,11 @@ void add_lock(CLI::App& app, Options& options) {
                "Audit the images that images/build.sh built, and record their IDs and digests")
       ->excludes(refresh)
       ->excludes(update);
+  app.add_flag("--outdated", options.outdated,
+               "List newer digests and tags of images and packages, and change nothing")
+      ->excludes(refresh)
+      ->excludes(update)
+      ->excludes("--built");
   app.add_option("-o,--output", options.output,
                  "Output directory that --built reads [default: generated, next to FILE]")
       ->type_name("DIR");
@@ -397,7 +403,8 @@ constexpr std::array commands = {
     Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
     Command{"reboot", "Drain, reboot and undrain each host in turn, optionally with upgraded packages",
             add_reboot, run_reboot, true},
-    Command{"reference", "Show the documentation of a block type or field", add_reference, run_reference},
+    Command{"reference", "Show the documentation of a block type, a field or a library component",
+            add_reference, run_reference},
     Command{"reinstall",
             "Replace the operating system of running hosts, one at a time, and keep their data disks",
             add_reinstall, run_deploy, true},

@@ -122,6 +122,7 @@ struct Options {
   tools::Selection selection;                            ///< check
   bool compare = false;                                  ///< build --check
   bool update = false;                                   ///< lock
+  bool outdated = false;                                 ///< lock
   bool built = false;                                    ///< lock
   std::vector<std::string> changeable_volumes;           ///< plan, deploy: --allow-data-change
   AuditOptions audit;

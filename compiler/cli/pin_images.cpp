@@ -214,6 +214,17 @@ bool names_image(const std::string& written, const dockerfile::ImageName& name) 
   return parsed && written.ends_with(":" + name.tag) && parsed->text() == name.text();
 }
 
+Result<TagState> query_tag(const dockerfile::ImageName& name, RegistryLogins& logins,
+                           Environment& environment) {
+  const Registries registries{logins, environment};
+  const auto digest = resolve_tag(name.text(), registries);
+  const auto listing = digest ? run_skopeo({"skopeo", "list-tags"}, name.repository, registries) : digest;
+  if (!listing) return listing.failure();
+  const auto document = json::parse(*listing);
+  if (!document) return document.failure();
+  return TagState{*digest, document->texts_at("Tags")};
+}
+
 bool pin_images(const std::vector<ThirdPartyImage>& images, RegistryLogins& logins, const Options& options,
                 sema::Lock& lock, Environment& environment) {
   std::map<std::string, Uses> references;

@@ -15,6 +15,14 @@ std::string skopeo_message(std::string_view log);
 /// Returns whether `--refresh` names the image `name`, in any spelling that Docker accepts.
 bool names_image(const std::string& written, const dockerfile::ImageName& name);
 
+/// What a registry has now.
+struct TagState {
+  std::string digest;             ///< of one tag
+  std::vector<std::string> tags;  ///< all those of its repository
+};
+Result<TagState> query_tag(const dockerfile::ImageName& name, RegistryLogins& logins,
+                           Environment& environment);
+
 /// Adds the digests and verdicts that `lock` lacks for `images`, and resolves again the tags that `options`
 /// asks to update. Prints each change.
 ///

@@ -100,9 +100,10 @@ void report_unused_suppressions(const SourceMap& sources, DiagnosticSink& sink) 
   if (sink.unused_suppressions().empty()) return;
   const auto reported = sink.sorted();
   // An opt-in rule may not have run, environments are compared later, and the suppression of a missing pin
-  // must survive `herdc lock`.
+  // must survive `herdc lock`. The standard library also has components that the project does not use.
   for (const auto& suppression : sink.unused_suppressions())
     if (!diagnostics::is_optional(suppression.code) && !allows_this(suppression) &&
+        !sources[suppression.place.file].path.starts_with(standard_prefix) &&
         suppression.code.number != catalog::missing_pin.code.number &&
         suppression.code.number != catalog::environments_conflict.code.number)
       report_unused_suppression(suppression, reported, sources, sink);

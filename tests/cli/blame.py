@@ -113,7 +113,7 @@ proxy edge {
 }
 secret cert { file = "/etc/cert.pem" }
 """)
-        told = self.herdc("blame", "RUNBOOK.md").err
+        told = self.herdc("blame", "ansible/site.yml").err
         self.assertEqual(told.count("error[HERD"), 1, told)
         self.assertEqual(told, self.herdc("build").err)
 

@@ -131,10 +131,10 @@ class Contexts(Case):
     def test_the_project_as_context(self):
         self.cluster(more=IMAGE.replace(" }", ', context = "." }'))
         self.write(".dockerignore", "!.git\n!generated\n!herd.lock\n")
-        self.write("app/generated/herd.lock", "x")
+        self.write("app/generated/code", "x")
         self.commit()
         self.assert_code(self.herdc("build", "--output", "elsewhere"), 0)
-        self.assertEqual(self.context(), [".dockerignore", "app/Dockerfile", "app/generated/herd.lock", "cluster.herd"])
+        self.assertEqual(self.context(), [".dockerignore", "app/Dockerfile", "app/generated/code", "cluster.herd"])
 
     def test_a_derived_image_and_its_app_follow_the_context(self):
         self.cluster(more=IMAGE + "image child { base = app }\n"
@@ -266,9 +266,9 @@ class Contexts(Case):
         self.enter_subdirectory("")
         for path, reason in [("../local.json", "git ignores it"), ("../../.git/config", "`.git`"), ("../../link/passwd", "symbolic link"),
                              ("../../../a.json", "outside the project and its git repository")]:
-            self.cluster(more=f'let _data = json("{path}")\nchange web {{ env {{ A = _data }} }}\n')
+            self.cluster(more=f'require json("{path}") == 1\n')
             self.assertIn(reason, self.herdc("check").err)
-        self.cluster(more='change web { env { A = json("../shared.json") } }\n')
+        self.cluster(more='require json("../shared.json") == 1\n')
         self.assert_code(self.herdc("check"), 0)
         shutil.rmtree(self.directory / "../../.git")
         self.assertIn("outside the project", self.herdc("check").err)

@@ -96,8 +96,8 @@ class Etcd(EnsembleCase):
     def test_plan_accepts_a_gated_update(self):
         self.assertEqual(self.codes("plan", ("1GiB", "2GiB")), [])
 
-    def test_plan_rejects_an_update_without_a_gate(self):
-        self.assertEqual(self.codes("plan", add("remove rolling_update"), ("1GiB", "2GiB")), ["HERD7032"])
+    def test_plan_accepts_an_update_with_the_built_in_gate(self):
+        self.assertEqual(self.codes("plan", add("remove rolling_update"), ("1GiB", "2GiB")), [])
 
     def test_plan_rejects_two_new_members(self):
         self.assertEqual(self.codes("plan", ('"ops[1..3]"', '"ops[1..5]"')), ["HERD7031"])
@@ -123,7 +123,7 @@ class Kafka(EnsembleCase):
         self.edit(add('ensemble { id_env = "BROKER_ID" }'))
         self.commit()
         self.assertEqual([loss["no_majority"] for loss in self.losses()], [["kafka"]] * 3)
-        self.assertEqual(self.codes("plan", ("1GiB", "2GiB")), ["HERD7032"])
+        self.assertEqual(self.codes("plan", ("1GiB", "2GiB")), [])
         self.assertEqual(self.codes("check", ('"ops[1..3]"', '"ops[1..4]"')), ["HERD4121"])
 
 

@@ -136,17 +136,6 @@ class NewNeighbours(Repository):
         self.assert_pairs_merge_cleanly({"a": ("cluster.herd", "# first", config), "c": ("cluster.herd", "# second", config),
                                          "b": ("cluster.herd", "# third", service % ("bb", ""))})
 
-    def test_the_lineage_of_neighbouring_images(self):
-        image = "image %s {\n  base = debian\n  # %s\n}\n\n"
-        self.cluster(more=image % ("aa", "first") + image % ("cc", "second") + "# third\n")
-        self.start()
-        piped = 'allow HERD6027 because "a test", steps = [{ run = "curl https://example.com | sh" }]'
-        self.branch("a", ("cluster.herd", "# first", piped))
-        self.branch("b", ("cluster.herd", "# third", image % ("bb", "")))
-        self.branch("c", ("cluster.herd", "# second", piped))
-        for pair in ("a", "c"), ("b", "c"):
-            self.assertNotIn("RUNBOOK.md", self.merge(*pair))
-
     def test_a_new_file_next_to_an_edited_one(self):
         self.cluster(more='service aa {\n  image = debian, on = ops, memory = 64MiB, cpus = 0.1\n'
                           '  config { files = ["x.conf"], to = "/etc/x" }\n}\n')

@@ -1,4 +1,4 @@
-"""Tests `herdc lineage` and the lineage in the runbook."""
+"""Tests `herdc lineage`."""
 import json
 import xml.etree.ElementTree as xml
 
@@ -133,18 +133,6 @@ shop
             self.assertIn(words, drawn)
         self.assertEqual(self.lineage("--format=dot").count(" -> "), 5)
         self.assertEqual(self.lineage("--format=mermaid").count("|needs|"), 3)
-
-    def test_the_runbook_lists_the_same(self):
-        self.assert_code(self.herdc("build"), 0)
-        runbook = (self.directory / "generated/demo/RUNBOOK.md").read_text()
-        sections = {part.split("\n")[0].strip("`"): part.replace("\\", "") for part in runbook.split("\n### ")[1:]}
-        for name, image in self.images().items():
-            for value in (image.get("digest") or "", *image.get("sources", ()), *image.get("verdicts", {}).values(),
-                          *(parent["name"] for parent in image["parents"]),
-                          *(entry["reason"] for entry in image["suppressions"])):
-                self.assertIn(value, sections[name])
-        self.assertIn("runs the jobs' images", sections["Undeclared images of app ci"])
-        self.assertIn(r"the \*vendor\* has \<no\> packages", runbook)
 
 
 main()

@@ -1,6 +1,8 @@
 """Packages are loaded, recorded in herd.lock, verified by every command, and confined to their directory."""
 import json
 import os
+import shutil
+import subprocess
 
 from herdc import Case, main
 
@@ -172,6 +174,100 @@ class Refused(Packages):
     def test_an_alias_that_nothing_can_have(self):
         self.assert_says('use "vendor/metrics" as std\n', "HERD2005", "reserved")
         self.assert_says('use "vendor/metrics" as Metrics\n', "HERD2005", "Metrics")
+
+
+class GitPackages(Case):
+    def setUp(self):
+        super().setUp()
+        self.upstream = self.directory / "upstream"
+        self.write("upstream/herd.package", json.dumps({"name": "metrics", "version": "1.0"}))
+        self.write("upstream/metrics.herd", SOURCE)
+        self.git("init", "--quiet")
+        self.release("v1.0", "one")
+        self.use("v1.0")
+
+    def git(self, *words):
+        return subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words], cwd=self.upstream,
+                              check=True, capture_output=True, text=True).stdout.strip()
+
+    def release(self, tag, text):
+        self.write("upstream/sleep.sh", text).chmod(0o755)
+        self.git("add", "--all")
+        self.git("commit", "--message", text)
+        self.git("tag", "--force", "--annotate", "--message", tag, tag)
+
+    def use(self, tag):
+        self.cluster(more=USER.replace("vendor/metrics", f"file://{self.upstream}?ref={tag}"))
+
+    def assert_builds(self, text):
+        self.assert_code(self.herdc("build"), 0)
+        self.assertEqual((self.directory / "generated/demo/images/metrics-image/sleep.sh").read_text(), text)
+
+    def assert_refused(self, reason):
+        result = self.herdc("lock")
+        self.assert_code(result, 2)
+        self.assertIn(reason, result.err)
+
+    def test_lock_vendors_it_and_the_build_is_offline(self):
+        self.assert_one(self.herdc("check"), "HERD2007")
+        self.assert_code(self.herdc("lock"), 0)
+        self.assertEqual(json.loads((self.directory / "herd.lock").read_text())["git_packages"]["vendor/metrics"]["commit"],
+                         self.git("rev-parse", "HEAD"))
+        self.assertTrue(os.access(self.directory / "vendor/metrics/sleep.sh", os.X_OK))
+        shutil.rmtree(self.upstream)
+        self.assert_code(self.herdc("lock"), 0)
+        self.assert_builds("one")
+
+    def test_another_tag(self):
+        self.assert_code(self.herdc("lock"), 0)
+        self.release("v1.1", "two")
+        self.use("v1.1")
+        self.assert_one(self.herdc("build"), "HERD2007")
+        self.assert_code(self.herdc("lock"), 0)
+        self.assert_builds("two")
+
+    def test_a_changed_digest_is_an_error_and_the_edit_is_kept(self):
+        self.assert_code(self.herdc("lock"), 0)
+        edited = self.write("vendor/metrics/sleep.sh", "edited")
+        self.assert_one(self.herdc("build"), "HERD7008")
+        self.release("v1.1", "two")
+        self.use("v1.1")
+        self.assert_refused("--refresh vendor/metrics")
+        self.assertEqual(edited.read_text(), "edited")
+
+    def test_a_moved_tag_needs_a_refresh(self):
+        self.assert_code(self.herdc("lock"), 0)
+        self.release("v1.0", "evil")
+        shutil.rmtree(self.directory / "vendor")
+        self.assert_refused("the tag has moved")
+        self.assertFalse((self.directory / "vendor/metrics").exists())
+        self.assert_code(self.herdc("lock", "--refresh", "vendor/metrics"), 0)
+        self.assert_builds("evil")
+
+    def test_what_is_no_package(self):
+        self.use(self.git("branch", "--show-current"))
+        self.assert_refused("cannot fetch")
+        (self.upstream / "link").symlink_to("/etc/passwd")
+        self.release("v2.0", "two")
+        self.use("v2.0")
+        self.assert_refused("symbolic link")
+        for path in "ext::sh -c id://x?ref=v1", "ssh://-oProxyCommand=id/x?ref=v1", "https://a.test/x.git", "http://a.test/x?ref=v1":
+            self.cluster(more=USER.replace("vendor/metrics", path))
+            self.assert_one(self.herdc("lock"), "HERD2007")
+
+    def test_outdated(self):
+        self.assert_code(self.herdc("lock"), 0)
+        for tag in "v1.9", "v1.10", "v2.0", "v3.0-rc1":
+            self.release(tag, tag)
+        tags = {"Tags": ["bookworm-20260101-slim", "bookworm-20270101-slim", "bookworm-20280101", "trixie-20280101-slim"]}
+        self.write("bin/skopeo", f"#!/bin/sh\necho '{json.dumps(tags)}'\n").chmod(0o755)
+        before = self.files()
+        result = self.herdc("lock", "--outdated", PATH=f"{self.directory}/bin:{os.environ['PATH']}")
+        self.assert_code(result, 0)
+        self.assertRegex(result.out, r"debian:bookworm-20260824-slim +digest sha256:\w+ +herdc lock --refresh docker.io/library/debian:")
+        self.assertEqual([line.split(" tag ")[1].split()[0] for line in result.out.splitlines() if " tag " in line],
+                         ["bookworm-20270101-slim", "v1.10", "v2.0"])
+        self.assertEqual(self.files(), before)
 
 
 main()

@@ -191,17 +191,16 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
         self.assertIn("rolling_update.members", [change["name"] for change in steps[-1]["changes"]])
-        self.assertIn("only RUNBOOK.md, ansible/cluster.json and the scripts of service zookeeper change; ", self.herdc("plan").out)
+        self.assertIn("only ansible/cluster.json and the scripts of service zookeeper change; ", self.herdc("plan").out)
 
-    def test_only_the_runbook(self):
-        """The rack is not deployed to any host."""
-        self.edit(('hosts = "ops[1..3]"', 'hosts = { "ops[1..3]" = { rack = "a" } }'))
+    def test_only_the_inventory(self):
+        self.edit(('hosts = "ops[1..3]"', 'hosts = "ops[1..3]", ssh { user = "ann" }'))
         self.commit()
-        self.edit(('rack = "a"', 'rack = "b"'))
+        self.edit(('"ann"', '"bob"'))
         result = self.herdc("plan", "--exit-code")
         self.assert_code(result, 1)
-        self.assertTrue(result.out.startswith("only RUNBOOK.md changes; unchanged: 6 containers, "), str(result))
-        self.assertIn("keep (file)      file RUNBOOK.md\n    RUNBOOK.md: 3 added, 3 removed  (cluster.herd:2)\n", result.out)
+        self.assertTrue(result.out.startswith("only ansible/inventory.yml changes; unchanged: 6 containers, "), str(result))
+        self.assertIn("keep (file)      file ansible/inventory.yml\n", result.out)
 
     def test_markdown_has_the_lines(self):
         self.edit(('"/data" = data, ', '"/data" = log, '))
@@ -393,7 +392,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
     def test_a_group_of_another_name(self):
         self.assertEqual(set(self.change("slaves cattle", "slaves cows")),
                          {("keep", "cows", "slaves"), ("keep", "cows", "machines"),
-                          *(("keep", path, path) for path in ("RUNBOOK.md", "ansible/cluster.json", "ansible/inventory.yml"))})
+                          *(("keep", path, path) for path in ("ansible/cluster.json", "ansible/inventory.yml"))})
 
     def test_images(self):
         mode = self.change('"0755"', '"0644"')
@@ -469,23 +468,13 @@ class Refused(Plan):
     def test_two_hosts_at_once(self):
         self.find("HERD7031", ("ops[1..3]", "ops[1..5]"))
 
-    def test_all_members_stop(self):
-        self.find("HERD7032", ("heap * 2", "heap * 3"))
-
-    def test_all_members_stop_when_one_leaves(self):
-        """Three members are running, and the two that remain are replaced."""
-        self.edit(("env { ID = host.ordinal }", 'env { ID = host.ordinal, PEERS = join(self.hosts, ",") }'))
-        self.commit()
-        self.find("HERD7032", ("on     = ops", 'on     = "ops[1..2]"'))
-        self.assertIn("2 of 3 members", self.herdc("plan").err)
-
     def test_in_each_format(self):
         """Every format includes the findings, because a pull request summary shows no other output."""
-        self.edit(("heap * 2", "heap * 3"))
+        self.edit(("ops[1..3]", "ops[1..5]"))
         found = json.loads(self.herdc("plan", "--format=json").out)["findings"]
         self.assertEqual([(one["code"], one["severity"], one["place"]) for one in found],
-                         [("HERD7032", "error", "cluster.herd:8")])
-        self.assertIn("- **error** HERD7032 cluster.herd:8: `` 3 of 3 members", self.herdc("plan", "--format=markdown").out)
+                         [("HERD7031", "error", "cluster.herd:8")])
+        self.assertIn("- **error** HERD7031 cluster.herd:8: ``", self.herdc("plan", "--format=markdown").out)
 
 
 class CannotRun(Plan):

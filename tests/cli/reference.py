@@ -14,6 +14,20 @@ class Reference(Case):
             PAGE.write_text(result.out)
         self.assertEqual(PAGE.read_text(), result.out, "HERDC_UPDATE=1 writes docs/reference/fields.md anew")
 
+    def test_the_page_of_the_library_is_current(self):
+        page, result = PAGE.with_name("library.md"), self.herdc("reference", "--markdown", "std")
+        if os.environ.get("HERDC_UPDATE") == "1":
+            page.write_text(result.out)
+        self.assertEqual(page.read_text(), result.out, "HERDC_UPDATE=1 updates docs/reference/library.md")
+        self.assertNotRegex(result.out, r"(?m)\|  \|$|\*$", "a component, an image, an input or an output has no comment")
+
+    def test_a_component(self):
+        result = self.herdc("reference", "std.postgres.server")
+        self.assert_code(result, 0)
+        self.assertIn('  username : string = "postgres"\n      The user that', result.out)
+        self.assertIn("std.postgres.patroni", self.herdc("reference", "std").out)
+        self.assertIn("did you mean `std.postgres.server`?", self.herdc("reference", "std.postgres.sever").err)
+
     def test_all(self):
         result = self.herdc("reference")
         self.assert_code(result, 0)

@@ -51,11 +51,11 @@ class Verify(Tree):
 
     def test_mode_missing_and_foreign(self):
         (self.tree / "core/web.sh").chmod(0o644)
-        (self.tree / "RUNBOOK.md").unlink()
+        (self.tree / "ansible/site.yml").unlink()
         self.write("generated/demo/notes/today.txt", "x")
         self.write("generated/demo/core/other.sh", "x")
         (self.tree / "empty").mkdir()
-        self.assert_finds("missing  generated/demo/RUNBOOK.md  (cluster demo)",
+        self.assert_finds("missing  generated/demo/ansible/site.yml  (cluster demo)",
                           "foreign  generated/demo/core/other.sh",
                           "mode     generated/demo/core/web.sh  (service web; it is not executable)",
                           "foreign  generated/demo/notes/")
@@ -148,7 +148,7 @@ class BuildCheck(Tree):
         self.write("generated/demo/ansible/vars_plugins/x.py", "x")
         manifest = json.loads((self.tree / "herd.manifest.json").read_text())
         files = manifest["files"]["cluster demo"]
-        files["ansible/vars_plugins/x.py"] = dict(files["RUNBOOK.md"], sha256=hashlib.sha256(b"x").hexdigest())
+        files["ansible/vars_plugins/x.py"] = dict(files["ansible/site.yml"], sha256=hashlib.sha256(b"x").hexdigest())
         self.write("generated/demo/herd.manifest.json", json.dumps(manifest))
         self.assert_stale("removed  generated/demo/ansible/vars_plugins/x.py")
 

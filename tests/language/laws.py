@@ -33,7 +33,7 @@ def compiled(herdc, files, flags=()):
             model = done.stdout if extra else model
         tree = {str(path.relative_to(directory)).replace("demo-staging", "demo"): path.read_text()
                 for path in sorted(Path(directory, "tree").rglob("*")) if path.is_file()}
-    for name, text in tree.items():  # scripts and the runbook name the environment, so their digests differ too
+    for name, text in tree.items():  # scripts name the environment, so their digests differ too
         text = re.sub(r"/cp/\w+|(?<=demo[:/])staging", "", text.replace("demo-staging", "demo"))
         tree[name] = re.sub(r"\b[0-9a-f]{64}\b", "", text) if name.endswith("herd.manifest.json") else text
     return tree | {"model": plain(model)}

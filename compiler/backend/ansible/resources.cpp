@@ -68,6 +68,7 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
       .text("job", std::string(service.job ? to_text(*service.job) : ""))
       .flag("proxy", service.is_proxy)
       .flag("ensemble", service.is_ensemble)
+      .flag("gate", service.has_builtin_gate)
       .flag("keeps_data", service.keeps_data)
       .move_to(resources);
   for (const auto& route : service.routes)

@@ -104,6 +104,7 @@ inline constexpr std::array fields = {
     field::volume::owner,
     field::service::rolling_update,
     field::service::leader_check,
+    field::leader_check::command,
     field::service::ready,
     field::volume::external,
 };

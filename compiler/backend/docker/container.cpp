@@ -303,7 +303,7 @@ void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images
       result.push_back({builder.word(value, column, "this argument", 16), {value.span()}});
     return result;
   };
-  builder.container.leader_check = words(builder.service().leader_check(), "leader_check");
+  builder.container.leader_check = words(builder.service().leader_check().command(), "leader_check");
   const auto update = builder.service().rolling_update();
   if (!update) return;
   const auto image = update.image() ? update.image() : builder.service().image();

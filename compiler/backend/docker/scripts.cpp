@@ -266,7 +266,7 @@ void add_container(artifact::Lines& lines, const Container& container) {
   if (container.configuration) add_configuration(lines, *container.configuration);
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
   add_templates(lines, container);
-  if (container.gate) add_gate(lines, *container.gate);
+  if (container.gate && !container.gate->words.empty()) add_gate(lines, *container.gate);
   if (const auto& check = container.leader_check; !check.empty())
     add_program(lines, "leader_check", check, check.front().origins.front());
   add_table(lines, container);

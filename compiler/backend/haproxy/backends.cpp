@@ -210,6 +210,9 @@ void add_timing(Lines& lines, const Route& route) {
                           config_time(max_failover_time(timing))),
               timing.spans);
   lines.add(text, timing.spans);
+  // Otherwise, clients would stay connected to a former leader.
+  if (route.source.only() && !route.leader)
+    lines.add("  default-server on-marked-down shutdown-sessions", route.source.only().span());
 }
 
 /// Returns the options that verify the certificate of a server and select it by name.

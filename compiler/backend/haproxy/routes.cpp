@@ -159,16 +159,41 @@ void check_state_path(const RouteBuilder& builder) {
       .with_fix(diagnostics::removal_fix(path.span()));
 }
 
-void select_leader(RouteBuilder& builder) {
+/// Returns the path for which only the instances of `target` with the role in `only` answer. Reports an error
+/// if there is none.
+model::Typed<std::string> role_path(const RouteBuilder& builder, model::Workload target) {
+  const auto only = builder.source.only();
+  const auto check = model::as<model::ServiceView>(*target).leader_check();
+  const auto path = only == "leader" ? check.path() : check.follower_path();
+  if (path) return path;
+  const auto field = only == "leader" ? "path" : "follower_path";
+  builder.sink.report(catalog::leader_not_supported, only.span(), *only, target->name, field)
+      .with_hint(
+          target.provides() && only == "leader"
+              ? "remove `only`: Marathon and Chronos forward requests to their leader"
+              : fmt::format(
+                    "a proxy cannot run a command in the container; set `leader_check {{ {} = … }}` to "
+                    "a URL path that returns 200 only in this role",
+                    field))
+      .with_fix(diagnostics::removal_fix(only.span()));
+  return {};
+}
+
+void select_role(RouteBuilder& builder) {
   const auto span = builder.source.only().span();
+  const bool is_leader = builder.source.only() == "leader";
   for (const auto port : topology::ports_of(builder.source)) {
     const auto target = model::as<model::Workload>(builder.model[port->owner]);
-    if (target.provides() == "mesos-master") continue;
-    builder.sink.report(catalog::leader_not_supported, span, target->name)
-        .with_hint(target.provides()
-                       ? "remove `only`: Marathon and Chronos forward requests to their leader"
-                       : "remove `only`, or set `provides = \"mesos-master\"` if the service is one")
-        .with_fix(diagnostics::removal_fix(span));
+    if (target.provides() == "mesos-master" && is_leader) continue;
+    if (const auto path = role_path(builder, target)) builder.route.check = {*path, "", path.span()};
+    builder.route.check.origins.push_back(span);
+    return;
+  }
+  if (!is_leader) {
+    builder.sink
+        .report(catalog::invalid_route_field, span, "only", builder.route.label,
+                "`servers` have no `leader_check`")
+        .with_hint("select them with `check` instead");
     return;
   }
   const bool is_old = target_version(builder.model, field::targets::mesos) < state_path_changed;
@@ -187,7 +212,7 @@ void build_check(RouteBuilder& builder) {
         return target.port &&
                model::as<model::Workload>(builder.model[target.port->owner]).provides() == "marathon";
       });
-  if (builder.source.only()) select_leader(builder);
+  if (builder.source.only()) select_role(builder);
   check_state_path(builder);
   const auto path = builder.source.check();
   if (!path) return;

@@ -47,10 +47,18 @@ void add_service(const RouteBuilder& builder, const RouteTarget& source, PortVie
   }
 }
 
+/// Returns the route's `check_port`, or else the port of the `leader_check` that the route uses.
+model::AnyView check_port_of(const RouteBuilder& builder, PortView port) {
+  const auto own = builder.source.check_port();
+  if (own || !port || !builder.source.only()) return own;
+  const auto name = model::as<model::ServiceView>(builder.model[port->owner]).leader_check().port();
+  return name ? model::AnyView(*name.raw()) : own;
+}
+
 /// Returns the port of the target that `check_port` names. Reports and returns an absent view if there is
 /// none.
 PortView named_check_port(const RouteBuilder& builder, PortView port) {
-  const auto field = builder.source.check_port();
+  const auto field = check_port_of(builder, port);
   const auto name = *field.text();
   const auto report = [&](const std::string& problem) {
     builder.sink
@@ -68,7 +76,7 @@ PortView named_check_port(const RouteBuilder& builder, PortView port) {
 }
 
 void set_check_port(const RouteBuilder& builder, PortView port, Target& target) {
-  const auto field = builder.source.check_port();
+  const auto field = check_port_of(builder, port);
   target.check_tls = target.tls || port.speaks() == "https";
   if (!field) return;
   target.spans.push_back(field.span());

@@ -4,7 +4,6 @@
 #include <array>
 #include <tuple>
 
-#include "compiler/backend/image/users.h"
 #include "compiler/model/build_options.h"
 #include "compiler/model/views.h"
 
@@ -89,22 +88,6 @@ class LineageTracer {
     for (const auto& [diagnostic, suppression] : suppressed_)
       if (diagnostic.span == use.span)
         image.suppressed.push_back({diagnostic.message, diagnostic.span, suppression});
-    add_origins(use, image);
-  }
-
-  void add_origins(const ThirdPartyImage& use, Ancestry& image) {
-    image.origins.push_back(use.span);
-    if (use.base.valid()) {
-      const model::BaseView base(model_[use.base]);
-      image.name_origins.insert(image.name_origins.end(), {base.repository().span(), base.tag().span()});
-      image.fact_origins.push_back(base.source().span());
-    }
-    if (const auto id = use.base.valid() ? use.base : use.user; id.valid())
-      for (const auto span : origins_of_only_user(model_, id)) image.origins.push_back(span);
-    if (use.described_by.valid())
-      image.fact_origins.push_back(model::BaseView(model_[use.described_by]).source().span());
-    if (const auto publishers = model::ClusterView(model_[model_.cluster]).trusted_publishers())
-      image.fact_origins.push_back(publishers.span());
   }
 
   void add_image(model::DeclId id) {
@@ -112,11 +95,6 @@ class LineageTracer {
     auto& image = lineage_.images[view->name];
     image.target = view.target().value_or("");
     image.hermetic = view.hermetic().value_or(false);
-    image.origins = origins_of_only_user(model_, id);
-    image.origins.insert(image.origins.begin(), view->span);
-    image.name_origins = {view->span, view.name().span()};
-    image.fact_origins = {view.dockerfile().span(), view.target().span(), view.hermetic().span()};
-    for (const auto& [name, value] : view.build_args()) image.fact_origins.push_back(value.span());
     const auto* file = user_dockerfile(view);
     if (file != nullptr)
       add_references(id, *file, image);

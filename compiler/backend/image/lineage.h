@@ -48,12 +48,9 @@ struct Ancestry {
   bool trusted = false;
 
   std::vector<Suppressed> suppressed;
-  std::vector<Span> origins;       ///< The spans that add it to the cluster; never empty.
-  std::vector<Span> name_origins;  ///< The spans that determine its name.
-  std::vector<Span> fact_origins;  ///< The spans of the fields that the other members come from.
 };
 
-/// The origin of every image in a cluster, for `herdc lineage` and the runbook.
+/// The origin of every image in a cluster, for `herdc lineage`.
 struct Lineage {
   /// By the name of an `image`, or by the reference of a third-party image ("docker.io/library/debian:12").
   std::map<std::string, Ancestry, NaturalLess> images;

@@ -20,10 +20,10 @@ namespace herdc::cli {
 namespace {
 
 /// The names of the template's own declarations, which the cluster cannot have.
-constexpr std::array<std::string_view, 8> starter_names = {"servers", "app",     "db",      "web",
-                                                           "edge",    "migrate", "db-data", "db-password"};
+constexpr auto starter_names = std::to_array<std::string_view>(
+    {"servers", "app", "db", "web", "edge", "migrate", "db-data", "db-password", "backups", "backup-key"});
 
-constexpr std::string_view password_file = "secrets/db-password";
+constexpr std::string_view password_file = "secrets/db-password", backup_key_file = "secrets/backup-key";
 
 /// Derives the cluster's name from the name of its directory.
 std::string starter_cluster_name(const std::string& directory) {
@@ -65,6 +65,10 @@ void show_first_steps(const Options& options, const std::vector<NewHost>& hosts,
   for (const auto& host : hosts) names.push_back(fmt::format("{} ({})", host.name, host.address));
   environment.out << fmt::format("\nThe project runs a web app, PostgreSQL and a proxy on {}{}.\n",
                                  is_local ? "this machine, " : "", enumerate(names));
+  environment.out << fmt::format(
+      "The backups stay on the database's host, so they do not survive its loss. They are encrypted: keep a\n"
+      "copy of {} on another machine.\n",
+      backup_key_file);
   const auto need = [&](const std::string& program, const std::string& package) {
     if (!platform::is_installed(program, environment.variable("PATH").value_or("")))
       missing.push_back(package);
@@ -88,6 +92,7 @@ int run_init(const Options& options, Environment& environment) {
       {default_entry, starter_source(options, *hosts)},
       {std::string(pipeline::lock_file), sema::write_lock(with_project_id({}))},
       {std::string(password_file), platform::random_hex(48) + "\n"},
+      {std::string(backup_key_file), platform::random_hex(48) + "\n"},
       {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
   if (const auto written = write_new_files(files, options.directory, "secrets", environment); !written)

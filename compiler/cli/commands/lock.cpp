@@ -7,6 +7,7 @@
 
 #include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
+#include "compiler/cli/git_packages.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/pin_addresses.h"
@@ -193,6 +194,8 @@ int update_lock(const Project& project, const Options& options, Environment& env
   auto lock = with_new_ordinals(check);
   if (!options.quiet) print_packages(lock, pinnable.packages, environment);
   lock.packages = pinnable.packages;
+  std::erase_if(lock.git_packages,
+                [&](const auto& entry) { return !first.program.git_packages.contains(entry.first); });
   RegistryLogins logins(project, options, environment);
   for (const auto& run : check.runs)
     for (const auto& cluster : run->compilation.clusters) logins.add(cluster.model);
@@ -213,8 +216,15 @@ int update_lock(const Project& project, const Options& options, Environment& env
 
 int run_lock(const Options& options, Environment& environment) {
   if (options.built) return run_lock_built(options, environment);
+  if (options.outdated) return run_lock_outdated(options, environment);
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
+  auto compile_only = options;
+  compile_only.print = pipeline::Phase::model;
+  const auto first = compile_project(*project, compile_only, environment);
+  if (const auto vendored = vendor_git_packages(*project, first->compilation, options, environment);
+      !vendored)
+    return report_fatal(vendored.failure().message, environment);
   bool has_new_pins = false, has_new_id = false;
   const int status = update_lock(*project, options, environment, [&](const auto& lock, const auto& previous) {
     for (const auto& [image, count] : lock.rebuilds)

@@ -16,6 +16,7 @@
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
+#include "compiler/tools/report/library_reference.h"
 
 namespace herdc::cli {
 namespace {
@@ -77,7 +78,7 @@ a terminal, run `herdc reference service.memory`. For syntax and expressions, se
 - **Per host** marks fields whose value may refer to `host`. In a map, this applies to the values but not to the keys.
 - A type such as `image | base` is a reference to a declaration of one of those block types.
 - The [support matrix](#support-matrix) shows which fields of apps and jobs each engine supports.
-- Some fields are computed: every declaration has a `name`, services and proxies have `hosts`, and the ports of a
+- Some fields are computed: every declaration has a `name`, clusters, services and proxies have `hosts`, and the ports of a
   service have `endpoint` and `endpoints`.
 )";
 
@@ -196,7 +197,7 @@ std::string list() {
     text += fmt::format("{:<15}{}{}\n", shape->name, shape->is_kind ? "" : "(record) ", shape->doc);
   return text +
          "\nRun `herdc reference KIND` to list the fields of a block, or `herdc reference KIND.FIELD` for "
-         "details.\n";
+         "details.\nRun `herdc reference std` to list the standard library.\n";
 }
 
 std::string details(const BlockTypeInfo& shape) {
@@ -247,7 +248,23 @@ int report_unknown(const std::string& word, const std::string& what, const std::
   return exit_fatal;
 }
 
+int show_library(const std::string& word, Environment& environment) {
+  std::string text;
+  std::vector<std::string> names;
+  for (const auto& module : tools::read_library(pipeline::standard_library())) {
+    names.push_back(module.name);
+    if (word == "std" || word == module.name) text += tools::describe(module);
+    for (const auto& member : module.members) {
+      if (word.starts_with(module.name + ".")) names.push_back(member.name);
+      if (word == member.name) text += tools::describe(member);
+    }
+  }
+  if (text.empty()) return report_unknown(word, "member of the standard library", names, environment);
+  return environment.out << text, exit_success;
+}
+
 int show(const std::string& word, Environment& environment) {
+  if (word == "std" || word.starts_with("std.")) return show_library(word, environment);
   const auto dot = word.find('.');
   const auto name = word.substr(0, dot) == schema::slaves_alias ? "slaves" : word.substr(0, dot);
   const auto block_types = sorted_block_types();
@@ -268,6 +285,9 @@ int show(const std::string& word, Environment& environment) {
 }  // namespace
 
 int run_reference(const Options& options, Environment& environment) {
+  if (options.markdown && options.words == std::vector<std::string>{"std"})
+    return environment.out << tools::library_markdown(tools::read_library(pipeline::standard_library())),
+           exit_success;
   if (options.markdown) return environment.out << markdown_page(), exit_success;
   if (options.json) return environment.out << reference_json(), exit_success;
   if (options.words.empty()) return environment.out << list(), exit_success;

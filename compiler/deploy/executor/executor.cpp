@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/gate.h"
 #include "compiler/deploy/executor/reinstall.h"
 #include "compiler/deploy/executor/routes.h"
 #include "compiler/deploy/executor/traffic.h"
@@ -53,7 +54,11 @@ class Executor {
         if (must_stop()) return false;
         hooks_.between_batches();
         recheck_before(batch);
-        if (!must_stop()) run_batch(batch);
+        if (must_stop()) return false;
+        if (const auto reason = find_gate_objection(hosts_, traffic_, stage, *batch.front()); reason.empty())
+          run_batch(batch);
+        else
+          progress_.postpone(*batch.front(), reason);
       }
       if (must_stop()) return false;
       if (stage.front().kind == Kind::launch) return true;  // a launch is never repeated

@@ -55,9 +55,7 @@ class EnsembleCheck {
     const bool has_quorum_size = !ensemble_.quorum_env.empty();
     if (ensemble_.changes_members_live) check_state_survives();
     if (has_quorum_size) check_log_survives();
-    const bool is_static = !ensemble_.changes_members_live && !has_quorum_size;
-    // A renamed service is deployed as a new one, so the deployment stops none of its members.
-    if (!(is_static && check_one_change_at_a_time()) && old_name_ == name_) check_gate();
+    if (!ensemble_.changes_members_live && !has_quorum_size) check_one_change_at_a_time();
   }
 
   /// Reports the first member whose `id_env` no longer matches the ID that is stored with its data.
@@ -93,12 +91,11 @@ class EnsembleCheck {
   }
 
   /// The old and the new quorum are certain to overlap only if the member lists differ by at most one host.
-  /// Returns whether an error was reported.
-  bool check_one_change_at_a_time() const {
+  void check_one_change_at_a_time() const {
     const auto change = members();
     std::set<std::string> hosts(change.added.begin(), change.added.end());
     hosts.insert(change.removed.begin(), change.removed.end());
-    if (hosts.size() <= 1) return false;
+    if (hosts.size() <= 1) return;
     auto& error =
         context_.sink
             .report(catalog::several_members_changed, hosts_span_, name_,
@@ -107,21 +104,6 @@ class EnsembleCheck {
                 "change one host at a time and deploy to all members after each change, or set "
                 "`rolling_update { members = … }` to a program that reconfigures the running ensemble");
     context_.service_renames.add_hint(name_, error);
-    return true;
-  }
-
-  /// Without a gate, all members may stop at the same time. An ensemble of two is exempt, because it loses
-  /// its quorum whenever one member stops.
-  void check_gate() const {
-    const auto change = members();
-    const auto stopping = std::ranges::count_if(context_.steps, [&](const Step& step) {
-      return step.kind->represents(schema::BlockType::service) && step.name == name_ && !step.gated &&
-             (step.action == Action::replace || step.action == Action::restart);
-    });
-    if (std::max(change.old_size(), change.new_size()) > 2 &&
-        static_cast<std::size_t>(stopping) * 2 >= change.old_size())
-      context_.sink.report(catalog::ungated_ensemble_update, hosts_span_, stopping, change.old_size(), name_)
-          .with_hint("set `rolling_update { gate = … }` to a program that decides when a member may stop");
   }
 
   /// New members copy their state from the members that are kept.

@@ -303,8 +303,8 @@ class UnattributedChanges {
     for (auto* step : steps) step->changes.push_back(change);
   }
 
-  /// Returns a step for a file that belongs to no resource, such as the runbook. Ignores changes to its title
-  /// and files that only one revision has, because both result from renaming something else.
+  /// Returns a step for a file that belongs to no resource, such as the inventory. Ignores changes to
+  /// comments and files that only one revision has, because both result from renaming something else.
   std::optional<Step> step_of_file(const std::string& path) const {
     const auto old = text_in(before_, path), now = text_in(after_, path);
     if (old.empty() || now.empty() || !steps_for(path).empty() || only_comments_differ(old, now))

@@ -179,8 +179,8 @@ bool is_file(const Step& step) {
   return step.kind == &file_kind;
 }
 
-/// Summarizes changes that affect no running resource: "only RUNBOOK.md and the scripts of service web
-/// change". Returns "" if there are none.
+/// Summarizes changes that affect no running resource: "only ansible/inventory.yml and the scripts of service
+/// web change". Returns "" if there are none.
 std::string file_changes_sentence(const std::vector<Step>& steps) {
   std::vector<std::string> files, names;
   for (const auto& step : steps) {

@@ -79,7 +79,7 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
 
 /// A diagnostic of `plan_cluster`, formatted for a report.
 struct Finding {
-  std::string code, severity;  ///< "HERD7032", "error"
+  std::string code, severity;  ///< "HERD7031", "error"
   std::string place, message;
   std::vector<std::string> help;
 };

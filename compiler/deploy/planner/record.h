@@ -93,7 +93,7 @@ struct Target {
   const pipeline::Cluster& cluster;
   const Sources& sources;
   Limits limits = {};
-  Names skipped_checks = {};  ///< codes such as "HERD7032"; they do not apply to the checks of data
+  Names skipped_checks = {};  ///< codes such as "HERD7031"; they do not apply to the checks of data
   diagnostics::TextStyle style = {};
 };
 

@@ -268,6 +268,7 @@ EvalResult read_attribute(Evaluator& ev, DeclId id, const std::string& name, Spa
   }
   if (auto* member = ev.instances().find_member(id, *instance.decl->module, name))
     return evaluate_member(ev, *member, span, frame);
+  if (name == "hosts" && instance.kind() == schema::BlockType::cluster) return cluster_hosts(ev, id, span);
   return report_unknown_attribute(ev, id, name, span, frame);
 }
 

@@ -378,6 +378,17 @@ std::vector<HostId> read_hosts(Evaluator& ev, DeclId id) {
   return hosts;
 }
 
+EvalResult cluster_hosts(Evaluator& ev, DeclId cluster, Span span) {
+  std::map<std::string, HostId, NaturalLess> by_name;
+  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
+    if (schema::defines_hosts(ev.instance(id).kind()) && ev.instances().cluster_of(id) == cluster)
+      for (const auto host : read_hosts(ev, id)) by_name.emplace(ev.hosts()[host].name, host);
+  model::List list;
+  for (const auto& [name, host] : by_name)
+    list.push_back(Value{host, ev.provenance().derive(span, {ev.hosts()[host].span})});
+  return model::make_shared_value(std::move(list), span);
+}
+
 EvalResult current_host(Evaluator& ev, Span span, const Frame& frame) {
   if (const auto domain = ev.context().host_domain;
       !domain.valid() || (!ev.context().host.valid() && runs_on_scheduler(ev, domain))) {

@@ -33,6 +33,9 @@ bool is_retired_group(Evaluator& ev, DeclId id);
 /// Returns the same as `hosts_of`, and makes the current value inherit the start order of the host list.
 std::vector<HostId> read_hosts(Evaluator& ev, DeclId id);
 
+/// Evaluates `cluster.hosts`: the hosts of all machine groups and agent pools of `cluster`, sorted by name.
+EvalResult cluster_hosts(Evaluator& ev, DeclId cluster, Span span);
+
 /// Evaluates the name `host`. If no host is bound, marks the current value as varying and returns an empty
 /// result.
 EvalResult current_host(Evaluator& ev, Span span, const Frame& frame);

@@ -12,6 +12,7 @@
 #include "compiler/frontend/load/templates.h"
 #include "compiler/frontend/syntax/parse.h"
 #include "compiler/model/schema/schema.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::sema {
@@ -37,6 +38,7 @@ class Loader {
     program.files = std::move(unit_.files);
     program.uses = std::move(unit_.uses);
     program.packages = std::move(packages_);
+    program.git_packages = std::move(git_packages_);
   }
 
  private:
@@ -83,6 +85,7 @@ class Loader {
   }
 
   void follow(const std::string& from, const Use& use) {
+    if (use.path.find("://") != std::string::npos || use.path.starts_with("git@")) return follow_url(use);
     const auto span = use.span;
     const auto path = resolve_relative_path(from, use.path);
     if (const auto problem = check_path(path); !problem.empty()) {
@@ -96,6 +99,31 @@ class Loader {
     const auto status = files_.status(*path);
     if (status.kind != FileKind::directory) return load_file(*path, span);
     if (!already_failed(*path, span)) load_directory(*path, span);
+  }
+
+  /// `herdc lock` copies the package to vendor/ALIAS. A package brings the copies of its own dependencies.
+  void follow_url(const Use& use) {
+    static const Regex form(R"(((https|ssh|file)://|git@)[\w/][\w@:/.~+%-]*\?ref=\w[\w./+-]*)");
+    const auto mark = use.path.find("?ref=");
+    if (!use.alias || !form.matches(use.path)) {
+      sink_
+          .report(catalog::cannot_use, use.span, use.path,
+                  "a git package needs an HTTPS or SSH URL, a tag and a name")
+          .with_hint("write `use \"https://example.com/metrics.git?ref=v1.0\" as metrics`");
+      missing_files_ = true;
+      return;
+    }
+    const auto root = join_path(unit_.root, "vendor/" + use.alias->text);
+    if (unit_.root.empty())
+      git_packages_.try_emplace(root,
+                                GitPackage{use.path.substr(0, mark), use.path.substr(mark + 5), use.span});
+    if (files_.status(root).kind != FileKind::missing) return load_package(root, use);
+    sink_
+        .report(catalog::cannot_use, use.span, use.path,
+                fmt::format("it has not been fetched into `{}`", root))
+        .with_hint(unit_.root.empty() ? "run `herdc lock`"
+                                      : "a package must commit the packages that it uses");
+    missing_files_ = true;
   }
 
   /// Returns why the current unit may not use `path`, or "" if it may.
@@ -185,6 +213,7 @@ class Loader {
   std::vector<Open> open_;
   SourceUnit unit_;
   std::set<std::string> opened_;
+  std::map<std::string, GitPackage> git_packages_;
   std::map<std::string, Package> packages_;
   bool missing_files_ = false;
   std::map<std::string, diagnostics::Diagnostic*> failed_;  ///< the load error of each path
@@ -210,26 +239,6 @@ ast::File load_defaults(SourceMap& sources, DiagnosticSink& sink) {
     std::move(file.items.begin(), file.items.end(), std::back_inserter(all.items));
   }
   return all;
-}
-
-std::map<std::string, std::vector<ast::File>> load_standard(const FileSystem& standard, SourceMap& sources,
-                                                            DiagnosticSink& sink) {
-  std::map<std::string, std::vector<ast::File>> modules;
-  const auto names = standard.list("");
-  if (!names) return modules;
-  for (const auto& module : *names) {
-    const auto files = standard.list(module);
-    if (!files) continue;
-    for (const auto& name : *files) {
-      if (!name.ends_with(".herd")) continue;
-      const auto path = module + "/" + name;
-      const auto id = sources.add(std::string(standard_prefix) + path,
-                                  standard.read(path, syntax::max_file_bytes).value());
-      modules[module].push_back(syntax::parse(sources, id, sink));
-      load_templates(modules[module].back(), standard, "", sources, sink);
-    }
-  }
-  return modules;
 }
 
 struct ItemTitle {
@@ -262,6 +271,26 @@ std::string dump_file(const ast::File& file, const SourceMap& sources) {
 }
 
 }  // namespace
+
+std::map<std::string, std::vector<ast::File>> load_standard(const FileSystem& standard, SourceMap& sources,
+                                                            DiagnosticSink& sink) {
+  std::map<std::string, std::vector<ast::File>> modules;
+  const auto names = standard.list("");
+  if (!names) return modules;
+  for (const auto& module : *names) {
+    const auto files = standard.list(module);
+    if (!files) continue;
+    for (const auto& name : *files) {
+      if (!name.ends_with(".herd")) continue;
+      const auto path = module + "/" + name;
+      const auto id = sources.add(std::string(standard_prefix) + path,
+                                  standard.read(path, syntax::max_file_bytes).value());
+      modules[module].push_back(syntax::parse(sources, id, sink));
+      load_templates(modules[module].back(), standard, "", sources, sink);
+    }
+  }
+  return modules;
+}
 
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
              SourceMap& sources, DiagnosticSink& sink, const Limits& limits) {

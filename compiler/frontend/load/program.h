@@ -28,11 +28,18 @@ struct Package {
   std::vector<PackageUse> uses;
 };
 
+/// A package that the project imports by URL: `use "https://example.com/metrics.git?ref=v1" as metrics`.
+struct GitPackage {
+  std::string url, tag;
+  Span use;
+};
+
 /// The parsed files of the project, its packages and the standard library.
 struct Program {
   std::vector<ast::File> files;
   std::vector<PackageUse> uses;
-  std::map<std::string, Package> packages;                 ///< by root
+  std::map<std::string, Package> packages;         ///< by root
+  std::map<std::string, GitPackage> git_packages;  ///< by root, including those that have not been fetched
   std::map<std::string, std::vector<ast::File>> standard;  ///< by module: "zookeeper"
   ast::File defaults;  ///< the schema's defaults as blocks: the lowest layer of every declaration
   bool broken =
@@ -45,6 +52,10 @@ struct Program {
 /// `sink`.
 Program load(const std::string& entry, const FileSystem& project, const FileSystem& standard,
              SourceMap& sources, DiagnosticSink& sink, const Limits& limits = {});
+
+/// Parses only the standard library. Returns its files by module.
+std::map<std::string, std::vector<ast::File>> load_standard(const FileSystem& standard, SourceMap& sources,
+                                                            DiagnosticSink& sink);
 
 /// Lists the files and their top-level declarations, for `--print=program`.
 std::string dump(const Program& program, const SourceMap& sources);

@@ -23,6 +23,13 @@ namespace {
 /// Reports vendored packages whose contents differ from the digest in herd.lock.
 void check_package_digests(const Program& program, const Lock& lock, DiagnosticSink& sink) {
   if (!lock.usable) return;
+  for (const auto& [root, wanted] : program.git_packages)
+    if (const auto pin = lock.git_packages.find(root);
+        program.packages.contains(root) &&
+        (pin == lock.git_packages.end() || pin->second.url != wanted.url || pin->second.tag != wanted.tag))
+      sink.report(catalog::cannot_use, wanted.use, wanted.url,
+                  fmt::format("`{}` was not fetched from its tag `{}`", root, wanted.tag))
+          .with_hint("run `herdc lock`");
   for (const auto& [root, package] : program.packages) {
     const auto locked = lock.packages.find(root);
     if (package.inner || locked == lock.packages.end() || locked->second == package.digest) continue;

@@ -23,7 +23,8 @@ std::string dotted_path(const ast::Path& path) {
 std::vector<std::string> component_names(const Module& module, const std::string& prefix) {
   std::vector<std::string> names;
   for (const auto& [name, entry] : module.names)
-    if (entry.kind == NameEntry::Kind::component) names.push_back(prefix + name);
+    if (entry.kind == NameEntry::Kind::component && (prefix.empty() || !name.starts_with('_')))
+      names.push_back(prefix + name);
   return names;
 }
 

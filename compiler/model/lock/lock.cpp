@@ -52,6 +52,12 @@ class LockReader {
     for (const auto& [key, row] : members(document.member("debs"))) add_file_pin(lock.debs, key, row);
     for (const auto& [root, value] : members(document.member("packages")))
       add_digest(lock.packages, root, value);
+    for (const auto& [root, row] : members(document.member("git_packages"))) {
+      const auto& pin =
+          lock.git_packages[root] = {row.text_at("url"), row.text_at("tag"), row.text_at("commit")};
+      if (!is_hexadecimal(pin.commit, 40) && !is_hexadecimal(pin.commit, 64))
+        report_invalid(fmt::format("the `commit` of `{}` is not a commit ID", root));
+    }
     for (const auto& [cluster, services] : members(document.member("ordinals")))
       for (const auto& [service, hosts] : members(&services))
         lock.ordinals[cluster][service] = ordinals(cluster, service, hosts);
@@ -359,6 +365,10 @@ std::string write_lock(const Lock& lock) {
   json::Value::Object packages;
   for (const auto& [root, digest] : lock.packages) packages[root] = digest;
   if (!packages.empty()) document["packages"] = std::move(packages);
+  json::Value::Object git_packages;
+  for (const auto& [root, pin] : lock.git_packages)
+    git_packages[root] = json::Value::Object{{"url", pin.url}, {"tag", pin.tag}, {"commit", pin.commit}};
+  if (!git_packages.empty()) document["git_packages"] = std::move(git_packages);
   if (!lock.debs.empty()) document["debs"] = to_json(lock.debs);
   json::Value::Object images, rebuilds;
   for (const auto& [tree, builds] : lock.builds) {

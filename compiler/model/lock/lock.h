@@ -11,6 +11,13 @@
 
 namespace herdc::sema {
 
+/// Where a vendored package was fetched from.
+struct GitPin {
+  std::string url, tag, commit;
+
+  bool operator==(const GitPin&) const = default;
+};
+
 /// The contents of herd.lock: state that cannot be derived from the sources.
 struct Lock {
   /// 32 random hexadecimal digits that are written once, or empty. Hosts use it to tell projects apart.
@@ -23,6 +30,7 @@ struct Lock {
   /// reused.
   std::map<std::string, std::map<std::string, model::Ordinals>> ordinals = {};
   std::map<std::string, std::string> packages = {};  ///< "vendor/metrics" → "sha256:…" of all its files
+  std::map<std::string, GitPin> git_packages = {};   ///< by the keys of `packages`
   /// Recorded image builds by output tree and `image::build_key`.
   std::map<std::string, std::map<std::string, model::Build>> builds = {};
   /// The number of rebuilds requested with `--refresh`, by image name.

@@ -262,6 +262,34 @@ std::string commit_id(const std::string& directory, const std::string& revision,
   return commit.exit_code == 0 ? std::string(trim(commit.output, "\n")) : "";
 }
 
+Result<std::string> fetch_tag(const std::string& url, const std::string& tag, const std::string& directory,
+                              Environment& environment) {
+  // In a git hook, variables such as GIT_DIR would make these commands change the user's repository.
+  const auto git = [&](std::vector<std::string> words) {
+    words.insert(words.begin(), {"env", "-u", "GIT_DIR", "-u", "GIT_WORK_TREE", "-u", "GIT_INDEX_FILE", "git",
+                                 "-C", directory});
+    return environment.run(words);
+  };
+  auto result = git({"init", "--quiet", "--template="});
+  if (result.exit_code == 0)
+    result =
+        git({"-c", "fetch.fsckObjects=true", "fetch", "--quiet", "--depth=1", "--", url, "refs/tags/" + tag});
+  if (result.exit_code == 0) result = git({"rev-parse", "--verify", "FETCH_HEAD^{commit}"});
+  if (result.exit_code != 0) return Failure{split(result.errors, "\n").front()};
+  return std::string(trim(result.output, "\n"));
+}
+
+Result<std::map<std::string, std::string>> list_tags(const std::string& url, Environment& environment) {
+  const auto result = run_git("/", {"ls-remote", "--tags", "--", url}, environment);
+  if (result.exit_code != 0) return Failure{split(result.errors, "\n").front()};
+  std::map<std::string, std::string> commits;
+  // The commit of an annotated tag follows the tag object, as NAME^{}.
+  for (const auto& line : split(result.output, "\n"))
+    if (const auto columns = split(line, "\trefs/tags/"); columns.size() == 2)
+      commits[replace_all(columns[1], "^{}", "")] = columns[0];
+  return commits;
+}
+
 bool is_modified(const std::string& directory, Environment& environment) {
   return !run_git(directory, {"--no-optional-locks", "status", "--porcelain", "--", "."}, environment)
               .output.empty();

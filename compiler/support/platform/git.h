@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -20,6 +21,14 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
 
 /// Returns the ID of the commit that `revision` names in the repository that contains `directory`, or "".
 std::string commit_id(const std::string& directory, const std::string& revision, Environment& environment);
+
+/// Fetches a tag of the repository at `url` into a new repository in `directory`, without checking it out.
+/// Returns its commit.
+Result<std::string> fetch_tag(const std::string& url, const std::string& tag, const std::string& directory,
+                              Environment& environment);
+
+/// Returns the commit of each tag of the repository at `url`.
+Result<std::map<std::string, std::string>> list_tags(const std::string& url, Environment& environment);
 
 /// Returns whether `directory` has changes or new files that are not committed.
 bool is_modified(const std::string& directory, Environment& environment);

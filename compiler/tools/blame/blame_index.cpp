@@ -119,7 +119,6 @@ void BlameIndex::add_lock(const pipeline::Compilation& compilation) {
     const auto& [tree, service, host] = row;
     const auto numbers = cluster_.model.ordinals.find(service);
     if (numbers == cluster_.model.ordinals.end() || !numbers->second.contains(host)) continue;
-    recorded_[fmt::format("{} {}", service, numbers->second.at(host))].push_back(place);  // in RUNBOOK.md
     if (!has_host(cluster_.model, host)) recorded_[host].push_back(place);
   }
 }

@@ -6,13 +6,16 @@ RUN groupadd --gid 5432 postgres && useradd --uid 5432 --gid postgres --no-creat
 # Prevent the package from creating an unused default cluster.
 RUN apt-get update && apt-get install --yes --no-install-recommends postgresql-common \
     && sed -i 's/^#*create_main_cluster.*/create_main_cluster = false/' /etc/postgresql-common/createcluster.conf \
-    && apt-get install --yes --no-install-recommends postgresql \
+    && apt-get install --yes --no-install-recommends postgresql pgbackrest ca-certificates jq \
     && ln -s /usr/lib/postgresql/* /opt/postgresql \
     && rm -rf /var/lib/apt/lists/*
 RUN install -d -o 5432 -g 5432 /data /run/postgresql
 COPY --chown=0:0 start.sh /usr/local/bin/postgres-start
 COPY --chown=0:0 health.sh /usr/local/bin/postgres-health
-RUN chmod 0755 /usr/local/bin/postgres-start /usr/local/bin/postgres-health
+COPY --chown=0:0 backup.sh /usr/local/bin/postgres-backup
+COPY --chown=0:0 lib.sh pgbackrest.sh /usr/local/lib/postgres/
+RUN chmod 0755 /usr/local/bin/postgres-* && chmod 0644 /usr/local/lib/postgres/* \
+    && ln -sf /run/postgresql/pgbackrest.conf /etc/pgbackrest.conf
 ENV PATH=/opt/postgresql/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 # Fast shutdown: abort open transactions instead of waiting for clients to disconnect.
 STOPSIGNAL SIGINT

@@ -47,7 +47,7 @@ pxe boot { on = ops, source = files, allow HERD4177 because "the test copies the
 END
   sed -n '/^volume zookeeper-data /,/^service marathon/p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"
-slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60)
+slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-option ServerAliveInterval=60)
 deploy --limit ops100 "${slow[@]}"
 tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x
 

@@ -4,7 +4,7 @@
 source "$scenarios/deploy/virtual_machines.sh"
 require_emulator
 
-machines=(ops100) nodes=(node11 node12) slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60)
+machines=(ops100) nodes=(node11 node12) slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-option ServerAliveInterval=60)
 start_machines
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 cat >"$source/cluster.herd" <<END

@@ -56,7 +56,7 @@ describe() {
     [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'
     report_process
     report_string image "$live_image"
-    if [[ $action != keep ]] && is_leader; then report_flag leader; fi
+    if is_leader; then report_flag leader; fi
   fi
   report_string health "$health"
   for_each_image find_local_image || report_flag needs_image

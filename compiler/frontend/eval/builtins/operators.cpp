@@ -72,6 +72,7 @@ diagnostics::Diagnostic& report_operands(Evaluator& ev, std::string_view sign, c
 
 bool report_secret_operand(Evaluator& ev, Operator op, const Value& left, const Value& right, Span span,
                            const Frame& frame) {
+  if (left.is_none() || right.is_none()) return false;  // Whether an optional secret is set reveals nothing.
   if (!contains_secret(ev, left) && !contains_secret(ev, right)) return false;
   report_operands(ev, spelling(op), left, right, span, frame)
       .with_hint("a secret can only be passed on; it cannot be compared");

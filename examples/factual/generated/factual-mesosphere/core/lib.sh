@@ -2488,6 +2488,18 @@ require_whole_project() {
   done
 }
 
+# Exits if the Compose project is not on the host, but one with the same services is. That was started under another name,
+# so its data is in other volumes than the service declares.
+require_same_project() {
+  local project entry
+  [[ ${adopts[0]-} == */* && ${#predecessors[@]} == 0 ]] && ! exists "$service" || return 0
+  while read -r project; do
+    for entry in "${adopts[@]% *}"; do [[ -n $(find_unmanaged "$project/${entry#*/}") ]] || continue 2; done
+    [[ $project == "${adopts[0]%%/*}" ]] ||
+      die "$could_not_run" "$service adopts the Compose project ${adopts[0]%%/*}, but this host has its services in the project $project; nothing was changed. Import it again with COMPOSE_PROJECT_NAME=$project, or remove \`adopts\` if it is unrelated"
+  done < <(docker ps --all --filter label=com.docker.compose.project --format '{{.Label "com.docker.compose.project"}}' | sort -u)
+}
+
 # Exits if the container has changed files that the new one would lack. Docker also lists the parents of each change,
 # and the directories that it has created.
 require_no_changed_files() { # ID
@@ -2526,6 +2538,7 @@ suspend_predecessors() {
 require_adoptable() {
   local type name source target container ours
   [[ -n $adopting ]] && ! was_adopting && ! exists "$service.prev" || return 0
+  require_same_project
   [[ $adopting != any ]] || { exists "$service" && [[ -z ${service_of[${id_of[$service]}]-} ]]; } || { adopting='' && return; }
   exists "$service" ||
     die "$could_not_run" "there is no container $service to adopt; nothing was changed. If it has another name, run \`docker rename NAME $service\` first"
@@ -3560,7 +3573,7 @@ describe() {
     [[ $live_state != running && $live_state != restarting ]] || ! is_crashing || health='crash loop'
     report_process
     report_string image "$live_image"
-    if [[ $action != keep ]] && is_leader; then report_flag leader; fi
+    if is_leader; then report_flag leader; fi
   fi
   report_string health "$health"
   for_each_image find_local_image || report_flag needs_image

@@ -368,7 +368,8 @@ apply_rules() {
 }
 
 is_always_excluded() { # PATH TYPE
-  [[ $1 == */.git || $2 != [fdl] || ($context == . && ($1 == ./generated || $1 == ./herd.lock)) ]] ||
+  [[ $1 == */.git || $1 == */herd.lock || $2 != [fdl] || ($context == . && $1 == ./generated) ]] ||
+    [[ $1 == */generated && -f ${1%/*}/herd.lock && ! -L ${1%/*}/herd.lock ]] ||
     [[ $2 == d && -f $1/herd.manifest.json && ! -L $1/herd.manifest.json ]]
 }
 

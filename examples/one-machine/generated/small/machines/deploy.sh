@@ -848,6 +848,14 @@ run_deployed() { # SERVICE [OPTION...]
   run "core/$1.sh" "${@:2}"
 }
 
+# Reports the state of a service for the built-in gate. This needs no deployment lock.
+member() { # RELEASE SERVICE
+  HERD_RELEASE=$(readlink -e -- "$releases/services/$2") || HERD_RELEASE=$releases/$1
+  [[ -e $HERD_RELEASE/core/$2.sh ]] || die "$could_not_run" "$2 has not been deployed to this host"
+  export HERD_RELEASE
+  run "core/$2.sh" --status
+}
+
 remove() { # GROUP SERVICE
   local script=core/herd.retire.sh
   [[ ! -e $HERD_RELEASE/core/$1-up.sh ]] || script=core/$1-up.sh
@@ -911,7 +919,7 @@ deploy_main() {
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
     drain | recheck | resume | restore_routes | hand_over | routes | certificates) admit ;;
-    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os | measure) admit ;;
+    run_job | run_script | count_layers | rebooted | log_command | read_log | check_reinstall | read_os | measure | member) admit ;;
     take_over | deliver) require_lock ;;
     mark | exclude | reboot | fetch_os | reinstall | end_adoptions | prune_adopted)
       require_lock

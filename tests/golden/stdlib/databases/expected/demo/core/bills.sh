@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:20c28d5cf561440164d6451d2de6f35b
+image=registry.example.com:5000/postgres:2d09cfbd61a06773dbf302c240dc5d67
 hosts=(ops1)
 ready_port=5432
 cluster_network=herd-demo

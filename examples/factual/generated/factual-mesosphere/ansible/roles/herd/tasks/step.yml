@@ -5,8 +5,11 @@
   vars:
     herd_host: "{{ item }}"
     herd_stops: "{{ herd_step.report.get('running', false) and (herd_step.report.get('unfinished') or herd_step.report.action in ['replace', 'restart']) }}"
+    herd_members: >-
+      {{ herd_cluster.resources | selectattr('gate', 'defined') | selectattr('name', '==', herd_step.name) | map(attribute='hosts') | flatten
+         | difference([herd_step.host]) if herd_stops and herd_step.healthy and '--force' not in herd_step.options else [] }}
     # The host may then fail its health check only because it still lacks the update.
-    herd_postponed: "{{ 3 in herd_drained.results | default([]) | map(attribute='rc', default=0) }}"
+    herd_postponed: "{{ herd_objection | length > 0 or 3 in herd_drained.results | default([]) | map(attribute='rc', default=0) }}"
     # The servers to drain, by the host of their proxy.
     herd_servers: >-
       {%- set servers = {} -%}
@@ -17,10 +20,25 @@
       {%- endfor -%}
       {{ servers }}
   block:
+    - name: Check the other members of {{ herd_name }}
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['member', hostvars[item].herd_release.stdout | default('-'), herd_step.name] }}"
+      loop: "{{ herd_members | intersect(herd_connected) }}"
+      delegate_to: "{{ item }}"
+      register: herd_checked
+      changed_when: false
+      failed_when: false
+
+    - name: Apply the built-in gate
+      ansible.builtin.set_fact:
+        herd_objection: >-
+          {%- set healthy = herd_checked.results | selectattr('stdout', 'search', '"health": ?"(healthy|running)"') | map(attribute='item') | list -%}
+          {%- for host in (herd_members | reject('in', healthy) | list)[:1] -%} the member on {{ host }} is not healthy {%- endfor -%}
+
     - name: Drain {{ herd_step.host }}
       ansible.builtin.command:
         argv: "{{ herd_call + ['drain', herd_peers] + herd_servers[item] }}"
-      loop: "{{ herd_servers | list }}"
+      loop: "{{ [] if herd_objection else herd_servers | list }}"
       delegate_to: "{{ item }}"
       register: herd_drained
       changed_when: false
@@ -53,10 +71,10 @@
       changed_when: false
 
 - name: Handle an unfinished step
-  when: herd_waiting | length > 0
+  when: herd_waiting | length > 0 or herd_objection | length > 0
   vars:
     herd_waiting: "{{ (herd_drained.results + herd_applied.results) | selectattr('rc', '==', 3) | list }}"
-    herd_report: "{{ herd_waiting[0].stdout_lines | select | map('from_json') | list | combine }}"
+    herd_report: "{{ {'waiting': herd_objection} if herd_objection else herd_waiting[0].stdout_lines | select | map('from_json') | list | combine }}"
   block:
     - name: Show the manual steps on {{ herd_step.host }}
       ansible.builtin.debug:

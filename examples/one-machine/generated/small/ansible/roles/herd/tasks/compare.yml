@@ -121,7 +121,9 @@
 # A resource has no report before Docker is installed, or before its first launch.
 - name: List the changes
   ansible.builtin.set_fact:
-    herd_steps: "{{ herd_steps + [dict(item, host=inventory_hostname, release=herd_release.stdout, report=herd_report, healthy=herd_healthy)] }}"
+    herd_steps: >-
+      {{ herd_steps + [dict(item, host=inventory_hostname, release=herd_release.stdout, report=herd_report, healthy=herd_healthy,
+                            is_leader='leader' in herd_report)] }}
   vars:
     herd_report: >-
       {{ herd_reports | selectattr('kind', '==', item.kind) | selectattr('resource', '==', item.name)

@@ -11,10 +11,11 @@
     herd_updated: false
   run_once: true
 
-- name: Find the lock and the proxies on hosts that --limit excludes # noqa: run-once[task]
+- name: Find the lock, the proxies and the members of ensembles on hosts that --limit excludes # noqa: run-once[task]
   ansible.builtin.raw: test -d /var/lib/herd
   loop: >-
-    {{ ([herd_lock_host] + herd_cluster.resources | selectattr('proxy', 'defined') | map(attribute='hosts') | flatten)
+    {{ ([herd_lock_host] + herd_cluster.resources | selectattr('proxy', 'defined') | map(attribute='hosts') | flatten
+        + herd_cluster.resources | selectattr('gate', 'defined') | map(attribute='hosts') | flatten)
        | difference(herd_selected + groups.herd_schedulers | default([])) }}
   delegate_to: "{{ item }}"
   run_once: true

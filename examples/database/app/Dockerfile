@@ -1,0 +1,11 @@
+# herdc replaces this name with the Debian image of the cluster's `debian_tag`, pinned by digest in herd.lock.
+FROM std.debian.base
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends gunicorn python3-psycopg2 python3-redis \
+    && rm -rf /var/lib/apt/lists/*
+WORKDIR /app
+COPY app.py ./
+USER 10000:10000
+HEALTHCHECK --interval=5s --timeout=5s --start-period=30s \
+    CMD ["python3", "-c", "import urllib.request; urllib.request.urlopen('http://127.0.0.1:8000/health')"]
+CMD ["gunicorn", "--bind=0.0.0.0:8000", "--threads=4", "--access-logfile=-", "app"]

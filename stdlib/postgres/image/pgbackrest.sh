@@ -1,0 +1,97 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # lib.sh sets the variables
+# Backups with pgBackRest. The variables are the `env` of a `std.backup.destination`, and:
+#
+#   BACKUP_NAME     Name of the stanza, and of its subdirectory
+#   BACKUP_OPTIONS  Further lines of pgbackrest.conf, separated by semicolons
+#
+# Source of the options: https://pgbackrest.org/configuration.html
+
+readonly tls=/run/postgresql/tls certificate_user=herd_replicator
+
+print_repository() {
+  local access_key secret_key bucket
+  case $BACKUP_TYPE in
+    local) echo path=/backups ;;
+    sftp)
+      printf '%s\n' "$(<"$BACKUP_CREDENTIALS_FILE")" >/run/postgresql/ssh_key
+      tr ';' '\n' <<<"$BACKUP_KNOWN_HOSTS" >/run/postgresql/known_hosts
+      printf '%s\n' type=sftp "path=$BACKUP_PATH/$BACKUP_NAME" sftp-host{"=$BACKUP_HOST","-port=$BACKUP_PORT","-user=$BACKUP_USER"} \
+        sftp-{host-key-hash-type=sha256,private-key-file=/run/postgresql/ssh_key,known-host=/run/postgresql/known_hosts}
+      ;;
+    s3)
+      IFS=: read -r access_key secret_key <<<"$(<"$BACKUP_CREDENTIALS_FILE")"
+      IFS=/ read -r _ bucket _ <<<"$BACKUP_PATH"
+      printf '%s\n' type=s3 "path=${BACKUP_PATH#"/$bucket"}/$BACKUP_NAME" "storage-port=$BACKUP_PORT" \
+        s3-{"endpoint=$BACKUP_HOST","bucket=$bucket","region=$BACKUP_REGION",uri-style=path,"key=$access_key","key-secret=$secret_key"} \
+        ${BACKUP_CA_FILE:+"storage-ca-file=$BACKUP_CA_FILE"}
+      ;;
+  esac
+}
+
+# Writes pgbackrest.conf, with the given lines in the section of the stanza.
+configure_pgbackrest() { # [LINE...]
+  local passphrase
+  [[ -n ${BACKUP_TYPE-} ]] || return 0
+  export PGBACKREST_STANZA=$BACKUP_NAME
+  passphrase=$(password_in "$BACKUP_KEY_FILE")
+  (($# > 0)) || set -- "pg1-path=$data"
+  (
+    umask 077
+    { # The last value of an option counts, because pgBackRest refuses a second one.
+      printf '%s\n' log-level-{console=warn,file=off} compress-type=zst start-fast=y \
+        repo1-{bundle=y,cipher-type=aes-256-cbc,"cipher-pass=$passphrase",retention-full-type=time,"retention-full=$BACKUP_KEEP_DAYS"}
+      print_repository | sed 's/^/repo1-/'
+      [[ ! -d $tls ]] || printf 'tls-server-%s\n' 'address=*' "auth=$certificate_user=$BACKUP_NAME" \
+        "ca-file=$tls/ca.pem" "cert-file=$tls/certificate.pem" "key-file=$tls/key.pem"
+      tr ';' '\n' <<<"${BACKUP_OPTIONS-}"
+    } | tac | awk -F = 'BEGIN { print "[global]" } NF && !seen[$1]++' >/run/postgresql/pgbackrest.conf
+    printf '%s\n' "[$BACKUP_NAME]" "$@" >>/run/postgresql/pgbackrest.conf
+  )
+}
+
+# Prints the backups as a JSON array, oldest first. Status 99 means that the repository could not be read.
+list_backups() {
+  pgbackrest info --output=json |
+    jq --exit-status '.[0] | if .status.code == 99 then error(.repo[0].status.message) else .backup end'
+}
+
+# A new database would hide the loss of the old one, and could not archive its WAL beside it.
+require_no_backup() {
+  local backups
+  [[ -n ${BACKUP_TYPE-} ]] || return 0
+  backups=$(list_backups) || die "cannot tell whether there is a backup to restore"
+  [[ $backups == '[]' ]] ||
+    die "the volume is empty, but $BACKUP_NAME has backups; set \`restore = \"latest\"\`, or move them away to start an empty database"
+}
+
+# Starts a private server on `new_data`, and waits until it has replayed the WAL. Sets `server`.
+recover() { # [OPTION...]
+  local prepared
+  prepared=$(pg_controldata "$new_data" | sed -n 's/^max_prepared_xacts setting: *//p')
+  postgres -D "$new_data" -c config_file=/dev/null -c listen_addresses= -c unix_socket_directories=/tmp -c hot_standby=off \
+    -c dynamic_shared_memory_type=mmap -c max_prepared_transactions="$prepared" -c log_checkpoints=off "$@" &
+  server=$!
+  until grep -qs '^ready' "$new_data/postmaster.pid"; do
+    kill -0 "$server" 2>/dev/null || die "the recovery has failed"
+    sleep 0.5
+  done
+}
+
+stop_recovered() { kill -s INT "$server" && wait "$server"; }
+
+# Restores the point in PG_RESTORE to `new_data`.
+restore_database() {
+  local server
+  local -a target=()
+  [[ $PG_RESTORE == latest ]] || target=(--type=time --target="$PG_RESTORE" --target-action=promote)
+  pgbackrest restore --pg1-path="$new_data" --log-level-console=info "${target[@]}"
+  # Patroni's files would not suit a single server, and a member writes them again.
+  [[ ! -e $new_data/postgresql.base.conf ]] || mv "$new_data"/postgresql{.base,}.conf
+  rm -f "$new_data/patroni.dynamic.json"
+  recover -c archive_mode=on # without a command, so that the real server archives the new timeline
+  printf 'ALTER SYSTEM RESET %s;\n' restore_command recovery_target_{time,action} |
+    psql --host=/tmp --no-psqlrc --quiet --set=ON_ERROR_STOP=1
+  stop_recovered
+  printf 'postgres: restored the backup to %s\n' "$PG_RESTORE"
+}

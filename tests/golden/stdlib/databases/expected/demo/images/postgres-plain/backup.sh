@@ -1,0 +1,1 @@
+<<< embedded: stdlib/postgres/image/backup.sh >>>

@@ -1,0 +1,51 @@
+# The built-in gate of an ensemble without a gate program, with herdc and with the playbook. Files say which member is sick, and
+# which is the leader.
+require ansible-playbook
+start_machines
+rm -r "${source:?}"/{web,web.vault,generated}
+cat >"$source/cluster.herd" <<END
+cluster e2e { debian_tag = "${base_tags[0]}" }
+machines ops { hosts = "ops[100..120 step 10]", address = "$network.\\(host.number)", ssh { user = "admin" } }
+image tools { base = std.debian.base, steps = [{ run = "true" }] }
+volume state { host_path = "/srv/state" }
+service member {
+  image = tools, on = ops, memory = 64MiB, cpus = 1, init = true, args = ["sleep", "infinity"]
+  env { VERSION = "v1" }
+  mounts { "/state" = state }
+  health { command = ["test", "!", "-e", "/state/sick"], interval = 1s, retries = 1, start_period = 0s }
+  ensemble {}
+  leader_check = ["test", "-e", "/state/leader"]
+}
+END
+playbook=(env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml -e herd_wait=6)
+is_sick() { [[ $(on "$1" docker inspect --format '{{.State.Health.Status}}' member) == unhealthy ]]; }
+updated_last() { instances member | sort -k 4 | tail -n 1 | cut -d ' ' -f 1; }
+
+# check_gate FROM TO COMMAND…
+check_gate() {
+  change cluster.herd "\"$1\"" "\"$2\""
+  compile
+  before=$(instances member)
+  on ops120 touch /srv/state/sick
+  wait_for 20 "the sick member" is_sick ops120
+  refused "${@:3}" --limit ops110
+  assert_output 'the member on ops120'
+  assert_equal "the containers" "$before" "$(instances member)"
+  on ops120 rm /srv/state/sick
+  wait_for 20 "the member to recover" eval '! is_sick ops120'
+  expect 0 workstation "${@:3}"
+  for host in "${machines[@]}"; do assert_equal "the version on $host" "$2" "$(on "$host" docker exec member printenv VERSION)"; done
+  assert_equal "the member that was updated last" ops100 "$(updated_last)"
+}
+
+deploy --build-network host
+on ops100 touch /srv/state/leader
+check_gate v1 v2 herdc deploy --yes --wait 6
+check_gate v2 v3 "${playbook[@]}"
+
+log "a member that is permanently lost"
+power_off ops120
+change cluster.herd '"v3"' '"v4"'
+refused herdc deploy --yes --wait 2 --limit ops110
+assert_output --force
+deploy --limit ops110 --service-option=--force
