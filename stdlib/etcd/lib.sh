@@ -18,6 +18,6 @@ read_members() { # CLIENT_URL...
 is_declared() { [[ " ${declared[*]} " == *" $2 "* || (-n $1 && " ${declared[*]} " == *" $1 "*) ]]; } # NAME PEER_URL
 
 # Prints the versions of a member and its cluster. This needs no quorum.
-version_at() { # CLIENT_URL
+version_at() { # PEER_URL
   curl --silent --fail --max-time 2 --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$1/version"
 }

@@ -18,21 +18,40 @@ die() { log "$*" && exit 1; }
 read_declared() {
   local entry name peer_url client_url
   mapfile -t declared </etc/etcd-members
-  others=() initial_cluster='' own_peer_url=''
+  others=() peers=() initial_cluster='' own_peer_url=''
   for entry in "${declared[@]}"; do
     read -r name peer_url client_url <<<"$entry"
     initial_cluster+=,$name=$peer_url
-    if [[ $name == "$MEMBER_NAME" ]]; then own_peer_url=$peer_url own_client_url=$client_url; else others+=("$client_url"); fi
+    if [[ $name == "$MEMBER_NAME" ]]; then
+      own_peer_url=$peer_url own_client_url=$client_url
+    else
+      others+=("$client_url") peers+=("$peer_url")
+    fi
   done
   [[ -n $own_peer_url ]] || die "$MEMBER_NAME is not in /etc/etcd-members"
 }
 
 is_own() { [[ $1 == "$MEMBER_NAME" || $2 == "$own_peer_url" ]]; } # NAME PEER_URL
 
+# Waits until one peer belongs to a cluster, or until all have answered that they do not. A peer that is unreachable may have the
+# data. Meanwhile, this member gives the answer of an etcd without a cluster.
 cluster_exists() {
-  local url
-  for url in "${others[@]}"; do [[ $(version_at "$url") != *'"etcdcluster":"'[0-9]* ]] || return 0; done
-  return 1
+  local url answer unknown responder status=''
+  mkdir -p /tmp/empty && echo '{"etcdcluster":"not_decided"}' >/tmp/empty/version
+  (cd /tmp/empty && exec openssl s_server -quiet -WWW -ign_eof -accept 2380 -cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY" &>/dev/null) &
+  responder=$!
+  while [[ -z $status ]]; do
+    unknown=''
+    for url in "${peers[@]}"; do
+      answer=$(version_at "$url") || true
+      [[ $answer != *'"etcdcluster":"'[0-9]* ]] || status=0
+      [[ $answer == *'"etcdcluster"'* ]] || unknown+=" $url"
+    done
+    [[ -n $unknown ]] || status=${status:-1}
+    [[ -n $status ]] || { log "this member has no data, and waits for$unknown" && sleep 1; }
+  done
+  kill "$responder" && wait "$responder"
+  return "$status"
 }
 
 # Takes one step towards membership. Succeeds once the cluster expects this member, and then sets `initial_cluster`.
@@ -43,7 +62,7 @@ try_to_join() {
     IFS=, read -r id _ name peer_url client_url _ <<<"$member"
     if is_own "$name" "$peer_url" && [[ -z $client_url && $peer_url == "$own_peer_url" ]]; then
       name=$MEMBER_NAME is_expected=yes
-    elif is_own "$name" "$peer_url" || { ! is_declared "$name" "$peer_url" && ! version_at "$client_url" >/dev/null; }; then
+    elif is_own "$name" "$peer_url" || { ! is_declared "$name" "$peer_url" && ! version_at "$peer_url" >/dev/null; }; then
       # A member that has lost its data must not vote again, and etcd accepts no new member while one is down.
       log "removing the lost member ${name:-$id}"
       etcdctl member remove "$id" >&2

@@ -22,7 +22,8 @@ write_config() {
   jq --arg tls "$tls" --arg data "$data" --arg user "$certificate_user" --arg access "$access" '
     { certfile: "\($tls)/certificate.pem", keyfile: "\($tls)/key.pem" } as $certificate
     | { username: $user, sslmode: "verify-ca", sslrootcert: "\($tls)/ca.pem", sslcert: $certificate.certfile, sslkey: $certificate.keyfile } as $login
-    | (env | with_entries(select(.key | startswith("SETTING_")) | .key |= ltrimstr("SETTING_"))) as $settings
+    | ({ shared_buffers: env.SHARED_BUFFERS, max_connections: env.MAX_CONNECTIONS } | with_entries(select(.value))
+        + (env | with_entries(select(.key | startswith("SETTING_")) | .key |= ltrimstr("SETTING_")))) as $settings
     # Patroni takes these only from the configuration of the whole cluster.
     | ($settings | with_entries(select(.key | test("^(max_(connections|locks_per_transaction|worker_processes|prepared_transactions"
         + "|wal_senders|replication_slots)|wal_(level|keep_size)|track_commit_timestamp)$")))) as $shared

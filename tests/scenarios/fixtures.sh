@@ -48,7 +48,7 @@ prepare_base() {
   mkdir -p "$cache"
   debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
   stamp=$(stat -c '%s %Y' "$debian")
-  cached base "$(key_of <<<"$stamp ${base_tags[*]}")" make_base
+  cached base "$(key_of <<<"$stamp ${base_tags[*]}${has_both_releases-}")" make_base
   base=$cached
 }
 
@@ -69,14 +69,16 @@ make_machine_tree() {
   rm -rf "$1/usr/sbin/policy-rc.d" "$1/etc/resolv.conf" "$1/var/lib/apt/lists"/*
 }
 
-# Creates a registry that contains the base image, and a herd.lock with its digest.
+# Creates a registry that contains the base image, and a herd.lock with its digest. If `has_both_releases` is set, each tag
+# names an image of its own release.
 make_base() {
   local tag
   builder "$1/registry"
-  base debian
+  [[ -n ${has_both_releases-} ]] || base debian
   mirror_for_skopeo "$WORK/home"
   echo 'cluster e2e {}' >"$1/cluster.herd"
   for tag in "${base_tags[@]}"; do
+    [[ -z ${has_both_releases-} ]] || HERDC_DEBIAN=${tag%%-*} base debian
     "$docker" tag debian "$registry/library/debian:$tag"
     "$docker" push --quiet "$registry/library/debian:$tag" >/dev/null
     echo "base ${tag%%-*} { repository = \"docker.io/library/debian\", tag = \"$tag\" }" >>"$1/cluster.herd"

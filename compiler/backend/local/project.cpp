@@ -43,6 +43,14 @@ std::string command(const std::vector<std::string>& words) {
   return line + "\n";
 }
 
+/// Returns whether the image of `workload` wants to know that it is not running in production.
+bool reads_local_flag(const model::Model& model, model::Workload workload) {
+  for (const auto id : model::image_lineage(model, *workload))
+    for (const auto name : model::as<model::ImageView>(model[id]).reads())
+      if (name == "HERD_LOCAL") return true;
+  return false;
+}
+
 class Generator {
  public:
   Generator(const backend::Input& input, const artifact::Tree& generated, std::string name, int port)
@@ -347,6 +355,11 @@ class Generator {
     for (const auto& [name, value] : unit.view.env())
       if (model::is_template(on_host(value)))
         service.object_at("environment", {}).put(name, exported(name, value));
+    if (reads_local_flag(model_, unit.view)) {
+      service.object_at("environment", {}).put("HERD_LOCAL", Document::string("true", {}));
+      selection_.note("Gets HERD_LOCAL=true, which turns off the backups of the standard library",
+                      unit.view->name);
+    }
     const auto args = unit.view.args();
     for (std::size_t i = 0; i < args.size(); ++i)
       if (model::is_template(on_host(args[i]))) {

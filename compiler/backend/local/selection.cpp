@@ -178,14 +178,21 @@ void Selection::add_sockets(const Unit& unit) {
             fmt::format("{}:{}", unit.containers[i % unit.containers.size()], *port.listen());
 }
 
-/// Returns the unit that `client` means by a host without a port, or null if there is none or several.
-const Unit* Selection::unit_on(const Unit& client, HostId host, bool is_own) const {
+/// Returns the unit that `client` means by a host without a port in `text`, or null if there is none or
+/// several.
+const Unit* Selection::unit_on(const Unit& client, HostId host, bool is_own, std::string_view text) const {
   if (is_own) return &client;
   std::vector<const Unit*> candidates;
   for (const auto id : client.references)
     if (const auto* unit = find(id);
         unit != nullptr && publishes_port(*unit) && !container_on(*unit, host).empty())
       candidates.push_back(unit);
+  // A list of hosts means the unit that runs on all of them.
+  for (std::size_t at = 0; at < text.size() && candidates.size() > 1; at += word_at(text, at).size() + 1)
+    if (const auto other = hosts_.find(word_at(text, at)); other != hosts_.end()) {
+      const auto is_absent = [&](const Unit* unit) { return container_on(*unit, other->second).empty(); };
+      if (!std::ranges::all_of(candidates, is_absent)) std::erase_if(candidates, is_absent);
+    }
   if (candidates.empty() && !container_on(client, host).empty()) return &client;
   return candidates.size() == 1 ? candidates.front() : nullptr;
 }
@@ -215,7 +222,7 @@ std::string Selection::localize(const Unit& unit, const std::string& setting, co
       if (socket != sockets_.end()) {
         replacement = socket->second;
         size += 1 + port.size();
-      } else if (const auto* target = is_host ? unit_on(unit, host, is_peer || host == own) : nullptr) {
+      } else if (const auto* target = is_host ? unit_on(unit, host, is_peer || host == own, all) : nullptr) {
         replacement = container_on(*target, host);
       }
       const auto subject = fmt::format("{} ({})", unit.view->name, setting);

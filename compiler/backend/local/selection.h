@@ -58,7 +58,7 @@ class Selection {
   void omit_infrastructure();
   void add(model::DeclId id);
   void add_sockets(const Unit& unit);
-  const Unit* unit_on(const Unit& client, model::HostId host, bool is_own) const;
+  const Unit* unit_on(const Unit& client, model::HostId host, bool is_own, std::string_view text) const;
 
   const backend::Input& input_;
   std::multimap<model::DeclId, const model::Edge*> edges_;  ///< By dependent.

@@ -9,6 +9,9 @@
 
 readonly tls=/run/postgresql/tls certificate_user=herd_replicator
 
+# Under `herdc up`, a copy of the database must not touch the backups of production.
+[[ -z ${HERD_LOCAL-} ]] || unset BACKUP_TYPE PG_RESTORE
+
 print_repository() {
   local access_key secret_key bucket
   case $BACKUP_TYPE in
@@ -80,18 +83,41 @@ recover() { # [OPTION...]
 
 stop_recovered() { kill -s INT "$server" && wait "$server"; }
 
+# Prints the timeline that was current at a time. PostgreSQL would follow the latest one, which an earlier restore may have forked
+# off before that time. Each timeline after the first begins with the archiving of its history file.
+timeline_at() { # TIME
+  local seconds name
+  seconds=$(date --date="$1" +%s) || return
+  name=$(pgbackrest repo-ls "archive/$BACKUP_NAME" --recurse --filter='\.history$' --output=json |
+    jq --raw-output --argjson seconds "$seconds" --arg version "$version-" \
+      '[to_entries[] | select((.key | startswith($version)) and .value.time <= $seconds) | .key[-16:-8]] | max // "1"') || return
+  echo $((16#$name))
+}
+
 # Restores the point in PG_RESTORE to `new_data`.
 restore_database() {
-  local server
+  local server timeline=${PG_RESTORE_TIMELINE-}
   local -a target=()
-  [[ $PG_RESTORE == latest ]] || target=(--type=time --target="$PG_RESTORE" --target-action=promote)
+  if [[ $PG_RESTORE != latest ]]; then
+    target=(--type=time --target="$PG_RESTORE" --target-action=promote)
+    [[ -n $timeline ]] || timeline=$(timeline_at "$PG_RESTORE")
+  fi
+  target+=(${timeline:+"--target-timeline=$timeline"})
   pgbackrest restore --pg1-path="$new_data" --log-level-console=info "${target[@]}"
   # Patroni's files would not suit a single server, and a member writes them again.
   [[ ! -e $new_data/postgresql.base.conf ]] || mv "$new_data"/postgresql{.base,}.conf
   rm -f "$new_data/patroni.dynamic.json"
   recover -c archive_mode=on # without a command, so that the real server archives the new timeline
-  printf 'ALTER SYSTEM RESET %s;\n' restore_command recovery_target_{time,action} |
+  printf 'ALTER SYSTEM RESET %s;\n' restore_command recovery_target_{time,action,timeline} |
     psql --host=/tmp --no-psqlrc --quiet --set=ON_ERROR_STOP=1
   stop_recovered
+  printf '%s\n' "$PG_RESTORE" >"$new_data/herd_restored"
   printf 'postgres: restored the backup to %s\n' "$PG_RESTORE"
+}
+
+# A restore must not seem to succeed on data that was left in the volume.
+require_restored() {
+  [[ -n ${PG_RESTORE-} ]] || { rm -f "$data/herd_restored" && return; }
+  [[ $(cat "$data/herd_restored" 2>/dev/null) == "$PG_RESTORE" ]] ||
+    die "$data has not been restored to $PG_RESTORE; move it out of the volume, or remove \`restore\`"
 }

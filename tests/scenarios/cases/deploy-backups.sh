@@ -2,7 +2,7 @@
 # Also the backups of a volume.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
 rclone=$("$root/tests/conda.sh" rclone)/rclone
-machines=(ops100 ops110)
+machines=(ops100 ops110) has_both_releases=yes
 start_machines
 rm -r "${source:?}"/{web,web.vault,generated}
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
@@ -16,7 +16,7 @@ start s3 nsenter --net="$switch" "$rclone" serve s3 "$WORK/s3" --addr "$network.
   --cert "$WORK/tls/certificate.pem" --key "$WORK/tls/key.pem" --config /dev/null
 
 cat >"$source/cluster.herd" <<END
-cluster e2e { debian_tag = "${base_tags[1]}" }
+cluster e2e { debian_tag = "${base_tags[0]}" }
 machines ops { hosts = ["ops100", "ops110"], address = "$network.\\(host.number)", ssh { user = "admin" } }
 secret key for name in ["ca", "db", "backup", "s3", "s3-ca"] { command = ["cat", "secrets/\\(name)"] }
 volume data for name in ["db", "etcd", "files"] { host_path = "/srv/\\(name)" }
@@ -47,10 +47,26 @@ assert_output 'the volume is empty, but db has backups'
 change cluster.herd 'backup = nearby' 'backup = nearby, restore = "latest"'
 deploy --service-option=--init-volume "${slow[@]}"
 assert_rows 1001
-change cluster.herd ', restore = "latest"' ''
+
+log "a restore to a time that is too early, and then to the right one"
+early=$(sql 'SELECT now()')
+sql "INSERT INTO notes VALUES ('late')"
+late=$(sql 'SELECT now()')
+sql 'DROP TABLE notes'
+change cluster.herd '"latest"' "\"$early\""
+refused herdc deploy --yes "${slow[@]}"
+assert_output 'has not been restored'
+for rows in 1001 1002; do
+  on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
+  deploy --service-option=--init-volume "${slow[@]}"
+  assert_rows "$rows"
+  [[ $rows == 1002 ]] || change cluster.herd "$early" "$late"
+done
+sql "DELETE FROM notes WHERE note = 'late'"
+change cluster.herd ", restore = \"$late\"" ''
 
 log "a major upgrade"
-change cluster.herd "${base_tags[1]}" "${base_tags[0]}"
+change cluster.herd "${base_tags[0]}" "${base_tags[1]}"
 echo 'job upgrade from std.postgres.upgrade { of = db }' >>"$source/cluster.herd"
 upgrade=(--skip-check HERD7053 --service-option=--allow-init-change "${slow[@]}")
 refused herdc deploy --yes "${upgrade[@]}"
@@ -80,6 +96,18 @@ change cluster.herd 'on = "ops100", memory = 512MiB' 'on = ["ops110", "ops100"],
 deploy "${slow[@]}"
 assert_rows 1001 ops110
 expect 0 workstation herdc run db-test-restore
+
+log "new members of etcd found no second cluster while the first one is unreachable"
+on ops100 docker exec etcd etcdctl put kept yes
+new_server ops120
+change cluster.herd '["ops100", "ops110"]' '["ops100", "ops110", "ops120"]'
+change cluster.herd 'etcd.server { on = "ops100"' 'etcd.server { on = ops'
+deploy --limit ops100 "${slow[@]}"
+on ops100 docker stop etcd
+refused herdc deploy --yes --only etcd --limit ops110,ops120 --wait 10
+assert_output 'has no data, and waits for'
+deploy "${slow[@]}"
+for host in ops110 ops120; do assert_equal "the key" yes "$(on "$host" docker exec etcd etcdctl get kept --print-value-only)"; done
 
 log "a volume"
 cat >>"$source/cluster.herd" <<'END'

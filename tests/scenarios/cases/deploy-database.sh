@@ -141,7 +141,7 @@ for host in "${machines[@]}"; do power_off "$host"; done
 machines=(ops140)
 new_server ops140
 {
-  sed -n '1,/^service cache/p' "$source/cluster.herd" | sed '$d; s/^cluster shop/cluster recovery/; s/ops\[100..120 step 10\]/ops140/'
+  sed -n '1,/^service cache/p' "$source/cluster.herd" | sed '$d; s/ops\[100..120 step 10\]/ops140/'
 } | sed 's/on     = \[.*/on = servers/' >"$WORK/recovery.herd"
 cp "$WORK/recovery.herd" "$source/cluster.herd"
 rm -r "$source/generated"

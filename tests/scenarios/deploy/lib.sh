@@ -10,7 +10,8 @@ source "$scenarios/deploy/machines.sh"
 # start_machines [blank]: starts the workstation, with the project in a Git repository, and the servers.
 start_machines() {
   local host name
-  prepare_deploy_fixtures
+  has_both_releases='' prepare_deploy_fixtures
+  prepare_base
   cp -r "$scenarios/deploy/project" "$source"
   cp "$base/herd.lock" "$source/"
   mkdir "$disks"

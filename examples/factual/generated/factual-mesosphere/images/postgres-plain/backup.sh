@@ -49,6 +49,7 @@ test_restore() {
   rm -rf "$new_data"
 }
 
+[[ -n ${BACKUP_TYPE-} ]] || { echo "backups are turned off" && exit; }
 case ${1-} in
   backup) back_up "${@:2}" ;;
   test) test_restore ;;

@@ -94,12 +94,12 @@ initialize_database() {
 # Creates the database in a temporary directory and renames it, so that a partial database is never used.
 create_data() {
   local name
-  name=$(find /data -maxdepth 4 -path "$new_data" -prune -o -name PG_VERSION -print -quit 2>/dev/null) || true
-  [[ -z $name ]] || die "$(printf %q "${name%/*}") already holds a database; stop its server, and move it to $data"
   rm -rf "$new_data"
   if [[ -n ${PG_RESTORE-} ]]; then
     restore_database
   else
+    name=$(find /data -maxdepth 4 -name PG_VERSION -print -quit 2>/dev/null) || true
+    [[ -z $name ]] || die "$(printf %q "${name%/*}") already holds a database; stop its server, and move it to $data"
     require_no_backup
     initialize_database
   fi
@@ -113,6 +113,7 @@ claim_data() {
   elif [[ $(<"$data/PG_VERSION") != "$version" ]]; then
     die "$data was created by PostgreSQL $(printf %q "$(<"$data/PG_VERSION")"), but this is version $version; migrate it with std.postgres.upgrade"
   fi
+  require_restored
 }
 
 # Prints the lines of pg_hba.conf. TYPE is `host` or `hostssl`.

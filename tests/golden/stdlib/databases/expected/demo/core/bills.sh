@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:2d09cfbd61a06773dbf302c240dc5d67
+image=registry.example.com:5000/postgres:c84be799ebcae499f929663b8dc8c39e
 hosts=(ops1)
 ready_port=5432
 cluster_network=herd-demo
