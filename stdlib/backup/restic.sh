@@ -42,7 +42,6 @@ case ${1-} in
     ;;
   test)
     trap 'rm -rf /scratch/data' EXIT
-    rm -rf /scratch/data
     restic restore latest --target=/scratch --verify
     ;;
   restore)

@@ -37,7 +37,6 @@ back_up() {
 test_restore() {
   local server=''
   configure_pgbackrest
-  rm -rf "$new_data"
   trap 'stop_recovered 2>/dev/null; rm -rf "$new_data"' EXIT
   pgbackrest restore --pg1-path="$new_data" --archive-mode=off
   recover

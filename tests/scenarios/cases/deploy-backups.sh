@@ -93,7 +93,7 @@ change cluster.herd 'backup = nearby' 'backup = bucket, etcd = etcd'
 deploy --prune --allow-data-change db-backups "${slow[@]}"
 assert_rows 1001
 change cluster.herd 'on = "ops100", memory = 512MiB' 'on = ["ops110", "ops100"], memory = 512MiB'
-deploy "${slow[@]}"
+deploy --prune --allow-data-change db-backups "${slow[@]}"
 assert_rows 1001 ops110
 expect 0 workstation herdc run db-test-restore
 
@@ -105,7 +105,7 @@ change cluster.herd 'etcd.server { on = "ops100"' 'etcd.server { on = ops'
 deploy --limit ops100 "${slow[@]}"
 on ops100 docker stop etcd
 refused herdc deploy --yes --only etcd --limit ops110,ops120 --wait 10
-assert_output 'has no data, and waits for'
+[[ $(on ops110 docker logs etcd 2>&1) == *"has no data, and waits for https://$(address_of ops100):"* ]] || fail "a new member does not wait"
 deploy "${slow[@]}"
 for host in ops110 ops120; do assert_equal "the key" yes "$(on "$host" docker exec etcd etcdctl get kept --print-value-only)"; done
 

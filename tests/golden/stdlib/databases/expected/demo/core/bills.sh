@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:c84be799ebcae499f929663b8dc8c39e
+image=registry.example.com:5000/postgres:60f520d6790f1b7bb6ca4f4d96aea4a3
 hosts=(ops1)
 ready_port=5432
 cluster_network=herd-demo
