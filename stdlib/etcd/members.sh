@@ -4,8 +4,9 @@
 #   etcd-members 'NAME PEER_URL CLIENT_URL'... plan|apply
 #
 # Prints "remove NAME" for each. Exit status: 0 success, 1 failure, 3 a remaining member is not healthy.
+# shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
-# shellcheck source=stdlib/etcd/lib.sh
+# shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/etcd.sh
 declared=("${@:1:$#-1}")
 readonly operation=${!#}

@@ -6,8 +6,9 @@
 #   CERTIFICATE_NAMES  Host names and addresses of this member, separated by spaces
 #
 # Each line of /etc/etcd-members is "NAME PEER_URL CLIENT_URL". Source: https://etcd.io/docs/v3.5/op-guide/runtime-configuration/
+# shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
-# shellcheck source=stdlib/etcd/lib.sh
+# shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/etcd.sh
 trap 'exit 143' TERM INT
 readonly data=/data/etcd

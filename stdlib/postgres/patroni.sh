@@ -7,8 +7,9 @@
 # postgres.herd writes /etc/patroni-member.json. Patroni never creates a database: it takes over the one that it finds, or copies
 # that of the primary. Source of the settings: https://patroni.readthedocs.io/en/latest/yaml_configuration.html
 # shellcheck disable=SC2016 # jq expands the variables in its programs
+# shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
-# shellcheck source=stdlib/postgres/image/lib.sh
+# shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/postgres/lib.sh
 readonly member=/etc/patroni-member.json config=$PATRONICTL_CONFIG_FILE
 

@@ -1,7 +1,8 @@
 #!/bin/bash
 # Entry point of the upgrade job. Converts a copy of /data/pgdata with pg_upgrade, and keeps the original as /data/pgdata.VERSION.
+# shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
-# shellcheck source=stdlib/postgres/image/lib.sh
+# shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/postgres/lib.sh
 
 old_version=$(cat "$data/PG_VERSION" 2>/dev/null) || { echo "there is no database to upgrade" && exit; }

@@ -16,8 +16,9 @@
 #
 # The database is stored in /data/pgdata. The script may start as root to take ownership of the volume, and then
 # continues as 5432:5432.
+# shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
-# shellcheck source=stdlib/postgres/image/lib.sh
+# shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/postgres/lib.sh
 readonly config=/run/postgresql/postgresql.conf
 

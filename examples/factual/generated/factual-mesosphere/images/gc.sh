@@ -26,8 +26,8 @@ images=(
   registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793
   registry.example.com:5000/nginx-git:6246f8490c0ad1b623fe0a62ae16a23a
   registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
-  registry.example.com:5000/postgres-plain:d0fc81e9bab3ac7c5b598336005715ee
-  registry.example.com:5000/postgres:daaadb7b5d99e22cd4cc0dab503cfb43
+  registry.example.com:5000/postgres-plain:d0e08e62176c3e877a7389f5a58e8ee4
+  registry.example.com:5000/postgres:c7e1f039b6f8ac728659df9919346063
   registry.example.com:5000/ruby:057d35f30418588a0443e233e976da1b
   registry.example.com:5000/tftp:2225b2eb78af680fd46d1c1a37c74241
   registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e

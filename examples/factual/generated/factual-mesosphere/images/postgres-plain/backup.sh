@@ -5,8 +5,9 @@
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes, and delete them
 #
 # BACKUP_MEMBERS has the ADDRESS:PORT of each member's pgBackRest server, which accepts a certificate from CA_KEY_FILE.
+# shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
-# shellcheck source=stdlib/postgres/image/lib.sh
+# shellcheck source=/dev/null # lib.sh
 source /usr/local/lib/postgres/lib.sh
 
 back_up() {

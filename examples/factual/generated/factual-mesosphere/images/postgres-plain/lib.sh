@@ -13,7 +13,7 @@ die() {
   exit 1
 }
 
-# shellcheck source=stdlib/postgres/image/pgbackrest.sh
+# shellcheck source=/dev/null # pgbackrest.sh
 source /usr/local/lib/postgres/pgbackrest.sh
 
 password_in() { # FILE

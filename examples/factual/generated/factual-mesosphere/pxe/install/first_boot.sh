@@ -31,7 +31,11 @@ query() {
     'def own: .resources[] | select(.group == $group or any(.hosts[]; . == $host)); '"$1" cluster.json
 }
 
-get() { curl --silent --show-error --fail --location --connect-timeout 10 --max-time 300 --create-dirs --output "$2" "$url/$1"; } # PATH FILE
+# The file of a Boolean flag of a Mesos agent starts with `?`.
+get() { # PATH FILE
+  curl --silent --show-error --fail --location --connect-timeout 10 --max-time 300 --create-dirs --output "$2" \
+    "$url/$(jq --null-input --raw-output --arg path "$1" '$path | split("/") | map(@uri) | join("/")')"
+}
 
 # fetch PATH FILE: downloads and verifies a generated file, and prints its line of SHA256SUMS.
 fetch() {

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=bills
-image=registry.example.com:5000/postgres:60f520d6790f1b7bb6ca4f4d96aea4a3
+image=registry.example.com:5000/postgres:fb8dd93ea5709d63159e683f5c4cd3ba
 hosts=(ops1)
 ready_port=5432
 cluster_network=herd-demo
