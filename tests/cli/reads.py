@@ -20,11 +20,13 @@ class Reads(Case):
         looked_at = 0
         for module in sorted((ROOT / "stdlib").iterdir()):
             source = module / f"{module.name}.herd"
-            lists = re.findall(r"^  reads +=(.*?)\]", source.read_text(), re.DOTALL | re.MULTILINE) if source.exists() else []
+            lists = re.findall(r"^(?:  reads|let _reads|let _\w+_variables) +=(.*?)\]", source.read_text(), re.DOTALL | re.MULTILINE) if source.exists() else []
             if not lists:  # the image declares no list, so its variables are not checked
                 continue
             looked_at += 1
-            self.assertEqual(taken(module) - set(re.findall(r'"(\w+)"', "".join(lists))), set(), module.name)
+            prefixes = tuple(re.findall(r'^    prefix = "(\w+)"', source.read_text(), re.MULTILINE))  # of `settings`
+            variables = {name for name in taken(module) if not name.startswith(prefixes)}
+            self.assertEqual(variables - set(re.findall(r'"(\w+)"', "".join(lists))), set(), module.name)
         self.assertGreaterEqual(looked_at, 7)
 
 

@@ -53,6 +53,7 @@ RECORDS = {
     "capabilities": ("service", "capabilities {{ {field} }}"),
     "tmpfs": ("service", 'tmpfs {{ "/tmp" = {{ {field} }} }}'),
     "config": ("service", 'config {{ files = ["x"], to = "/etc/x", {field} }}'),
+    "leader_check": ("service", 'leader_check {{ command = ["true"], {field} }}'),
     "rolling_update": ("service", "rolling_update {{ {field} }}"),
     "ensemble": ("service", "ensemble {{ {field} }}"),
     "log": ("service", "log {{ {field} }}"),

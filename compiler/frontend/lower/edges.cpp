@@ -84,7 +84,7 @@ class EdgeBuilder {
 
   void add_field_edges(DeclId from) {
     for_each_field_read(ev_.instance(from), [&](schema::FieldId field, Read read) {
-      if (field == schema::field::job::before) return;
+      if (field == schema::field::job::before || field == schema::field::job::backs_up) return;
       const bool in_after = field == schema::field::service::after || field == schema::field::job::after ||
                             field == schema::field::app::after;
       // A migration typically takes its image and variables from the service that waits for it.

@@ -51,6 +51,7 @@ slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-optio
 deploy --limit ops100 "${slow[@]}"
 tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x
 
+on ops100 apt-get install --yes --no-install-recommends curl >/dev/null
 has_agent() { on ops100 curl --silent "http://$(address_of ops100):5050/master/slaves" | jq -e 'any(.slaves[]; .active)'; }
 
 log "the installation"
