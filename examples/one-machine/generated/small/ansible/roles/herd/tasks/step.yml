@@ -31,9 +31,11 @@
 
     - name: Apply the built-in gate
       ansible.builtin.set_fact:
-        herd_objection: >-
-          {%- set healthy = herd_checked.results | selectattr('stdout', 'search', '"health": ?"(healthy|running)"') | map(attribute='item') | list -%}
-          {%- for host in (herd_members | reject('in', healthy) | list)[:1] -%} the member on {{ host }} is not healthy {%- endfor -%}
+        herd_objection: "{{ 'the member on ' ~ herd_down[0] ~ ' is not healthy' if herd_down else '' }}"
+      vars:
+        herd_healthy_members: >-
+          {{ herd_checked.results | selectattr('stdout', 'search', '"health": ?"(healthy|running)"') | map(attribute='item') | list }}
+        herd_down: "{{ herd_members | reject('in', herd_healthy_members) | list }}"
 
     - name: Drain {{ herd_step.host }}
       ansible.builtin.command:
