@@ -261,14 +261,14 @@ class Contexts(Case):
     def test_only_committed_files_of_the_repository_are_read(self):
         self.write(".gitignore", "/deploy/local.json\n")
         self.write("deploy/local.json", "1")
-        self.write("deploy/shared.json", "1")
+        self.write("deploy/common.json", "1")
         (self.directory / "link").symlink_to("/etc")
         self.enter_subdirectory("")
         for path, reason in [("../local.json", "git ignores it"), ("../../.git/config", "`.git`"), ("../../link/passwd", "symbolic link"),
                              ("../../../a.json", "outside the project and its git repository")]:
             self.cluster(more=f'require json("{path}") == 1\n')
             self.assertIn(reason, self.herdc("check").err)
-        self.cluster(more='require json("../shared.json") == 1\n')
+        self.cluster(more='require json("../common.json") == 1\n')
         self.assert_code(self.herdc("check"), 0)
         shutil.rmtree(self.directory / "../../.git")
         self.assertIn("outside the project", self.herdc("check").err)
