@@ -76,12 +76,20 @@ std::size_t batch_size_of(const model::Model& model, model::ServiceView service,
   return std::max<std::size_t>(1, text.ends_with('%') ? hosts * number / 100 : number);
 }
 
+/// Returns whether a file is a service's entry in a list of its group or cluster. It is delivered with that
+/// list.
+bool is_list_entry(const std::string& path) {
+  return path.starts_with("ansible/") || path.starts_with("machines/") ||
+         parent_path(path).ends_with("-up.d");
+}
+
 class DeploymentBuilder {
  public:
   DeploymentBuilder(const Input& input, const artifact::Tree& tree)
       : input_(input), model_(input.model), tree_(tree) {
     for (const auto& [path, file] : tree.artifacts)
-      if (!file.owner.starts_with("app ")) paths_by_owner_[file.owner].push_back(path);
+      if (!file.owner.starts_with("app ") && !is_list_entry(path))
+        paths_by_owner_[file.owner].push_back(path);
   }
 
   Deployment build() && {
@@ -398,7 +406,8 @@ Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
 }
 
 std::vector<std::string> group_paths(const std::string& group) {
-  return {"core/lib.sh", fmt::format("core/{}-up.sh", group), "machines/" + group, "slaves/" + group};
+  return {"core/lib.sh", "core/" + group + "-up.sh", "core/" + group + "-up.d", "machines/" + group,
+          "slaves/" + group};
 }
 
 std::vector<std::string> service_paths(const Deployment::Service& service) {
@@ -406,7 +415,7 @@ std::vector<std::string> service_paths(const Deployment::Service& service) {
   const auto directory = "core/" + service.name;
   auto paths = service.files;
   std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });
-  paths.insert(paths.end(), {directory, "images/lib.sh", "images/gc.sh"});
+  paths.insert(paths.end(), {directory, "images/lib.sh", "images/gc.sh", "images/build.d"});
   return paths;
 }
 

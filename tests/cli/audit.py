@@ -160,7 +160,7 @@ class WithProject(Audit):
         return base.build((self.images / name / "Dockerfile").read_text(), **options)
 
     def reference(self, name):
-        return re.search(rf"registry.example.com/{name}:\w+", (self.images / "build.sh").read_text())[0]
+        return re.search(rf"registry.example.com/{name}:\w+", (self.images / f"build.d/{name}.conf").read_text())[0]
 
     def record(self, web, bundled=None):
         """Fakes `images/build.sh --bundle` and runs `herdc lock --built`."""

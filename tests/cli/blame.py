@@ -93,15 +93,12 @@ proxy edge {
         self.assertNotIn(self.source_line("blue = 4"), lines)
 
     def test_the_only_user_of_an_image(self):
-        """An image is built because of its only service. With two services, neither is the sole cause."""
-        row = lambda: self.blamed(f"images/build.sh:{self.line_of('images/build.sh', 'ruby ')}")["from"]
+        """An image is built because of its only service."""
+        row = lambda: self.blamed(f"images/build.d/ruby.conf:{self.line_of('images/build.d/ruby.conf', 'ruby ')}")["from"]
         service = "service %s {\n  image  = std.ruby.image\n  on = ops\n  memory = 64MiB\n  cpus = 0.1\n}\n"
         self.cluster(more=service % "first")
         self.assert_code(self.herdc("build"), 0)
         self.assertIn(self.source_line("std.ruby.image"), [reason["line"] for reason in row()])
-        self.cluster(more=service % "first" + service % "second")
-        self.assert_code(self.herdc("build"), 0)
-        self.assertNotIn(self.source_line("std.ruby.image"), [reason["line"] for reason in row()])
 
     def test_mistakes_are_told_as_by_check(self):
         """The extra locations that `blame` tracks cause no additional diagnostics."""

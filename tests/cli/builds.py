@@ -1,5 +1,6 @@
 """Tests how image IDs from images/build.sh are recorded in herd.lock, and how long they stay valid."""
 import json
+import re
 
 from archives import BASE, docker_archive
 from herdc import Case, main
@@ -48,9 +49,9 @@ class Builds(Case):
         return json.loads(self.text("herd.lock"))
 
     def references(self):
-        """Returns the image references from the table in the generated images/build.sh."""
-        rows = self.text(TREE + "images/build.sh").split("\nimages=(\n")[1].split("\n)")[0]
-        return dict(row.strip().strip("'").split(" ")[:2] for row in rows.splitlines())
+        """Returns the image references from the generated images/build.d."""
+        return dict(re.search(r"images\+=\('\d+ (\S+) (\S+)'\)", path.read_text()).groups()
+                    for path in sorted((self.directory / TREE / "images/build.d").iterdir()))
 
     def built(self, tool="a", web="b", pushed="d"):
         """Fakes the output of `images/build.sh --bundle`. tests/integration/images.sh tests the real script.
@@ -77,7 +78,7 @@ class Taken(Builds):
         script = self.text(TREE + "core/site.sh")
         self.assertIn(f"recorded_id={self.ids['b']}\nrecorded_digest={digest('d')}\n", script)
         self.assertEqual([line for line in script.splitlines() if not line.startswith("recorded_")], before.splitlines())
-        self.assertIn(f"[tool]={self.ids['a']},{digest('d')},", self.text(TREE + "images/build.sh"))
+        self.assertIn(f"[tool]={self.ids['a']},{digest('d')},", self.text(TREE + "images/build.d/tool.conf"))
 
     def test_a_second_time_changes_nothing(self):
         self.built()
@@ -144,7 +145,7 @@ class Stale(Builds):
         after = self.references()
         self.assertNotEqual(after["tool"], before["tool"])
         self.assertNotEqual(after["web"], before["web"])
-        self.assertIn("\nrebuild=(tool)\n", self.text(TREE + "images/build.sh"))
+        self.assertIn("\nrebuild+=(tool)\n", self.text(TREE + "images/build.d/tool.conf"))
         self.built(tool="e", web="f")
         self.fine("lock", "--built")
         self.fine("build")

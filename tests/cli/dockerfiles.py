@@ -130,7 +130,7 @@ class Dockerfiles(Case):
     def test_stage_has_one_spelling_so_that_buildah_pulls_no_image_for_it(self):
         lines = self.generated("FROM debian AS Node\nFROM node AS Web\nCOPY --from=NODE /a /b\n", 'target = "Web"')
         self.assertEqual(lines[1:], [f"FROM {DEBIAN} AS node", "FROM node AS web", "COPY --from=node /a /b"])
-        self.assertIn("--target=web", (self.directory / "generated/demo/images/build.sh").read_text())
+        self.assertIn("--target=web", (self.directory / "generated/demo/images/build.d/app.conf").read_text())
 
     def test_directives_stay_at_the_top(self):
         digest = "sha256:" + "1" * 64

@@ -146,6 +146,44 @@ class NewNeighbours(Repository):
                                          "edit": ("x.conf", "x", "z")})
 
 
+class ImagesAndServices(Repository):
+    """The names of the two branches are neighbours in every list."""
+
+    def setUp(self):
+        super().setUp()
+        self.cluster(more='base nginx { repository = "docker.io/library/nginx", tag = "1" }\n\n'
+                          'base redis { repository = "docker.io/library/redis", tag = "7" }\n\n'
+                          'image aa { base = nginx, steps = [{ run = "echo a1" }] }\n\n'
+                          'image ab { base = redis, steps = [{ run = "echo b1" }] }\n\n'
+                          + "".join(self.service(name, image) + "\n" for name, image in
+                                    {"one": "aa", "two": "ab", "three": "nginx", "four": "redis"}.items())
+                          + "# first\n\n# second\n")
+        lock = json.loads((self.directory / "herd.lock").read_text())
+        lock["bases"] |= {"docker.io/library/nginx:1": "sha256:" + "a" * 64, "docker.io/library/redis:7": "sha256:" + "b" * 64}
+        self.write("herd.lock", json.dumps(lock))
+        self.assert_code(self.herdc("lock"), 0)
+        self.start()
+
+    @staticmethod
+    def service(name, image, more=""):
+        return f"service {name} {{\n  image = {image}, on = ops, memory = 64MiB, cpus = 0.1\n  {more}\n}}\n"
+
+    def test_bumps_of_different_images(self):
+        self.assert_pairs_merge_cleanly({"aa": ("cluster.herd", "echo a1", "echo a2"),
+                                         "ab": ("cluster.herd", "echo b1", "echo b2")})
+        self.assert_pairs_merge_cleanly({"nginx": ("herd.lock", "a" * 64, "c" * 64), "redis": ("herd.lock", "b" * 64, "d" * 64)})
+
+    def test_new_services_with_images_volumes_ports_and_dependencies(self):
+        def new(name, port, after):
+            return (f'image {name}-image {{ base = nginx, steps = [{{ run = "echo {name}" }}] }}\n'
+                    f'volume {name}-data {{ host_path = "/srv/{name}" }}\n'
+                    + self.service(name, name + "-image", f'after = [{after}], ports {{ http = {port} }}, mounts {{ "/data" = {name}-data }}'))
+
+        self.assert_pairs_merge_cleanly({"a": ("cluster.herd", "# first", new("new-a", 8001, "one")),
+                                         "b": ("cluster.herd", "# second", new("new-b", 8002, "two")),
+                                         "bump": ("cluster.herd", "echo a1", "echo a2")})
+
+
 class Conflicts(Apps):
     def add_routes(self):
         self.branch("ours", add_row("blog", "new1"), self.remove_row("help"))

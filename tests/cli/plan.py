@@ -120,8 +120,8 @@ service web {{ image = std.debian.base, on = {hosts}, memory = 64MiB, cpus = 0.1
                 self.commit()
         self.assertEqual({step["action"] for step in self.steps()}, {"keep"})
         self.assertIn("""
-keep (script)    machines ops on ops1, ops2 and ops3
-    core/ops-up.sh: 2 added, 2 removed  (cluster.herd:""", self.herdc("plan").out)
+keep (script)    service web on ops1 and ops3
+    core/ops-up.d/web.conf: 1 added, 1 removed  (cluster.herd:""", self.herdc("plan").out)
 
     def test_comments_order_and_spelling(self):
         text = "# another comment\n" + "\n".join(reversed(self.source().split("\nlet ")[0].splitlines()))
@@ -191,7 +191,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
         self.assertIn("rolling_update.members", [change["name"] for change in steps[-1]["changes"]])
-        self.assertIn("only ansible/cluster.json and the scripts of service zookeeper change; ", self.herdc("plan").out)
+        self.assertIn("only ansible/cluster.d/zookeeper.json and the scripts of service zookeeper change; ", self.herdc("plan").out)
 
     def test_only_the_inventory(self):
         self.edit(('hosts = "ops[1..3]"', 'hosts = "ops[1..3]", ssh { user = "ann" }'))

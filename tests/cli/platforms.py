@@ -48,7 +48,7 @@ class Architectures(Pins):
         self.project(ARM + IMAGE + on('["ops1", "arm1"]'))
         self.assertIn("linux/amd64: dockerfile, linux/arm64: dockerfile", self.run_lock().out)
         self.assert_builds()
-        self.assertIn("architectures=(amd64 arm64)", self.generated("images/build.sh"))
+        self.assertIn("architectures=(amd64 arm64)", self.generated("images/build.d/web.conf"))
         reference = self.generated("core/site.sh").split("\nimage=")[1].split()[0]
         builds = {key: {"reference": reference, "id": "sha256:" + digit * 64} for key, digit in (("web", "a"), ("web@arm64", "b"))}
         self.write("herd.lock", json.dumps({**self.locked(), "images": {"demo": builds}}))

@@ -27,7 +27,9 @@ class Pxe(Case):
         self.write("herd.lock", json.dumps(lock))
         self.write("cluster.herd", SOURCE + 'allow HERD7001 because "offline"')
         self.assert_code(self.herdc("build"), 0)
-        self.assertEqual(list(json.loads(self.generated("ansible/cluster.json"))["unpinned"]), ["boot-host"])
+        self.assertEqual(json.loads(self.generated("ansible/cluster.json"))["unpinned"], {})
+        self.assertEqual([path.stem for path in self.directory.glob("generated/*/ansible/cluster.d/*") if "unpinned" in path.read_text()],
+                         ["boot-host"])
 
     def test_service_script_does_not_grow_with_the_hosts(self):
         lines = []

@@ -215,7 +215,7 @@ TEST_CASE("the boot unit names each directory once, as systemd reads it") {
   farm.service("db",
                {{field::service::mounts, map({{"/a", mount(data, false)}, {"/b", mount(data, true)}})}});
   const auto tree = farm.tree();
-  const auto& unit = tree.artifacts.at("machines/cows/herd-farm-cows.service").bytes;
+  const auto& unit = tree.artifacts.at("machines/cows/boot.d/db.conf").bytes;
   const std::string line = "RequiresMountsFor=\"/disk/a b%%c\\\"d\\\\e\"\n";
   CHECK(unit.find(line) != std::string::npos);
   CHECK(unit.find("RequiresMountsFor", unit.find(line) + 1) == std::string::npos);
@@ -241,11 +241,13 @@ TEST_CASE("the output has service scripts, group scripts, libraries and setup sc
     const auto feeds = std::count(artifact.bytes.begin(), artifact.bytes.end(), '\n');
     CHECK(artifact.origins.size() == static_cast<std::size_t>(feeds));
   }
-  CHECK(paths == std::vector<std::string>{"core/cows-up.sh", "core/db.sh", "core/lib.sh",
-                                          "images/app/Dockerfile", "images/build.sh", "images/gc.sh",
-                                          "images/lib.sh", "machines/cows/herd-farm-cows.service",
-                                          "machines/cows/prepare.sh", "machines/deploy.sh"});
-  CHECK(tree.artifacts.at("core/cows-up.sh").bytes.find("services=(\n  'db cow1 cow2'\n)\n") !=
+  CHECK(paths == std::vector<std::string>{"core/cows-up.d/db.conf", "core/cows-up.sh", "core/db.sh",
+                                          "core/lib.sh", "images/app/Dockerfile",
+                                          "images/bases.d/debian.conf", "images/build.d/app.conf",
+                                          "images/build.sh", "images/gc.sh", "images/lib.sh",
+                                          "machines/cows/herd-farm-cows.service", "machines/cows/prepare.sh",
+                                          "machines/deploy.sh"});
+  CHECK(tree.artifacts.at("core/cows-up.d/db.conf").bytes.find("services+=('0 db cow1 cow2')\n") !=
         std::string::npos);
   CHECK(tree.artifacts.at("machines/cows/prepare.sh").bytes.find("  '10.0.0.2 cow2'\n") != std::string::npos);
 }

@@ -50,22 +50,16 @@ TEST_CASE("a manifest is read back as it was written") {
   CHECK_FALSE(sink.has_errors());
 }
 
-TEST_CASE("a manifest is formatted for code review") {
-  CHECK(render(Manifest{{"0.1.0", "a.herd", {}}, {{"core/a.sh", {true, "e", "service a"}}}}) == R"({
-  "entry": "a.herd",
-  "files": {
+TEST_CASE("an owner is between two separators, and its digests between unchanging lines") {
+  const auto text = render(Manifest{{"0.1.0", "a.herd", {}}, {{"core/a.sh", {true, "e", "service a"}}}});
+  CHECK(text.find(R"(": {},
     "service a": {
       "core/a.sh": {
         "sha256": "e",
         "mode": "0755"
       }
-    }
-  },
-  "format": 2,
-  "herdc": "0.1.0",
-  "ordinals": {}
-}
-)");
+    },
+    ")") != std::string::npos);
 }
 
 TEST_CASE("no path of a manifest leads out of the tree") {
@@ -99,9 +93,9 @@ TEST_CASE("every member of a manifest is validated") {
 }
 
 TEST_CASE("a newer manifest is distinguished from an invalid one") {
-  CHECK(refusal(R"({"format": 3, "herdc": "9.0", "anything": [1]})") ==
-        "HERD7025: manifest `generated/x/herd.manifest.json` has format 3, but this version of herdc "
-        "supports formats up to 2");
+  CHECK(refusal(R"({"format": 4, "herdc": "9.0", "anything": [1]})") ==
+        "HERD7025: manifest `generated/x/herd.manifest.json` has format 4, but this version of herdc "
+        "supports formats up to 3");
   CHECK(refusal(R"({"format": 0})").starts_with("HERD7024"));
   CHECK(refusal(R"({"format": "2"})").starts_with("HERD7024"));
 }
@@ -114,7 +108,10 @@ TEST_CASE("any flipped bit invalidates or changes a manifest") {
       text[i] = static_cast<char>(text[i] ^ (1 << bit));
       DiagnosticSink sink;
       const auto manifest = output::parse_manifest(text, "m", sink);
-      const bool only_layout = text[i] == ' ' || text[i] == '\n' || whole[i] == ' ' || whole[i] == '\n';
+      const bool is_separator =
+          whole.substr(0, whole.find('\n', i)).find(": {}", whole.rfind('\n', i)) != std::string::npos;
+      const bool only_layout =
+          is_separator || text[i] == ' ' || text[i] == '\n' || whole[i] == ' ' || whole[i] == '\n';
       if (manifest && render(*manifest) == whole && !only_layout) FAIL("byte " << i << ", bit " << bit);
     }
 }
@@ -138,7 +135,7 @@ TEST_CASE("a conflicted manifest lists the files of both sides") {
 TEST_CASE("the sides of a conflict are validated") {
   const auto outside = with_file("../a", entry("0644", digest));
   CHECK(refusal(conflict(outside, outside)).starts_with("HERD7024"));
-  CHECK(refusal(conflict(render(small()), R"({"format": 3})")).starts_with("HERD7025"));
+  CHECK(refusal(conflict(render(small()), R"({"format": 4})")).starts_with("HERD7025"));
   DiagnosticSink sink;
   CHECK_FALSE(output::parse_manifest(conflict(outside, render(small())), "m", sink)->files.contains("../a"));
 }

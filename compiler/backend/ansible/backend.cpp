@@ -15,7 +15,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   };
   const auto with_banner = [&] { return artifact::Lines(cluster.span).add(image::banner); };
 
-  add("cluster.json", artifact::print_json(describe_resources(input, tree)));
+  add_resources(input, tree);
   add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input))));
   for (const auto& file : embedded::ansible_scripts)
     add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));

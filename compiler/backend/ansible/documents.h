@@ -12,8 +12,9 @@ namespace herdc::ansible {
 /// exclude template syntax.
 artifact::Document inventory(const backend::Input& input);
 
-/// Builds `cluster.json`, which lists what the role and the first boot deploy, in order. `tree` holds the
-/// files of the other backends. docs/reference/ansible.md describes the format.
-artifact::Document describe_resources(const backend::Input& input, const artifact::Tree& tree);
+/// Adds `ansible/cluster.json`, and a file in `ansible/cluster.d` for each service. They list what the role
+/// and the first boot deploy. `tree` holds the files of the other backends. docs/reference/ansible.md
+/// describes the format.
+void add_resources(const backend::Input& input, artifact::Tree& tree);
 
 }  // namespace herdc::ansible

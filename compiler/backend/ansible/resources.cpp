@@ -104,18 +104,27 @@ void add_launcher(const Deployment& deployment, const Deployment::Launcher& laun
       .move_to(resources);
 }
 
-}  // namespace
+Document describe_service(const Deployment::Service& service, std::size_t depth, const std::string& pins) {
+  const auto span = service.origins.front();
+  auto root = Document::object(span);
+  root.extra_origins = service.origins;
+  root.put("depth", Document::integer(static_cast<std::int64_t>(depth), span)).extra_origins =
+      service.origins;
+  auto& resources = root.put("resources", Document::array(span));
+  resources.extra_origins = service.origins;
+  add_service(service, pins, resources);
+  return root;
+}
 
-Document describe_resources(const backend::Input& input, const artifact::Tree& tree) {
-  const auto deployment = backend::describe_deployment(input, tree);
-  const auto& model = input.model;
+Document describe_cluster(const model::Model& model, const Deployment& deployment) {
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
   root.put("name", Document::string(deployment.name, span));
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
   for (const auto& declaration : model.declarations)
-    if (const auto pins = missing_pins(deployment, declaration.name); !pins.empty())
+    if (const auto pins = missing_pins(deployment, declaration.name);
+        !pins.empty() && deployment.find_service(declaration.name) == nullptr)
       unpinned.put(declaration.name, Document::string(pins, declaration.span));
 
   auto& resources = root.put("resources", Document::array(span));
@@ -126,8 +135,6 @@ Document describe_resources(const backend::Input& input, const artifact::Tree& t
           .list("files", backend::group_paths(model[id].name))
           .list("command", {fmt::format("machines/{}/prepare.sh", model[id].name)})
           .move_to(resources);
-  for (const auto& service : deployment.services)
-    add_service(service, missing_pins(deployment, service.name), resources);
   for (const auto id : model.of_kind(schema::BlockType::slaves))
     Resource("agent", model[id].name, {model[id].span})
         .text("group", model[id].name)
@@ -144,6 +151,22 @@ Document describe_resources(const backend::Input& input, const artifact::Tree& t
         .move_to(resources);
   for (const auto& launcher : deployment.launchers) add_launcher(deployment, launcher, resources);
   return root;
+}
+
+}  // namespace
+
+void add_resources(const backend::Input& input, artifact::Tree& tree) {
+  const auto deployment = backend::describe_deployment(input, tree);
+  const auto& model = input.model;
+  tree.add(artifact::print_json(describe_cluster(model, deployment))
+               .finish("ansible/cluster.json", "cluster " + model[model.cluster].name, false));
+  for (const auto& service : deployment.services) {
+    const auto document =
+        describe_service(service, input.graph.depths.at(service.id), missing_pins(deployment, service.name));
+    const auto& owner = tree.artifacts.at("core/" + service.name + ".sh").owner;
+    tree.add(
+        artifact::print_json(document).finish("ansible/cluster.d/" + service.name + ".json", owner, false));
+  }
 }
 
 }  // namespace herdc::ansible

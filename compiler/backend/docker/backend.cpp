@@ -12,6 +12,7 @@
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
+#include "compiler/support/base/hash.h"
 
 namespace herdc::docker {
 namespace {
@@ -60,61 +61,68 @@ class Emitter {
 
   std::string cluster_owner() const { return "cluster " + cluster_->name; }
 
-  void add_images() {
-    ImageBuilds builds{
-        cluster_->name, cluster_.registry().value_or(""), cluster_.registry().span(), cluster_->span, {}, {}};
-    for (const auto kind :
-         {schema::BlockType::machines, schema::BlockType::slaves, schema::BlockType::kubernetes})
-      for (const auto id : model_.of_kind(kind))
-        builds.architecture_origins.push_back(topology::architecture_field(model_[id]).span());
-    for (const auto id : model_.of_kind(schema::BlockType::base)) {
-      const auto needed = images_.host_bases.find(id);
-      if (needed == images_.host_bases.end()) continue;
-      auto origins = image_origins(id);
-      std::ranges::copy(builds.architecture_origins, std::back_inserter(origins));
-      origins.push_back(model::BaseView(model_[id]).tag().span());
-      for (const auto& architecture : needed->second)
-        builds.bases.push_back({architecture, images_.references.at(id), origins});
-    }
-    for (const auto id : graph_.build_order)
-      if (const auto found = images_.contexts.find(id); found != images_.contexts.end()) {
-        std::vector<std::string> parents;
-        for (const auto parent : found->second.parents) parents.push_back(model_[parent].name);
-        builds.images.push_back({model_[id].name, found->second.reference, image_origins(id), &found->second,
-                                 std::move(parents), model::ImageView(model_[id])});
-        for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-          for (const auto group : model_.of_kind(kind))
-            if (const auto os = topology::os_of(model_[group]); os == id)
-              builds.images.back().os_uses.insert(builds.images.back().os_uses.end(),
-                                                  {os.span(), model_[group].span});
-        add_context("images/" + model_[id].name + "/", found->second);
-      }
-    builds.blocked = image::blocked(model_, images_.missing_pins, schema::BlockType::image);
-    if (builds.images.empty() && builds.bases.empty()) return;
-    put(images_library(model_), "images/lib.sh", cluster_owner(), false);
-    put(build_script(builds), "images/build.sh", cluster_owner());
-    put(image_removal_script(builds, identity_), "images/gc.sh", cluster_owner());
+  std::string owner_of(DeclId id) const {
+    return fmt::format("{} {}", model::keyword_of(model_, model_[id]), model_[id].path);
   }
 
-  /// Returns the origins of an image's entry: its declaration, its only user and whatever affects its order.
+  void add_images() {
+    if (images_.contexts.empty() && images_.host_bases.empty()) return;
+    for (const auto& [id, architectures] : images_.host_bases) {
+      auto origins = image_origins(id);
+      origins.push_back(model::BaseView(model_[id]).tag().span());
+      if (model_[id].library) origins.push_back(cluster_.debian_tag().span());  // it selects among the bases
+      const auto& name = model_[id].name;  // of an inline base, this is its reference
+      const auto file = model_[id].is_inline ? "inline." + sha256(name).substr(0, 12) : name;
+      put(base_entry(images_.references.at(id), architectures, origins), "images/bases.d/" + file + ".conf",
+          owner_of(id), false);
+    }
+    for (const auto id : graph_.build_order)
+      if (const auto found = images_.contexts.find(id); found != images_.contexts.end())
+        add_image(id, found->second);
+    put(images_library(model_), "images/lib.sh", cluster_owner(), false);
+    put(build_script(*cluster_, cluster_.registry().value_or(""), cluster_.registry().span()),
+        "images/build.sh", cluster_owner());
+    put(image_removal_script(identity_), "images/gc.sh", cluster_owner());
+  }
+
+  void add_image(DeclId id, const image::Context& context) {
+    ImageBuild image{
+        model_[id].name, graph_.depths.at(id), image_origins(id), &context, {}, model::ImageView(model_[id])};
+    for (const auto parent : context.parents) {
+      image.parents.push_back(model_[parent].name);
+      std::ranges::copy(image_origins(parent), std::back_inserter(image.origins));
+    }
+    for (const auto group : groups(model_))
+      if (const auto os = topology::os_of(model_[group]); os == id) {
+        image.is_host_image = true;
+        image.origins.insert(image.origins.end(), {os.span(), model_[group].span});
+      }
+    if (const auto pins = images_.missing_pins.find(id); pins != images_.missing_pins.end())
+      image.missing_pins = pins->second;
+    put(image_entry(image), "images/build.d/" + image.directory + ".conf", owner_of(id), false);
+    for (auto file : context.files) {
+      file.path = "images/" + image.directory + "/" + file.path;
+      tree_.add(std::move(file));
+    }
+  }
+
+  /// Returns the origins of an image's entry: its declaration, its only user, and whatever affects its depth
+  /// and its architectures.
   std::vector<Span> image_origins(DeclId id) const {
     auto spans = image::origins_of_only_user(model_, id);
     spans.insert(spans.begin(), model_[id].span);
     const auto& order_origins = graph_.order_origins_for(id);
     spans.insert(spans.end(), order_origins.begin(), order_origins.end());
+    for (const auto kind :
+         {schema::BlockType::machines, schema::BlockType::slaves, schema::BlockType::kubernetes})
+      for (const auto group : model_.of_kind(kind))
+        spans.push_back(topology::architecture_field(model_[group]).span());
     // A library image is built before the first image on top of it, which exists only if it has a user.
     if (model_[id].library)
       for (const auto& edge : model_.edges)
         if (edge.to == id && edge.kind == model::EdgeKind::builds && model_[edge.from].library)
           std::ranges::copy(image::origins_of_only_user(model_, edge.from), std::back_inserter(spans));
     return spans;
-  }
-
-  void add_context(const std::string& directory, const image::Context& context) {
-    for (auto file : context.files) {
-      file.path = directory + file.path;
-      tree_.add(std::move(file));
-    }
   }
 
   void add_services() {
@@ -128,7 +136,7 @@ class Emitter {
       DiagnosticSink repeated;
       const auto container =
           build_container(model_, images_, id, model_.replicas.contains(id) ? repeated : sink_);
-      const auto owner = fmt::format("{} {}", model::keyword_of(model_, service), service.path);
+      const auto owner = owner_of(id);
       const auto job = model::job_of(model_, service);
       put_named(job ? job_script(container, job_settings(job, images_)) : service_script(container),
                 "core/" + service.name + ".sh", owner, service.span);
@@ -165,6 +173,12 @@ class Emitter {
     // A group without services also gets the script, which reports leftover containers.
     if (!group.services.empty() || machines.kind == schema::BlockType::machines)
       put_named(group_script(group), "core/" + machines.name + "-up.sh", owner, machines.span);
+    for (const auto& service : group.services) {
+      put(group_entry(service), fmt::format("core/{}-up.d/{}.conf", machines.name, service.name),
+          service.owner, false);
+      if (!service.disks.empty())
+        put(boot_unit_entry(service), directory + "boot.d/" + service.name + ".conf", service.owner, false);
+    }
     put(prepare_script(script, identity_), directory + "prepare.sh", owner);
   }
 
@@ -197,12 +211,12 @@ class Emitter {
                         model_[id].name,
                         model_[id].span,
                         addresses(model_.hosts_of(id)),
-                        {},
                         {}};
     for (const auto service : graph_.start_order) {
       const model::ServiceView view(model_[service]);
       GroupServices::Service row{view->name,
-                                 {},
+                                 owner_of(service),
+                                 graph_.depths.at(service),
                                  {view->span, view.name().span(), view.on().span(), view.after().span()},
                                  view.on().span()};
       row.runs_once = model::runs_once(model_, view);
@@ -212,24 +226,26 @@ class Emitter {
       for (const auto host : model_.hosts_of(service))
         if (model_.hosts[host].machines == id) row.hosts.push_back(model_.hosts[host].name);
       if (row.hosts.empty()) continue;
+      row.origins.insert(row.origins.end(), {group.span, view.config().span()});
+      row.disks = disks_of(id, view);
       group.services.push_back(std::move(row));
-      add_disks(id, view, group);
     }
     return group;
   }
 
-  /// Adds the directories that `service` mounts on the hosts of the group, without duplicates.
-  void add_disks(DeclId machines, model::ServiceView service, GroupServices& group) const {
+  /// Returns the directories that `service` mounts on the hosts of a group, without duplicates.
+  std::vector<GroupServices::Disk> disks_of(DeclId machines, model::ServiceView service) const {
+    std::vector<GroupServices::Disk> disks;
     for (const auto& [target, mount] : service.mounts()) {
       const auto path = model::as<model::VolumeView>(model_, mount.volume()).host_path();
       for (const auto host : model_.hosts_of(machines))
         if (const auto own = path.at(host);
-            own && std::ranges::count(group.disks, *own, &GroupServices::Disk::path) == 0) {
-          auto origins = graph_.order_origins_for(model_.id_of(*service));  // they are listed in start order
-          origins.insert(origins.begin(), {path.span(), mount.span(), service.on().span()});
-          group.disks.push_back({*own, std::move(origins)});
-        }
+            own && std::ranges::count(disks, *own, &GroupServices::Disk::path) == 0)
+          disks.push_back({*own,
+                           {path.span(), mount.span(), service.on().span(), service->span,
+                            service.name().span(), model_[machines].span}});
     }
+    return disks;
   }
 
   const model::Model& model_;

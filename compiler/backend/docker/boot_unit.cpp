@@ -36,7 +36,6 @@ artifact::Lines boot_unit(const GroupServices& group) {
   lines.add("Wants=docker.service network-online.target");
   lines.add("After=docker.service network-online.target");
   lines.add("StartLimitIntervalSec=0");
-  for (const auto& [path, origins] : group.disks) lines.add("RequiresMountsFor=" + unit_word(path), origins);
   lines.add("").add("[Service]").add("Type=oneshot").add("Environment=HERD_BOOT=yes");
   lines.add(fmt::format("ExecStart=/var/lib/herd/tree/{}/core/{}-up.sh", group.deployment, group.group));
   lines.add("# Status 3 means that the services are running but waiting for other hosts.")
@@ -50,6 +49,14 @@ artifact::Lines boot_unit(const GroupServices& group) {
   auto spans = origins_of_only_service(group);
   spans.insert(spans.begin(), group.cluster_span);
   return artifact::Lines(group.span).append(lines, spans);
+}
+
+artifact::Lines boot_unit_entry(const GroupServices::Service& service) {
+  artifact::Lines lines(service.origins.front());
+  lines.add(image::banner, service.disks.front().origins).add("[Unit]", service.disks.front().origins);
+  for (const auto& [path, origins] : service.disks)
+    lines.add("RequiresMountsFor=" + unit_word(path), origins);
+  return lines;
 }
 
 }  // namespace herdc::docker

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/docker/build_options.h"
 #include "compiler/backend/image/contexts.h"
 #include "compiler/backend/image/login_table.h"
 #include "compiler/backend/launcher/script.h"
@@ -336,38 +335,6 @@ void add_parts(artifact::Lines& lines, std::initializer_list<std::string_view> n
   }
 }
 
-void add_images(artifact::Lines& lines, std::string_view name,
-                const std::vector<ImageBuilds::Image>& images) {
-  lines.add(fmt::format("{}=(", name));
-  for (const auto& image : images) {
-    lines.add("  " + literal(image.directory + " " + image.reference), image.origins);
-  }
-  lines.add(")");
-}
-
-/// Adds the image IDs and registry digests that herd.lock records, if there are any.
-void add_recorded(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
-  if (std::ranges::all_of(images, [](const auto& image) { return image.context->builds.empty(); })) return;
-  lines.add("").add("# Builds recorded in herd.lock: image ID, registry digest and checkout digest.");
-  lines.add("recorded=(");
-  for (const auto& image : images)
-    for (const auto& [architecture, build] : image.context->builds)
-      lines.add(fmt::format("  [{}]={},{},{}", literal(image::build_key(image.directory, architecture)),
-                            build.id, build.digest, build.context),
-                image.origins);
-  lines.add(")");
-}
-
-/// Lists the images that `herdc lock --refresh` has marked for a rebuild.
-void add_uncached(artifact::Lines& lines, const std::vector<ImageBuilds::Image>& images) {
-  std::vector<std::string> names;
-  for (const auto& image : images)
-    if (image.context->no_cache) names.push_back(literal(image.directory));
-  if (names.empty()) return;
-  lines.add("").add("# Images to rebuild without the layer cache, to get newer packages.");
-  lines.add("rebuild=(" + join(names, " ") + ")");
-}
-
 void add_owner(artifact::Lines& lines, const Identity& identity) {
   lines.add("deployment=" + literal(identity.deployment), identity.span);
   lines.add("identity=" +
@@ -392,10 +359,10 @@ artifact::Lines library(const model::Model& model, const Identity& identity) {
   auto lines = library_head(identity.span);
   add_owner(lines.add(""), identity);
   add_parts(lines,
-            {"log",      "report",  "host",     "owner",      "inventory", "image",  "volumes",  "data",
-             "firewall", "network", "names",    "containers", "apply",     "health", "start",    "roll",
-             "leave",    "inputs",  "assemble", "secrets",    "surge",     "exec",   "commands", "job",
-             "timer",    "members", "group",    "retire",     "adoption"});
+            {"log",      "report",  "host",     "owner",      "inventory", "image",   "volumes",  "data",
+             "firewall", "network", "names",    "containers", "apply",     "health",  "start",    "roll",
+             "leave",    "inputs",  "assemble", "secrets",    "surge",     "exec",    "commands", "job",
+             "timer",    "members", "entries",  "group",      "retire",    "adoption"});
   lines.append(image::login_table(model, topology::all_logins(model)));
   image::add_require_pins(lines);
   return lines;
@@ -403,7 +370,7 @@ artifact::Lines library(const model::Model& model, const Identity& identity) {
 
 artifact::Lines images_library(const model::Model& model) {
   auto lines = library_head(model[model.cluster].span);
-  add_parts(lines, {"log", "report", "image", "context", "builder", "build", "gc"});
+  add_parts(lines, {"log", "report", "image", "context", "builder", "entries", "build", "gc"});
   lines.append(image::login_table(model, topology::all_logins(model)));
   image::add_require_pins(lines);
   return lines;
@@ -419,6 +386,12 @@ artifact::Lines deploy_script(const Identity& identity) {
   return lines;
 }
 
+artifact::Lines entry_head(Span span, std::string_view about) {
+  artifact::Lines lines(span);
+  lines.add(image::banner).add("# shellcheck shell=bash disable=SC2016,SC2034,SC2154").add("");
+  return lines.add(fmt::format("# {}", about));
+}
+
 artifact::Lines group_script(const GroupServices& group) {
   artifact::Lines lines(group.span);
   add_head(lines,
@@ -428,16 +401,19 @@ artifact::Lines group_script(const GroupServices& group) {
   add_library(lines);
   lines.add("").add("cluster=" + literal(group.cluster), {group.span, group.cluster_span});
   lines.add("group=" + literal(group.group));
-  lines.add("").add("# Each service and its hosts, in start order.").add("services=(");
-  for (const auto& service : group.services)
-    lines.add("  " + literal(service.name + " " + join(service.hosts, " ")), service.origins);
-  lines.add(")");
-  for (const auto& service : group.services)
-    if (service.runs_once) lines.add("blocking_jobs+=(" + literal(service.name) + ")", service.origins);
   lines.add("");
   add_rows(lines, rows_of(group.hosts));
   lines.add("").add("group_main \"$@\"");
   return lines;
+}
+
+artifact::Lines group_entry(const GroupServices::Service& service) {
+  auto lines = entry_head(service.origins.front(),
+                          "The depth of a service in the dependency graph, its name and its hosts.");
+  lines.add(fmt::format("services+=({})", literal(fmt::format("{} {} {}", service.depth, service.name,
+                                                              join(service.hosts, " ")))));
+  if (service.runs_once) lines.add("blocking_jobs+=(" + literal(service.name) + ")");
+  return artifact::Lines(service.origins.front()).append(lines, service.origins);
 }
 
 artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const Identity& identity) {
@@ -510,41 +486,28 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
   return lines;
 }
 
-artifact::Lines build_script(const ImageBuilds& builds) {
-  artifact::Lines lines(builds.span);
-  add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", builds.cluster), {builds.span});
+artifact::Lines build_script(const model::Declaration& cluster, const std::string& registry,
+                             Span registry_span, bool is_locked) {
+  artifact::Lines lines(cluster.span);
+  add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", cluster.name), {cluster.span});
   add_library(lines);
-  lines.add("").add("cluster=" + literal(builds.cluster));
-  lines.add("registry=" + literal(builds.registry), builds.registry_span);
-  lines.add("").add("# Architecture and reference of each third-party image.");
-  add_images(lines, "bases", builds.bases);
-  lines.add("").add("# Directory and reference of each image, in build order.");
-  add_images(lines, "images", builds.images);
-  add_recorded(lines, builds.images);
-  add_uncached(lines, builds.images);
-  add_build_options(lines, builds.images, builds.architecture_origins);
-  image::add_missing_pins(lines, builds.blocked);
-  lines.add("").add("build_main \"$@\"");
+  lines.add("").add("cluster=" + literal(cluster.name));
+  lines.add("registry=" + literal(registry), registry_span);
+  lines.add("").add("read_images");
+  if (!is_locked) lines.add("recorded=()");
+  lines.add("build_main \"$@\"");
   return lines;
 }
 
-artifact::Lines image_removal_script(const ImageBuilds& builds, const Identity& identity) {
-  artifact::Lines lines(builds.span);
+artifact::Lines image_removal_script(const Identity& identity) {
+  artifact::Lines lines(identity.span);
   add_head(lines,
-           fmt::format("Removes unused images of cluster {} from this host. See --help.", builds.cluster),
-           {builds.span});
+           fmt::format("Removes unused images of cluster {} from this host. See --help.", identity.cluster),
+           {identity.span});
   add_library(lines);
-  lines.add("").add("cluster=" + literal(builds.cluster));
+  lines.add("").add("cluster=" + literal(identity.cluster));
   add_owner(lines, identity);
-  lines.add("").add("# The current images of this cluster: reference and recorded image IDs.");
-  lines.add("images=(");
-  for (const auto& image : builds.images) {
-    auto row = image.reference;
-    for (const auto& [architecture, build] : image.context->builds) row += " " + build.id;
-    lines.add("  " + literal(row), image.origins);
-  }
-  lines.add(")");
-  lines.add("").add("gc_main \"$@\"");
+  lines.add("").add("read_images").add("gc_main \"$@\"");
   return lines;
 }
 

@@ -43,14 +43,26 @@ struct HostAddress {
   Span span;
 };
 
+/// Renders the first lines of a file in a `.d` directory, which a script sources. Each entry of a list has
+/// its own file, so that git can merge branches that add or change different entries.
+artifact::Lines entry_head(Span span, std::string_view about);
+
 /// The services that run on one group of machines.
 struct GroupServices {
+  /// A path whose file system must be mounted before a service starts.
+  struct Disk {
+    std::string path;
+    std::vector<Span> origins;
+  };
   struct Service {
     std::string name;
-    std::vector<std::string> hosts;
+    std::string owner;  ///< See `Artifact::owner`.
+    std::size_t depth;  ///< See `DependencyGraph::depths`.
     std::vector<Span> origins;
     Span on;                 ///< The service's `on` field.
     bool runs_once = false;  ///< It is a job that a deployment runs.
+    std::vector<std::string> hosts = {};
+    std::vector<Disk> disks = {};
   };
   std::string cluster;
   Span cluster_span;
@@ -59,21 +71,19 @@ struct GroupServices {
   Span span;
   std::vector<HostAddress> hosts;
   std::vector<Service> services;  ///< In start order.
-  /// A path whose file system must be mounted before the services start.
-  struct Disk {
-    std::string path;
-    std::vector<Span> origins;
-  };
-  std::vector<Disk> disks;
 };
 /// Renders core/GROUP-up.sh, which starts all services of a host.
 artifact::Lines group_script(const GroupServices& group);
+/// Renders core/GROUP-up.d/SERVICE.conf, which that script sources.
+artifact::Lines group_entry(const GroupServices::Service& service);
 
 /// Renders the script that removes the deployment from the retired `hosts`.
 artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const Identity& identity);
 
 /// Renders the systemd unit that runs core/GROUP-up.sh at boot.
 artifact::Lines boot_unit(const GroupServices& group);
+/// Renders machines/GROUP/boot.d/SERVICE.conf, which prepare.sh appends to that unit.
+artifact::Lines boot_unit_entry(const GroupServices::Service& service);
 /// Returns the file name of that unit: herd-DEPLOYMENT-GROUP.service.
 std::string boot_unit_name(const GroupServices& group);
 /// Returns the origins of the group's only service, without which there would be no boot unit.
@@ -108,30 +118,30 @@ struct HostSetup {
 /// Renders machines/GROUP/prepare.sh.
 artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity);
 
-/// The images of a cluster.
-struct ImageBuilds {
-  struct Image {
-    std::string directory;
-    std::string reference;
-    std::vector<Span> origins;
-    const image::Context* context = nullptr;  ///< Null for a base.
-    std::vector<std::string> parents = {};    ///< Their directories.
-    model::ImageView fields = {};
-    std::vector<Span> os_uses = {};  ///< The `os` of each group that installs it.
-  };
-  std::string cluster;
-  std::string registry;  ///< Empty if the cluster has none.
-  Span registry_span;
-  Span span;
-  std::vector<Image> bases;                     ///< `directory` is the architecture that needs it.
-  std::vector<Image> images;                    ///< In build order.
-  std::vector<image::Blocked> blocked = {};     ///< The images that lack a pin.
-  std::vector<Span> architecture_origins = {};  ///< The `architecture` of each group.
+/// An image that images/build.sh builds.
+struct ImageBuild {
+  std::string directory;
+  std::size_t depth;  ///< See `DependencyGraph::depths`.
+  std::vector<Span> origins;
+  const image::Context* context;
+  std::vector<std::string> parents;  ///< Their directories.
+  model::ImageView fields;
+  bool is_host_image = false;  ///< It is the `os` of a group.
+  std::set<std::string> missing_pins = {};
 };
-/// Renders images/build.sh.
-artifact::Lines build_script(const ImageBuilds& builds);
+/// Renders images/build.d/DIRECTORY.conf, which build.sh and gc.sh source.
+artifact::Lines image_entry(const ImageBuild& image);
+
+/// Renders images/bases.d/NAME.conf, which makes build.sh pull a third-party image for these architectures.
+artifact::Lines base_entry(const std::string& reference, const std::set<std::string>& architectures,
+                           const std::vector<Span>& origins);
+
+/// Renders images/build.sh. `registry` is empty if the cluster has none. Unless `is_locked`, the script
+/// ignores the builds that herd.lock records.
+artifact::Lines build_script(const model::Declaration& cluster, const std::string& registry,
+                             Span registry_span, bool is_locked = true);
 
 /// Renders images/gc.sh, which removes unused images from a host.
-artifact::Lines image_removal_script(const ImageBuilds& builds, const Identity& identity);
+artifact::Lines image_removal_script(const Identity& identity);
 
 }  // namespace herdc::docker

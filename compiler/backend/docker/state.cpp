@@ -340,12 +340,20 @@ struct SharedProperties {
 };
 
 /// Describes a boot unit without the name of its deployment, because a take-over renames the unit.
-Property boot_unit_property(const model::Declaration& machines, const artifact::Artifact& unit) {
+std::optional<Property> boot_unit_property(const model::Declaration& machines, const artifact::Tree& tree) {
+  const auto directory = "machines/" + machines.name + "/";
   backend::LineList lines;
-  const auto all = split(unit.bytes, "\n");
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i].starts_with("RequiresMountsFor=") || all[i].starts_with("WantedBy="))
-      lines.add(all[i], unit.origins[i]);
+  bool exists = false;
+  for (auto file = tree.artifacts.lower_bound(directory);
+       file != tree.artifacts.end() && file->first.starts_with(directory); ++file) {
+    if (file->first.ends_with(".sh")) continue;
+    exists = true;
+    const auto all = split(file->second.bytes, "\n");
+    for (std::size_t i = 0; i < all.size(); ++i)
+      if (all[i].starts_with("RequiresMountsFor=") || all[i].starts_with("WantedBy="))
+        lines.add(all[i], file->second.origins[i]);
+  }
+  if (!exists) return std::nullopt;
   auto property = backend::property(std::string(boot_unit_prefix) + machines.name, std::move(lines),
                                     Effect::update_in_place, machines.span);
   property.stays = true;
@@ -367,11 +375,10 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
     if (const auto agent = agent_restriction(model, group))
       properties.push_back(backend::property("allow_from", join(agent->clients, " "), Effect::update_in_place,
                                              agent->origins));
-    for (auto file = compared.tree.artifacts.lower_bound(directory);
-         file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file)
-      if (file->first.ends_with(".service")) properties.push_back(boot_unit_property(machines, file->second));
+    if (auto unit = boot_unit_property(machines, compared.tree)) properties.push_back(std::move(*unit));
   }
-  const bool has_order = compared.differs("core/" + machines.name + "-up.sh");
+  const auto up = "core/" + machines.name + "-up";
+  const bool has_order = compared.differs(up + ".sh") || compared.differs_below(up + ".d/");
   for (const auto host : model.hosts_of(group)) {
     state.push_back(
         {"machines", machines.name, model.hosts[host].name, model.hosts[host].span, false, properties});

@@ -438,34 +438,32 @@ class Generator {
     for (const auto parent : found->second.parents) need_image(parent);
   }
 
-  /// Adds images/build.sh for the images in use, and images/unlocked.sh, which ignores the builds in
-  /// herd.lock.
+  /// Adds images/build.sh for the images in use. If herd.lock records builds of them, also adds
+  /// images/unlocked.sh, which ignores those.
   void add_images() {
     if (images_.empty()) return;
     const auto& cluster = model_[model_.cluster];
     put("images/lib.sh", generated_.artifacts.at("images/lib.sh").bytes);
-    for (const bool is_locked : {true, false}) {
-      auto contexts = input_.images.contexts;
-      docker::ImageBuilds builds{cluster.name, "", {}, cluster.span, {}, {}};
-      for (const auto id : input_.graph.build_order) {
-        if (!images_.contains(id)) continue;
-        auto& context = contexts.at(id);
-        if (!is_locked) context.builds.clear();
-        context.architectures.assign(topology::all_architectures.begin(), topology::all_architectures.end());
-        std::vector<std::string> parents;
-        for (const auto parent : context.parents) parents.push_back(model_[parent].name);
-        builds.images.push_back({model_[id].name,
-                                 context.reference,
-                                 {model_[id].span},
-                                 &context,
-                                 parents,
-                                 model::ImageView(model_[id])});
-        for (const auto& file : context.files)
-          put("images/" + model_[id].name + "/" + file.path, file.bytes, file.executable);
-      }
-      result_.files.add(docker::build_script(builds).finish(
-          is_locked ? "images/build.sh" : "images/unlocked.sh", "", true));
+    bool has_builds = false;
+    for (const auto id : images_) {
+      auto context = input_.images.contexts.at(id);
+      has_builds = has_builds || !context.builds.empty();
+      context.architectures.assign(topology::all_architectures.begin(), topology::all_architectures.end());
+      docker::ImageBuild image{model_[id].name,
+                               input_.graph.depths.at(id),
+                               {model_[id].span},
+                               &context,
+                               {},
+                               model::ImageView(model_[id])};
+      for (const auto parent : context.parents) image.parents.push_back(model_[parent].name);
+      result_.files.add(
+          docker::image_entry(image).finish("images/build.d/" + image.directory + ".conf", "", false));
+      for (const auto& file : context.files)
+        put("images/" + image.directory + "/" + file.path, file.bytes, file.executable);
     }
+    result_.files.add(docker::build_script(cluster, "", {}).finish("images/build.sh", "", true));
+    if (has_builds)
+      result_.files.add(docker::build_script(cluster, "", {}, false).finish("images/unlocked.sh", "", true));
   }
 
   void add_script() {

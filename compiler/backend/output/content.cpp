@@ -32,8 +32,6 @@ constexpr std::string_view attributes_text =
     "# GitHub and GitLab mark generated files in code review.\n"
     "* linguist-generated=true gitlab-generated\n";
 
-/// Sorts between `image …` and `machines …` in the manifest, and so keeps a new image on one branch and a new
-/// group of machines on another from being inserted at the same position.
 constexpr const char* attributes_owner = "line endings";
 
 }  // namespace

@@ -109,6 +109,7 @@ void read_format_1(Reader& reader, const json::Value& root, Manifest& manifest) 
   }
 }
 
+/// Reads `entry` and `files` of the later formats, which differ only in layout.
 void read_format_2(Reader& reader, const json::Value& root, Manifest& manifest) {
   manifest.facts.entry = reader.text(root.member("entry"), "`entry`");
   for (const auto& [owner, files] : reader.object(root.member("files"), "`files`"))
@@ -213,13 +214,17 @@ std::string render_files(const Manifest& manifest) {
     entries.append(",\n        \"mode\": ").append(file.executable ? "\"0755\"" : "\"0644\"");
     entries.append("\n      }");
   }
-  std::string text;
+  std::map<std::string, std::string> members;  // by hash; a separator precedes the hashes that it starts
+  for (int i = 0; i < 256; ++i) members[fmt::format("{:02x}", i)] = fmt::format("\"{:02x}\": {{}}", i);
   for (const auto& [owner, entries] : by_owner) {
-    text.append(text.empty() ? "\n    " : ",\n    ");
-    json::append_quoted(text, utf8::first_invalid(owner) ? std::string_view(printable(owner)) : owner);
-    text.append(": {").append(entries).append("\n    }");
+    auto& member = members[sha256(owner)];
+    json::append_quoted(member, utf8::first_invalid(owner) ? std::string_view(printable(owner)) : owner);
+    member.append(": {").append(entries).append("\n    }");
   }
-  return text.empty() ? text : text.append("\n  ");
+  std::string text;
+  for (const auto& [hash, member] : members) text.append("\n    ").append(member).append(",");
+  return text.append(
+      "\n    \"end\": {}\n  ");  // otherwise a new last member would add a comma to its neighbor
 }
 
 }  // namespace

@@ -12,8 +12,8 @@
 
 namespace herdc::output {
 
-/// The format that this herdc writes. It also reads format 1.
-inline constexpr std::int64_t manifest_format = 2;
+/// The format that this herdc writes. It also reads the earlier ones.
+inline constexpr std::int64_t manifest_format = 3;
 
 /// The metadata that the manifest records in addition to the files.
 struct ManifestFacts {
@@ -56,8 +56,8 @@ Provenance provenance(const Manifest& manifest, const std::string& path, std::st
 /// Renders a manifest as JSON, laid out so that git merges changes to different files without a conflict.
 ///
 /// Git reports a conflict unless an unchanged line separates two changes. Each digest therefore has a stable
-/// line on both sides, and files are grouped by owner, so that new files of different owners are never
-/// inserted at the same position.
+/// line on both sides, and files are grouped by owner. The owners are sorted by hash and spread between 256
+/// empty ones, so that two new owners are inserted at the same position with a probability of at most 1/256.
 std::string render(const Manifest& manifest);
 
 /// Parses a manifest of any known format, with or without conflict markers. `display_path` is its path in

@@ -123,16 +123,20 @@ bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink&
   return found;
 }
 
+/// Returns `vertices` sorted by depth, and records their depths.
 std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind,
-                          DiagnosticSink& sink) {
-  const Subgraph subgraph(std::move(vertices), model.edges, kind);
-  if (subgraph.arcs.empty()) return subgraph.vertices;
-  if (report_cycles(model, subgraph, sink)) return {};
+                          std::map<DeclId, std::size_t>& depths, DiagnosticSink& sink) {
+  const Subgraph subgraph(vertices, model.edges, kind);
+  if (!subgraph.arcs.empty() && report_cycles(model, subgraph, sink)) return {};
   std::vector<std::size_t> sorted;
   boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
-  std::vector<DeclId> result;
-  for (const auto vertex : sorted) result.push_back(subgraph.vertices[vertex]);
-  return result;
+  for (const auto vertex : sorted) {
+    auto& depth = depths[vertices[vertex]];
+    for (const auto dependency : boost::make_iterator_range(adjacent_vertices(vertex, subgraph.graph)))
+      depth = std::max(depth, depths.at(vertices[dependency]) + 1);
+  }
+  std::ranges::stable_sort(vertices, {}, [&](DeclId id) { return depths.at(id); });
+  return vertices;
 }
 
 /// Skips invalid declarations, because their edges are unreliable.
@@ -142,38 +146,41 @@ std::vector<DeclId> valid_declarations(const Model& model, schema::BlockType kin
   return ids;
 }
 
-using Dependents = std::multimap<DeclId, const Edge*>;  // keyed by the dependency
+using Dependencies = std::multimap<DeclId, const Edge*>;  // keyed by the dependent
 
-/// Adds the spans of the direct and indirect dependents of `id`. Only the nearest ones are added, because a
-/// long chain would otherwise take quadratic time.
-void add_dependent_spans(const Model& model, DeclId id, const Dependents& dependents,
-                         std::vector<Span>& spans) {
+/// Returns the spans of the direct and indirect dependencies of `id`. Only the nearest indirect ones are
+/// included, because a long chain would otherwise take quadratic time.
+std::vector<Span> dependency_spans(DeclId id, const Dependencies& dependencies) {
   constexpr std::size_t max_edges = 32;
+  std::vector<Span> spans;
   std::vector found{id};
-  for (std::size_t i = 0, edges = 0; i < found.size(); ++i)
-    for (auto entry = dependents.lower_bound(found[i]); entry != dependents.end() && entry->first == found[i];
-         ++entry) {
-      if (++edges > max_edges) return;
+  for (std::size_t i = 0; i < found.size() && spans.size() < max_edges; ++i)
+    for (auto [entry, end] = dependencies.equal_range(found[i]); entry != end; ++entry) {
       const auto& edge = *entry->second;
       spans.push_back(edge.span);
-      if (std::ranges::count(found, edge.from) > 0) continue;
-      found.push_back(edge.from);
-      spans.push_back(model[edge.from].span);
+      if (found.size() < max_edges && std::ranges::count(found, edge.to) == 0) found.push_back(edge.to);
     }
+  return spans;
 }
 
 std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
-  std::map<DeclId, std::vector<Span>> order_origins;
-  Dependents dependents;
+  Dependencies dependencies;
   for (const auto& edge : model.edges) {
     const bool images = edge.kind == EdgeKind::builds && model[edge.from].kind == model[edge.to].kind;
-    if (edge.kind != EdgeKind::starts && !images) continue;
-    order_origins[edge.from].push_back(edge.span);
-    dependents.emplace(edge.to, &edge);
+    if (edge.kind == EdgeKind::starts || images) dependencies.emplace(edge.from, &edge);
   }
-  for (auto entry = dependents.begin(); entry != dependents.end();
-       entry = dependents.upper_bound(entry->first))
-    add_dependent_spans(model, entry->first, dependents, order_origins[entry->first]);
+  std::map<DeclId, std::vector<Span>> order_origins;
+  for (const auto& [id, edge] : dependencies)
+    if (!order_origins.contains(id)) order_origins[id] = dependency_spans(id, dependencies);
+  // An entry of a job's `before` could name any service, and an app or a job shares a list with its
+  // dependents.
+  for (const auto& [id, edge] : dependencies) {
+    if (model[id].kind == schema::BlockType::app || model[id].kind == schema::BlockType::job)
+      order_origins[edge->to].push_back(edge->span);
+    else if (edge->named_in_after && model.jobs.contains(edge->to))
+      for (const auto service : model.of_kind(schema::BlockType::service))
+        order_origins[service].push_back(edge->span);
+  }
   return order_origins;
 }
 
@@ -181,14 +188,14 @@ std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
 
 DependencyGraph build(const Model& model, DiagnosticSink& sink) {
   DependencyGraph graph;
-  graph.build_order =
-      order(model, valid_declarations(model, schema::BlockType::image), EdgeKind::builds, sink);
-  graph.start_order =
-      order(model, valid_declarations(model, schema::BlockType::service), EdgeKind::starts, sink);
-  graph.launch_order =
-      order(model, valid_declarations(model, schema::BlockType::app), EdgeKind::starts, sink);
+  const auto order_of = [&](schema::BlockType type, EdgeKind kind) {
+    return order(model, valid_declarations(model, type), kind, graph.depths, sink);
+  };
+  graph.build_order = order_of(schema::BlockType::image, EdgeKind::builds);
+  graph.start_order = order_of(schema::BlockType::service, EdgeKind::starts);
+  graph.launch_order = order_of(schema::BlockType::app, EdgeKind::starts);
   // A cycle among the jobs of Chronos would crash each of its leaders.
-  order(model, valid_declarations(model, schema::BlockType::job), EdgeKind::starts, sink);
+  order_of(schema::BlockType::job, EdgeKind::starts);
   graph.edges = model.edges;
   graph.order_origins = order_origins_of(model);
   return graph;

@@ -7,15 +7,16 @@
 
 namespace herdc::graph {
 
-/// The orders in which generated scripts build, start and deploy. Ties are broken by emitted name, so the
-/// result does not depend on the order of declarations in the source.
+/// The orders in which generated scripts build, start and deploy. Each is sorted by depth and then by emitted
+/// name, so the result does not depend on the order of declarations in the source.
 struct DependencyGraph {
   std::vector<model::DeclId> build_order;   ///< Images, each after its base.
   std::vector<model::DeclId> start_order;   ///< Services, each after its dependencies.
   std::vector<model::DeclId> launch_order;  ///< Apps, each after its dependencies.
   std::vector<model::Edge> edges;           ///< A copy of `Model::edges`.
-  /// The spans that influence a declaration's position in its order: those of its dependencies and
-  /// dependents.
+  /// The length of the longest chain of dependencies of each declaration in these orders.
+  std::map<model::DeclId, std::size_t> depths;
+  /// The spans that influence a declaration's depth: those of its direct and indirect dependencies.
   std::map<model::DeclId, std::vector<Span>> order_origins;
 
   /// Returns the entry of `order_origins` for `id`, or an empty list.

@@ -103,7 +103,7 @@ def test_balancing(proxy, marathon):
 def test_drain(proxy, _):
     """The drain script of `herdc deploy` takes a weighted server out of service, also for sticky clients."""
     tree = proxy.tree.parent
-    prefix = next(entry["prefix"] for entry in json.loads((tree / "ansible/cluster.json").read_text())["resources"]
+    prefix = next(entry["prefix"] for entry in json.loads((tree / "ansible/cluster.d/web.json").read_text())["resources"]
                   if entry.get("prefix", "").startswith("drain/") and entry["name"] == "web")
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)

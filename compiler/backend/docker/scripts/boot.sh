@@ -3,12 +3,12 @@
 #
 # dockerd starts the containers by itself. The unit then runs the group's up script, which recovers from operations that
 # a power failure interrupted and logs unhealthy services to the journal. The unit reaches the generated directory
-# through a symlink, so the directory can be moved.
+# through a symlink, so the directory can be moved. The files of boot.d complete it with the disks of each service.
 
 boot_unit='' # name of the unit file next to this script; empty if the machine group runs no services
 
 prepare_boot() {
-  local there=/etc/systemd/system/$boot_unit link=/var/lib/herd/tree/$deployment here tree
+  local there=/etc/systemd/system/$boot_unit link=/var/lib/herd/tree/$deployment here tree text
   [[ -n $boot_unit ]] || return 0
   here=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd -P)
   tree=${here%/machines/*}
@@ -22,8 +22,10 @@ prepare_boot() {
     print_line "$host: systemd is not running, so core/*-up.sh will not run at boot; Docker still starts the containers"
     return
   fi
-  if ! cmp --silent -- "$here/$boot_unit" "$there" && begin_change "add: the unit $boot_unit"; then
-    install -m 0644 -- "$here/$boot_unit" "$there.herd-new"
+  text=$(LC_ALL=C && shopt -s nullglob && cat -- "$here/$boot_unit" "$here"/boot.d/*.conf)
+  if [[ $text != "$(cat -- "$there" 2>/dev/null)" ]] && begin_change "add: the unit $boot_unit"; then
+    printf '%s\n' "$text" >"$there.herd-new"
+    chmod 0644 -- "$there.herd-new"
     mv -T -- "$there.herd-new" "$there"
     reload_units
   fi

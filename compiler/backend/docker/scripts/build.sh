@@ -65,6 +65,14 @@ report_done() { # IMAGE [RESOURCE]
   report_step 'done' "${2-}"
 }
 
+read_images() {
+  local sorted
+  source_entries "$images_directory/.." images/bases.d
+  source_entries "$images_directory/.." images/build.d
+  sorted=$(sort_by_depth "${images[@]}")
+  [[ -z $sorted ]] || mapfile -t images <<<"$sorted"
+}
+
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
   local row base
@@ -79,7 +87,7 @@ fetch_bases() {
   done
 }
 
-# The current image: its row in `images`, its entry in `recorded`, and the variables that build.sh's `options_of` sets.
+# The current image: its row in `images`, its entry in `recorded`, and the variables that its file in build.d sets.
 # Fails if it is not needed for the architecture of the engine.
 select_image() { # ROW
   read -r directory reference <<<"$1"
@@ -94,7 +102,7 @@ select_image() { # ROW
   source_dockerfile=''  # relative to the project
   ignore_digest=''      # SHA-256 of the ignore file without carriage returns
   ignore_rules=()       # triples: `ignore` or `keep`, regex for paths, regex for directories that can contain them
-  options_of "$directory"
+  ! declare -F "options_of_$directory" >/dev/null || "options_of_$directory"
   references[$directory]=$reference
   [[ " ${architectures[*]} " == *" $architecture "* ]]
 }

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # --- Removing unused images ---
 
-# In this script, each element of `images` is "reference [id...]".
 declare -A kept=() # reason for keeping an image, by ID
 declare -A has_run=() # the images that a service on this host has run, by ID
 neighbors=() # the record directories of the other deployments on this host
@@ -26,7 +25,7 @@ END
 
 # Fills `kept`. Exits if a source cannot be read, because an incomplete list would cause images in use to be removed.
 find_kept() {
-  local row listed reference id tagged neighbor
+  local row listed name key reference id tagged neighbor
   local -a ids containers
   for row in /var/lib/herd/owners/*/history; do
     [[ ! -e $row || $(<"$row") == *" $identity" ]] || neighbors+=("${row%/*}")
@@ -43,7 +42,11 @@ find_kept() {
     done
   done
   for row in "${images[@]}"; do
-    read -r reference listed <<<"$row"
+    read -r name reference <<<"$row"
+    listed=''
+    for key in "${!recorded[@]}"; do
+      [[ ${key%@*} != "$name" ]] || listed+=" ${recorded[$key]%%,*}"
+    done
     for id in $listed; do
       ! find_local_image "$id" || kept[$found_id]="in the current configuration"
     done
@@ -65,7 +68,7 @@ own_name() {
   if [[ $2 != '<none>' ]]; then
     [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?(-arm64)?$ ]] && printf '%s' "$1:$2"
   elif [[ $1 != '<none>' ]]; then
-    [[ " ${images[*]#docker.io/}" == *" $1:"* ]] && printf '%s' "$1@$3"
+    [[ "${images[*]/ docker.io\// }" == *" $1:"* ]] && printf '%s' "$1@$3"
   else
     printf '%s' "$4"
   fi

@@ -5,7 +5,7 @@ group=''    # name of the machine group
 pruning=''  # set by --prune
 removing='' # set by --remove
 directory='' # directory of the service scripts
-services=() # "service host host ...", in start order
+services=() # "depth service host host ...", from GROUP-up.d
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
 group_usage() {
@@ -39,13 +39,12 @@ END
 # Sets `host_services` to the services that run on this host.
 host_services=()
 find_services() {
-  local row
-  host_services=()
-  for row in "${services[@]}"; do
-    case " ${row#* } " in
-      *" $host "*) host_services+=("${row%% *}") ;;
-    esac
-  done
+  local row sorted
+  source_entries "$directory/.." "core/$group-up.d"
+  sorted=$(sort_by_depth "${services[@]}")
+  while read -r row; do
+    [[ " ${row#* } " != *" $host "* ]] || host_services+=("${row%% *}")
+  done <<<"$sorted"
 }
 
 # worse_of A B: prints the worse of two exit statuses, in the order 0, 3, 2, 1. Any other status, such as that of a
@@ -155,9 +154,9 @@ group_main() {
   parse_options "$@" # reject invalid options before any service script runs
   find_host
   require_docker
+  directory=$(dirname -- "$0")
   find_services
   require_ownership "${host_services[@]}"
-  directory=$(dirname -- "$0")
   if [[ -n $removing ]]; then
     handle_orphans
     return

@@ -49,7 +49,10 @@ fetch() {
 download() {
   local path
   rm -rf tree && mkdir tree && get herd.manifest.json manifest.json || return
-  { fetch ansible/cluster.json cluster.json && fetch machines/deploy.sh deploy.sh; } >/dev/null || return
+  fetch machines/deploy.sh deploy.sh >/dev/null || return
+  jq --raw-output '.files | add | keys[] | select(startswith("ansible/cluster."))' manifest.json |
+    while read -r path; do fetch "$path" part.json >/dev/null && cat part.json || exit; done |
+    jq --slurp 'sort_by(.depth // infinite, .resources[0].name) | {name: last.name, resources: map(.resources[])}' >cluster.json || return
   [[ $(query 'any(own; .kind == "setup")') == true ]] || { echo "the cluster has no group $group" >&2 && return 1; }
   query '[own.files[] + "/"] as $wanted | $manifest[0].files | add | keys[] | select([. + "/" | startswith($wanted[])] | any)' |
     while read -r path; do fetch "$path" "tree/$path" || exit; done >tree/SHA256SUMS

@@ -11,20 +11,6 @@ set -euo pipefail
 cluster=factual-mesosphere
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'bind ops100 ops110 ops120'
-  'boot ops100 ops110 ops120'
-  'boot-host ops100 ops110 ops120'
-  'boot-host-bookworm ops100 ops110 ops120'
-  'edge ops100 ops110 ops120'
-  'git ops100 ops110 ops120'
-  'kea ops100 ops110 ops120'
-  'zookeeper ops100 ops110 ops120'
-  'mesos-master ops100 ops110 ops120'
-  'marathon ops100 ops110 ops120'
-)
-
 at_host() {
   case $1 in
     ops100) address=10.0.0.100 ;;

@@ -12,25 +12,5 @@ cluster=factual-mesosphere
 deployment=factual-mesosphere
 identity=factual-mesosphere::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/pull:ce89218494c6065cd492e6daba1d20c7
-  registry.example.com:5000/bind:1c894637d7bc64641dd357acbe8e36fd
-  registry.example.com:5000/chronos:63f67fdd41f3d1bb37fe3588fd94c7c4
-  registry.example.com:5000/debian:7c3730acde8c90c54a5bc0c9a87d9482
-  registry.example.com:5000/haproxy:7e309196148d067295ea676aaaa05f88
-  registry.example.com:5000/host:fce1a3b2b33e75229533384e8621942c
-  registry.example.com:5000/host-bookworm:00ce8a1d761692ff362f9e65884611c0
-  registry.example.com:5000/kea:043a9690ab06dd925be78f74c9279847
-  registry.example.com:5000/marathon:24cb42e78a8f9e0fe922db8c97d813e0
-  registry.example.com:5000/mesos:ad55ef949c14aa42cf90b39fbaed3793
-  registry.example.com:5000/nginx-git:6246f8490c0ad1b623fe0a62ae16a23a
-  registry.example.com:5000/postgres-client:fbafe53b7ae04c16981351f2c2e6bd0c
-  registry.example.com:5000/postgres-plain:d0e08e62176c3e877a7389f5a58e8ee4
-  registry.example.com:5000/postgres:c7e1f039b6f8ac728659df9919346063
-  registry.example.com:5000/ruby:057d35f30418588a0443e233e976da1b
-  registry.example.com:5000/tftp:2225b2eb78af680fd46d1c1a37c74241
-  registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
-)
-
+read_images
 gc_main "$@"

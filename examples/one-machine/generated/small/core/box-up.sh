@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=small
 group=box
 
-# Each service and its hosts, in start order.
-services=(
-  'zookeeper box1'
-)
-
 at_host() {
   case $1 in
     box1) address=192.168.1.10 ;;

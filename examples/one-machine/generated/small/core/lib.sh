@@ -4427,13 +4427,38 @@ run_members() { # OPERATION
   return "$code"
 }
 
+# --- Lists with one file per entry ---
+
+# Sources the files of a directory. The manifest decides which, if it is there, because a copy that was updated without
+# deleting anything still has the entries that were removed.
+source_entries() { # GENERATED_DIRECTORY PATH
+  local listed file
+  local -a files=("$1/$2"/*.conf)
+  if [[ -e $1/herd.manifest.json ]]; then
+    listed=$(sed -n "s|^ *\"$2/\(.*\)\": {\$|\1|p" "$1/herd.manifest.json")
+    files=()
+    for file in $listed; do files+=("$1/$2/$file"); done
+  elif [[ ! -e ${files[0]} ]]; then
+    files=()
+  fi
+  for file in "${files[@]}"; do
+    # shellcheck source=/dev/null # generated for each entry
+    . "$file" || die "$could_not_run" "cannot read $file"
+  done
+}
+
+# Prints entries of the form "DEPTH NAME ..." in dependency order, without their depths.
+sort_by_depth() { # ENTRY...
+  (($# == 0)) || printf '%s\n' "$@" | LC_ALL=C sort -k1,1n -k2,2V | cut -d ' ' -f 2-
+}
+
 # --- All services of a machine group ---
 
 group=''    # name of the machine group
 pruning=''  # set by --prune
 removing='' # set by --remove
 directory='' # directory of the service scripts
-services=() # "service host host ...", in start order
+services=() # "depth service host host ...", from GROUP-up.d
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
 group_usage() {
@@ -4467,13 +4492,12 @@ END
 # Sets `host_services` to the services that run on this host.
 host_services=()
 find_services() {
-  local row
-  host_services=()
-  for row in "${services[@]}"; do
-    case " ${row#* } " in
-      *" $host "*) host_services+=("${row%% *}") ;;
-    esac
-  done
+  local row sorted
+  source_entries "$directory/.." "core/$group-up.d"
+  sorted=$(sort_by_depth "${services[@]}")
+  while read -r row; do
+    [[ " ${row#* } " != *" $host "* ]] || host_services+=("${row%% *}")
+  done <<<"$sorted"
 }
 
 # worse_of A B: prints the worse of two exit statuses, in the order 0, 3, 2, 1. Any other status, such as that of a
@@ -4583,9 +4607,9 @@ group_main() {
   parse_options "$@" # reject invalid options before any service script runs
   find_host
   require_docker
+  directory=$(dirname -- "$0")
   find_services
   require_ownership "${host_services[@]}"
-  directory=$(dirname -- "$0")
   if [[ -n $removing ]]; then
     handle_orphans
     return

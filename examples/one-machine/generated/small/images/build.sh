@@ -11,21 +11,5 @@ set -euo pipefail
 cluster=small
 registry=''
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'zookeeper small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

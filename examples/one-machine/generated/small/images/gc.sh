@@ -12,9 +12,5 @@ cluster=small
 deployment=small
 identity=small::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
-)
-
+read_images
 gc_main "$@"

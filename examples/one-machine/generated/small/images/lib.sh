@@ -547,6 +547,31 @@ check_host_image() {
   exit "$failed"
 }
 
+# --- Lists with one file per entry ---
+
+# Sources the files of a directory. The manifest decides which, if it is there, because a copy that was updated without
+# deleting anything still has the entries that were removed.
+source_entries() { # GENERATED_DIRECTORY PATH
+  local listed file
+  local -a files=("$1/$2"/*.conf)
+  if [[ -e $1/herd.manifest.json ]]; then
+    listed=$(sed -n "s|^ *\"$2/\(.*\)\": {\$|\1|p" "$1/herd.manifest.json")
+    files=()
+    for file in $listed; do files+=("$1/$2/$file"); done
+  elif [[ ! -e ${files[0]} ]]; then
+    files=()
+  fi
+  for file in "${files[@]}"; do
+    # shellcheck source=/dev/null # generated for each entry
+    . "$file" || die "$could_not_run" "cannot read $file"
+  done
+}
+
+# Prints entries of the form "DEPTH NAME ..." in dependency order, without their depths.
+sort_by_depth() { # ENTRY...
+  (($# == 0)) || printf '%s\n' "$@" | LC_ALL=C sort -k1,1n -k2,2V | cut -d ' ' -f 2-
+}
+
 # --- Building images ---
 
 cluster=''           # cluster name
@@ -613,6 +638,14 @@ report_done() { # IMAGE [RESOURCE]
   report_step 'done' "${2-}"
 }
 
+read_images() {
+  local sorted
+  source_entries "$images_directory/.." images/bases.d
+  source_entries "$images_directory/.." images/build.d
+  sorted=$(sort_by_depth "${images[@]}")
+  [[ -z $sorted ]] || mapfile -t images <<<"$sorted"
+}
+
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
 fetch_bases() {
   local row base
@@ -627,7 +660,7 @@ fetch_bases() {
   done
 }
 
-# The current image: its row in `images`, its entry in `recorded`, and the variables that build.sh's `options_of` sets.
+# The current image: its row in `images`, its entry in `recorded`, and the variables that its file in build.d sets.
 # Fails if it is not needed for the architecture of the engine.
 select_image() { # ROW
   read -r directory reference <<<"$1"
@@ -642,7 +675,7 @@ select_image() { # ROW
   source_dockerfile=''  # relative to the project
   ignore_digest=''      # SHA-256 of the ignore file without carriage returns
   ignore_rules=()       # triples: `ignore` or `keep`, regex for paths, regex for directories that can contain them
-  options_of "$directory"
+  ! declare -F "options_of_$directory" >/dev/null || "options_of_$directory"
   references[$directory]=$reference
   [[ " ${architectures[*]} " == *" $architecture "* ]]
 }
@@ -908,7 +941,6 @@ build_main() {
 
 # --- Removing unused images ---
 
-# In this script, each element of `images` is "reference [id...]".
 declare -A kept=() # reason for keeping an image, by ID
 declare -A has_run=() # the images that a service on this host has run, by ID
 neighbors=() # the record directories of the other deployments on this host
@@ -933,7 +965,7 @@ END
 
 # Fills `kept`. Exits if a source cannot be read, because an incomplete list would cause images in use to be removed.
 find_kept() {
-  local row listed reference id tagged neighbor
+  local row listed name key reference id tagged neighbor
   local -a ids containers
   for row in /var/lib/herd/owners/*/history; do
     [[ ! -e $row || $(<"$row") == *" $identity" ]] || neighbors+=("${row%/*}")
@@ -950,7 +982,11 @@ find_kept() {
     done
   done
   for row in "${images[@]}"; do
-    read -r reference listed <<<"$row"
+    read -r name reference <<<"$row"
+    listed=''
+    for key in "${!recorded[@]}"; do
+      [[ ${key%@*} != "$name" ]] || listed+=" ${recorded[$key]%%,*}"
+    done
     for id in $listed; do
       ! find_local_image "$id" || kept[$found_id]="in the current configuration"
     done
@@ -972,7 +1008,7 @@ own_name() {
   if [[ $2 != '<none>' ]]; then
     [[ $2 =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?(-arm64)?$ ]] && printf '%s' "$1:$2"
   elif [[ $1 != '<none>' ]]; then
-    [[ " ${images[*]#docker.io/}" == *" $1:"* ]] && printf '%s' "$1@$3"
+    [[ "${images[*]/ docker.io\// }" == *" $1:"* ]] && printf '%s' "$1@$3"
   else
     printf '%s' "$4"
   fi

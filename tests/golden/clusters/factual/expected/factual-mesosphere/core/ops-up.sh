@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=factual-mesosphere
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'zookeeper ops100 ops110 ops120'
-)
-
 at_host() {
   case $1 in
     ops100) address=10.0.0.100 ;;

@@ -11,13 +11,6 @@ set -euo pipefail
 cluster=demo
 group=edge
 
-# Each service and its hosts, in start order.
-services=(
-  'everywhere edge-west edge-east'
-  'outside edge-west edge-east'
-  'some edge-east'
-)
-
 at_host() {
   case $1 in
     edge-west) address=10.1.0.1 ;;

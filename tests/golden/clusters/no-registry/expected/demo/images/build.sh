@@ -11,21 +11,5 @@ set -euo pipefail
 cluster=demo
 registry=''
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'tool demo/tool:d9e96f56fac3a63b3855bfdae5db0b1a'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

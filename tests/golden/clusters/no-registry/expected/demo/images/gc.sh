@@ -12,9 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  demo/tool:d9e96f56fac3a63b3855bfdae5db0b1a
-)
-
+read_images
 gc_main "$@"

@@ -12,9 +12,5 @@ cluster=small
 deployment=small
 identity=small::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  small/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-)
-
+read_images
 gc_main "$@"

@@ -11,12 +11,6 @@ set -euo pipefail
 cluster=demo
 group=core
 
-# Each service and its hosts, in start order.
-services=(
-  'edge zk1.example.com zk2.example.com'
-  'zookeeper zk1.example.com zk2.example.com zk3.example.com'
-)
-
 qualified_hosts=(zk1.example.com zk2.example.com zk3.example.com)
 at_host() {
   case $1 in

@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=demo
 group=web
 
-# Each service and its hosts, in start order.
-services=(
-  'site web1.eu2.example.org web1.us3.example.org web2'
-)
-
 qualified_hosts=(web1.eu2.example.org web1.us3.example.org)
 at_host() {
   case $1 in

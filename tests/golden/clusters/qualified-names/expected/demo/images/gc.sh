@@ -12,10 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  demo/haproxy:1180ab7ad24c24783e6c460ef98647aa
-  demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-)
-
+read_images
 gc_main "$@"

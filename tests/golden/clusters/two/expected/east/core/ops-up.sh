@@ -11,14 +11,6 @@ set -euo pipefail
 cluster=east
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'edge east-ops1 east-ops2 east-ops3'
-  'zookeeper east-ops1 east-ops2 east-ops3'
-  'mesos-master east-ops1 east-ops2 east-ops3'
-  'marathon east-ops1 east-ops2 east-ops3'
-)
-
 at_host() {
   case $1 in
     east-ops1) address=10.1.0.1 ;;

@@ -11,14 +11,6 @@ set -euo pipefail
 cluster=west
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'edge west-ops1 west-ops2 west-ops3'
-  'zookeeper west-ops1 west-ops2 west-ops3'
-  'mesos-master west-ops1 west-ops2 west-ops3'
-  'marathon west-ops1 west-ops2 west-ops3'
-)
-
 at_host() {
   case $1 in
     west-ops1) address=10.2.0.1 ;;

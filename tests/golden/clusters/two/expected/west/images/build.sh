@@ -11,32 +11,5 @@ set -euo pipefail
 cluster=west
 registry=registry.west.example.com:5000
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-  'amd64 docker.io/mesosphere/marathon@sha256:1111111111111111111111111111111111111111111111111111111111111111'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'haproxy registry.west.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa'
-  'marathon registry.west.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe'
-  'mesos registry.west.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105'
-  'mirror-image registry.west.example.com:5000/mirror-image:e2aaf2716a98cd4dfa081ecf1c7ed538'
-  'zookeeper registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    mirror-image)
-      context=mirror
-      source_dockerfile=mirror/Dockerfile
-      ignore_digest=e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

@@ -12,13 +12,5 @@ cluster=west
 deployment=west
 identity=west::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.west.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa
-  registry.west.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe
-  registry.west.example.com:5000/mesos:e9538ea000e32f635b2c5c2843a24105
-  registry.west.example.com:5000/mirror-image:e2aaf2716a98cd4dfa081ecf1c7ed538
-  registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-)
-
+read_images
 gc_main "$@"

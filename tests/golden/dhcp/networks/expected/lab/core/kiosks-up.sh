@@ -11,10 +11,6 @@ set -euo pipefail
 cluster=lab
 group=kiosks
 
-# Each service and its hosts, in start order.
-services=(
-)
-
 at_host() {
   case $1 in
     kiosk) address=192.168.5.10 ;;

@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=lab
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'kea ops1 ops2 ops3'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.7.0.1 ;;

@@ -12,10 +12,5 @@ cluster=lab
 deployment=lab
 identity=lab::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/pull:e3a110c836f15286bdd4724c387e1d1f
-  registry.example.com:5000/kea:3ef454cf000f4787d8fa6dde6856cb8d
-)
-
+read_images
 gc_main "$@"

@@ -11,13 +11,6 @@ set -euo pipefail
 cluster=names
 group=gates
 
-# Each service and its hosts, in start order.
-services=(
-  'edge gate1 gate2'
-  'edge-address gate1 gate2'
-  'wiki gate1 gate2'
-)
-
 at_host() {
   case $1 in
     gate1) address=10.54.0.1 ;;

@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=names
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'bind ops1 ops2'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.53.0.1 ;;

@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=names
 group=storage
 
-# Each service and its hosts, in start order.
-services=(
-  'db db nas.example.net'
-)
-
 qualified_hosts=(nas.example.net)
 at_host() {
   case $1 in

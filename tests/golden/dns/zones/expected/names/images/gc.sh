@@ -12,13 +12,5 @@ cluster=names
 deployment=names
 identity=names::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  names/pull:e3a110c836f15286bdd4724c387e1d1f
-  names/bind:a36070012020845be3df1657d36c7c88
-  names/debian:fa83319a5631ba424d5fe9644dbe37f5
-  names/haproxy:1180ab7ad24c24783e6c460ef98647aa
-  names/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db
-)
-
+read_images
 gc_main "$@"

@@ -11,12 +11,6 @@ set -euo pipefail
 cluster=edge-test
 group=edges
 
-# Each service and its hosts, in start order.
-services=(
-  'edge edge1'
-  'plain edge1'
-)
-
 at_host() {
   case $1 in
     edge1) address=10.88.0.1 ;;

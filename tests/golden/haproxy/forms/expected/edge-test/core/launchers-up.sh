@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=edge-test
 group=launchers
 
-# Each service and its hosts, in start order.
-services=(
-  'marathon l1 l2'
-)
-
 at_host() {
   case $1 in
     l1) address=127.0.2.1 ;;

@@ -11,12 +11,6 @@ set -euo pipefail
 cluster=edge-test
 group=masters
 
-# Each service and its hosts, in start order.
-services=(
-  'mesos-master m1 m2 m3'
-  'wide m1 m2 m3'
-)
-
 at_host() {
   case $1 in
     m1) address=127.0.1.1 ;;

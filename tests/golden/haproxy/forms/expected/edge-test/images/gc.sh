@@ -12,9 +12,5 @@ cluster=edge-test
 deployment=edge-test
 identity=edge-test::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  edge-test/haproxy:1180ab7ad24c24783e6c460ef98647aa
-)
-
+read_images
 gc_main "$@"

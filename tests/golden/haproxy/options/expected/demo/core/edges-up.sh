@@ -11,13 +11,6 @@ set -euo pipefail
 cluster=demo
 group=edges
 
-# Each service and its hosts, in start order.
-services=(
-  'inside edge1 edge2'
-  'outside edge1 edge2'
-  'outside-address edge1 edge2'
-)
-
 at_host() {
   case $1 in
     edge1) address=10.0.0.1 ;;

@@ -12,9 +12,5 @@ cluster=routing
 deployment=routing
 identity=routing::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com/haproxy:1180ab7ad24c24783e6c460ef98647aa
-)
-
+read_images
 gc_main "$@"

@@ -11,14 +11,6 @@ set -euo pipefail
 cluster=schedulers
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'edge ops1 ops2'
-  'marathon ops1 ops2'
-  'names ops1 ops2'
-  'nomad ops1 ops2'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.0.0.1 ;;

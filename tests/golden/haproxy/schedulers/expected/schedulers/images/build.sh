@@ -11,27 +11,5 @@ set -euo pipefail
 cluster=schedulers
 registry=registry.example.org
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'pull registry.example.org/pull:e3a110c836f15286bdd4724c387e1d1f'
-  'bind registry.example.org/bind:54b19b6b3b0b85bb91a1ffb000ac265d'
-  'haproxy registry.example.org/haproxy:1180ab7ad24c24783e6c460ef98647aa'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    bind)
-      parents=(pull)
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

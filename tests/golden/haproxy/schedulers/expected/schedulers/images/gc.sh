@@ -12,11 +12,5 @@ cluster=schedulers
 deployment=schedulers
 identity=schedulers::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.org/pull:e3a110c836f15286bdd4724c387e1d1f
-  registry.example.org/bind:54b19b6b3b0b85bb91a1ffb000ac265d
-  registry.example.org/haproxy:1180ab7ad24c24783e6c460ef98647aa
-)
-
+read_images
 gc_main "$@"

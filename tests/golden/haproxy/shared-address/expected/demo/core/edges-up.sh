@@ -11,14 +11,6 @@ set -euo pipefail
 cluster=demo
 group=edges
 
-# Each service and its hosts, in start order.
-services=(
-  'inside edge1 edge2 edge3'
-  'inside-address edge1 edge2 edge3'
-  'outside edge1 edge2 edge3'
-  'outside-address edge1 edge2 edge3'
-)
-
 at_host() {
   case $1 in
     edge1) address=10.0.0.1 ;;

@@ -12,10 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  demo/haproxy:1180ab7ad24c24783e6c460ef98647aa
-  demo/keepalived:b1fec6fd18d6a3a7b323a289cfc5c0db
-)
-
+read_images
 gc_main "$@"

@@ -12,8 +12,5 @@ cluster=old
 deployment=old
 identity=old::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-)
-
+read_images
 gc_main "$@"

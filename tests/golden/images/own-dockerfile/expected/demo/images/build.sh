@@ -11,35 +11,5 @@ set -euo pipefail
 cluster=demo
 registry=registry.example.com:5000
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'tools registry.example.com:5000/tools:353c46b7f437b1817a617b2b380c29fb'
-  'site registry.example.com:5000/site:3c3161ce84f360c40aba1ee2651b1a9b'
-  'site-dev registry.example.com:5000/site-dev:7195ed9cde16fab7f581076bf2f590bc'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    site)
-      parents=(tools)
-      context=site
-      source_dockerfile=site/Dockerfile
-      ignore_digest=e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-      ;;
-    site-dev)
-      parents=(tools)
-      context=site
-      source_dockerfile=site/Dockerfile.dev
-      ignore_digest=e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

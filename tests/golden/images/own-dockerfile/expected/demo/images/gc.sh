@@ -12,11 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/tools:353c46b7f437b1817a617b2b380c29fb
-  registry.example.com:5000/site:3c3161ce84f360c40aba1ee2651b1a9b
-  registry.example.com:5000/site-dev:7195ed9cde16fab7f581076bf2f590bc
-)
-
+read_images
 gc_main "$@"

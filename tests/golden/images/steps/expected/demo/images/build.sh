@@ -11,25 +11,5 @@ set -euo pipefail
 cluster=demo
 registry=registry.example.com:5000
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'layered-app registry.example.com:5000/layered-app:cbb8e88e7ad3a5cd4b16009e9040f9bc'
-  'child registry.example.com:5000/child:2ada8646ce5cdb02168696bdc32a23ea'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    child)
-      parents=(layered-app)
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

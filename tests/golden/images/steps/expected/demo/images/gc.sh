@@ -12,10 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/layered-app:cbb8e88e7ad3a5cd4b16009e9040f9bc
-  registry.example.com:5000/child:2ada8646ce5cdb02168696bdc32a23ea
-)
-
+read_images
 gc_main "$@"

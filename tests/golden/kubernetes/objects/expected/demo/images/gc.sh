@@ -12,10 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
-  registry.example.com/haproxy:1180ab7ad24c24783e6c460ef98647aa
-)
-
+read_images
 gc_main "$@"

@@ -11,12 +11,6 @@ set -euo pipefail
 cluster=coordination
 group=zk
 
-# Each service and its hosts, in start order.
-services=(
-  'zookeeper zk1 zk2 zk3 zk4 zk5'
-  'exporter zk1 zk2'
-)
-
 at_host() {
   case $1 in
     zk1) address=10.1.0.11 ;;

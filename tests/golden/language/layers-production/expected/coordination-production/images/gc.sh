@@ -12,9 +12,5 @@ cluster=coordination
 deployment=coordination-production
 identity=coordination:production:
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-)
-
+read_images
 gc_main "$@"

@@ -11,12 +11,6 @@ set -euo pipefail
 cluster=coordination
 group=zk
 
-# Each service and its hosts, in start order.
-services=(
-  'shell stage-zk1 stage-zk2 stage-zk3'
-  'zookeeper stage-zk1 stage-zk2 stage-zk3'
-)
-
 at_host() {
   case $1 in
     stage-zk1) address=10.1.0.11 ;;

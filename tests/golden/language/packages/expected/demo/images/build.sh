@@ -11,32 +11,5 @@ set -euo pipefail
 cluster=demo
 registry=registry.example.com:5000
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'tools registry.example.com:5000/tools:fa83319a5631ba424d5fe9644dbe37f5'
-  'metrics-image registry.example.com:5000/metrics-image:03750b0158d2bafa5c0167ad6a9df254'
-  'own registry.example.com:5000/own:d369ec0f8be3e3c699d0fcc785281bc0'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    metrics-image)
-      parents=(tools)
-      ;;
-    own)
-      parents=(metrics-image)
-      context=own
-      source_dockerfile=own/Dockerfile
-      ignore_digest=e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

@@ -12,11 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/tools:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/metrics-image:03750b0158d2bafa5c0167ad6a9df254
-  registry.example.com:5000/own:d369ec0f8be3e3c699d0fcc785281bc0
-)
-
+read_images
 gc_main "$@"

@@ -11,22 +11,5 @@ set -euo pipefail
 cluster=demo
 registry=registry.example.com:5000
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'debian registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5'
-  'haproxy registry.example.com:5000/haproxy:1180ab7ad24c24783e6c460ef98647aa'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

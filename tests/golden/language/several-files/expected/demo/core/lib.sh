@@ -59,6 +59,8 @@ identity=demo::
 
 <<< embedded: compiler/backend/docker/scripts/members.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/entries.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/group.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/retire.sh >>>

@@ -14,6 +14,8 @@
 
 <<< embedded: compiler/backend/docker/scripts/builder.sh >>>
 
+<<< embedded: compiler/backend/docker/scripts/entries.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/build.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/gc.sh >>>

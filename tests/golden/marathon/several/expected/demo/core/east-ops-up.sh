@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=demo
 group=east-ops
 
-# Each service and its hosts, in start order.
-services=(
-  'east-marathon east1 east2 east3'
-)
-
 at_host() {
   case $1 in
     east1) address=10.1.0.1 ;;

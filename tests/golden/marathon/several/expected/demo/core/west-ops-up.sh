@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=demo
 group=west-ops
 
-# Each service and its hosts, in start order.
-services=(
-  'west-marathon west1 west2 west3'
-)
-
 at_host() {
   case $1 in
     west1) address=10.2.0.1 ;;

@@ -18,10 +18,10 @@ schedulers=(
 
 # Apps and jobs in launch order: name, scheduler, kind.
 workloads=(
+  'delta east-marathon app'
   'gamma west-marathon app'
   'beta west-marathon app'
   'alpha west-marathon app'
-  'delta east-marathon app'
 )
 
 # The apps and jobs that each one depends on.

@@ -18,10 +18,10 @@ schedulers=(
 # Apps and jobs in launch order: name, scheduler, kind.
 workloads=(
   'heartbeat marathon app'
+  'node-app marathon app'
   'postgres marathon app'
   'internal_web_github-rubyapp marathon app'
   'internal_worker marathon app'
-  'node-app marathon app'
 )
 
 # The apps and jobs that each one depends on.

@@ -11,12 +11,6 @@ set -euo pipefail
 cluster=farm
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'zookeeper ops1 ops2 ops3'
-  'masters ops1 ops2 ops3'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.66.0.1 ;;

@@ -12,10 +12,5 @@ cluster=farm
 deployment=farm
 identity=farm::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  farm/mesos:e9538ea000e32f635b2c5c2843a24105
-  farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-)
-
+read_images
 gc_main "$@"

@@ -11,26 +11,5 @@ set -euo pipefail
 cluster=farm
 registry=''
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'nomad-agent farm/nomad-agent:0a88f4c182b3c503de038fa6cc4d7a49'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    *) ;;
-  esac
-}
-
-# Pins that are missing from herd.lock. The script refuses everything that is listed here.
-declare -A missing_pins=(
-  [nomad-agent]='package nomad'
-)
-
+read_images
 build_main "$@"

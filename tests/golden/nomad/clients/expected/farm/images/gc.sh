@@ -12,9 +12,5 @@ cluster=farm
 deployment=farm
 identity=farm::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  farm/nomad-agent:0a88f4c182b3c503de038fa6cc4d7a49
-)
-
+read_images
 gc_main "$@"

@@ -11,14 +11,6 @@ set -euo pipefail
 cluster=boot
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'kea ops10 ops11'
-  'netboot ops10 ops11'
-  'netboot-host ops10 ops11'
-  'netboot-with-firmware ops10 ops11'
-)
-
 at_host() {
   case $1 in
     ops10) address=10.0.0.10 ;;

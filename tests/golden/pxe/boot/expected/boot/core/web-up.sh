@@ -11,10 +11,6 @@ set -euo pipefail
 cluster=boot
 group=web
 
-# Each service and its hosts, in start order.
-services=(
-)
-
 at_host() {
   case $1 in
     web30) address=10.0.0.30 ;;

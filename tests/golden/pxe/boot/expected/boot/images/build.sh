@@ -11,43 +11,5 @@ set -euo pipefail
 cluster=boot
 registry=''
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'host boot/host:fce1a3b2b33e75229533384e8621942c'
-  'pull boot/pull:e3a110c836f15286bdd4724c387e1d1f'
-  'kea boot/kea:2c5dd050396453809050b71f53154857'
-  'tftp boot/tftp:fe2d144516d785f4a0abfef91c898819'
-  'with-firmware boot/with-firmware:c54ad6d75defa45620bbd18e2a2a6110'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    host)
-      image_flags=(
-        --build-arg=BASE=std.host.base
-        '--build-arg=PACKAGES=docker-cli linux-sysctl-defaults'
-      )
-      is_host_image=yes
-      ;;
-    kea)
-      parents=(pull)
-      ;;
-    tftp)
-      parents=(pull)
-      ;;
-    with-firmware)
-      parents=(host)
-      is_host_image=yes
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

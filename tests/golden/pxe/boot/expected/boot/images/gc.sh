@@ -12,13 +12,5 @@ cluster=boot
 deployment=boot
 identity=boot::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  boot/host:fce1a3b2b33e75229533384e8621942c
-  boot/pull:e3a110c836f15286bdd4724c387e1d1f
-  boot/kea:2c5dd050396453809050b71f53154857
-  boot/tftp:fe2d144516d785f4a0abfef91c898819
-  boot/with-firmware:c54ad6d75defa45620bbd18e2a2a6110
-)
-
+read_images
 gc_main "$@"

@@ -11,10 +11,6 @@ set -euo pipefail
 cluster=rack
 group=cattle
 
-# Each service and its hosts, in start order.
-services=(
-)
-
 at_host() {
   case $1 in
     cow1) address=10.0.0.11 ;;

@@ -11,13 +11,6 @@ set -euo pipefail
 cluster=rack
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'boot ops1 ops2'
-  'boot-host ops1 ops2'
-  'kea ops1 ops2'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.0.0.1 ;;

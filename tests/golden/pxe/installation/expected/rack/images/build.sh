@@ -11,38 +11,5 @@ set -euo pipefail
 cluster=rack
 registry=''
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-  'amd64 docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'host rack/host:fce1a3b2b33e75229533384e8621942c'
-  'pull rack/pull:e3a110c836f15286bdd4724c387e1d1f'
-  'kea rack/kea:7af7a585c62b4f877c3f9cf17b847d96'
-  'tftp rack/tftp:2378f7cc9fffad1f00e00c4c3216c318'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    host)
-      image_flags=(
-        --build-arg=BASE=std.host.base
-        '--build-arg=PACKAGES=docker-cli linux-sysctl-defaults'
-      )
-      is_host_image=yes
-      ;;
-    kea)
-      parents=(pull)
-      ;;
-    tftp)
-      parents=(pull)
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

@@ -12,12 +12,5 @@ cluster=rack
 deployment=rack
 identity=rack::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  rack/host:fce1a3b2b33e75229533384e8621942c
-  rack/pull:e3a110c836f15286bdd4724c387e1d1f
-  rack/kea:7af7a585c62b4f877c3f9cf17b847d96
-  rack/tftp:2378f7cc9fffad1f00e00c4c3216c318
-)
-
+read_images
 gc_main "$@"

@@ -12,8 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-)
-
+read_images
 gc_main "$@"

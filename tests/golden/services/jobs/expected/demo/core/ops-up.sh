@@ -11,15 +11,6 @@ set -euo pipefail
 cluster=demo
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'backup ops1'
-  'migrate ops2'
-  'restore ops1'
-  'web ops1 ops2'
-)
-blocking_jobs+=(migrate)
-
 at_host() {
   case $1 in
     ops1) address=10.0.0.1 ;;

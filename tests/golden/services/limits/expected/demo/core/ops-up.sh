@@ -11,11 +11,6 @@ set -euo pipefail
 cluster=demo
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'bounded ops1 ops2'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.0.0.1 ;;

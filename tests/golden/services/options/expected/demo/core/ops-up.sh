@@ -11,13 +11,6 @@ set -euo pipefail
 cluster=demo
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'editor ops1 ops2'
-  'reader ops1 ops2'
-  'web ops1 ops2'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.0.0.1 ;;

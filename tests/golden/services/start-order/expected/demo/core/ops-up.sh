@@ -11,15 +11,6 @@ set -euo pipefail
 cluster=demo
 group=ops
 
-# Each service and its hosts, in start order.
-services=(
-  'alone ops1 ops2'
-  'db ops1 ops2'
-  'backup ops1 ops2'
-  'web ops1 ops2'
-  'auditor ops1 ops2'
-)
-
 at_host() {
   case $1 in
     ops1) address=10.0.0.1 ;;

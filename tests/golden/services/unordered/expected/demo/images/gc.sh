@@ -12,9 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  demo/debian:fa83319a5631ba424d5fe9644dbe37f5
-)
-
+read_images
 gc_main "$@"

@@ -12,12 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/chronos:921a846d3559430f6bacffc6bc8792c2
-  registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  registry.example.com:5000/marathon:151b40c92a805ad184e05ad526350bfe
-  registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-)
-
+read_images
 gc_main "$@"

@@ -11,32 +11,5 @@ set -euo pipefail
 cluster=demo
 registry=registry.example.com:5000
 
-# Architecture and reference of each third-party image.
-bases=(
-  'amd64 docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171'
-)
-
-# Directory and reference of each image, in build order.
-images=(
-  'postgres-client registry.example.com:5000/postgres-client:58744616b5bdf8ac514a3bffce6b1672'
-  'postgres-plain registry.example.com:5000/postgres-plain:f1d53321a1eeab83af0b0944b1f2c6e9'
-  'postgres registry.example.com:5000/postgres:fb8dd93ea5709d63159e683f5c4cd3ba'
-  'ruby registry.example.com:5000/ruby:0dbfb44304452dcbadb8b08a1a8109e2'
-  'zookeeper registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b'
-  'zookeeper-exporter registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a'
-)
-
-# Build options of each image. lib.sh describes the variables.
-options_of() {
-  case $1 in
-    postgres-plain)
-      parents=(postgres-client)
-      ;;
-    postgres)
-      parents=(postgres-plain)
-      ;;
-    *) ;;
-  esac
-}
-
+read_images
 build_main "$@"

@@ -12,14 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  registry.example.com:5000/postgres-client:58744616b5bdf8ac514a3bffce6b1672
-  registry.example.com:5000/postgres-plain:f1d53321a1eeab83af0b0944b1f2c6e9
-  registry.example.com:5000/postgres:fb8dd93ea5709d63159e683f5c4cd3ba
-  registry.example.com:5000/ruby:0dbfb44304452dcbadb8b08a1a8109e2
-  registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
-  registry.example.com:5000/zookeeper-exporter:ce4332c93c9a5644be28f9a87e97b41a
-)
-
+read_images
 gc_main "$@"

@@ -12,10 +12,5 @@ cluster=demo
 deployment=demo
 identity=demo::
 
-# The current images of this cluster: reference and recorded image IDs.
-images=(
-  ops1:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
-  ops1:5000/registry:22f7d48f921003ff6392bc3bbe304b78
-)
-
+read_images
 gc_main "$@"

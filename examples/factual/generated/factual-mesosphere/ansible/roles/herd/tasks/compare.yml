@@ -174,6 +174,9 @@
       {% for name, pins in herd_cluster.unpinned.items() if herd_is_first %}
       {{ name }} is skipped, because herd.lock does not pin {{ pins }}.
       {% endfor %}
+      {% for entry in herd_cluster.resources if entry.kind == 'service' and 'unpinned' in entry and herd_is_first %}
+      {{ entry.name }} is skipped, because herd.lock does not pin {{ entry.unpinned }}.
+      {% endfor %}
       {% for entry in herd_cluster.resources if entry.kind == 'launcher' and not entry.hosts and not herd_launch_host and herd_is_first %}
       Nothing is launched on {{ entry.name }}, because it has no host; set herd_launch_host and herd_launch_options.
       {% endfor %}

@@ -4,11 +4,22 @@
 # Ansible never evaluates the result of a lookup as a template.
 - name: Read the generated files # noqa: run-once[task]
   ansible.builtin.set_fact:
-    herd_cluster: "{{ lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json }}"
     herd_manifest: "{{ (lookup('ansible.builtin.file', herd_tree ~ '/herd.manifest.json') | from_json).files.values() | list | combine }}"
     herd_token: "{{ lookup('ansible.builtin.password', '/dev/null chars=digits,abcdef length=32') }}"
     herd_selected: "{{ ansible_play_hosts }}"
     herd_updated: false
+  run_once: true
+
+- name: Put the resources in order # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    herd_cluster: >-
+      {%- set cluster, services = lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json, [] -%}
+      {%- for path in herd_manifest | select('match', 'ansible/cluster[.]d/') -%}
+        {%- set _ = services.append(lookup('ansible.builtin.file', herd_tree ~ '/' ~ path) | from_json) -%}
+      {%- endfor -%}
+      {{ dict(cluster, resources=cluster.resources | selectattr('kind', '==', 'setup') | list
+                                 + services | sort(attribute='depth,resources.0.name') | map(attribute='resources') | flatten
+                                 + cluster.resources | rejectattr('kind', '==', 'setup') | list) }}
   run_once: true
 
 - name: Find the lock, the proxies and the members of ensembles on hosts that --limit excludes # noqa: run-once[task]
@@ -57,7 +68,7 @@
       {% if herd_secret_names and lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES') %}
       ANSIBLE_KEEP_REMOTE_FILES would leave the secrets on the host's disk.
       {% endif %}
-      {% for path in ['ansible/cluster.json', 'machines/deploy.sh'] if path in herd_manifest
+      {% for path in herd_manifest | select('match', 'ansible/cluster[.]|machines/deploy[.]sh$') if herd_is_first
            and lookup('ansible.builtin.file', herd_tree ~ '/' ~ path, rstrip=false) | hash('sha256') != herd_manifest[path].sha256 %}
       {{ path }} differs from the manifest.
       {% endfor %}
