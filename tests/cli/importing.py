@@ -54,7 +54,7 @@ class Compose(Import):
         self.assertEqual((path.read_text(), path.stat().st_mode & 0o777), ("Ohs8eiT$a\n", 0o600))
         self.assert_code(self.herdc("build"), 0)
         for file in [self.directory / "cluster.herd", *self.directory.glob("generated/**/*.*")]:
-            self.assertNotRegex(file.read_text(), "Ohs8eiT|iePh4aen|uu9Aeth")
+            self.assertNotRegex(file.read_text() if file.is_file() else "", "Ohs8eiT|iePh4aen|uu9Aeth")
 
     def test_a_secret_is_not_copied_by_another_route(self):
         self.write("app/Dockerfile", "FROM debian:13\nARG DB\n")
